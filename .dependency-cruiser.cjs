@@ -18,7 +18,7 @@ const sim = built('sim');
 const io = '^packages/io/dist/(index|errors)\\.';
 const driver = built('driver');
 const formats =
-  '^packages/formats/dist/(index|compression/decompress|preview/(file-start|first-records|preview)|schema/partitions)\\.';
+  '^packages/formats/dist/(index|compression/decompress|fit/index|preview/(file-start|first-records|preview)|schema/partitions)\\.';
 const bundle =
   '^packages/bundle/dist/(index|analysis/index|current-record|environment|host|intercept|load/index|load-analyzer|load-passes|pending-work|source-map)\\.';
 /** What `sim` and `check` both use to control a job's code. */

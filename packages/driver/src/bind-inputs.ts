@@ -11,6 +11,12 @@ import {
 /** Returns the paths that match a glob. */
 type Expand = (glob: string) => Promise<string[]>;
 
+interface PathLookup {
+  readonly expand: Expand;
+  /** Returns whether the run is about to create a table at this path, which it may read before. */
+  readonly isNewTable: (path: string) => Promise<boolean>;
+}
+
 /** Checks what needs no file system. @throws `LISPING_E_USAGE` if there is input, but no use for it, or the reverse. */
 export function validateInputs(
   passes: readonly PassOutline[],
@@ -37,13 +43,13 @@ export function validateInputs(
 export async function bindInputs(
   passes: readonly PassOutline[],
   request: InputRequest,
-  expand: Expand,
+  lookup: PathLookup,
 ): Promise<Map<string, InputSource[]>> {
   validateInputs(passes, request);
-  const { bound, directories } = await bindArguments(passes, request, expand);
+  const { bound, directories } = await bindArguments(passes, request, lookup.expand);
   for (const [name, sources] of bound) {
     if (sources.length === 0)
-      sources.push(...(await findInDirectories(passes, name, directories, expand)));
+      sources.push(...(await findInDirectories(passes, name, directories, lookup)));
   }
   return bound;
 }
@@ -90,14 +96,16 @@ async function findInDirectories(
   passes: readonly PassOutline[],
   name: string,
   directories: readonly string[],
-  expand: Expand,
+  { expand, isNewTable }: PathLookup,
 ): Promise<string[]> {
   const paths: string[] = [];
   for (const directory of directories) {
     const [match, other] = await expand(entryGlob(directory, name));
     if (other !== undefined)
       throw bindingError(passes, `Both ${match} and ${other} could be the input "${name}"`, name);
+    const entry = `${directory}/${escapeName(name)}`;
     if (match !== undefined) paths.push(escapeName(match));
+    else if (await isNewTable(entry)) paths.push(entry);
   }
   if (paths.length > 0) return paths;
   const searched = directories.map((each) => `, and ${each} has no ${name} or ${name}.*`);

@@ -3,25 +3,18 @@
 import { createHash } from 'node:crypto';
 import { pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import {
-  assert,
-  compareStrings,
-  listArchive,
-  partName,
-  type ByteRange,
-  type PassOutline,
-} from '@lisping/core';
+import { assert, compareStrings, listArchive, partName, type ByteRange } from '@lisping/core';
 import {
   inParallel,
+  respell,
+  runReading,
   type FileRef,
   type FileSystem,
   type OutputCommitter,
-  type OutputLayout,
   type Part,
 } from '@lisping/io';
 import { asOutputFile } from './empty-file.ts';
 import type { TaskPart } from './engine.ts';
-import { runReading } from './program.ts';
 import type { PassOutput } from './run-passes.ts';
 
 /** The size of Node's thread pool, in which zlib runs. */
@@ -31,17 +24,10 @@ const CHUNK_BYTES = 1024 * 1024;
 export interface CommitOptions {
   /** Holds the parts. */
   readonly files: Pick<FileSystem, 'read'>;
-  readonly committer: Pick<OutputCommitter, 'commitTask'>;
+  readonly committer: Pick<OutputCommitter, 'commitTask' | 'namingOf'>;
   readonly compress?: 'gzip' | undefined;
   /** Stops the copying, which then throws its reason. */
   readonly signal?: AbortSignal | undefined;
-}
-
-/** Describes the directories that the passes of a program write. */
-export function outputLayouts(passes: readonly PassOutline[]): OutputLayout[] {
-  return passes.flatMap(({ directory, partitionBy = [] }) =>
-    directory === null ? [] : [{ directory, partitionBy }],
-  );
 }
 
 /** Commits the files of every task, and describes them in the order of their directories. */
@@ -74,8 +60,10 @@ export async function commitPart(
   options: CommitOptions,
 ): Promise<Part[]> {
   const { files, committer, compress } = options;
-  const nameIn = (inner: string, suffix = ''): string =>
-    [directory, inner, partName(task) + (suffix || (compress === undefined ? '' : '.gz'))]
+  const naming = committer.namingOf(directory);
+  const textSuffix = naming.suffix + (compress === undefined ? '' : '.gz');
+  const nameIn = (inner: string, binarySuffix = ''): string =>
+    [directory, respell(inner, naming), partName(task) + (binarySuffix || textSuffix)]
       .filter(Boolean)
       .join('/');
   if (writesArchives) {

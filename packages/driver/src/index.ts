@@ -9,7 +9,6 @@ export {
   type PartitionVerdicts,
   type Program,
   programOf,
-  runReading,
   type SplitRequest,
 } from './program.ts';
 export { ReadCache } from './read-cache.ts';
@@ -42,5 +41,6 @@ export {
   type RunSummary,
 } from './run-passes.ts';
 export { asOutputFile, emptyFileOf, type EmptyFile } from './empty-file.ts';
-export { commitOutputs, commitPart, outputLayouts } from './commit.ts';
+export { commitOutputs, commitPart } from './commit.ts';
+export { outputLayouts } from './output-layouts.ts';
 export { inputsOf, isInMemoryFile, type InMemoryFile, type Input } from './memory-input.ts';

@@ -1,5 +1,5 @@
 // The inputs of a run as the user gives them.
-import type { FileRef } from '@lisping/io';
+import type { FileRef, LockOptions, OverwriteOptions } from '@lisping/io';
 
 /** A path, glob or list, a file that needs no resolving, or the content of a file. */
 export type InputSource = string | FileRef | { readonly path: string; readonly bytes: Uint8Array };
@@ -14,7 +14,7 @@ interface NamedSource {
   readonly ambiguousWith?: string;
 }
 
-export interface InputRequest {
+export interface InputRequest extends LockOptions, Pick<OverwriteOptions, 'overwritePartitions'> {
   /** The command, for hints. */
   readonly command: string;
   readonly inputs: readonly InputArgument[];
@@ -26,8 +26,6 @@ export interface InputRequest {
   readonly files?: Readonly<Record<string, string>> | undefined;
   /** Converts a path to the location that it stands for. [default: a plain path is local] */
   readonly locate?: (path: string) => string;
-  /** Receives the progress of a long listing. */
-  readonly onNotice?: ((message: string) => void) | undefined;
 }
 
 /** Separates the name of an input, if there is one, from its source. `hasNames` enables `NAME=PATH`. */

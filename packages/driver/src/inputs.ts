@@ -7,19 +7,24 @@ import {
   errorCode,
   isUrl,
   sideFileError,
+  splitPathList,
   type Warning,
 } from '@lisping/core';
 import {
   fileAt,
-  InputFinder,
+  findConsistently,
   isHidden,
   type FileRef,
   type FileSystems,
+  type InputFinder,
   type PartitionSkipper,
+  type RunInput,
+  type WalkOptions,
 } from '@lisping/io';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { mixedInputWarnings, outputWarnings, withoutLinkedCopies } from './input-warnings.ts';
+import { NewTables } from './new-tables.ts';
 import type { Program } from './program.ts';
 import { findUnskipped, type SkippedPartitions } from './skipped-partitions.ts';
 
@@ -32,61 +37,33 @@ export interface ResolvedInputs {
   /** One for each input of which the program's filters reject some directories. */
   readonly skipped?: readonly SkippedPartitions[];
   readonly warnings?: readonly Warning[];
+  /** The same files as the committer needs them, to protect a table that the run reads. */
+  readonly asRunInput?: RunInput;
 }
+
+/** The inputs of a run, apart from its side files. */
+interface FoundInputs extends Required<Omit<ResolvedInputs, 'sideFiles' | 'asRunInput'>> {
+  /** The locations of the paths and patterns, including those of tables that do not exist yet. */
+  readonly paths: readonly string[];
+}
+
+type InputProgram = Pick<Program, 'passes'> & Partial<Pick<Program, 'filterPartitions'>>;
 
 /**
  * Finds the input files and side files of a run, and notes their versions. It skips the partitions that
  * the program's filters reject, unless `filterPartitions` is absent.
  *
  * @throws `LISPING_E_USAGE` if the paths do not fit the program's inputs, `LISPING_E_SIDE_FILE`, or
- * the errors of `InputFinder`.
+ * the errors of `findConsistently`.
  */
 export async function resolveInputs(
-  { passes, filterPartitions }: Pick<Program, 'passes'> & Partial<Program>,
+  program: InputProgram,
   request: InputRequest,
   fileSystems: FileSystems,
 ): Promise<ResolvedInputs> {
-  const { recursive, locate = (path) => path } = request;
-  const finder = new InputFinder(fileSystems, request.onNotice);
-  const bound = await bindInputs(passes, request, async (glob) =>
-    (await finder.findPaths(locate(glob))).filter((path) => !isHidden(path)),
-  );
-  const warnings: Warning[] = [];
-  const files = new Map<string, FileRef[]>();
-  const skipped: SkippedPartitions[] = [];
-  for (const [name, paths] of bound) {
-    const readers = passes.flatMap(({ inputs }) =>
-      inputs.filter(({ origin }) => origin?.input === name),
-    );
-    const depth =
-      recursive === true || (readers.some(({ hasPartitions }) => hasPartitions) && 'partitions');
-    const sources = paths.map((path) =>
-      typeof path !== 'string' && 'bytes' in path
-        ? fileSystems.memory.add(path.path, path.bytes)
-        : path,
-    );
-    await finder.prefetch(sources.filter((source) => typeof source === 'string').map(locate));
-    const find = async (skipper?: PartitionSkipper): Promise<FileRef[]> => {
-      const found: FileRef[][] = [];
-      for (const source of sources) {
-        if (typeof source !== 'string') found.push([source]);
-        else found.push(await finder.find(locate(source), { recursive: depth, skipper }));
-      }
-      return found.flat();
-    };
-    const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
-      withoutLinkedCopies(found, fileSystems, warnings);
-    if (filterPartitions && readers.some(({ hasPartitionFilter }) => hasPartitionFilter)) {
-      const { unskipped, partitions } = await findUnskipped(name, {
-        filterPartitions,
-        find,
-        withoutCopies,
-      });
-      files.set(name, unskipped);
-      if (partitions.locations.length > 0) skipped.push(partitions);
-    } else files.set(name, withoutCopies(await find()));
-  }
-  await finder.assertReadable();
+  const { locate = (path) => path } = request;
+  const search = new InputSearch(request, fileSystems);
+  const { bound, files, skipped, paths, warnings } = await search.run(program);
   const sideFiles: Record<string, FileRef> = {};
   const named = Object.entries(request.files ?? {}).sort(([a], [b]) => compareStrings(a, b));
   for (const [name, path] of named)
@@ -96,8 +73,121 @@ export async function resolveInputs(
       path,
       isUrl(path) ? locate(path) : resolve(path),
     );
-  warnings.push(...mixedInputWarnings(files, request), ...(await outputWarnings(bound, request)));
-  return { bound, files, sideFiles, skipped, warnings };
+  return {
+    bound,
+    files,
+    sideFiles,
+    skipped,
+    warnings: [
+      ...warnings,
+      ...mixedInputWarnings(files, request),
+      ...(await outputWarnings(bound, request)),
+    ],
+    asRunInput: {
+      paths,
+      files: allFilesOf({ bound, files, sideFiles }),
+      skipped: skipped.flatMap(({ locations }) => locations),
+      async findAgain(which) {
+        const again = await search.run(which === 'all' ? { passes: program.passes } : program);
+        return [...again.files.values()].flat();
+      },
+    },
+  };
+}
+
+/** Binds the paths of a request to the inputs of a program, and expands them. */
+class InputSearch {
+  readonly #request: InputRequest;
+  readonly #fileSystems: FileSystems;
+  readonly #locate: (path: string) => string;
+  /** The files that hold data in memory, which each search must find unchanged. */
+  readonly #inMemory = new Map<InputSource, FileRef>();
+
+  constructor(request: InputRequest, fileSystems: FileSystems) {
+    this.#request = request;
+    this.#fileSystems = fileSystems;
+    this.#locate = request.locate ?? ((path) => path);
+  }
+
+  run(program: InputProgram): Promise<FoundInputs> {
+    return findConsistently(this.#fileSystems, this.#request, (finder) =>
+      this.#findAll(program, finder),
+    );
+  }
+
+  async #findAll(
+    { passes, filterPartitions }: InputProgram,
+    finder: InputFinder,
+  ): Promise<FoundInputs> {
+    const newTables = new NewTables(passes, this.#request, finder);
+    const given = await bindInputs(passes, this.#request, {
+      expand: async (glob) =>
+        (await finder.findPaths(this.#locate(glob))).filter((path) => !isHidden(path)),
+      isNewTable: (path) => newTables.includes(path),
+    });
+    const bound = new Map<string, InputSource[]>();
+    const files = new Map<string, FileRef[]>();
+    const skipped: SkippedPartitions[] = [];
+    const warnings: Warning[] = [];
+    const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
+      withoutLinkedCopies(found, this.#fileSystems, warnings);
+    for (const [name, all] of given) {
+      const sources = await withoutNewTables(all, newTables);
+      bound.set(name, sources);
+      const readers = passes.flatMap(({ inputs }) =>
+        inputs.filter(({ origin }) => origin?.input === name),
+      );
+      const hasPartitions = readers.some((reader) => reader.hasPartitions);
+      const recursive = this.#request.recursive === true || (hasPartitions && 'partitions');
+      await finder.prefetch(this.#locationsOf(sources));
+      const find = (skipper?: PartitionSkipper): Promise<FileRef[]> =>
+        this.#findFiles(finder, sources, { recursive, skipper });
+      if (filterPartitions && readers.some(({ hasPartitionFilter }) => hasPartitionFilter)) {
+        const found = await findUnskipped(name, { filterPartitions, find, withoutCopies });
+        files.set(name, found.unskipped);
+        if (found.partitions.locations.length > 0) skipped.push(found.partitions);
+      } else files.set(name, withoutCopies(await find()));
+    }
+    const paths = this.#locationsOf([...given.values()].flat()).flatMap(splitPathList);
+    return { bound, files, skipped, warnings, paths };
+  }
+
+  async #findFiles(
+    finder: InputFinder,
+    sources: readonly InputSource[],
+    options: WalkOptions,
+  ): Promise<FileRef[]> {
+    const found: FileRef[][] = [];
+    for (const source of sources) {
+      if (typeof source === 'string') found.push(await finder.find(this.#locate(source), options));
+      else found.push([this.#fileOf(source)]);
+    }
+    return found.flat();
+  }
+
+  #fileOf(source: Exclude<InputSource, string>): FileRef {
+    if (!('bytes' in source)) return source;
+    const file =
+      this.#inMemory.get(source) ?? this.#fileSystems.memory.add(source.path, source.bytes);
+    this.#inMemory.set(source, file);
+    return file;
+  }
+
+  #locationsOf(sources: readonly InputSource[]): string[] {
+    return sources.filter((source) => typeof source === 'string').map(this.#locate);
+  }
+}
+
+async function withoutNewTables(
+  sources: readonly InputSource[],
+  newTables: NewTables,
+): Promise<InputSource[]> {
+  const existing: InputSource[] = [];
+  for (const source of sources) {
+    const left = typeof source === 'string' ? await newTables.removeFrom(source) : source;
+    if (left !== null) existing.push(left);
+  }
+  return existing;
 }
 
 /** Returns the input files, and then the side files. */

@@ -4,16 +4,14 @@ import {
   isLispingError,
   isOutputFormat,
   outlinesOf,
-  runParser,
   withInput,
   type AnyJob,
   type ByteRange,
   type InputDirectory,
   type PassOutline,
-  type Reading,
 } from '@lisping/core';
 import { firstRecords } from '@lisping/formats/first-records';
-import { readAll, requestAll, type FileRef, type FileSystem } from '@lisping/io';
+import { requestAll, runReading, type FileRef, type FileSystem } from '@lisping/io';
 import { ReadCache } from './read-cache.ts';
 
 export interface Program {
@@ -125,18 +123,4 @@ async function readHeader(job: AnyJob, cache: ReadCache, file: FileRef): Promise
     if (isLispingError(error)) return null; // the file's task reports it
     throw error;
   }
-}
-
-/** Performs the reads of a computation on a file, and returns its result. */
-export async function runReading<T>(
-  files: Pick<FileSystem, 'read'>,
-  file: FileRef,
-  reading: Reading<T>,
-): Promise<T> {
-  let step = runParser(file.path, () => reading.next());
-  while (step.done !== true) {
-    const bytes = await readAll(files, file, step.value);
-    step = runParser(file.path, () => reading.next(bytes));
-  }
-  return step.value;
 }

@@ -1,17 +1,14 @@
 // Finds the files of an input, without the `column=value` directories that the program's filters reject.
 import { posix, resolve, sep } from 'node:path';
 import { isUrl } from '@lisping/core';
-import {
-  canonical,
-  type FileRef,
-  type PartitionSkipper,
-  type SkippedDirectories,
-} from '@lisping/io';
+import { canonical, type FileRef, type PartitionSkipper } from '@lisping/io';
 import type { Program } from './program.ts';
 
-export interface SkippedPartitions extends SkippedDirectories {
+/** The directories that the walk of one input has not entered. */
+export interface SkippedPartitions {
   /** The name of the input. */
   readonly input: string;
+  readonly locations: readonly string[];
   /** As in `PartitionVerdicts`. No task may be left that would report them as used. */
   readonly parametersRead: readonly string[];
 }
@@ -37,12 +34,7 @@ export async function findUnskipped(
     },
     onSkipped: (location) => void locations.add(location),
   });
-  const partitions = {
-    input,
-    locations: [...locations],
-    parametersRead,
-    findAllFiles: () => find(),
-  };
+  const partitions = { input, locations: [...locations], parametersRead };
   if (locations.size === 0 || !found.some(isBehindLink))
     return { unskipped: withoutCopies(found), partitions };
   // With `day=latest` as a link to `day=5`, the files count as those of `day=5`, even if that is skipped.

@@ -1,6 +1,12 @@
 // HDFS as a `FileSystem`. A location is a URL, whose origin selects the cluster.
 import { errorCode } from '@lisping/core';
-import { inputChangedError, splitOrigin, type FileStatus, type FileSystem } from '@lisping/io';
+import {
+  findWorkspaceDirectories,
+  inputChangedError,
+  splitOrigin,
+  type FileStatus,
+  type FileSystem,
+} from '@lisping/io';
 import { nullIfMissing } from './client/exists.ts';
 import type { FileStatus as HdfsStatus, FileVersion, Hdfs } from './client/hdfs.ts';
 import { normalizePath, parentOf } from './client/hdfs-path.ts';
@@ -69,6 +75,7 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
     },
 
     stage: (location) => hdfsStaging(hdfs, files, location),
+    findWorkspaces: (location) => findWorkspaceDirectories(files, location),
     close: () => hdfs.close(),
   };
   return files;
@@ -76,7 +83,9 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
 
 function toStatus({ kind, length, blockSize, fileId, modificationTimeMs }: HdfsStatus): FileStatus {
   const version = `${fileId} ${length} ${modificationTimeMs}`;
-  return { kind: kind === 'symlink' ? 'other' : kind, size: length, version, blockSize };
+  const status = { size: length, version, blockSize };
+  if (kind === 'directory') return { kind, modifiedMs: modificationTimeMs, ...status };
+  return { kind: kind === 'symlink' ? 'other' : kind, ...status };
 }
 
 function parseVersion(path: string, version: string): FileVersion {

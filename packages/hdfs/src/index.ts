@@ -15,6 +15,7 @@ export {
   selectClient,
   unknownNameNode,
 } from './client/resolve.ts';
+export { createWorkspace } from './staging.ts';
 export { temporaryPathIn } from './client/temporary-path.ts';
 export { download, type Transferred, upload } from './client/transfer.ts';
 export { webHdfs } from './client/webhdfs.ts';

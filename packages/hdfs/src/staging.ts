@@ -1,10 +1,19 @@
-// The staging area in HDFS: a hidden directory next to the output, or else inside it.
-import { errorCode } from '@lisping/core';
-import { directoryStaging, splitOrigin, type FileSystem, type StagingArea } from '@lisping/io';
+// The staging area in HDFS: a private directory next to the output, or else inside it.
+import { randomBytes } from 'node:crypto';
+import { errorCode, isLispingError } from '@lisping/core';
+import {
+  directoryStaging,
+  splitOrigin,
+  workspaceTag,
+  type FileSystem,
+  type StagingArea,
+} from '@lisping/io';
 import { exists } from './client/exists.ts';
 import type { Hdfs } from './client/hdfs.ts';
 import { childOf, normalizePath, parentOf } from './client/hdfs-path.ts';
 import { temporaryPathIn } from './client/temporary-path.ts';
+
+const PRIVATE = '700';
 
 /** Implements `FileSystem.stage`. `files` is the same client as a file system. */
 export async function hdfsStaging(
@@ -13,25 +22,54 @@ export async function hdfsStaging(
   location: string,
 ): Promise<StagingArea> {
   const [origin, path] = splitOrigin(location);
-  const target = normalizePath(path);
-  const stageIn = async (parent: string): Promise<StagingArea> => {
-    const area = directoryStaging(files, location, origin + temporaryPathIn(parent));
-    const [, directory] = splitOrigin(area.directory);
-    await hdfs.mkdirs(directory);
-    return {
-      ...area,
-      async add({ name, content }) {
-        const staged = childOf(directory, name);
-        if (name.includes('/')) await hdfs.mkdirs(parentOf(staged));
-        await hdfs.create(staged, content, { inPlace: true });
-      },
-    };
+  const name = `.lisping-${workspaceTag(location)}-${randomBytes(8).toString('hex')}`;
+  const workspace = await createWorkspace(hdfs, normalizePath(path), name);
+  const area = directoryStaging(files, location, origin + workspace);
+  const [, directory] = splitOrigin(area.directory);
+  await hdfs.mkdirs(directory);
+  return {
+    ...area,
+    async add({ name: inner, content }) {
+      const staged = childOf(directory, inner);
+      if (inner.includes('/')) await hdfs.mkdirs(parentOf(staged));
+      await hdfs.create(staged, content, { inPlace: true });
+    },
   };
-  try {
-    return await stageIn(parentOf(target));
-  } catch (error) {
-    // A user may own a table, but not the directory of its database.
-    if (errorCode(error) !== 'LISPING_E_HDFS_DENIED' || !(await exists(hdfs, target))) throw error;
-    return await stageIn(target);
+}
+
+/**
+ * Creates the directory `name` for the files of a run, which only this user can read, and returns its path.
+ * It may exist already. If `output` exists, the directory is created in it and then moved next to it, so that
+ * its files inherit the table's group and default ACL.
+ *
+ * @param permission - That of any missing parents.
+ */
+export async function createWorkspace(
+  hdfs: Hdfs,
+  output: string,
+  name: string,
+  permission?: string,
+): Promise<string> {
+  const beside = childOf(parentOf(output), name);
+  if (!(await exists(hdfs, output))) {
+    await hdfs.mkdirs(parentOf(output), permission);
+    await hdfs.mkdirs(beside, PRIVATE);
+    return beside;
   }
+  const created = temporaryPathIn(output);
+  await hdfs.mkdirs(created, PRIVATE);
+  const moveTo = async (path: string): Promise<string> => {
+    try {
+      await hdfs.rename(created, path);
+    } catch (error) {
+      if (errorCode(error) !== 'LISPING_E_HDFS_EXISTS') throw error;
+      await hdfs.delete(created, { recursive: true });
+    }
+    return path;
+  };
+  return await moveTo(beside).catch((error: unknown) => {
+    // A user may own a table, but not the directory of its database. The table may also be an encryption zone.
+    if (!isLispingError(error)) throw error;
+    return moveTo(childOf(output, name));
+  });
 }

@@ -1,6 +1,7 @@
 import { beforeAll, describe } from 'vitest';
 import { hadoopCluster, skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
 import { testCommitter } from '../../io/test/support/committer-contract.ts';
+import { testLoads } from '../../io/test/support/load-contract.ts';
 import { testFileSystem, type WithFileSystem } from '../../io/test/support/contract.ts';
 import { hdfsFileSystem, webHdfs } from '../src/index.ts';
 import { withFixture } from './support/fixture.ts';
@@ -16,4 +17,5 @@ describe.skipIf(skipReason() !== null)('HDFS', () => {
   }, STARTING_MS);
   describe('file system', () => testFileSystem(withHdfs));
   describe('committer', () => testCommitter(withHdfs));
+  describe('loads', () => testLoads(withHdfs));
 });

@@ -65,3 +65,13 @@ export function withFileErrors<T>(file: string, write: () => T): T {
     throw writeError(file, error, true);
   }
 }
+
+/** Runs `action` on an output. The local disk would report a failure to look at a path as one of an input. */
+export async function asOutputErrors<T>(location: string, action: () => Promise<T>): Promise<T> {
+  try {
+    return await action();
+  } catch (error) {
+    const isOfInput = isLispingError(error) && error.code === 'LISPING_E_INPUT_READ';
+    throw isOfInput && hasErrorCode(error.cause) ? writeError(location, error.cause) : error;
+  }
+}

@@ -1,6 +1,6 @@
 // The interface to every place that holds input or output, after Hadoop's FileSystem. A location is
 // a local path or a URL. The contract suites in test/support state the same rules as tests.
-import type { ByteRange, InputFile } from '@lisping/core';
+import { runParser, type ByteRange, type InputFile, type Reading } from '@lisping/core';
 import { splitOrigin } from './location.ts';
 
 export interface FileStatus {
@@ -14,6 +14,8 @@ export interface FileStatus {
   readonly blockSize?: number;
   /** Identifies a directory, if symbolic links can lead to it by several paths. */
   readonly id?: string;
+  /** For a directory, if it is known: when its entries last changed, in milliseconds since 1970. */
+  readonly modifiedMs?: number;
 }
 
 export interface DirectoryEntry {
@@ -79,6 +81,8 @@ export interface FileSystem {
   deleteAtMostOnce(location: string): Promise<void>;
   /** Creates a staging area for the output directory `location`, which need not exist. */
   stage(location: string): Promise<StagingArea>;
+  /** Finds what the staging areas of any run hold for the output directory `location`. */
+  findWorkspaces?(location: string): Promise<FoundWorkspace[]>;
   /** Returns secret credentials with which another machine can act as this user, if it needs any. */
   delegate?(): Promise<string | null>;
   /** Invalidates a result of `delegate`. */
@@ -111,6 +115,20 @@ export async function readAll(
   return bytes;
 }
 
+/** Performs the reads of a computation on a file, and returns its result. */
+export async function runReading<T>(
+  files: Pick<FileSystem, 'read'>,
+  file: FileRef,
+  reading: Reading<T>,
+): Promise<T> {
+  let step = runParser(file.path, () => reading.next());
+  while (step.done !== true) {
+    const bytes = await readAll(files, file, step.value);
+    step = runParser(file.path, () => reading.next(bytes));
+  }
+  return step.value;
+}
+
 /** Returns bytes or UTF-8 text as the content of a file. */
 export function contentOf(data: string | Uint8Array): Content {
   return async function* () {
@@ -140,7 +158,7 @@ export interface StagingArea {
   readonly workspace: string;
   /** The directory with the staged files. An engine may write to it directly, except in S3. */
   readonly directory: string;
-  /** Whether `publish` is one atomic rename. */
+  /** Whether the staged files can be read in `directory`, and `publish` is one atomic rename. */
   readonly isAtomic: boolean;
   /** Stages a file. Calls may be concurrent. */
   add(file: OutputFile): Promise<void>;
@@ -153,9 +171,18 @@ export interface StagingArea {
   publish(path: string): Promise<void>;
   /** Removes the workspace and all files that are not published. It never throws. */
   discard(): Promise<void>;
-  /**
-   * Present if killed runs and failed attempts leave staged files that `discard` cannot find. Removes
-   * those of any run for which `isObsolete` returns true. It never throws.
-   */
-  sweep?(isObsolete: (path: string) => boolean): Promise<void>;
+}
+
+/** Whether the process that owns a lock or a workspace is alive. `unknown` means that it may be. */
+export type OwnerState = 'running' | 'ended' | 'unknown';
+
+/** The workspace of a run that has not finished. In S3, each pending upload counts as one. */
+export interface FoundWorkspace {
+  /** Identifies it among those of one output. */
+  readonly id: string;
+  readonly location: string;
+  /** In milliseconds since 1970, or null if the server does not say. */
+  readonly modifiedMs: number | null;
+  readonly owner: OwnerState;
+  delete(): Promise<void>;
 }

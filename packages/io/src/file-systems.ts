@@ -4,6 +4,7 @@ import {
   type Content,
   type FileRef,
   type FileSystem,
+  type FoundWorkspace,
   type RandomAccessFile,
   type StagingArea,
 } from './file-system.ts';
@@ -95,6 +96,10 @@ export class FileSystems implements Required<FileSystem> {
 
   async stage(location: string): Promise<StagingArea> {
     return await (await this.#of(location)).stage(location);
+  }
+
+  async findWorkspaces(location: string): Promise<FoundWorkspace[]> {
+    return (await (await this.#of(location)).findWorkspaces?.(location)) ?? [];
   }
 
   /** Covers the origins of `locations`, and keeps what an `earlier` result has for other origins. */

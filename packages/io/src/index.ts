@@ -10,11 +10,13 @@ export {
   contentOf,
   fileAt,
   readAll,
+  runReading,
   type Content,
   type DirectoryEntry,
   type FileRef,
   type FileStatus,
   type FileSystem,
+  type FoundWorkspace,
   type OpenFile,
   type OutputFile,
   type RandomAccessFile,
@@ -29,7 +31,13 @@ export {
 } from './file-systems.ts';
 export { MEMORY, MemoryFileSystem } from './memory.ts';
 export { inParallel, requestAll } from './in-parallel.ts';
-export { findFiles, findPaths, InputFinder, reachesOutput } from './input/find-files.ts';
+export {
+  findConsistently,
+  findFiles,
+  findPaths,
+  type InputFinder,
+  reachesOutput,
+} from './input/find-files.ts';
 export { escapeName } from './input/glob/name-pattern.ts';
 export type { OnNotice } from './input/listing-cache.ts';
 export { readRange, readSplit, splitFiles, type SplitFilesOptions } from './input/read-split.ts';
@@ -50,23 +58,33 @@ export {
   type FileWriter,
   writeFully,
 } from './local/file-writer.ts';
-export { hostId, isAlive } from './local/owner.ts';
+export { listenAt, probeSocket } from './local/liveness-socket.ts';
+export { isAlive, pidNamespaceId } from './local/owner.ts';
+export { removeQuietly } from './local/remove.ts';
+export { createWorkspace, type LocalWorkspace } from './local/workspace.ts';
 export { createPart, type Part } from './local/part-file.ts';
 export { canonical, childOf, isS3, isWithin, splitOrigin } from './location.ts';
 export type { PartitionChanges, ReplacedDirectory } from './output/changes.ts';
+export { committing, OutputCommitter, type CommitterOptions } from './output/committer.ts';
 export {
-  committing,
-  describeRecovery,
-  OutputCommitter,
-  repairTable,
-  type CommitterOptions,
-  type JobSetup,
-  type SkippedDirectories,
-} from './output/committer.ts';
-export { directoryStaging } from './output/directory-staging.ts';
-export { assertWritable, overwriteModeOf, type OverwriteOptions } from './output/overwrite.ts';
+  directoryStaging,
+  findWorkspaceDirectories,
+  workspaceTag,
+} from './output/directory-staging.ts';
+export type { JobSetup } from './output/load.ts';
+export type { LockOptions } from './output/lock.ts';
+export { DEFAULT_NAMING, respell, type PartNaming } from './output/naming.ts';
+export {
+  assertWritable,
+  keepsPartitions,
+  overwriteRulesOf,
+  type OverwriteOptions,
+} from './output/overwrite.ts';
+export { createRelativizer, type RunInput } from './output/own-input.ts';
+export { describeRecovery } from './output/recovery.ts';
+export { repairTable, type RepairOptions, type RepairResult } from './output/repair.ts';
 export type { OutputLayout } from './output/partitions.ts';
-export { readRecord, type RepairFlags } from './output/table.ts';
+export { readRecord, tableOf } from './output/table.ts';
 export { connectToThread } from './thread/client.ts';
 export { streamedFile } from './thread/streamed-file.ts';
 export { type FileChannel, portsOf } from './thread/messages.ts';

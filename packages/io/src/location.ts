@@ -25,6 +25,12 @@ export function isWithin(path: string, directory: string): boolean {
   return directory === '' || `${path}/`.startsWith(`${directory}/`);
 }
 
+/** Returns `a`, `a/b` and `a/b/c` for the relative path `a/b/c`, and nothing for ''. */
+export function prefixesOf(path: string): string[] {
+  const names = path === '' ? [] : path.split('/');
+  return names.map((_, depth) => names.slice(0, depth + 1).join('/'));
+}
+
 /** Resolves links, as far as the path exists, and appends a separator. One cluster has many URLs, so only their paths are compared. */
 export function canonical(location: string): string {
   if (isS3(location)) return posix.normalize(`${location}/`);

@@ -6,6 +6,7 @@ import { localFileSystem } from '../src/index.ts';
 import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
 import { testCommitter } from './support/committer-contract.ts';
 import { testFileSystem, type WithFileSystem } from './support/contract.ts';
+import { testLoads } from './support/load-contract.ts';
 
 const local: WithFileSystem = (use) => {
   const root = mkdtempSync(join(tmpdir(), 'lisping-contract-'));
@@ -16,4 +17,5 @@ const memory: WithFileSystem = (use) => use(new MemoryFileSystem(), `${MEMORY}/r
 describe.each(Object.entries({ local, memory }))('%s', (_name, withFileSystem) => {
   describe('file system', () => testFileSystem(withFileSystem));
   describe('committer', () => testCommitter(withFileSystem));
+  describe('loads', () => testLoads(withFileSystem));
 });

@@ -1,16 +1,18 @@
-// Runs the real committer in two processes that race, crash and lose responses. fast-check's scheduler
-// chooses the order of their file operations. `FC_RUNS=20000` runs more cases.
+// Runs the real committer in two processes that race, crash and lose responses, while a third reads the
+// table. fast-check's scheduler chooses the order of their file operations. `FC_RUNS=20000` runs more cases.
 import { isLispingError } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/rotation';
-import { repairTable, type FileSystem } from '../src/index.ts';
+import { findFiles, readAll, repairTable, type FileRef, type FileSystem } from '../src/index.ts';
 import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
 import type { Processes } from '../src/output/lock.ts';
 import {
   commit,
   createTree,
+  machine,
   partitionedBy,
+  reading,
   replacing,
   type Tree,
 } from './support/committer-contract.ts';
@@ -21,10 +23,15 @@ const TABLE = `${MEMORY}/table`;
 const RUNS = caseCount(300);
 const NO_FAULTS: Faults = { crash: null, lost: [] };
 
-/** A run that writes two files for each of its days. `partition` names its first day in `--output`. */
+/**
+ * A run that writes two files for each of its days. `partition` names its first day in `--output`. `named` also
+ * names day 2, which it then empties if it has no rows for it.
+ */
 interface Writer {
-  readonly kind: 'written' | 'all' | 'partition';
+  readonly kind: 'written' | 'named' | 'all' | 'partition';
   readonly days: readonly number[];
+  /** It reads the table, and keeps the text of each day that it writes. `partition` never does. */
+  readonly isMerge: boolean;
   readonly faults: Faults;
 }
 
@@ -40,35 +47,44 @@ function faultsWithin(operations: number): fc.Arbitrary<Faults> {
 }
 
 const writers: fc.Arbitrary<Writer> = fc.record({
-  kind: fc.constantFrom('written', 'written', 'all', 'partition'),
+  kind: fc.constantFrom('written', 'named', 'all', 'partition'),
+  isMerge: fc.boolean(),
   days: fc.subarray([1, 2, 3], { minLength: 1 }),
-  faults: faultsWithin(130),
+  faults: faultsWithin(180),
 });
 
 const scenarios = fc.record({
   hasRename: fc.boolean(),
   oldDays: fc.subarray([1, 2]),
   writers: fc.tuple(writers, writers),
+  // The reader must be slow to overlap a whole commit.
+  readerPauses: fc.array(fc.record({ at: fc.noBias(fc.nat(12)), turns: fc.noBias(fc.nat(150)) }), {
+    minLength: 1,
+    maxLength: 3,
+  }),
   repairFaults: faultsWithin(50),
   scheduler: fc.scheduler(),
 });
 type Scenario = typeof scenarios extends fc.Arbitrary<infer T> ? T : never;
 
-/** All writers use the name part-00000, so that a new file can hide an old one. */
-function filesOf(writer: string, days: readonly number[]): Tree {
+/** All writers use the name part-00000, so that a new file can hide an old one. A merge passes the `old` table. */
+function filesOf(writer: string, days: readonly number[], old: Tree = {}): Tree {
   const names = ['part-00000', `part-00001.${writer}`];
+  const textOf = (day: number): string => (old[`day=${day}/part-00000`] ?? '') + writer;
   return Object.fromEntries(
-    days.flatMap((day) => names.map((name) => [`day=${day}/${name}`, writer])),
+    days.flatMap((day) => names.map((name) => [`day=${day}/${name}`, textOf(day)])),
   );
 }
 
 /** The model of one whole commit. */
-function apply(table: Tree, name: string, { kind, days }: Writer): Tree {
+function apply(table: Tree, name: string, { kind, days, isMerge }: Writer): Tree {
   const written = kind === 'partition' ? days.slice(0, 1) : days;
+  const replaced = kind === 'named' ? [...days, 2] : written;
   const kept = Object.entries(kind === 'all' ? {} : table).filter(
-    ([path]) => !written.some((day) => path.startsWith(`day=${day}/`)),
+    ([path]) => !replaced.some((day) => path.startsWith(`day=${day}/`)),
   );
-  return { ...Object.fromEntries(kept), ...filesOf(name, written) };
+  const old = isMerge && kind !== 'partition' ? table : {};
+  return { ...Object.fromEntries(kept), ...filesOf(name, written, old) };
 }
 
 /** Returns the result of each serial order of some commits, and the names of those commits. */
@@ -84,13 +100,30 @@ function serialResults(scenario: Scenario): { order: string[]; table: Tree }[] {
   }));
 }
 
-function write(files: FileSystem, processes: Processes, name: string, { kind, days }: Writer) {
-  if (kind !== 'partition') {
-    const options = { mode: kind, layouts: partitionedBy('day'), processes };
-    return commit(files, TABLE, filesOf(name, days), options);
+async function write(files: FileSystem, processes: Processes, name: string, writer: Writer) {
+  const { kind, days, isMerge } = writer;
+  if (kind === 'partition') {
+    const parts = { 'part-00000': name, [`part-00001.${name}`]: name };
+    return await commit(files, `${TABLE}/day=${days[0]}`, parts, { mode: 'files', processes });
   }
-  const parts = { 'part-00000': name, [`part-00001.${name}`]: name };
-  return commit(files, `${TABLE}/day=${days[0]}`, parts, { mode: 'files', processes });
+  const input = isMerge ? await reading(files, TABLE, { processes }) : undefined;
+  const old = await contentsOf(files, input?.files ?? []);
+  return await commit(files, TABLE, filesOf(name, days, old), {
+    mode: kind,
+    namedPartitions: kind === 'named' ? [...days, 2].map((day) => `day=${day}`) : undefined,
+    layouts: partitionedBy('day'),
+    input,
+    processes,
+  });
+}
+
+async function contentsOf(files: FileSystem, found: readonly FileRef[]): Promise<Tree> {
+  const tree: Record<string, string> = {};
+  for (const file of found)
+    tree[file.location.slice(TABLE.length + 1)] = Buffer.from(
+      await readAll(files, file),
+    ).toString();
+  return tree;
 }
 
 function dataOf(tree: Tree): Tree {
@@ -115,6 +148,7 @@ async function runScenario(scenario: Scenario, planted: PlantedFault): Promise<v
   ): Promise<string> => {
     const self = new FaultyProcess(name, { store, hasRename, scheduler, onChange }, faults);
     const processes: Processes = {
+      ...machine('host', true),
       current: { host: 'host', pid: started.push(self) - 1, pidNamespace: 'host' },
       isAlive: (pid) => started[pid]?.isAlive ?? false,
       sleep: () => self.sleep(),
@@ -132,8 +166,21 @@ async function runScenario(scenario: Scenario, planted: PlantedFault): Promise<v
   const repair = (name: string, faults: Faults): Promise<string> =>
     start(name, faults, (files, processes) => repairTable(files, TABLE, { processes }));
 
+  const read = start(
+    'reader',
+    { ...NO_FAULTS, pauses: scenario.readerPauses },
+    async (files, processes) => {
+      const found = await findFiles(files, TABLE, { recursive: true, processes });
+      readable.push(await contentsOf(files, found));
+    },
+  );
+
   const [a, b] = await scheduler.waitFor(
-    Promise.all([startWriter('a', scenario.writers[0]), startWriter('b', scenario.writers[1])]),
+    Promise.all([
+      startWriter('a', scenario.writers[0]),
+      startWriter('b', scenario.writers[1]),
+      read,
+    ]),
   );
   await scheduler.waitFor(
     Promise.all([
@@ -154,11 +201,12 @@ async function runScenario(scenario: Scenario, planted: PlantedFault): Promise<v
   expect(Object.keys(table)).not.toContain('_lisping.intent');
   expect(Object.keys(table)).not.toContain('_lisping.lock');
   expect([a, b]).not.toContain('LISPING_E_INTERNAL');
-  // A writer without faults of its own succeeds, unless the scheduler starves the lock's owner.
-  for (const [at, { faults }] of scenario.writers.entries())
-    if (faults.crash === null && faults.lost.length === 0)
+  // A writer without faults of its own succeeds, unless the scheduler starves the lock's owner. A merge may
+  // also lose its race, or find the table unreadable.
+  for (const [at, { faults, isMerge }] of scenario.writers.entries())
+    if (faults.crash === null && faults.lost.length === 0 && !isMerge)
       expect(['acknowledged', 'LISPING_E_TABLE_LOCKED']).toContain([a, b][at]);
-  // Whenever Lisping would have read the table, it held only whole commits.
+  // Whenever Lisping has read the table or would have, it held only whole commits.
   for (const seen of readable) expect(results.map((result) => result.table)).toContainEqual(seen);
 }
 

@@ -17,6 +17,11 @@ export interface UploadId {
   readonly uploadId: string;
 }
 
+interface ListedUpload extends UploadId {
+  /** In milliseconds since 1970, or null if the server does not say. */
+  readonly initiatedMs: number | null;
+}
+
 /** An object that is uploaded, but invisible until its upload is completed. It is plain data. */
 export interface PendingUpload extends UploadId {
   readonly etags: readonly string[];
@@ -45,7 +50,7 @@ const ObjectPage = v.object({
   NextContinuationToken: v.optional(v.string(), ''),
 });
 const UploadPage = v.object({
-  Upload: listOf({ Key: v.string(), UploadId: v.string() }),
+  Upload: listOf({ Key: v.string(), UploadId: v.string(), Initiated: v.optional(v.string(), '') }),
   IsTruncated: v.optional(v.string()),
   NextKeyMarker: v.optional(v.string(), ''),
   NextUploadIdMarker: v.optional(v.string(), ''),
@@ -237,12 +242,13 @@ export class Bucket {
   }
 
   /** Lists the uploads below `prefix` that are neither completed nor aborted. */
-  async listUploads(prefix: string): Promise<UploadId[]> {
-    const uploads: UploadId[] = [];
+  async listUploads(prefix: string): Promise<ListedUpload[]> {
+    const uploads: ListedUpload[] = [];
     for (let next = {}; ;) {
       const request = { method: 'GET', key: '', query: { uploads: '', prefix, ...next } } as const;
       const page = await this.#parse(request, 'ListMultipartUploadsResult', UploadPage);
-      uploads.push(...page.Upload.map(({ Key, UploadId }) => ({ key: Key, uploadId: UploadId })));
+      for (const { Key, UploadId, Initiated } of page.Upload)
+        uploads.push({ key: Key, uploadId: UploadId, initiatedMs: Date.parse(Initiated) || null });
       if (page.IsTruncated !== 'true') return uploads.filter(({ key }) => key.startsWith(prefix));
       next = { 'key-marker': page.NextKeyMarker, 'upload-id-marker': page.NextUploadIdMarker };
     }

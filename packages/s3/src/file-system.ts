@@ -10,7 +10,7 @@ import {
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
 import { Bucket, CONCURRENCY, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
 import { Client } from './client.ts';
-import { s3Staging, type S3Staging } from './staging.ts';
+import { findPendingUploads, s3Staging, type S3Staging } from './staging.ts';
 
 export interface S3FileSystem extends FileSystem {
   /** Uploads a file without making it visible, for the `addUpload` of a staging area on another machine. */
@@ -120,6 +120,7 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
 
     deleteAtMostOnce: async (location) => await bucket.deleteAtMostOnce(keyOf(location)),
     stage: async (location) => s3Staging(bucket, prefixOf(keyOf(location))),
+    findWorkspaces: async (location) => await findPendingUploads(bucket, prefixOf(keyOf(location))),
     close: async () => bucket.client.close(),
   };
 }

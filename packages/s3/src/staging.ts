@@ -1,11 +1,11 @@
 // The staging area in S3, which has no rename (ADR 52). A staged file is a multipart upload to its
 // final key, which stays invisible until it is completed.
-import { inParallel, isWithin, type StagingArea } from '@lisping/io';
+import { inParallel, isWithin, type FoundWorkspace, type StagingArea } from '@lisping/io';
 import { CONCURRENCY, type Bucket, type PendingUpload, type UploadId } from './bucket.ts';
 
 const PART = /\/part-\d+[^/]*$/;
 
-export interface S3Staging extends Required<StagingArea> {
+export interface S3Staging extends StagingArea {
   /** Adds a file that a task's successful attempt has uploaded itself. */
   addUpload(upload: PendingUpload): void;
 }
@@ -39,15 +39,20 @@ export function s3Staging(bucket: Bucket, prefix: string): S3Staging {
       pending.clear();
       await abort(uploads).catch(() => undefined);
     },
-
-    // The uploads of killed clients and of failed attempts are invisible, but they are billed.
-    async sweep(isObsolete) {
-      try {
-        const parts = (await bucket.listUploads(prefix)).filter(({ key }) => PART.test(key));
-        await abort(parts.filter((upload) => isObsolete(pathOf(upload))));
-      } catch {
-        // A later commit, or the bucket's lifecycle rule, aborts them.
-      }
-    },
   };
+}
+
+/** Implements `FileSystem.findWorkspaces`. The uploads of killed runs are invisible, but they are billed. */
+export async function findPendingUploads(
+  bucket: Bucket,
+  prefix: string,
+): Promise<FoundWorkspace[]> {
+  const parts = (await bucket.listUploads(prefix)).filter(({ key }) => PART.test(key));
+  return parts.map((upload) => ({
+    id: upload.uploadId,
+    location: bucket.client.locationOf(upload.key),
+    modifiedMs: upload.initiatedMs,
+    owner: 'unknown',
+    delete: () => bucket.abort(upload),
+  }));
 }

@@ -10,6 +10,7 @@ import {
   inParallel,
   OutputCommitter,
   readAll,
+  repairTable,
   type FileRef,
 } from '@lisping/io';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
@@ -27,6 +28,7 @@ import {
   treeOf,
   type WithFileSystem,
 } from '../../io/test/support/contract.ts';
+import { testLoads } from '../../io/test/support/load-contract.ts';
 import { s3Connector, type S3FileSystem } from '../src/index.ts';
 
 describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
@@ -60,6 +62,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   const withFileSystem: WithFileSystem = (use) => use(files, root);
   describe('file system', () => testFileSystem(withFileSystem));
   describe('committer', () => testCommitter(withFileSystem));
+  describe('loads', () => testLoads(withFileSystem));
 
   test('expands a glob over several pages of a listing', async () => {
     const names = Array.from({ length: 1010 }, (_, n) => `${1000 + n} <&'(>.csv`);
@@ -163,7 +166,8 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
       });
       await (await stage('a', await connect(env))).commitJob();
       expect(await treeOf(files, root)).toEqual({ _SUCCESS: '', 'day=a/part-00000': 'a' });
-      expect(await server.pending(key)).toEqual([]);
+      // The client never learns the id of an upload whose first response is lost. That upload has no parts.
+      expect(await server.pending(key)).toHaveLength(how === 'lost' ? 1 : 0);
     },
   );
 
@@ -192,12 +196,12 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   test('restores the old partition if the uploads were aborted, as by a lifecycle rule', async () => {
     await put('day=a/part-00000', 'old');
     const committer = await stage('a');
-    await (await files.stage(root)).sweep(() => true);
+    for (const upload of (await files.findWorkspaces?.(root)) ?? []) await upload.delete();
     await expect(committer.commitJob()).rejects.toEqual(hasCode('LISPING_E_OUTPUT_TAKEN'));
     expect(await treeOf(files, root)).toEqual({ 'day=a/part-00000': 'old' });
   });
 
-  test('publishes only the uploads that were added, and aborts the others', async () => {
+  test('publishes only the uploads that were added, and leaves the others to `repair`', async () => {
     const committer = await OutputCommitter.open(files, root, { mode: 'nothing' });
     const staging = await committer.setupJob();
     staging.addUpload(await files.upload(`${root}/part-00000`, contentOf('won')));
@@ -205,6 +209,10 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     expect(await server.pending(key)).toHaveLength(2);
     await committer.commitJob();
     expect(await treeOf(files, root)).toEqual({ _SUCCESS: '', 'part-00000': 'won' });
+    // The other upload may belong to a live run.
+    const { workspaces } = await repairTable(files, root);
+    expect(workspaces).toMatchObject([{ location: `${root}/part-00000` }]);
+    await repairTable(files, root, { deleteWorkspaces: workspaces.map(({ id }) => id) });
     expect(await server.pending(key)).toEqual([]);
   });
 });

@@ -10,10 +10,10 @@ import {
   type InputFormat,
   type Warning,
 } from '@lisping/core';
-import { bytesOf, runReading, type PassPlan, type ResolvedInputs } from '@lisping/driver';
+import { bytesOf, type PassPlan, type ResolvedInputs } from '@lisping/driver';
 import { inputFormatOf } from '@lisping/formats';
 import { readFileStart, type FileStart } from '@lisping/formats/file-start';
-import type { FileRef, FileSystems } from '@lisping/io';
+import { runReading, type FileRef, type FileSystems } from '@lisping/io';
 
 /** The sequential run holds the records of a pass as objects, which take up to 50 times their text. */
 const INPUT_BYTES_MAX = 16 * 2 ** 20;

@@ -1,19 +1,19 @@
 // The temporary directory from which a bundled job is imported. If the thread dies before removing
 // it, the supervisor does so. If the process crashes, the next run does.
-import { mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { hostId, isAlive, withWriteErrors } from '@lisping/io';
+import { isAlive, pidNamespaceId, removeQuietly, withWriteErrors } from '@lisping/io';
 
-/** Directories are named lisping-job-HOST-PID-THREAD-RND. */
+/** Directories are named lisping-job-NAMESPACE-PID-THREAD-RND. */
 const PREFIX = 'lisping-job-';
 
 /** Creates a directory for this thread. Returns its real path, which is what stack traces show. */
 export function makeJobDirectory(): string {
-  const host = `${PREFIX}${hostId()}-`;
+  const visible = `${PREFIX}${pidNamespaceId()}-`;
   removeWhere((name) => {
-    return name.startsWith(host) && !isAlive(Number(name.slice(host.length).split('-')[0]));
+    return name.startsWith(visible) && !isAlive(Number(name.slice(visible.length).split('-')[0]));
   });
   const prefix = join(tmpdir(), prefixOf(threadId));
   return withWriteErrors(tmpdir(), () => realpathSync(mkdtempSync(prefix)));
@@ -27,7 +27,7 @@ export async function withJobDirectory<T>(
   try {
     return await use(() => (path ??= makeJobDirectory()));
   } finally {
-    if (path !== undefined) rmSync(path, { recursive: true, force: true });
+    if (path !== undefined) removeQuietly(path);
   }
 }
 
@@ -38,14 +38,14 @@ export function removeJobDirectories(thread: number): void {
 }
 
 function prefixOf(thread: number): string {
-  return `${PREFIX}${hostId()}-${process.pid}-${thread}-`;
+  return `${PREFIX}${pidNamespaceId()}-${process.pid}-${thread}-`;
 }
 
-/** Best effort: it fails, for example, on another user's directory. */
+/** Ignores a temporary directory that cannot be listed. */
 function removeWhere(isStale: (name: string) => boolean): void {
   try {
     for (const name of readdirSync(tmpdir()).filter(isStale)) {
-      rmSync(join(tmpdir(), name), { recursive: true, force: true });
+      removeQuietly(join(tmpdir(), name));
     }
   } catch {
     return;

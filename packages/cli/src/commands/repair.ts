@@ -12,6 +12,8 @@ export class RepairCommand extends BaseCommand {
 
 If the run was on another machine, Lisping cannot tell whether it has died. The error then prints this command with --take-over.
 
+A dead run also leaves its workspace. On a local disk, this command deletes it. In HDFS, in S3 and on a network disk, it lists each workspace with its age and the command that deletes it.
+
 Exit codes: 0 success, 2 invalid usage or path, 4 the table is locked, or a file system error.`;
 
   static override examples = ['lisping repair sales', 'lisping repair s3://lake/sales'];
@@ -29,12 +31,22 @@ Exit codes: 0 success, 2 invalid usage or path, 4 the table is locked, or a file
       helpValue: 'ID',
       summary: 'Break the lock with this id. Its owner must have ended',
     }),
+    'delete-workspace': nonEmptyFlag({
+      ...REPEATABLE,
+      helpValue: 'ID',
+      summary: 'Delete the workspace with this id. Its run must have ended',
+    }),
     namenode: namenodeFlag,
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(RepairCommand);
     const { repair } = await import('../handlers/repair.ts');
-    return await repair(args.table, { takeOver: flags['take-over'], nameNode: flags.namenode }, io);
+    const options = {
+      takeOver: flags['take-over'],
+      deleteWorkspaces: flags['delete-workspace'],
+      nameNode: flags.namenode,
+    };
+    return await repair(args.table, options, io);
   }
 }

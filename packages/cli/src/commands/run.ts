@@ -9,6 +9,7 @@ import {
   namenodeFlag,
   overwriteFlags,
   recursiveFlag,
+  toOverwriteOptions,
   toTaskOptions,
   CLUSTER,
 } from '../flags/common.ts';
@@ -35,7 +36,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     {
       description: 'Add a day to a partitioned table, or correct it',
       command:
-        'lisping run load.ts --input today.csv --output sales --overwrite-partitions written',
+        'lisping run load.ts --input today.csv --output sales --overwrite-partitions day=2026-03-01',
     },
     {
       description: 'Read the input from HDFS',
@@ -112,8 +113,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
       recursive: flags.recursive,
       output: flags.output,
       compress: flags.compress,
-      overwrite: flags.overwrite,
-      overwritePartitions: flags['overwrite-partitions'],
+      ...toOverwriteOptions(flags),
       reduces: flags.reduces,
       parts: flags.parts,
       splitBytes: flags['split-bytes'],

@@ -11,6 +11,7 @@ import {
   overwriteFlags,
   recursiveFlag,
   toClusterOptions,
+  toOverwriteOptions,
   toTaskOptions,
 } from '../flags/common.ts';
 import { nonEmptyFlag, sizeOrZeroFlag } from '../flags/types.ts';
@@ -77,8 +78,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       input: flags.input,
       recursive: flags.recursive,
       output: flags.output,
-      overwrite: flags.overwrite,
-      overwritePartitions: flags['overwrite-partitions'],
+      ...toOverwriteOptions(flags),
       compress: flags.compress,
       reduces: flags.reduces,
       parts: flags.parts,

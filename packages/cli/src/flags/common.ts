@@ -1,11 +1,14 @@
 // Flags, arguments and help text that several commands share.
 import { MAX_PARTS } from '@lisping/core';
+import type { OverwriteOptions } from '@lisping/io';
 import { Flags, type Interfaces } from '@oclif/core';
 import type { ClusterOptions } from '../api/submit/options.ts';
+import { usageError } from '../usage-error.ts';
 import {
   integerFlag,
   nameValueFlag,
   nonEmptyFlag,
+  parser,
   REPEATABLE,
   serverUrlsFlag,
   sizeFlag,
@@ -32,17 +35,50 @@ export const compressFlag = Flags.option({
   summary: 'Compress the part files of text, as part-00000.gz and so on',
 });
 
+function isKeyword(value: string): value is 'written' | 'all' {
+  return value === 'written' || value === 'all';
+}
+
+const partitionsFlag = Flags.custom<string>({
+  parse: parser('a partition such as day=2026-03-01, written or all', (input) =>
+    isKeyword(input) || input.includes('=') ? input : undefined,
+  ),
+});
+
 /** The flags for an output that exists. */
 export const overwriteFlags = {
   overwrite: Flags.boolean({
     summary: 'Replace an existing output directory without partitions, once the job has succeeded',
   }),
-  'overwrite-partitions': Flags.option({ options: ['written', 'all'] as const })({
-    helpValue: 'written|all',
+  'overwrite-partitions': partitionsFlag({
+    ...REPEATABLE,
+    helpValue: 'PARTITION|written|all',
     summary:
-      'Write into a partitioned table. written: add or replace the partitions that get rows, and keep the others; all: replace the whole table',
+      'Load into a table. A path such as day=2026-03-01, which can be repeated: replace exactly that partition, and fail at a row for any other; written: replace the partitions that get rows; all: replace the whole table',
+  }),
+  'overwrite-schema': Flags.boolean({
+    summary:
+      'With --overwrite-partitions all, let a run that reads the table drop or retype its columns',
   }),
 };
+
+export function toOverwriteOptions(
+  flags: Partial<Interfaces.InferredFlags<typeof overwriteFlags>>,
+): OverwriteOptions {
+  const given = flags['overwrite-partitions'];
+  const keyword = given?.find(isKeyword);
+  if (keyword !== undefined && given?.some((value) => value !== keyword)) {
+    throw usageError(
+      `Cannot combine --overwrite-partitions ${keyword} with another value`,
+      `Either name each partition, or pass only \`--overwrite-partitions ${keyword}\`.`,
+    );
+  }
+  return {
+    overwrite: flags.overwrite,
+    overwritePartitions: keyword ?? given,
+    overwriteSchema: flags['overwrite-schema'],
+  };
+}
 
 export const sampleFlag = Flags.option({
   options: ['all'] as const,
@@ -84,7 +120,9 @@ export const jobFlags = {
     summary:
       'Read all columns and partitions of a dataset, and broadcast only where the program asks for it',
   }),
-  strict: Flags.boolean({ summary: 'Fail, and write no output, if a warning says that the output may be wrong' }),
+  strict: Flags.boolean({
+    summary: 'Fail, and write no output, if a warning says that the output may be wrong',
+  }),
 };
 
 const NAMENODE = {

@@ -6,9 +6,8 @@ import {
   type FormatContext,
   type Warning,
 } from '@lisping/core';
-import { runReading } from '@lisping/driver';
 import { preview } from '@lisping/formats/preview';
-import { FileSystems, findFiles } from '@lisping/io';
+import { FileSystems, findFiles, runReading } from '@lisping/io';
 import { connector, inSession, settingsOf } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -31,13 +30,14 @@ export async function head(options: HeadOptions, io: CommandIO): Promise<Outcome
 }
 
 async function show(
-  { input, rows, recursive }: HeadOptions,
+  { input, rows, recursive, nameNode }: HeadOptions,
   fileSystems: FileSystems,
   io: CommandIO,
 ): Promise<Outcome> {
   const files = await findFiles(fileSystems, input, {
     recursive: recursive || 'partitions',
     onNotice: io.progress.note,
+    nameNode,
   });
   const file = files.find(({ size }) => size > 0) ?? files[0];
   if (file === undefined) {

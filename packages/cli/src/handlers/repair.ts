@@ -1,22 +1,22 @@
 // Implements `lisping repair`.
-import { describeRecovery, FileSystems, repairTable, type RepairFlags } from '@lisping/io';
+import { FileSystems, repairTable, type RepairOptions } from '@lisping/io';
 import { connector, inSession, settingsOf } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
-import { escapeControls } from '../render/terminal/escape.ts';
+import { formatRepair } from '../render/repair.ts';
 
 export async function repair(
   location: string,
-  flags: RepairFlags,
+  flags: RepairOptions,
   io: CommandIO,
 ): Promise<Outcome> {
   const onNotice = io.progress.note;
   const files = new FileSystems(connector(settingsOf(flags), onNotice));
   try {
-    const { table, recovery } = await inSession({ output: location }, () =>
+    const result = await inSession({ output: location }, () =>
       repairTable(files, location, { ...flags, onNotice }),
     );
-    return success({ table, recovery }, `${escapeControls(describeRecovery(recovery, table))}\n`);
+    return success({ ...result }, formatRepair(result));
   } finally {
     await files.close();
   }

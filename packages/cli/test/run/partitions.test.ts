@@ -46,7 +46,11 @@ test(
     expect(
       parseJson(await sandbox.lisping(...load('next.csv', '--overwrite', '--json'))),
     ).toMatchObject({
-      error: { hint: expect.stringMatching(/^Pass `--overwrite-partitions written`/) },
+      error: {
+        hint: expect.stringMatching(
+          /^To load one partition, name it: `--overwrite-partitions day=VALUE`/,
+        ),
+      },
     });
 
     const crash = { NODE_OPTIONS: `--require ${sandbox.file('crash.cjs')}` };

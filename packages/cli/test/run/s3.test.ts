@@ -108,8 +108,8 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     expect(await succeed('check', ...TABLE, '--no-types')).toMatchObject({ verdict: 'passed' });
   });
 
-  test('the next run undoes the commit of a killed client, and aborts its uploads', async () => {
-    await server.fetch('killed/day=mon/part-00000', { method: 'PUT', body: 'old' });
+  test('`repair` undoes the commit of a killed client, and lists its uploads', async () => {
+    await server.fetch('killed/day=mon/part-00000', { method: 'PUT', body: 'old,1' });
     const { env } = await startProxy(server, async ({ line }, forward) => {
       if (!/^POST .*day.*uploadId/.test(line)) return await forward();
       if (line.includes('mon')) await forward().then(() => client.process.kill('SIGKILL'));
@@ -122,8 +122,14 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     expect(parseJson(await lisping({}, 'head', 's3://lake/killed'))['error']).toMatchObject({
       hint: expect.stringContaining('\nlisping repair s3://lake/killed'),
     });
-    expect(await succeed('repair', 's3://lake/killed')).toMatchObject({ recovery: 'undone' });
-    expect(await treeOf(files, 's3://lake/killed')).toEqual({ 'day=mon/part-00000': 'old' });
+    const repaired = await succeed('repair', 's3://lake/killed');
+    expect(repaired).toMatchObject({
+      recovery: 'undone',
+      workspaces: [{ location: expect.stringContaining('/part-') }],
+    });
+    const [flag = ''] = /--delete-workspace=[^'"]+/.exec(JSON.stringify(repaired)) ?? [];
+    await succeed('repair', 's3://lake/killed', flag);
+    expect(await treeOf(files, 's3://lake/killed')).toEqual({ 'day=mon/part-00000': 'old,1' });
     expect(await outputOf('killed', ...load)).toEqual(PARTITIONED);
   });
 

@@ -24,7 +24,7 @@ const file = sandbox.file('job.ts');
 const valid = { input: 'in', output: 'out', resourceManager: 'http://127.0.0.1:1' };
 
 test.each([
-  [{ overwritePartitions: 'dynamic' }, 'must be "written" or "all"'],
+  [{ overwritePartitions: 'dynamic' }, 'must be "written", "all", or an array'],
   [{ output: undefined }, '"output" is required'],
   [{ resourceManager: 'rm:8088' }, '"resourceManager" must be http://HOST:PORT'],
   [{ resourceManager: 'http://rm:99999' }, '"resourceManager" must be http://HOST:PORT'],

@@ -92,11 +92,48 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
       for (const name of readdirSync(input)) {
         await hdfs.create(`${root}/logs/${name}`, readFileSync(join(input, name)));
       }
-      const earlier = `${root}/sessions-out/day=1999-12-31/part-00000.parquet`;
       await hdfs.mkdirs(`${root}/sessions-out`, '777');
-      await hdfs.create(earlier, Buffer.from('kept'));
       await expectSameResult('http', 'sessions', ['logs'], '--overwrite-partitions=written');
-      expect(await hdfs.status(earlier)).toMatchObject({ length: 4 });
+    },
+    JOB_TIMEOUT_MS,
+  );
+
+  test(
+    'merges into a named partition of a table that another program has written',
+    async () => {
+      const table = `${root}/theirs`;
+      await hdfs.mkdirs(table, '777');
+      for (const day of ['01', '02']) {
+        await hdfs.mkdirs(`${table}/day=${day}`, '777');
+        await hdfs.create(`${table}/day=${day}/data_0.csv`, Buffer.from('id,note\n1,kept\n'));
+      }
+      const merge = async (columns: string): Promise<Record<string, unknown>> => {
+        const program = `import { csv, read } from 'lisping';
+const format = csv({ header: true, schema: { day: 'int', ${columns} } });
+export default read('table', format).filter((row) => row.day === 1)
+  .map((row) => ({ ...row, id: 2 })).write(format, { partitionBy: ['day'] });`;
+        writeFileSync(sandbox.file('merge.mjs'), program);
+        const paths = ['--input', table, '--output', table, '--overwrite-partitions', 'day=1'];
+        const flags = ['--resource-manager', cluster.resourceManager, '--json'];
+        return parseJson(
+          await sandbox.lispingWithEnv(
+            environmentOf('http'),
+            'submit',
+            'merge.mjs',
+            ...paths,
+            ...flags,
+          ),
+        );
+      };
+      expect(await merge("id: 'int'")).toMatchObject({
+        error: { code: 'LISPING_E_TABLE_MISMATCH' },
+      });
+      expect(await merge("id: 'int', note: 'string'")).toMatchObject({
+        parts: [{ name: 'day=01/part-00000.csv', records: 1 }],
+        partitions: { replaced: 1, kept: 1 },
+      });
+      const left = [...(await hdfs.list(root)), ...(await hdfs.list(table))];
+      expect(left.filter(({ path }) => path.includes('.lisping-'))).toEqual([]);
     },
     JOB_TIMEOUT_MS,
   );

@@ -1,30 +1,16 @@
 // A daemon's data directory: its lock, and the file that says which node it belongs to.
 //
-// The lock is a Unix socket on which the owner listens. The kernel accepts connections to it for
-// exactly as long as the owner exists, even while it is stopped, so a lock is never stolen and never
-// outlives a crash. Each contender binds its own socket before it probes the others.
+// The lock is a Unix socket on which the owner listens, so it is never stolen and never outlives a
+// crash. Each contender creates its own socket before it probes the others.
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-} from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { errorCode, LispingError, parseJson, shellQuote } from '@lisping/core';
-import { withWriteErrors, writeError } from '@lisping/io';
+import { listenAt, probeSocket, removeQuietly, withWriteErrors, writeError } from '@lisping/io';
 import * as v from 'valibot';
 import { replaceFile, syncDirectory } from '../disk.ts';
 
 const LOCK = /^lock-(\d+)-[0-9a-f]{8}$/;
-/** A socket's path is limited to 103 bytes on macOS and 107 on Linux. */
-const SOCKET_PATH_BYTES_MAX = 103;
 
 /** A locked data directory. */
 export interface DataDirectory {
@@ -114,44 +100,27 @@ function makePrivate(path: string, given: string, own: readonly string[]): void 
 /** Returns the function that releases the lock. */
 async function lock(path: string, given: string): Promise<() => void> {
   const name = `lock-${process.pid}-${randomBytes(4).toString('hex')}`;
-  const server = createServer((socket) => socket.destroy()).unref();
+  const socket = await listenAt(join(path, name)).catch((error: unknown) => {
+    throw writeError(given, error);
+  });
   const release = (): void => {
-    server.close();
-    rmSync(join(path, name), { force: true });
+    socket.close();
+    removeQuietly(join(path, name));
   };
-  // Leave room for the longer process id of another contender.
-  const isTooLong = Buffer.byteLength(join(path, name)) + 8 > SOCKET_PATH_BYTES_MAX;
-  const shortPath = isTooLong ? `/tmp/lisping-${name}` : path;
   try {
-    if (isTooLong) symlinkSync(path, shortPath);
-    await once(server.listen(join(shortPath, name)), 'listening');
     for (const other of readdirSync(path)) {
       const pid = LOCK.exec(other)?.[1];
       if (pid === undefined || other === name) continue;
-      if (await isListening(join(shortPath, other))) {
+      const state = await probeSocket(join(path, other));
+      if (state === 'listening' || state === 'unknown') {
         const message = `The data directory ${given} is in use by process ${pid}`;
         throw new LispingError('LISPING_E_DATA_DIR_IN_USE', message);
       }
-      rmSync(join(path, other), { force: true });
+      removeQuietly(join(path, other));
     }
     return release;
   } catch (error) {
-    server.close(); // deletes the socket, if this process could create it
+    release();
     throw writeError(given, error);
-  } finally {
-    if (isTooLong) rmSync(shortPath, { force: true });
-  }
-}
-
-async function isListening(path: string): Promise<boolean> {
-  const socket = connect(path);
-  try {
-    await once(socket, 'connect');
-    return true;
-  } catch (error) {
-    // A stopped owner's backlog can be full, which gives EAGAIN.
-    return !['ECONNREFUSED', 'ENOENT'].includes(errorCode(error));
-  } finally {
-    socket.destroy();
   }
 }

@@ -255,8 +255,18 @@ export const ERRORS = {
   },
   LISPING_E_TABLE_FORMAT: {
     exit: 2,
-    title: 'The path is in a Delta Lake, Iceberg or Hudi table',
+    title: 'The path is in a table that has a transaction log',
     hint: "Export or load the data with the table's own tools. Lisping reads and writes only plain files.",
+  },
+  LISPING_E_TABLE_MISMATCH: {
+    exit: 2,
+    title: 'The output does not fit the table',
+    hint: 'Give the output the format and the schema that `lisping head TABLE` prints.',
+  },
+  LISPING_E_OTHER_PARTITION: {
+    exit: 1,
+    title: 'A row belongs to a partition that --overwrite-partitions does not name',
+    hint: 'Filter out the rows of other partitions, or write them to an output of their own.',
   },
   LISPING_E_OUTPUT_DELETED: {
     exit: 4,
@@ -267,6 +277,11 @@ export const ERRORS = {
     exit: 4,
     title: 'The output cannot be written',
     hint: "Check the directory's permissions and the disk. No partial output was left.",
+  },
+  LISPING_E_IO: {
+    exit: 4,
+    title: 'A system call failed',
+    hint: 'Check the disk, the permissions and the limit on open files, and run the command again.',
   },
   LISPING_E_DISK_FULL: {
     exit: 4,

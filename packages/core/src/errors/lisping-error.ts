@@ -45,6 +45,7 @@ export interface ErrorDetails {
   readonly record?: RecordRef | undefined;
   readonly printed?: string | undefined;
   readonly pass?: PassRef | undefined;
+  readonly lockId?: string | undefined;
   readonly cause?: unknown;
 }
 
@@ -64,6 +65,8 @@ export interface ErrorReport {
   readonly printed?: string;
   /** The pass that failed, if the program has several. */
   readonly pass?: PassRef;
+  /** For `LISPING_E_TABLE_LOCKED`: the id to pass to `lisping repair --take-over`. */
+  readonly lockId?: string;
 }
 
 /**
@@ -87,6 +90,8 @@ export class LispingError extends Error {
   readonly printed?: string;
   /** The pass that failed, if the program has several. */
   readonly pass?: PassRef;
+  /** For `LISPING_E_TABLE_LOCKED`: the id to pass to `lisping repair --take-over`. */
+  readonly lockId?: string;
 
   /** Without a hint in `details`, the code's default applies. */
   constructor(code: ErrorCode, message: string, details: ErrorDetails = {}) {
@@ -98,6 +103,7 @@ export class LispingError extends Error {
     if (details.record !== undefined) this.record = truncateRecord(details.record);
     if (details.printed !== undefined) this.printed = details.printed;
     if (details.pass !== undefined) this.pass = details.pass;
+    if (details.lockId !== undefined) this.lockId = details.lockId;
   }
 
   /** Rebuilds an error from the plain data of `toJSON`. */
@@ -138,6 +144,7 @@ export class LispingError extends Error {
       ...(this.record === undefined ? {} : { record: this.record }),
       ...(this.printed === undefined ? {} : { printed: this.printed }),
       ...(this.pass === undefined ? {} : { pass: this.pass }),
+      ...(this.lockId === undefined ? {} : { lockId: this.lockId }),
     };
   }
 }

@@ -8,7 +8,7 @@ import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
 import { asJob, isJob, type AnyJob, type Mapper, type Origin, type PassLinks } from './any-job.ts';
 import type { Context } from './context.ts';
 import type { FinalShuffle } from './output-parts.ts';
-import { isOutputFormat } from './output-format.ts';
+import { isOutputFormat, type FileSchema } from './output-format.ts';
 
 const PIPELINE: unique symbol = Symbol.for('lisping.pipeline') as never; // cast to unique
 
@@ -151,6 +151,7 @@ export interface PassOutline
   };
   /** The format of the files that the pass writes, also of those in an archive. */
   readonly fileFormat: FileFormatOutline;
+  readonly fileSchema: FileSchema;
   readonly hasReduce: boolean;
   readonly hasFinal: boolean;
   /** Each part is an archive of several files. */
@@ -266,11 +267,17 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
       sortsValues: job.sortValues,
     },
     fileFormat: outlineFileFormat(output),
+    fileSchema: fileSchemaOf(output),
     hasReduce: job.reduce !== null,
     hasFinal: job.final !== null,
     writesArchives: isOutputFormat(output) && output.archived !== undefined,
     header: isOutputFormat(output) && !output.archived ? output.openOutput().header : '',
   };
+}
+
+function fileSchemaOf(output: AnyJob['output']): FileSchema {
+  const format = isOutputFormat(output) ? (output.archived ?? output) : undefined;
+  return format?.fileSchema ?? { format: 'text' };
 }
 
 function outlineFileFormat(output: AnyJob['output']): FileFormatOutline {

@@ -24,6 +24,26 @@ export interface PartFormatter {
   footer?(): string | Uint8Array;
 }
 
+/** The name of each column, in order, with its type as a schema declares it. */
+export type DeclaredColumns = readonly (readonly [name: string, declaration: unknown])[];
+
+/**
+ * What the files of an output hold, as plain data, so that a load can be compared with its table. `columns`
+ * is null if only the rows show them. `text` stands for any format that Lisping knows nothing about.
+ */
+export type FileSchema =
+  | { readonly format: 'text' }
+  | { readonly format: 'parquet'; readonly columns: DeclaredColumns }
+  | { readonly format: 'jsonLines'; readonly columns: DeclaredColumns | null }
+  | {
+      readonly format: 'csv';
+      readonly columns: DeclaredColumns | null;
+      readonly hasHeader: boolean;
+      readonly delimiter: string;
+      /** The spellings of null. */
+      readonly nulls: readonly string[];
+    };
+
 /**
  * Writes a job's output as something other than `key TAB value` lines.
  *
@@ -37,6 +57,8 @@ export interface OutputFormat<R = unknown> {
   openOutput(): PartFormatter;
   /** @internal The name of a built-in format. */
   readonly builtIn?: string;
+  /** @internal Present for a built-in format of tables. */
+  readonly fileSchema?: FileSchema;
   /** @internal The delimiter of CSV. */
   readonly delimiter?: string;
   /** @internal For a format with a schema: returns one that leaves out these columns. */

@@ -22,7 +22,7 @@ import {
   type PassResult,
 } from '@lisping/driver';
 import { inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
-import { splitFiles, type FileRef } from '@lisping/io';
+import { DEFAULT_NAMING, splitFiles, type FileRef } from '@lisping/io';
 import { expect } from 'vitest';
 
 /** The choices of an engine, on which no output may depend. */
@@ -192,6 +192,7 @@ export async function runInMemory(
   await commitOutputs(outputs!, {
     files,
     committer: {
+      namingOf: () => DEFAULT_NAMING,
       async commitTask(written) {
         for (const { name, content } of written) {
           const data = new Bytes();

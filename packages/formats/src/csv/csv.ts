@@ -1,6 +1,12 @@
 // The CSV format. A quoted field can contain a line break, so a file is not splittable unless
 // the job rules that out.
-import type { FormatContext, InputFormat, OutputFormat } from '@lisping/core';
+import type {
+  DeclaredColumns,
+  FileSchema,
+  FormatContext,
+  InputFormat,
+  OutputFormat,
+} from '@lisping/core';
 import { afterHeader, csvHeaderLength } from './header.ts';
 import { readCsvLines, type CsvLineReader } from './line-reader.ts';
 import { openCsvLines } from './line-split.ts';
@@ -18,6 +24,7 @@ import { hasPairedQuotes, scanSplits } from './scan-splits.ts';
 import { optionError } from '../options.ts';
 import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
 import { tableOf, type Schema, type SchemaOptions, type Table } from '../schema/schema.ts';
+import { declareColumns } from '../types/declaration.ts';
 import { openCsvOutput } from './writer.ts';
 import { lineFormat } from '../lines/line-format.ts';
 import { textFormat } from '../text/text-format.ts';
@@ -86,6 +93,7 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
       (written) => ({
         builtIn: 'csv',
         delimiter: checked.delimiter,
+        fileSchema: fileSchemaOf(options, declareColumns(written.columns)),
         openOutput: () => openCsvOutput(options, written),
       }),
       options,
@@ -94,6 +102,7 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
   const output: OutputFormat = {
     builtIn: 'csv',
     delimiter: checked.delimiter,
+    fileSchema: fileSchemaOf(options, checked.columns?.map((name) => [name, 'string?']) ?? null),
     openOutput: () => openCsvOutput(options),
   };
   // Input takes the column names either from the header or from `columns`.
@@ -104,6 +113,11 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
     table: { ...UNTYPED_TEXT_TABLE, mayHaveNonRows },
     ...output,
   };
+}
+
+function fileSchemaOf(options: CsvOptions, columns: DeclaredColumns | null): FileSchema {
+  const { header = false, delimiter = ',', nulls = [''] } = options;
+  return { format: 'csv', columns, hasHeader: header, delimiter, nulls };
 }
 
 /** A guess would either read a header as a row, or lose the first row. */

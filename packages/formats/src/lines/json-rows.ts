@@ -26,6 +26,7 @@ import { copyOfConstant } from '../schema/vectors.ts';
 import { createValuesOf, type Encoder, type OutputColumns } from '../schema/write-row.ts';
 import { childrenOf, type Field, type ScalarType } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
+import { declareColumns } from '../types/declaration.ts';
 import { numericValueOf } from '../types/numbers.ts';
 import { membersOf, Numeral, parseExactly } from './json-numerals.ts';
 
@@ -151,7 +152,11 @@ export function createJsonRowReader(
 /** Without a schema, a line is the key, or `[key, value]` if there is a value. */
 export function jsonOutput(output: OutputColumns | null): OutputFormat {
   const format = output === null ? untypedLine : createTypedLine(output);
-  return { builtIn: 'jsonLines', openOutput: () => ({ header: '', format }) };
+  const fileSchema = {
+    format: 'jsonLines',
+    columns: output && declareColumns(output.columns),
+  } as const;
+  return { builtIn: 'jsonLines', fileSchema, openOutput: () => ({ header: '', format }) };
 }
 
 function untypedLine(key: unknown, value: unknown): string {

@@ -1,4 +1,4 @@
-// Describes the columns of a Parquet file from its footer, for `lisping head`.
+// Describes the columns of a Parquet file from its footer, for `lisping head` and for the check of a load.
 import type { Reading } from '@lisping/core';
 import type { ColumnMetaData, SchemaElement, SchemaTree } from 'hyparquet';
 import {
@@ -107,7 +107,7 @@ function describeShape(node: SchemaTree, evidence: Evidence): Describe {
   }
 }
 
-function describeLeaf(element: SchemaElement, statistics: readonly Statistics[]): Describe {
+export function describeLeaf(element: SchemaElement, statistics: readonly Statistics[]): Describe {
   const { logical_type: logical, type } = element;
   const kind =
     logical?.type === 'INTEGER' && logical.isSigned ? `INT_${logical.bitWidth}` : kindOf(element);

@@ -2,6 +2,7 @@
 import {
   compressionOf,
   LispingError,
+  type ByteRange,
   type FormatContext,
   type InputFile,
   type InputFormat,
@@ -21,19 +22,55 @@ const ENOUGH = new LispingError('LISPING_E_INTERRUPTED', 'Enough records were re
 /** Returns `max` records, or only `min` or more if they are large. */
 export function* firstRecords<R>(
   format: InputFormat<R>,
-  { path, size, basePath }: InputFile,
+  file: InputFile,
   { min, max, chunkBytes = CHUNK_BYTES }: { min: number; max: number; chunkBytes?: number },
   warn: FormatContext['warn'],
 ): Reading<R[]> {
   const records: R[] = [];
-  let [bytesRead, bytesAtRecord] = [0, 0];
+  let bytesRead = 0;
+  let bytesAtRecord = 0;
+  yield* visitRecords(format, file, {
+    chunkBytes,
+    warn,
+    onRecord(record) {
+      bytesAtRecord = bytesRead;
+      return records.push(record) < max;
+    },
+    beforeRead({ length }, isBlock) {
+      if (bytesRead > SAMPLE_BYTES && records.length >= min) return false;
+      if (!isBlock && bytesRead - bytesAtRecord > RECORD_BYTES_MAX) {
+        const message = `A record in ${file.path} exceeds 16 MiB`;
+        const hint = 'If it is one document, read it with wholeFiles().';
+        throw new LispingError('LISPING_E_RECORD', message, { hint });
+      }
+      bytesRead += length;
+      return true;
+    },
+  });
+  return records;
+}
+
+/** Each function returns whether to go on. */
+interface RecordVisitor<R> extends Pick<FormatContext, 'warn'> {
+  readonly chunkBytes: number;
+  onRecord(record: R): boolean;
+  /** `isBlock` means that the format has asked for the range. */
+  beforeRead?(range: ByteRange, isBlock: boolean): boolean;
+}
+
+/** Decompresses and parses a file from its start, until it ends or the visitor has seen enough. */
+export function* visitRecords<R>(
+  format: InputFormat<R>,
+  { path, size, basePath }: InputFile,
+  visitor: RecordVisitor<R>,
+): Reading<void> {
+  const { chunkBytes, warn } = visitor;
   const compression = compressionOf(path);
   const length = compression === null ? size : Infinity;
   const inner = format.open(
     { file: path, fileSize: length, start: 0, length },
     (record) => {
-      bytesAtRecord = bytesRead;
-      if (records.push(record) >= max) throw ENOUGH;
+      if (!visitor.onRecord(record)) throw ENOUGH;
     },
     { decode: createDecoder(), basePath, count() {}, warn },
   );
@@ -43,17 +80,11 @@ export function* firstRecords<R>(
       const next = start < size ? { start, length: Math.min(chunkBytes, size - start) } : null;
       const range = parser.nextRange ? parser.nextRange() : next;
       if (range === null) break;
-      if (bytesRead > SAMPLE_BYTES && records.length >= min) return records;
-      if (!parser.nextRange && bytesRead - bytesAtRecord > RECORD_BYTES_MAX) {
-        const hint = 'If it is one document, read it with wholeFiles().';
-        throw new LispingError('LISPING_E_RECORD', `A record in ${path} exceeds 16 MiB`, { hint });
-      }
-      bytesRead += range.length;
+      if (visitor.beforeRead?.(range, parser.nextRange !== undefined) === false) return;
       if (!parser.write(yield range)) break;
     }
     parser.end();
   } catch (error) {
     if (error !== ENOUGH) throw error;
   }
-  return records;
 }

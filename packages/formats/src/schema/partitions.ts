@@ -108,6 +108,12 @@ export function normalizePartitionName(
   return nameOf(column, field ? typedText(field.type, typed, column) : untypedText(typed));
 }
 
+/** Returns whether a directory's value can be read as the declared type of its column, if it has one. */
+export function fitsPartitionColumn(value: string | null, column: PartitionColumn): boolean {
+  const field = fieldOf(column);
+  return value === null || field === undefined || field.type.fromText(value) !== undefined;
+}
+
 /** Reads text as the first type that it could have. */
 export function parseAsAnyType(text: string): unknown {
   return BIGINT.fromText(text) ?? NUMBER.fromText(text) ?? DATE.fromText(text);

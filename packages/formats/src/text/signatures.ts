@@ -104,8 +104,14 @@ const ENCODINGS: readonly (readonly [pattern: RegExp, encoding: string])[] = [
 
 /** Whether `assertText` accepts this start of a file as UTF-8. */
 export function looksLikeUtf8(head: string): boolean {
-  const isBinary = BINARY.some(([pattern]) => pattern.test(head));
-  return !isBinary && (encodingOf(head) ?? 'utf-8') === 'utf-8';
+  return describeNonText(head) === undefined;
+}
+
+/** Says what a file is if it is not text in UTF-8, as in `an ORC file`. `head` is its start, as Latin-1. */
+export function describeNonText(head: string): string | undefined {
+  const encoding = encodingOf(head) ?? 'utf-8';
+  const [, binary] = BINARY.find(([pattern]) => pattern.test(head)) ?? [];
+  return binary ?? (encoding === 'utf-8' ? undefined : `${encoding.toUpperCase()} text`);
 }
 
 function encodingOf(head: string): string | undefined {

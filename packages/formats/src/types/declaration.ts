@@ -1,5 +1,5 @@
 // How a schema declares a type. A declaration is plain data, so `lisping head --json` can print it.
-import type { Decimal } from '@lisping/core';
+import type { Decimal, DeclaredColumns } from '@lisping/core';
 import type { ColumnType, Field, ScalarType } from './column-type.ts';
 import { decimalType, isValidDecimalType } from './decimal.ts';
 import { BIGINT, BOOLEAN, FLOAT32, INT, INT32, NUMBER } from './numbers.ts';
@@ -159,6 +159,28 @@ export function parseColumn(
     return required({ kind: 'map', name: 'map', key, value: child(third, 'value') });
   };
   return parse(declaration, column, column, 0);
+}
+
+/** Returns the declarations from which `parseColumn` gives these columns. */
+export function declareColumns(columns: readonly Field[]): DeclaredColumns {
+  return columns.map((column) => [column.name, declareField(column)]);
+}
+
+function declareField({ type, isNullable }: Field): Declaration {
+  return orNull(declareType(type), isNullable);
+}
+
+function declareType(type: ColumnType): Declaration {
+  switch (type.kind) {
+    case 'scalar':
+      return type.name as ScalarName;
+    case 'list':
+      return [declareField(type.item)];
+    case 'map':
+      return mapOf(declareField(type.key), declareField(type.value));
+    case 'struct':
+      return Object.fromEntries(type.fields.map((field) => [field.name, declareField(field)]));
+  }
 }
 
 /** Returns the declaration, allowing null if `isNullable`. */

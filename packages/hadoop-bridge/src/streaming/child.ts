@@ -113,7 +113,7 @@ async function connectToHdfs() {
   if (settings.hdfs === undefined) return undefined;
   const access = (await import(HDFS_ACCESS_URL.href)) as typeof HdfsAccess; // built by bundleHdfsAccess
   const options = { hdfs: settings.hdfs, tokenFile: environment.tokenFile };
-  const { compress, s3Output } = settings;
+  const { compress, naming, s3Output } = settings;
   return {
     async openSplit(): Promise<MapChild['direct']> {
       const line = readManifestLine(readStream(inputFd));
@@ -123,6 +123,7 @@ async function connectToHdfs() {
       access.uploadPart(options, {
         ...part,
         compress,
+        naming,
         s3Output,
         path: PART_PATH,
         directory: environment.outputDirectory,

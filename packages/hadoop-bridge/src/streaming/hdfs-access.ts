@@ -27,6 +27,7 @@ import {
   splitOrigin,
   type FileChannel,
   type SplitFilesOptions,
+  type PartNaming,
 } from '@lisping/io';
 import type { S3FileSystem } from '@lisping/s3';
 import { S3_SECRET_NAME, type HdfsSettings } from './plan.ts';
@@ -87,6 +88,7 @@ interface Upload {
   readonly task: number;
   readonly writesArchives: boolean;
   readonly compress: 'gzip' | undefined;
+  readonly naming: PartNaming;
   /** The URL of the attempt's directory, whose content Hadoop commits. It does not exist yet. */
   readonly directory: string;
   /** If set, the files go there, and `directory` gets their pending uploads as JSON (ADR 52). */
@@ -95,11 +97,12 @@ interface Upload {
 }
 
 export async function uploadPart(options: AccessOptions, upload: Upload): Promise<void> {
-  const { path, task, writesArchives, compress, s3Output, onProgress } = upload;
+  const { path, task, writesArchives, compress, naming, s3Output, onProgress } = upload;
   const hdfs: Hdfs = webHdfs(clientOptions(options));
   await storePart(localFile(path, path), task, {
     writesArchives,
     compress,
+    naming,
     s3:
       s3Output === undefined
         ? null

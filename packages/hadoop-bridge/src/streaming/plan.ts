@@ -2,6 +2,7 @@
 // `lisping run`. The submitter adds paths, names and resources.
 import { jobEnvironment, NODE_MAJOR, type JobEnvironment } from '@lisping/bundle/environment';
 import { assert, type InputFile, type PassOutline } from '@lisping/core';
+import { DEFAULT_NAMING, type PartNaming } from '@lisping/io';
 import { REPORTER_PREFIX } from './reporter.ts';
 import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from './wire-format.ts';
 
@@ -39,6 +40,8 @@ export interface ChildSettings {
   /** The tasks that write output upload it themselves. */
   readonly writesFiles: boolean;
   readonly compress?: 'gzip' | undefined;
+  /** How they name those files. */
+  readonly naming: PartNaming;
   /** The directory in S3 to which they upload it, if it is not Hadoop's own. */
   readonly s3Output?: string | undefined;
   /** Present if tasks read a manifest or write files. */
@@ -56,7 +59,7 @@ export interface ChildSettings {
 }
 
 export interface StreamingOptions extends Partial<
-  Pick<ChildSettings, 'aliases' | 'writesFiles' | 'compress' | 's3Output' | 'hdfs'>
+  Pick<ChildSettings, 'aliases' | 'writesFiles' | 'compress' | 'naming' | 's3Output' | 'hdfs'>
 > {
   readonly outline: Pick<PassOutline, 'inputs' | 'shuffle' | 'hasReduce'>;
   /** 0 for a map-only job. It must be 0 if the job has no `reduce`. */
@@ -114,6 +117,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
     pairs,
     writesFiles,
     compress,
+    naming: options.naming ?? DEFAULT_NAMING,
     s3Output,
     hdfs,
     parameters,

@@ -6,12 +6,14 @@ import {
   type Content,
   type FileRef,
   type OutputFile,
+  type PartNaming,
 } from '@lisping/io';
 import type { S3FileSystem } from '@lisping/s3';
 
 export interface PartDestination {
   readonly writesArchives: boolean;
   readonly compress: 'gzip' | undefined;
+  readonly naming: PartNaming;
   /** Creates a file in HDFS. `name` is relative to the directory of the pass. */
   readonly create: (name: string, content: Content) => Promise<void>;
   /** If set, the files go there, and HDFS gets their pending uploads as JSON (ADR 52). */
@@ -23,7 +25,7 @@ export interface PartDestination {
 export async function storePart(
   file: FileRef,
   task: number,
-  { writesArchives, compress, create, s3, signal }: PartDestination,
+  { writesArchives, compress, naming, create, s3, signal }: PartDestination,
 ): Promise<void> {
   const commitTask = async (files: readonly OutputFile[]): Promise<void> => {
     for (const { name, content } of files) {
@@ -35,7 +37,7 @@ export async function storePart(
   const part = { file, summary: { records: 0, sha256: '' } };
   await commitPart({ directory: '', writesArchives }, part, task, {
     files: localFileSystem,
-    committer: { commitTask },
+    committer: { commitTask, namingOf: () => naming },
     compress,
     signal,
   });

@@ -1,9 +1,10 @@
 // Runs the small passes of a dataset on the client, and stores their parts as Hadoop would (ADR 69).
 import { assert, isLispingError, LispingError, withMemoryRemedy } from '@lisping/core';
 import { CallerWatch, type Engine, type PassPlan } from '@lisping/driver';
-import { childOf, inParallel, type FileSystem } from '@lisping/io';
+import { childOf, DEFAULT_NAMING, inParallel, type FileSystem } from '@lisping/io';
 import { storePart, type PartDestination } from '../streaming/store-part.ts';
 import { MORE_MEMORY } from './diagnose/symptoms.ts';
+import type { JobOutput } from './output/job-output.ts';
 import type { ClientRunner, PassOutcome, PassRequest } from './pass-runner.ts';
 
 const CONCURRENCY = 4;
@@ -17,6 +18,7 @@ interface ClientOptions {
   /** Creates the target of a pass, which may write no file. */
   readonly createDirectory: (location: string) => Promise<void>;
   readonly compress: 'gzip' | undefined;
+  readonly namingOf: JobOutput['namingOf'];
   /** The output of the run, if it is in S3. */
   readonly s3: PartDestination['s3'];
   readonly stop: AbortSignal;
@@ -62,11 +64,12 @@ export class ClientPasses implements ClientRunner {
   }
 
   #destinationOf({ directory, writesArchives }: PassPlan, target: string): PartDestination {
-    const { files, compress, s3, stop } = this.#options;
+    const { files, compress, namingOf, s3, stop } = this.#options;
     const isOutput = directory !== null;
     return {
       writesArchives,
       compress: isOutput ? compress : undefined,
+      naming: isOutput ? namingOf(directory) : DEFAULT_NAMING,
       create: (name, content) => files.create(childOf(target, name), content),
       s3: isOutput && s3 !== null ? { ...s3, directory: childOf(s3.directory, directory) } : null,
       signal: stop,

@@ -5,6 +5,7 @@ import type { FileSystems } from '@lisping/io';
 import type { S3FileSystem } from '@lisping/s3';
 import type { PathContext } from './hdfs-location.ts';
 import type { Launcher } from './launcher.ts';
+import type { OpenRequest } from './resume/open-run.ts';
 import type { CommandRoute, HttpRoute } from './route.ts';
 
 /** The cluster of a submission, and what it is to run. */
@@ -15,6 +16,7 @@ export interface Context {
   readonly fileSystems: FileSystems;
   /** Creates a directory in HDFS under the cluster's umask, which WebHDFS itself ignores. */
   readonly createDirectory: (location: string) => Promise<void>;
+  readonly createWorkspace: OpenRequest['createWorkspace'];
   readonly home: PathContext;
   readonly program: Program;
   /** An absolute HDFS path. For an output in S3, it is an unused one beside the directories of runs. */

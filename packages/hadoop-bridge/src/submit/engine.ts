@@ -6,7 +6,14 @@ import {
   slicesOf,
   type InputFile,
 } from '@lisping/core';
-import { escapeName, inParallel, isS3, splitOrigin, type FileSystems } from '@lisping/io';
+import {
+  DEFAULT_NAMING,
+  escapeName,
+  inParallel,
+  isS3,
+  splitOrigin,
+  type FileSystems,
+} from '@lisping/io';
 import type { PortableBundle } from '@lisping/bundle';
 import { isSource, jobNameOf, type OnProgress, type PassPlan, type Program } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
@@ -28,7 +35,7 @@ import type { Launcher, RunningPass } from './launcher.ts';
 import type { TaskMemory } from './memory.ts';
 import { SHIPPED_NODE } from './node-archive.ts';
 import { checkRecordsRead, jobCounters, type HadoopCounter } from './output/counters.ts';
-import type { JobProgress } from './output/job-output.ts';
+import type { JobOutput, JobProgress } from './output/job-output.ts';
 import type { PassOutcome, PassRequest, YarnRunner } from './pass-runner.ts';
 import { prepareSideFiles } from './side-files.ts';
 import type { CacheEntry, StreamingInput, StreamingJob } from './streaming-job.ts';
@@ -54,6 +61,7 @@ export interface EngineOptions {
   /** A hidden directory for temporary files, which need not exist. */
   readonly work: string;
   readonly compress: 'gzip' | undefined;
+  readonly namingOf: JobOutput['namingOf'];
   readonly queue: string | null;
   readonly properties: Properties;
   readonly memory: TaskMemory;
@@ -167,9 +175,11 @@ export class HadoopEngine implements YarnRunner {
     const s3Root = directory === null ? undefined : this.#options.s3Output;
     const s3Output = s3Root && [s3Root, directory].filter(Boolean).join('/');
     const inS3 = [s3Output ?? '', ...plan.files.map(({ location }) => location)].filter(isS3);
-    // Hadoop names a part after its own number for the task.
+    const naming = directory === null ? DEFAULT_NAMING : this.#options.namingOf(directory);
+    // Hadoop names a part after its own number for the task, and adds no suffix for a format.
     const writesFiles =
       writesArchives ||
+      naming.suffix !== '' ||
       s3Output !== undefined ||
       (manifest !== null && reduces === 0 && !launcher.keepsTaskOrder);
     const usesHdfs = manifest !== null || writesFiles;
@@ -191,6 +201,7 @@ export class HadoopEngine implements YarnRunner {
       environment,
       node: { map: nodeWith(memory.nodeHeapMb.map), reduce: nodeWith(memory.nodeHeapMb.reduce) },
       writesFiles,
+      naming,
       s3Output,
       ...(usesHdfs && { hdfs: this.#options.taskHdfs }),
     });

@@ -1,7 +1,13 @@
 // Checks before the upload for the problems that Hadoop would report only after it. The checks run
 // concurrently, and a failure is reported in the order in which they are listed.
 import { splitPathList, LispingError } from '@lisping/core';
-import { ambiguousPathError, isS3, localFileSystem, OutputCommitter } from '@lisping/io';
+import {
+  ambiguousPathError,
+  isS3,
+  localFileSystem,
+  OutputCommitter,
+  type LockOptions,
+} from '@lisping/io';
 import { reducesOf, resolveInputs, validateInputs, type ResolvedInputs } from '@lisping/driver';
 import {
   createWriteProbe,
@@ -51,7 +57,7 @@ export async function openFetch(fetch: string | null): Promise<OutputCommitter |
 export async function checkCluster(
   { route, launcher, hdfs, fileSystems, home, program, output }: Context,
   options: SubmitOptions,
-  onNotice: (message: string) => void,
+  waiting: Pick<LockOptions, 'onNotice' | 'signal'>,
 ): Promise<ResolvedInputs> {
   const { user, nameNodes } = route;
   const reduces = options.parts ?? Math.max(...reducesOf(program.passes, options.reduces));
@@ -72,7 +78,14 @@ export async function checkCluster(
       checkOutput({ probe, output, staging, reduces }),
       resolveInputs(
         program,
-        { ...options, command: 'submit', locate, outputLocation, onNotice },
+        {
+          ...options,
+          ...waiting,
+          command: 'submit',
+          locate,
+          outputLocation,
+          nameNode: nameNodes.join(),
+        },
         fileSystems,
       ),
       launcher.check(options.queue),

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { graph, job, LispingError, partName, type Counters } from '@lisping/core';
 import { programOf, resolveInputs, runPasses, type Engine, type PassPlan } from '@lisping/driver';
-import { directoryStaging, FileSystems, localFile } from '@lisping/io';
+import { DEFAULT_NAMING, directoryStaging, FileSystems, localFile } from '@lisping/io';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ClientPasses } from './client-passes.ts';
 import type { YarnRunner } from './pass-runner.ts';
@@ -94,9 +94,9 @@ async function submit(submission: Submission = {}) {
   const described = { program: 'a', flags: {}, parameters: { day: '1' }, variables: {}, inputs };
   const request: OpenRequest = {
     files,
-    createDirectory,
+    createWorkspace: async (_near, name) => join(root, name),
     output: join(root, 'out'),
-    parents: [root],
+    near: join(root, 'out'),
     isShared: false,
     resume: false,
     resumeCommand: 'lisping submit job.ts --resume',
@@ -127,6 +127,7 @@ async function submit(submission: Submission = {}) {
     files,
     createDirectory,
     compress: undefined,
+    namingOf: () => DEFAULT_NAMING,
     s3: null,
     stop,
   });

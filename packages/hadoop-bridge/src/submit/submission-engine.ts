@@ -9,7 +9,15 @@ import {
   type PassResult,
   type Program,
 } from '@lisping/driver';
-import { childOf, escapeName, findFiles, splitOrigin, type FileSystems } from '@lisping/io';
+import {
+  assertUnchanged,
+  childOf,
+  escapeName,
+  findFiles,
+  isS3,
+  splitOrigin,
+  type FileSystems,
+} from '@lisping/io';
 import { belongsOnClient } from './client-passes.ts';
 import { ignoreFileErrors } from './output/directory.ts';
 import { assertPartCount, type WrittenOutput } from './output/parts.ts';
@@ -123,6 +131,13 @@ export class SubmissionEngine implements Engine {
   /** The log has the result before the driver discards the input of the pass. */
   async #finish(plan: PassPlan, target: string, outcome: PassOutcome): Promise<FinishedStep> {
     const { files, log } = this.#options;
+    // Hadoop opens a file by its path, and would not notice that a commit has replaced it.
+    const isOfRun = ({ input }: PassPlan['files'][number]): boolean =>
+      plan.inputs[input]?.origin?.input !== undefined;
+    await assertUnchanged(
+      files,
+      plan.files.filter((file) => isOfRun(file) && !isS3(file.location)),
+    );
     const isIntermediate = plan.directory === null;
     const parts = isIntermediate ? await findFiles(files, escapeLocation(target)) : [];
     if (isIntermediate) assertPartCount(splitOrigin(target)[1], parts.length, partCountOf(plan));

@@ -16,7 +16,6 @@ import {
   type WarningCode,
 } from '@lisping/core';
 import {
-  allFilesOf,
   outputLayouts,
   runPasses,
   stepsMax,
@@ -27,11 +26,11 @@ import {
   type RunSummary,
 } from '@lisping/driver';
 import {
+  createWorkspace,
   defaultAuthority,
   hdfsFileSystem,
   localConfiguration,
   nameNodeUrls,
-  parentOf,
   temporaryPathIn,
   webHdfs,
   type Hdfs,
@@ -39,7 +38,8 @@ import {
 import {
   FileSystems,
   isS3,
-  overwriteModeOf,
+  keepsPartitions,
+  overwriteRulesOf,
   splitOrigin,
   type PartitionChanges,
 } from '@lisping/io';
@@ -77,6 +77,8 @@ const FINAL_ERRORS: readonly ErrorCode[] = [
   'LISPING_E_STRICT',
   'LISPING_E_ITERATIONS',
   'LISPING_E_INPUT_CHANGED',
+  'LISPING_E_OTHER_PARTITION',
+  'LISPING_E_TABLE_MISMATCH',
 ];
 
 const KEPT_NOTE =
@@ -190,7 +192,10 @@ class Submitter {
       const opened = await this.#openOutput(context).catch((error: unknown) => {
         throw this.#options.resume === true ? withSinglePassHint(error) : error;
       });
-      const inputs = await checkCluster(context, this.#options, this.#onNote);
+      const inputs = await checkCluster(context, this.#options, {
+        onNotice: this.#onNote,
+        signal: stop,
+      });
       for (const { message } of inputs.warnings ?? []) this.#onNote(message);
       const { summary, passes, parts, partitions } = await this.#runPasses(context, opened, inputs);
       this.#hasSucceeded = true;
@@ -270,14 +275,15 @@ class Submitter {
     ));
     const bucket = isS3(given) ? await connectToS3(splitOrigin(given)[0]) : null;
     const launcher = createLauncher(route, { hdfs, hdfsOptions });
-    const umask = route.configuration.get('fs.permissions.umask-mode');
+    const permission = permissionFromUmask(route.configuration.get('fs.permissions.umask-mode'));
     return {
       route,
       launcher,
       hdfs,
       fileSystems,
-      createDirectory: (location) =>
-        hdfs.mkdirs(splitOrigin(location)[1], permissionFromUmask(umask)),
+      createDirectory: (location) => hdfs.mkdirs(splitOrigin(location)[1], permission),
+      createWorkspace: async (near, name) =>
+        CLUSTER + (await createWorkspace(hdfs, splitOrigin(near)[1], name, permission)),
       home,
       output,
       bucket,
@@ -289,15 +295,15 @@ class Submitter {
   async #openOutput(context: Context): Promise<OpenOutput> {
     const { route, launcher, hdfs, fileSystems: files, output, bucket } = context;
     const options = {
-      mode: overwriteModeOf(this.#options),
+      ...overwriteRulesOf(this.#options),
+      compress: this.#options.compress,
       nameNode: route.nameNodes.join(),
       onNotice: this.#onNote,
       signal: this.#stop.signal,
     };
     if (bucket !== null) {
       const location = this.#options.output;
-      const runParent = CLUSTER + parentOf(output);
-      return await openS3Output({ bucket, files, location, runParent }, options);
+      return await openS3Output({ bucket, files, location, runsNear: CLUSTER + output }, options);
     }
     const { configuration } = route;
     const launcherCreatesOutput = launcher.createsOutput;
@@ -341,7 +347,13 @@ class Submitter {
       this.#hasSucceeded = output.isInPlace;
       const { outputs, places } = engine;
       const passes = summary.passes.map((pass, step) => ({ ...pass, ...places[step]! }));
-      const parts = await findParts(fileSystems, CLUSTER + output.directory, outputs, compress);
+      const parts = await findParts(
+        fileSystems,
+        CLUSTER + output.directory,
+        outputs,
+        compress,
+        output.namingOf,
+      );
       return { summary, passes, ...(await output.commit(parts)) };
     } catch (error) {
       throw await this.#keepOrAbort(error);
@@ -354,27 +366,28 @@ class Submitter {
 
   /** Resumes or creates the directory of the run, unless Hadoop can commit its only pass in place. */
   async #setUpOutput(
-    { route, fileSystems, createDirectory, program, output, bucket }: Context,
+    context: Context,
     opened: OpenOutput,
     { inputs, reduces, parts, splitBytes, parameters, environment }: RunRequest,
     memory: TaskMemory,
   ): Promise<JobOutput> {
+    const { route, fileSystems, program, output, bucket } = context;
     const { bundle, compress, resume = false, resumeCommand } = this.#options;
-    const isShared = overwriteModeOf(this.#options) === 'written';
+    const isShared = keepsPartitions(overwriteRulesOf(this.#options).mode);
     const flags = {
       '--reduces': reduces,
       '--parts': parts,
       '--split-bytes': splitBytes,
       '--compress': compress,
       '--no-optimize': !program.passes.some(isOptimized),
-      '--overwrite-partitions': isShared,
+      '--overwrite-partitions': isShared && String(this.#options.overwritePartitions),
     };
     const variables = environment.passed;
     const request = {
       files: fileSystems,
-      createDirectory,
+      createWorkspace: context.createWorkspace,
       output: bucket === null ? CLUSTER + output : this.#options.output,
-      parents: opened.runParents,
+      near: opened.runsNear,
       isShared,
       identity: identityOf({ program: bundle.hash, flags, parameters, variables, inputs }),
       taskMemoryBytes: dataBytesOfTask(memory),
@@ -390,10 +403,7 @@ class Submitter {
     if (inPlace !== null) return inPlace;
     const log = resumed ?? (await createRun(request));
     this.#run = { log, commands: request };
-    return await opened.setUp(
-      { layouts, inputs: allFilesOf(inputs), skipped: inputs.skipped },
-      log,
-    );
+    return await opened.setUp({ layouts, input: inputs.asRunInput }, log);
   }
 
   #createEngine(context: Context, { output, inputs, memory, node }: EngineSetup): SubmissionEngine {
@@ -411,6 +421,7 @@ class Submitter {
       marksSuccess: output.isInPlace,
       work: output.work,
       compress,
+      namingOf: output.namingOf,
       properties: {
         ...mapOutputCompression([localConfiguration(environment), route.configuration]),
         ...this.#options.properties,
@@ -442,7 +453,7 @@ class Submitter {
 
   #createClient(
     { fileSystems, createDirectory, bucket }: Context,
-    { s3Output, isInPlace }: JobOutput,
+    { s3Output, isInPlace, namingOf }: JobOutput,
     memory: TaskMemory,
   ): SubmissionEngineOptions['client'] {
     const { local, compress } = this.#options;
@@ -454,6 +465,7 @@ class Submitter {
       files: fileSystems,
       createDirectory,
       compress,
+      namingOf,
       s3: bucket === null || s3Output === undefined ? null : { bucket, directory: s3Output },
       stop,
     });

@@ -1,27 +1,43 @@
 // Expands input paths and globs on any file system.
+import { posix } from 'node:path';
 import { errorCode, isLispingError, isUrl, LispingError, splitPathList } from '@lisping/core';
+import { inputChangedError } from '../errors.ts';
 import { fileAt, type FileRef, type FileSystem, type Listing } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';
 import { canonical, isS3, splitOrigin } from '../location.ts';
+import type { LockOptions } from '../output/lock.ts';
+import { retryAfterCommits, waitForCommit } from '../output/recovery.ts';
 import { FileTree } from './file-tree.ts';
 import { ListingCache, type OnNotice } from './listing-cache.ts';
 import { assertReadable } from './readable.ts';
-import { isPattern, normalizePath, walkInput, type WalkOptions, walkPattern } from './walk.ts';
+import {
+  isHidden,
+  isPattern,
+  normalizePath,
+  walkInput,
+  type WalkOptions,
+  walkPattern,
+} from './walk.ts';
 
 const ERRORS_OF_LAYOUT = ['LISPING_E_INPUT_MISSING', 'LISPING_E_INPUT_IS_DIRECTORY'];
+const ERRORS_OF_ABSENCE = ['LISPING_E_INPUT_MISSING', 'LISPING_E_HDFS_MISSING'];
+const SEARCHES_MAX = 20;
 
+type Versions = ReadonlyMap<string, string>;
 type Files = Pick<FileSystem, 'status' | 'list' | 'read'>;
 
 /** Finds the files of several inputs, and then checks the directories around them. It lists each once. */
 export class InputFinder {
+  /** The version of every file that `find` has returned, by its location. */
+  readonly versions: Map<string, string> = new Map();
   readonly #files: Files;
   readonly #treesByOrigin = new Map<string, FileTree>();
   readonly #cache: ListingCache;
 
-  /** `onNotice` receives the progress of a long search. */
-  constructor(files: Files, onNotice?: OnNotice) {
+  /** `onNotice` receives the progress of a long search, which starts with `activity`. */
+  constructor(files: Files, onNotice?: OnNotice, activity?: string) {
     this.#files = files;
-    this.#cache = new ListingCache(files, onNotice);
+    this.#cache = new ListingCache(files, onNotice, activity);
   }
 
   /** Like the function `findPaths`. */
@@ -54,42 +70,101 @@ export class InputFinder {
     const found: FileRef[][] = [];
     // Pass a local list unsplit, so that an error can point out a file name that contains a comma.
     for (const location of list.some(isUrl) ? list : [given]) {
-      const [origin] = splitOrigin(location);
-      const tree = this.#treesByOrigin.get(origin) ?? new FileTree(this.#cache, origin);
-      this.#treesByOrigin.set(origin, tree);
       try {
-        found.push(await filesAt(tree, location, options));
+        found.push(await filesAt(this.#treeOf(location), location, options));
       } catch (error) {
         // A commit may have moved the input aside, and a table format has subdirectories.
         if (ERRORS_OF_LAYOUT.includes(errorCode(error))) await this.assertReadable();
         throw inFileSystem(location, error);
       }
     }
+    for (const { location, version } of found.flat()) this.versions.set(location, version);
     return found.flat();
+  }
+
+  /** Returns whether `location` is missing, or is a directory with only hidden names. */
+  async isVacant(location: string): Promise<boolean> {
+    const tree = this.#treeOf(location);
+    const path = normalizePath(splitOrigin(location)[1]);
+    const status = await tree.status(path);
+    if (status?.kind !== 'directory') return status === null;
+    return (await tree.namesIfPresent(path)).every(isHidden);
   }
 
   /**
    * Call this after the last `find`, so that it also notices a commit that has begun meanwhile.
    *
-   * @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_TABLE_INCOMPLETE`.
+   * @throws `LISPING_E_TABLE_FORMAT` or `UnfinishedCommitError`.
    */
   async assertReadable(): Promise<void> {
     for (const [origin, tree] of this.#treesByOrigin)
       await assertReadable(this.#files, origin, tree);
   }
+
+  #treeOf(location: string): FileTree {
+    const [origin] = splitOrigin(location);
+    const tree = this.#treesByOrigin.get(origin) ?? new FileTree(this.#cache, origin);
+    this.#treesByOrigin.set(origin, tree);
+    return tree;
+  }
 }
 
-/** Finds and checks the files of one input with an `InputFinder`. */
-export async function findFiles(
+/**
+ * Calls `search` until it has found one committed state of every table (ADR 77). A commit may begin and end
+ * during a search, and leave no mark. So a result counts only if the previous search, which has ended
+ * while no commit was running, agrees with it.
+ *
+ * @throws The errors of `search`, `LISPING_E_TABLE_FORMAT`, `LISPING_E_TABLE_LOCKED`,
+ * `LISPING_E_TABLE_INCOMPLETE`, or `LISPING_E_INPUT_CHANGED` if the files keep changing.
+ */
+export async function findConsistently<T>(
+  files: Files,
+  options: LockOptions,
+  search: (finder: InputFinder) => Promise<T>,
+): Promise<T> {
+  let activity = 'Listing';
+  const searchOnce = async (): Promise<{ result: T; versions: Versions }> => {
+    const finder = new InputFinder(files, options.onNotice, activity);
+    activity = 'Listing again';
+    const result = await search(finder);
+    await finder.assertReadable();
+    return { result, versions: finder.versions };
+  };
+  const searchBetweenCommits = () =>
+    retryAfterCommits(searchOnce, (table) => waitForCommit(files, table, options));
+  // A commit moves a directory aside for a moment.
+  const searchAgainIfMissing = () =>
+    searchBetweenCommits().catch((error: unknown) => {
+      if (!ERRORS_OF_ABSENCE.includes(errorCode(error))) throw error;
+      return searchBetweenCommits();
+    });
+  let previous = await searchAgainIfMissing();
+  for (let searches = 2; ; searches++) {
+    const next = await searchAgainIfMissing();
+    const changed = findChanged(previous.versions, next.versions);
+    if (changed === undefined) return next.result;
+    if (searches === SEARCHES_MAX) throw inputChangedError({ path: changed });
+    previous = next;
+  }
+}
+
+/** A file that another program has added to a known directory is no change, since a commit never does that. */
+function findChanged(before: Versions, after: Versions): string | undefined {
+  for (const [location, version] of before) if (after.get(location) !== version) return location;
+  const directories = new Set([...before.keys()].map((location) => posix.dirname(location)));
+  return [...after.keys()].find((location) => !directories.has(posix.dirname(location)));
+}
+
+/** Finds and checks the files of one input with `findConsistently`. */
+export function findFiles(
   files: Files,
   given: string,
-  options?: WalkOptions & { readonly onNotice?: OnNotice },
+  options: WalkOptions & LockOptions = {},
 ): Promise<FileRef[]> {
-  const finder = new InputFinder(files, options?.onNotice);
-  await finder.prefetch([given]);
-  const found = await finder.find(given, options);
-  await finder.assertReadable();
-  return found;
+  return findConsistently(files, options, async (finder) => {
+    await finder.prefetch([given]);
+    return await finder.find(given, options);
+  });
 }
 
 async function filesAt(

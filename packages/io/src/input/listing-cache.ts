@@ -12,6 +12,7 @@ export type OnNotice = (message: string) => void;
 export class ListingCache implements Listing {
   readonly #files: Listing;
   readonly #onNotice: OnNotice | undefined;
+  readonly #activity: string;
   readonly #statuses = new Map<string, Promise<FileStatus | null>>();
   readonly #listings = new Map<string, Promise<DirectoryEntry[] | null>>();
   #directoryCount = 0;
@@ -19,7 +20,9 @@ export class ListingCache implements Listing {
   /** The clock starts after the first response, since connecting has its own notices. */
   #nextNoticeAt: number | undefined;
 
-  constructor(files: Listing, onNotice?: OnNotice) {
+  /** `activity` starts each notice. */
+  constructor(files: Listing, onNotice?: OnNotice, activity = 'Listing') {
+    this.#activity = activity;
     this.#files = files;
     this.#onNotice = onNotice;
   }
@@ -59,7 +62,9 @@ export class ListingCache implements Listing {
     if (now < this.#nextNoticeAt) return;
     this.#nextNoticeAt = now + NOTICE_INTERVAL_MS;
     const directories = plural(this.#directoryCount, 'directory', 'directories');
-    this.#onNotice?.(`Listing: ${plural(this.#fileCount, 'file')} in ${directories} so far`);
+    this.#onNotice?.(
+      `${this.#activity}: ${plural(this.#fileCount, 'file')} in ${directories} so far`,
+    );
   }
 }
 

@@ -4,7 +4,11 @@ import { compareStrings } from '@lisping/core';
 import type { FileStatus, FileSystem } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';
 import { ancestorsOf } from '../location.ts';
-import { assertNoCommit, assertNoTableFormat } from '../output/table-checks.ts';
+import {
+  assertNoCommit,
+  assertNoTableFormat,
+  UnfinishedCommitError,
+} from '../output/table-checks.ts';
 import { INTENT } from '../output/table.ts';
 
 /** What the walks in one file system have found out, by path. */
@@ -17,7 +21,7 @@ export interface Findings {
 /**
  * Checks the directories that the walks have listed, and all those above the paths that they have visited.
  *
- * @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_TABLE_INCOMPLETE`.
+ * @throws `LISPING_E_TABLE_FORMAT` or `UnfinishedCommitError`.
  */
 export async function assertReadable(
   files: Pick<FileSystem, 'status' | 'list' | 'read'>,
@@ -26,7 +30,8 @@ export async function assertReadable(
 ): Promise<void> {
   await requestAll(sortedByPath(findings.listings), async ([path, names]) => {
     await assertNoTableFormat(files, origin + path, 'read', names);
-    if (names.includes(INTENT)) await assertNoCommit(files, origin + path, [''], INTENT);
+    // If the commit has ended since, the listing still shows a state in the middle of it.
+    if (names.includes(INTENT)) throw new UnfinishedCommitError(origin + path);
   });
   await requestAll(sortedByPath(pathsByAncestor(origin, findings)), async (entry) => {
     const [directory, paths] = entry;

@@ -77,7 +77,7 @@ test('reports the first directory that fails, and not the fastest', async () => 
   await expect(findFiles(files, `${MEMORY}/t`, { recursive: true })).rejects.toThrow('day=11');
 });
 
-test('lists no skipped partition, and asks about each depth once', async () => {
+test('lists no skipped partition, and asks about each depth once per search', async () => {
   const { files, seen } = await remoteWith(TABLE);
   const batches: number[] = [];
   const found = await findFiles(files, `${MEMORY}/t`, {
@@ -91,8 +91,8 @@ test('lists no skipped partition, and asks about each depth once', async () => {
     },
   });
   expect(found.map(({ path }) => path)).toEqual(TABLE.slice(0, 2));
-  expect(batches).toEqual([64, 2]);
-  expect(seen.requests.filter((request) => request.includes('day='))).toHaveLength(4);
+  expect(batches).toEqual([64, 2, 64, 2]);
+  expect(seen.requests.filter((request) => request.includes('day='))).toHaveLength(2 * 4);
 });
 
 test('reports progress only in a long listing, also while one request is pending', async () => {
@@ -104,13 +104,15 @@ test('reports progress only in a long listing, also while one request is pending
     const notices: string[] = [];
     const onNotice = (message: string): void => void notices.push(message);
     const finding = findFiles(files, `${MEMORY}/t`, { recursive: true, onNotice });
-    await vi.advanceTimersByTimeAsync(delayMs);
+    await vi.advanceTimersByTimeAsync(2 * delayMs);
     await finding;
     return notices;
   };
   expect(await noticesAfter(4000)).toEqual([]);
   expect(await noticesAfter(11_000)).toEqual(
-    Array(2).fill('Listing: 1 file in 1 directory so far'),
+    ['Listing', 'Listing', 'Listing again', 'Listing again'].map(
+      (activity) => `${activity}: 1 file in 1 directory so far`,
+    ),
   );
 });
 

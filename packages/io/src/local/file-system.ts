@@ -25,9 +25,12 @@ import {
   type FileSystem,
   type RandomAccessFile,
 } from '../file-system.ts';
+import { findWorkspaceDirectories } from '../output/directory-staging.ts';
 import { syncDirectory, writeContent } from './file-writer.ts';
 import { temporaryName } from './owner.ts';
+import { removeQuietly } from './remove.ts';
 import { localStaging } from './staging.ts';
+import { ownerStateOf } from './workspace.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 
@@ -77,7 +80,8 @@ export const localFileSystem: Required<Pick<FileSystem, 'open'>> & FileSystem = 
     }),
 
   deleteAtMostOnce: (path) => localFileSystem.delete(path),
-  stage: async (path) => localStaging(localFileSystem, path),
+  stage: (path) => localStaging(localFileSystem, path),
+  findWorkspaces: (path) => findWorkspaceDirectories(localFileSystem, path, ownerStateOf),
 };
 
 /** Writes a temporary file, to which `install` gives its final name. */
@@ -96,7 +100,7 @@ async function createThrough(
       syncDirectory(directory);
     });
   } finally {
-    rmSync(temporary, { force: true });
+    removeQuietly(temporary);
   }
 }
 
@@ -137,7 +141,10 @@ function statusOf(path: string): FileStatus {
     size: Number(stats.size),
     version: `${stats.ino} ${stats.size} ${stats.mtimeNs}`,
   };
-  if (stats.isDirectory()) return { kind: 'directory', id: `${stats.dev}:${stats.ino}`, ...status };
+  if (stats.isDirectory()) {
+    const id = `${stats.dev}:${stats.ino}`;
+    return { kind: 'directory', id, modifiedMs: Number(stats.mtimeMs), ...status };
+  }
   const isRegular = stats.isFile() && (stats.size > 0n || !hasBytes(path));
   return { kind: isRegular ? 'file' : 'other', ...status };
 }
@@ -161,6 +168,6 @@ function open(file: FileRef): RandomAccessFile {
     size: withReadErrors(location, () => fstatSync(fd).size),
     read: (buffer, position) =>
       withReadErrors(location, () => readSync(fd, buffer, 0, buffer.length, position)),
-    close: () => closeSync(fd),
+    close: () => withReadErrors(location, () => closeSync(fd)),
   };
 }

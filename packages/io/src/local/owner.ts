@@ -16,9 +16,9 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** A short hash of the host name. On a shared disk, another host's process ids are meaningless. */
-export function hostId(): string {
-  return createHash('sha256').update(hostname()).digest('hex').slice(0, 6);
+/** A short hash of `pidNamespace`, for the names of files. */
+export function pidNamespaceId(): string {
+  return createHash('sha256').update(pidNamespace()).digest('hex').slice(0, 10);
 }
 
 /**
@@ -34,13 +34,13 @@ export function pidNamespace(): string {
   }
 }
 
-/** Returns a hidden name of the form `.lisping-HOST-PID-RANDOM`. */
-export function temporaryName(): string {
-  return `.lisping-${hostId()}-${process.pid}-${randomBytes(4).toString('hex')}`;
+/** Returns a hidden name of the form `.lisping-TAG-NAMESPACE-PID-RANDOM`. */
+export function temporaryName(tag = 'file'): string {
+  return `.lisping-${tag}-${pidNamespaceId()}-${process.pid}-${randomBytes(4).toString('hex')}`;
 }
 
-/** Returns whether a process of this machine got `name` from `temporaryName`, and has ended. */
-export function isAbandoned(name: string): boolean {
-  const [, host, pid] = /^\.lisping-(\w+)-(\d+)-\w+$/.exec(name) ?? [];
-  return host !== undefined && host === hostId() && !isAlive(Number(pid));
+/** Returns whether a process in this one's namespace got `name` from `temporaryName`, and has ended. */
+export function isNamedAfterDeadProcess(name: string): boolean {
+  const [, namespace, pid] = /^\.lisping-\w+-(\w+)-(\d+)-\w+$/.exec(name) ?? [];
+  return namespace !== undefined && namespace === pidNamespaceId() && !isAlive(Number(pid));
 }

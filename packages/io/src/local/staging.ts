@@ -1,54 +1,53 @@
-// The staging area on the local disk. It also removes the temporary files of dead processes.
+// The staging area on the local disk. It is private, but what it publishes has the group, the mode and
+// the ACL that it would have got in the table.
 import {
-  accessSync,
-  constants,
+  chmodSync,
+  chownSync,
   existsSync,
   lstatSync,
   mkdirSync,
-  readdirSync,
   renameSync,
   rmdirSync,
-  rmSync,
   statSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { LispingError } from '@lisping/core';
-import { withWriteErrors } from '../errors.ts';
+import { errorCode, LispingError } from '@lisping/core';
+import { withWriteErrors, writeError } from '../errors.ts';
 import type { FileSystem, StagingArea } from '../file-system.ts';
-import { canonical } from '../location.ts';
-import { directoryStaging } from '../output/directory-staging.ts';
+import { canonical, prefixesOf } from '../location.ts';
+import { directoryStaging, workspaceTag } from '../output/directory-staging.ts';
+import { isPartition, nameOf } from '../output/table.ts';
 import { syncDirectory, writeContent } from './file-writer.ts';
-import { isAbandoned, temporaryName } from './owner.ts';
+import { temporaryName } from './owner.ts';
+import { removeQuietly } from './remove.ts';
+import { createWorkspace, tryRename, type LocalWorkspace } from './workspace.ts';
 
 /** Implements `FileSystem.stage`. */
-export function localStaging(files: FileSystem, path: string): StagingArea {
+export async function localStaging(files: FileSystem, path: string): Promise<StagingArea> {
   assertNoBrokenLink(path);
   const target = resolve(canonical(path));
-  const parent = dirname(target);
-  const workspace = join(canStageBeside(target) ? parent : target, temporaryName());
-  const area = directoryStaging(files, path, workspace);
-  const missingParents = missingAncestors(target);
+  const workspace = await createBeside(target).catch((error: unknown) => {
+    throw writeError(path, error);
+  });
+  const area = directoryStaging(files, path, workspace.path);
   /** The staged directories whose entries are not durable yet. */
   const unsynced = new Set<string>();
+  /** The staged directories, and whether each stands for a member of `outputs()` that exists. */
+  const isMember = new Map<string, boolean>();
   const writing = (action: () => void): void => withWriteErrors(path, action);
-  const removeWorkspace = (): void => {
-    try {
-      rmSync(workspace, { recursive: true, force: true });
-      for (const each of missingParents.toReversed()) rmdirSync(each);
-    } catch {
-      // A parent is in use or was never created, or the disk failure has already been reported.
-    }
+  const createDirectory = (directory: string): void => {
+    if (isMember.has(directory)) return;
+    const staged = join(area.directory, directory);
+    const inherits =
+      !isPartition(nameOf(directory)) && tryCreateLike(join(target, directory), staged);
+    if (!inherits) mkdirSync(staged);
+    isMember.set(directory, inherits);
   };
 
-  removeAbandoned(parent);
-  removeAbandoned(target);
   try {
-    // Not `recursive`, which loops forever on a file system that keeps returning ENOENT. A
-    // concurrent run may have created a parent meanwhile.
-    for (const each of [...missingParents, workspace, area.directory])
-      if (!existsSync(each)) writing(() => mkdirSync(each));
+    writing(() => mkdirSync(area.directory));
   } catch (error) {
-    removeWorkspace();
+    workspace.remove();
     throw error;
   }
   return {
@@ -56,9 +55,14 @@ export function localStaging(files: FileSystem, path: string): StagingArea {
 
     async add({ name, content, location }) {
       const staged = join(area.directory, name);
-      for (let at = dirname(staged); at !== workspace; at = dirname(at)) unsynced.add(at);
-      if (name.includes('/')) writing(() => mkdirSync(dirname(staged), { recursive: true }));
-      if (location?.startsWith(workspace) === true) writing(() => renameSync(location, staged));
+      const directories = prefixesOf(name).slice(0, -1);
+      writing(() => directories.forEach(createDirectory));
+      for (const directory of ['', ...directories]) unsynced.add(join(area.directory, directory));
+      // A file in the workspace has the group of the output, which a member need not share.
+      const canMove =
+        location?.startsWith(workspace.path) === true &&
+        !directories.some((directory) => isMember.get(directory));
+      if (canMove) writing(() => renameSync(location, staged));
       else await writeContent(staged, join(path, name), content);
     },
 
@@ -68,8 +72,72 @@ export function localStaging(files: FileSystem, path: string): StagingArea {
       await area.publish(inner);
     },
 
-    discard: async () => removeWorkspace(),
+    discard: async () => workspace.remove(),
   };
+}
+
+/**
+ * Creates a workspace next to the output, where it is out of reach of a reader's `**` pattern. It creates
+ * the missing parents too, and `remove` deletes them if they are empty.
+ */
+async function createBeside(target: string): Promise<LocalWorkspace> {
+  const missingParents = missingAncestors(target);
+  const removeParents = (): void => {
+    try {
+      for (const each of missingParents.toReversed()) rmdirSync(each);
+    } catch {
+      // A parent is in use or was never created.
+    }
+  };
+  try {
+    missingParents.forEach(createUnlessPresent);
+    const workspace = await createWorkspace(dirname(target), {
+      tag: workspaceTag(target),
+      inheritFrom: existsSync(target) ? target : undefined,
+    });
+    const remove = (): void => {
+      workspace.remove();
+      removeParents();
+    };
+    return { path: workspace.path, remove };
+  } catch (error) {
+    removeParents();
+    throw error;
+  }
+}
+
+/** Node's `recursive` option would loop forever on a file system that keeps returning ENOENT. */
+function createUnlessPresent(directory: string): void {
+  try {
+    mkdirSync(directory);
+  } catch (error) {
+    if (errorCode(error) !== 'EEXIST') throw error;
+  }
+}
+
+/**
+ * Creates the directory `path` with the mode, the group and the default ACL of the directory `model`.
+ * Returns false if there is no such directory, or if this user cannot write to it.
+ */
+function tryCreateLike(model: string, path: string): boolean {
+  const stats = statSync(model, { throwIfNoEntry: false });
+  if (stats?.isDirectory() !== true) return false;
+  const created = join(model, temporaryName());
+  try {
+    mkdirSync(created);
+    if (!tryRename(created, path)) return false;
+  } catch {
+    return false;
+  } finally {
+    removeQuietly(created);
+  }
+  try {
+    chownSync(path, -1, stats.gid);
+  } catch {
+    // This user is not in that group.
+  }
+  if (statSync(path).mode !== stats.mode) chmodSync(path, stats.mode);
+  return true;
 }
 
 function assertNoBrokenLink(path: string): void {
@@ -78,38 +146,6 @@ function assertNoBrokenLink(path: string): void {
   const message = `Output path ${path} is a symbolic link to a path that does not exist`;
   const hint = "Choose another path, or pass the link's target.";
   throw new LispingError('LISPING_E_OUTPUT_EXISTS', message, { hint });
-}
-
-/**
- * A workspace next to the output is out of reach of a reader's `**` pattern. It must be inside the
- * output if that is a mount point, or if its parent is read-only.
- */
-function canStageBeside(target: string): boolean {
-  if (!existsSync(target)) return true;
-  try {
-    accessSync(dirname(target), constants.W_OK);
-    return statSync(dirname(target)).dev === statSync(target).dev;
-  } catch {
-    return false;
-  }
-}
-
-function removeAbandoned(directory: string): void {
-  for (const name of namesIn(directory).filter(isAbandoned)) {
-    try {
-      rmSync(join(directory, name), { recursive: true, force: true });
-    } catch {
-      // It belongs to another user.
-    }
-  }
-}
-
-function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
-  }
 }
 
 function missingAncestors(target: string): string[] {

@@ -1,9 +1,11 @@
 // Compares the staged files with the existing output, and decides what a commit removes and adds.
+import { posix } from 'node:path';
 import { compareStrings } from '@lisping/core';
 import type { ListedFile, Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
-import { childOf, isWithin } from '../location.ts';
+import { childOf, isWithin, prefixesOf } from '../location.ts';
 import type { Changes } from './journal.ts';
+import type { Load } from './load.ts';
 import {
   createdMeanwhileError,
   existsError,
@@ -13,13 +15,14 @@ import {
 import {
   assertDistinct,
   columnsError,
+  columnsInPath,
   listPartitions,
   partitionKey,
   partitionOfFile,
   type OutputLayout,
 } from './partitions.ts';
-import { SUCCESS } from './table.ts';
-import { CONCURRENCY, readDirectory } from './tree.ts';
+import { SUCCESS, tableOf } from './table.ts';
+import { CONCURRENCY, readDirectory, type StoredFile } from './tree.ts';
 
 /** How a run has changed the partitions of its output. */
 export interface PartitionChanges {
@@ -27,7 +30,7 @@ export interface PartitionChanges {
   readonly added: number;
   /** The number of partitions whose old rows the run has replaced. */
   readonly replaced: number;
-  /** The number of partitions that `overwritePartitions: 'all'` has deleted. */
+  /** The number of partitions that the run has deleted, and written no rows to. */
   readonly removed: number;
   /** The number of partitions that are unchanged. */
   readonly kept: number;
@@ -49,7 +52,7 @@ export interface ReplacedDirectory {
 export interface CommitRequest {
   readonly location: string;
   readonly mode: OverwriteMode;
-  readonly layouts: readonly OutputLayout[];
+  readonly load: Pick<Load, 'layouts' | 'named' | 'rewrites'>;
   readonly staged: readonly ListedFile[];
 }
 
@@ -58,10 +61,13 @@ interface Replacement {
   /** The files and directories to remove. */
   readonly removed: readonly string[];
   /** The files in those. */
-  readonly oldFiles: readonly ListedFile[];
+  readonly oldFiles: readonly StoredFile[];
   /** The number of partitions outside them. */
   readonly kept: number;
 }
+
+/** The files in which Dask, Arrow and old Spark list the row groups or the columns of a Parquet table. */
+const SUMMARY_FILES = ['_metadata', '_common_metadata'];
 
 const NO_REPLACEMENT: Replacement = { removed: [], oldFiles: [], kept: 0 };
 
@@ -73,14 +79,17 @@ const NO_REPLACEMENT: Replacement = { removed: [], oldFiles: [], kept: 0 };
 export async function planChanges(
   files: Listing,
   request: CommitRequest,
-): Promise<{ changes: Changes; summary: PartitionChanges }> {
+): Promise<{ changes: Changes; replaced: readonly StoredFile[]; summary: PartitionChanges }> {
   const replacement = await findReplacement(files, request);
+  const { removed } = replacement;
+  const added = await findAdded(files, request, removed);
   const changes = {
-    removed: replacement.removed,
-    added: await findAdded(files, request, replacement.removed),
+    removed,
+    added,
+    summaryFiles: await findSummaryFiles(files, request.location, removed, added),
     files: [...replacement.oldFiles, ...request.staged].map(({ path }) => path),
   };
-  return { changes, summary: summarize(request, replacement) };
+  return { changes, replaced: replacement.oldFiles, summary: summarize(request, replacement) };
 }
 
 /** Describes a commit that has created its output directory. */
@@ -99,35 +108,48 @@ async function findReplacement(files: Listing, request: CommitRequest): Promise<
       return NO_REPLACEMENT;
     }
     case 'files':
-      return await replaceWhole(files, location, '', 'refuse');
+      return await replaceWhole(files, request, '', 'refuse');
     case 'all':
-      return await replaceWhole(files, location, '', 'list');
+      return await replaceWhole(files, request, '', 'list');
     case 'written':
-      return await replaceWritten(files, request);
+    case 'named':
+      return await replaceSome(files, request);
   }
 }
 
-async function replaceWritten(files: Listing, request: CommitRequest): Promise<Replacement> {
-  const { location, layouts, staged } = request;
+/** Replaces the partitions that are named, or else those that get rows, and each output that has none. */
+async function replaceSome(files: Listing, request: CommitRequest): Promise<Replacement> {
+  const { location, load, staged } = request;
+  const { layouts, named } = load;
+  const keyOf = (path: string): string => partitionKey(path, layouts);
   const existing = await listPartitions(files, location, layouts);
   const written = sizesByPartition(staged, layouts);
-  const replaced = new Set(existing.filter((path) => written.has(partitionKey(path, layouts))));
-  const kept = existing.filter((path) => !replaced.has(path));
-  for (const path of replaced) written.delete(partitionKey(path, layouts));
-  const added = [...written.values()].map(({ directory }) => directory);
-  assertDistinct(location, layouts, added, kept);
+  const removedWith = (partition: string): string | undefined => {
+    if (named !== null) return named.find(partition);
+    return written.has(keyOf(partition)) ? partition : undefined;
+  };
+  const removed = [...new Set(existing.flatMap((path) => removedWith(path) ?? []))];
+  const kept = existing.filter((path) => removedWith(path) === undefined);
+  const existingKeys = new Set(existing.map(keyOf));
+  const wanted = [...written.keys(), ...(named?.keys ?? [])];
+  assertDistinct(
+    location,
+    layouts,
+    wanted.filter((key) => !existingKeys.has(key)),
+    kept,
+  );
   const replacements: Replacement[] = [];
   for (const layout of layouts) {
-    const partitions = [...replaced].filter((path) => isWithin(path, layout.directory));
+    const partitions = removed.filter((path) => isWithin(path, layout.directory));
     replacements.push(
       layout.partitionBy.length === 0
-        ? await replaceWhole(files, location, layout.directory, 'refuse')
+        ? await replaceWhole(files, request, layout.directory, 'refuse')
         : await replacePartitions(files, location, layout, partitions),
     );
   }
   return {
-    removed: replacements.flatMap(({ removed }) => removed),
-    oldFiles: replacements.flatMap(({ oldFiles }) => oldFiles),
+    removed: replacements.flatMap((each) => each.removed),
+    oldFiles: replacements.flatMap((each) => each.oldFiles),
     kept: kept.length,
   };
 }
@@ -138,9 +160,11 @@ async function replacePartitions(
   layout: OutputLayout,
   partitions: readonly string[],
 ): Promise<Replacement> {
+  const isTooDeep = ({ path }: StoredFile): boolean =>
+    columnsInPath(posix.dirname(path)).length > layout.partitionBy.length;
   const oldFiles = await inParallel(CONCURRENCY, partitions, async (partition) => {
-    const found = await listReplaceable(files, location, partition, 'list');
-    const deeper = found.find(({ path }) => partitionOfFile(path) !== partition);
+    const found = await listReplaceable(files, location, partition, { partitions: 'list' });
+    const deeper = found.find(isTooDeep);
     if (deeper !== undefined) throw columnsError(location, layout, deeper.path);
     return found;
   });
@@ -150,11 +174,12 @@ async function replacePartitions(
 /** The output directory itself may hold the lock, so only its entries are removed. */
 async function replaceWhole(
   files: Listing,
-  location: string,
+  { location, load }: CommitRequest,
   directory: string,
   partitions: 'refuse' | 'list',
 ): Promise<Replacement> {
-  const oldFiles = await listReplaceable(files, location, directory, partitions);
+  const isRewritten = load.rewrites(directory);
+  const oldFiles = await listReplaceable(files, location, directory, { partitions, isRewritten });
   if (directory !== '') {
     const status = await files.status(childOf(location, directory));
     return { removed: status?.kind === 'directory' ? [directory] : [], oldFiles, kept: 0 };
@@ -193,6 +218,29 @@ async function findAdded(
   return added.sort(compareStrings);
 }
 
+/**
+ * Returns the summary files above the changed paths, which the commit would make stale. They are relative to
+ * the table. Readers list the table's files if they find none.
+ */
+export async function findSummaryFiles(
+  files: Listing,
+  location: string,
+  removed: readonly string[],
+  added: readonly string[],
+): Promise<string[]> {
+  const { table, output } = tableOf(location);
+  const inTable = (path: string): string => childOf(output, path);
+  const parentsOf = (path: string): string[] => ['', ...prefixesOf(inTable(path))].slice(0, -1);
+  const gone = new Set(removed.map(inTable));
+  const candidates = [...new Set([...removed, ...added].flatMap(parentsOf))]
+    .flatMap((directory) => SUMMARY_FILES.map((name) => childOf(directory, name)))
+    .filter((path) => !gone.has(path));
+  const statuses = await inParallel(CONCURRENCY, candidates, (path) =>
+    files.status(childOf(table, path)),
+  );
+  return candidates.filter((_, at) => statuses[at]?.kind === 'file');
+}
+
 function nameInUseError(location: string, path: string): Error {
   return existsError(
     `Cannot write ${path} in ${location}: something else has that name`,
@@ -201,7 +249,7 @@ function nameInUseError(location: string, path: string): Error {
 }
 
 function summarize(
-  { layouts, staged }: CommitRequest,
+  { load: { layouts }, staged }: CommitRequest,
   { oldFiles, kept }: Replacement,
 ): PartitionChanges {
   const before = sizesByPartition(oldFiles, layouts);

@@ -1,20 +1,27 @@
 // The rules for existing tables, which do not depend on the file system. test/contract.test.ts covers
 // those that do, and test/crashes.test.ts covers recovery.
+import { jsonLines } from '@lisping/formats';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import {
   commit,
   createTree,
+  machine,
   partitionedBy,
+  reading,
   replacing,
   stage,
   type Tree,
 } from '../../test/support/committer-contract.ts';
 import { hasCode, treeOf } from '../../test/support/contract.ts';
+import { misfit, tableIn } from '../../test/support/load-contract.ts';
+import type { FileSystem } from '../file-system.ts';
 import { findFiles } from '../input/find-files.ts';
 import { MEMORY, MemoryFileSystem } from '../memory.ts';
-import { LispingError } from '@lisping/core';
-import { repairTable } from './committer.ts';
+import { errorCode, LispingError } from '@lisping/core';
+import type { LockOptions } from './lock.ts';
+import { respell } from './naming.ts';
 import type { OverwriteMode } from './overwrite.ts';
+import { repairTable } from './repair.ts';
 
 const OUT = `${MEMORY}/lake/out`;
 const UUID = '5f1c2b7e-0d3a-4c8e-9b6f-1a2b3c4d5e6f';
@@ -28,7 +35,7 @@ beforeEach(() => void (files = new MemoryFileSystem()));
 
 describe('the mode `written`', () => {
   test('replaces a partition with any files, and leaves all other files alone', async () => {
-    const kept = treeWith('README.md', '_metadata', 'a=1/b=2/000000_0', 'a=2/b=1/data_0.parquet');
+    const kept = treeWith('README.md', 'a=1/b=2/000000_0', 'a=2/b=1/data_0.parquet');
     const replaced = treeWith(`a=1/b=1/part-00000-${UUID}.c000.parquet`, 'a=1/b=1/SUBDIR_1/x');
     await createTree(files, OUT, { ...kept, ...replaced });
     const staged = { 'a=1/b=1/part-00000': 'new', 'a=3/b=1/part-00000': 'new' };
@@ -126,73 +133,224 @@ describe('the mode `written`', () => {
     const inTable = stage(files, `${OUT}/good`, {}, { mode: 'written', layouts });
     await expect(inTable).rejects.toThrow('holds day=');
   });
+});
 
-  test('may read the table, unless another run replaces those files first', async () => {
-    await createTree(files, OUT, treeWith('day=1/part-00000'));
-    const options = { ...written('day'), inputs: await findFiles(files, `${OUT}/day=1`) };
-    await expect(stage(files, OUT, {}, { ...options, mode: 'all' })).rejects.toThrow(
-      'would delete',
+describe('the mode `named`', () => {
+  const layouts = [
+    { directory: 'sales', partitionBy: [{ name: 'year', type: 'int' }, { name: 'month' }] },
+    { directory: 'total', partitionBy: [] },
+  ];
+  const named = (...namedPartitions: string[]) =>
+    ({ mode: 'named', namedPartitions, layouts }) as const;
+
+  test('replaces all partitions below a name, and each member without partitions', async () => {
+    const kept = treeWith('sales/year=1/month=1/a');
+    const old = treeWith('sales/year=2/month=1/a', 'sales/year=2/month=2/a', 'total/part-00000');
+    await createTree(files, OUT, { ...kept, ...old });
+    const staged = { 'sales/year=2/month=2/part-00000': 'new' };
+    const changes = await commit(
+      files,
+      OUT,
+      staged,
+      named('sales/year=02/', 'sales/year=2/month=1'),
     );
-    const second = await stage(files, OUT, { 'day=1/part-00000': 'old, b' }, options);
-    const third = await stage(files, OUT, { 'day=2/part-00000': 'c' }, options);
-    await commit(files, OUT, { 'day=2/part-00000': 'a' }, options);
-    await expect(third.commitJob()).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
-    await commit(files, OUT, { 'day=1/part-00000': 'old, a' }, options);
-    await expect(second.commitJob()).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
+    expect(changes).toMatchObject({ added: 0, replaced: 1, removed: 1, kept: 1 });
+    expect(await treeOf(files, OUT)).toEqual({ _SUCCESS: '', ...kept, ...staged });
+  });
+
+  test.each([
+    ['year=1', 'writes no such directory'],
+    ['total/year=1', 'has no partitions'],
+    ['sales', 'is partitioned by year, month'],
+    ['sales/month=1', 'is partitioned by year, month'],
+    ['sales/year=1/month=1/day=1', 'is partitioned by year, month'],
+    ['sales/year=1/../../x=1', 'is partitioned by year, month'],
+    ['sales/year=', 'is empty'],
+    ['sales/year=MMXXVI', 'has the type int'],
+  ])('refuses the name %s', async (name, message) => {
+    await expect(stage(files, OUT, {}, named(name))).rejects.toMatchObject({
+      message: expect.stringContaining(message),
+      hint: expect.stringContaining('sales/year=VALUE/month=VALUE'),
+    });
+  });
+
+  test('refuses a name that may be another spelling of a partition, even without rows', async () => {
+    await createTree(files, OUT, treeWith('sales/year=1/month=03/a'));
+    await expect(commit(files, OUT, {}, named('sales/year=1/month=3'))).rejects.toThrow(
+      'Cannot tell',
+    );
   });
 });
 
-describe('the files in a skipped directory of the input', () => {
-  const skipping = (table: string) => [
-    {
-      locations: [`${table}/day=1`],
-      findAllFiles: vi.fn(() => findFiles(files, table, { recursive: true })),
+describe('a run that reads its table', () => {
+  const skippingAll = () => reading(files, OUT, { skips: () => true });
+
+  test.each(['', '/day=1', '/day=1/hour=1'])(
+    'may not use the mode `files` at "%s"',
+    async (path) => {
+      await createTree(
+        files,
+        OUT,
+        treeWith(path === '' ? 'part-00000' : 'day=1/hour=1/part-00000'),
+      );
+      const staged = stage(files, OUT + path, {}, { mode: 'files', input: await skippingAll() });
+      await expect(staged).rejects.toThrow(path === '/day=1' ? 'holds partitions' : 'would delete');
     },
-  ];
+  );
 
-  test.each([
-    ['all', OUT],
-    ['files', `${OUT}/day=1`],
-    ['files', `${OUT}/day=1/hour=1`],
-    ['written', `${OUT}/day=1/hour=1`],
-  ] as const)('are not deleted by the mode %s at %s', async (mode, output) => {
-    const path = output.endsWith('day=1') ? 'day=1/part-00000' : 'day=1/hour=1/part-00000';
-    await createTree(files, OUT, treeWith(path));
-    const staged = stage(files, output, {}, { mode, skipped: skipping(OUT) });
-    await expect(staged).rejects.toThrow(`would delete ${OUT}/${path}`);
-  });
-
-  test('make a run fail if another has added the partition that it replaces', async () => {
+  test('fails if another has added the partition that it replaces, although it reads no file', async () => {
     await createTree(files, OUT, treeWith('day=1/part-00000'));
-    const options = { ...written('day'), skipped: skipping(OUT) };
+    const options = { ...written('day'), input: await skippingAll() };
     const slower = await stage(files, OUT, { 'day=2/part-00000': 'a' }, options);
     await commit(files, OUT, { 'day=2/part-00000': 'b' }, options);
     await expect(slower.commitJob()).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
   });
 
-  test('are not listed for an output elsewhere', async () => {
-    await createTree(files, OUT, treeWith('part-00000'));
-    const skipped = skipping(`${MEMORY}/lake/in`);
-    await commit(files, OUT, {}, { mode: 'files', skipped });
-    expect(skipped[0]!.findAllFiles).not.toHaveBeenCalled();
+  test('replaces the files that it has read, whatever their names', async () => {
+    await createTree(files, OUT, treeWith('data_0.csv', 'export.csv'));
+    const partly = { ...written(), input: await reading(files, `${OUT}/data_*`) };
+    await expect(stage(files, OUT, {}, partly)).rejects.toThrow(
+      'export.csv, which the run does not',
+    );
+    await commit(
+      files,
+      OUT,
+      { 'part-00000': 'new' },
+      { ...partly, input: await reading(files, OUT) },
+    );
+    expect(await treeOf(files, OUT)).toEqual({ _SUCCESS: '', 'part-00000': 'new' });
+  });
+
+  test('does not list the skipped directories of another table', async () => {
+    await createTree(files, `${MEMORY}/lake`, treeWith('in/day=1/a', 'out/part-00000'));
+    const input = await reading(files, `${MEMORY}/lake/in`, { skips: () => true });
+    const findAgain = vi.spyOn(input, 'findAgain');
+    await commit(files, OUT, {}, { mode: 'files', input });
+    expect(findAgain).not.toHaveBeenCalled();
+  });
+});
+
+describe('the fit of a load', () => {
+  const IDS = jsonLines({ schema: { id: 'int' } });
+
+  test('refuses a partition whose value has another type', async () => {
+    await createTree(files, OUT, { 'day=1/a': '{"id":1}', 'day=1.5/a': '{"id":1}' });
+    const staged = stage(files, OUT, {}, { mode: 'written', layouts: tableIn(IDS, 'day') });
+    await expect(staged).rejects.toEqual(misfit('has the value "1.5"'));
+  });
+
+  test('compares an output that is a partition with the others, but not with itself', async () => {
+    await createTree(files, OUT, { 'day=1/part-00000': '{"id":1,"note":"a"}' });
+    const options = { mode: 'files', layouts: tableIn(IDS) } as const;
+    await expect(stage(files, `${OUT}/day=2`, {}, options)).rejects.toEqual(misfit('"note"'));
+    await commit(files, `${OUT}/day=1`, { 'part-00000': '{"id":1}' }, options);
+  });
+
+  test('is checked again if another run has created the table meanwhile', async () => {
+    const options = { mode: 'written', layouts: tableIn(IDS, 'day') } as const;
+    const committer = await stage(files, OUT, { 'day=2/part-00000': '{"id":2}' }, options);
+    await createTree(files, OUT, { 'day=1/part-00000': '{"id":"one"}' });
+    await expect(committer.commitJob()).rejects.toEqual(misfit('the value "one"'));
+  });
+
+  test('keeps a partition column that a rewrite no longer puts in the path', async () => {
+    await createTree(files, OUT, { _SUCCESS: '', 'day=1/part-00000': '{"id":1}' });
+    const rewrite = async (format: Parameters<typeof tableIn>[0]) =>
+      stage(
+        files,
+        OUT,
+        {},
+        { mode: 'all', layouts: tableIn(format), input: await reading(files, OUT) },
+      );
+    await expect(rewrite(IDS)).rejects.toEqual(misfit('has the column "day"'));
+    await rewrite(jsonLines({ schema: { id: 'int', day: 'int' } }));
+  });
+
+  test('puts a new partition below the parent that exists', async () => {
+    await createTree(files, OUT, { 'm=03/d=01/a.c000': '{}', 'm=03/d=02/a.c000': '{}' });
+    const committer = await stage(
+      files,
+      OUT,
+      {},
+      { mode: 'written', layouts: tableIn(jsonLines(), 'm', 'd') },
+    );
+    const naming = committer.namingOf('');
+    const respelled = ['m=3/d=1', 'm=3/d=4', 'm=4/d=1'].map((path) => respell(path, naming));
+    expect([naming.suffix, ...respelled]).toEqual(['', 'm=03/d=01', 'm=03/d=4', 'm=4/d=1']);
+  });
+});
+
+describe('a reader', () => {
+  const TABLE = { _SUCCESS: '', 'day=a/part-00000': '1', 'day=b/part-00000': '10' };
+  const MOVED = { 'day=b/part-00000': '5', 'day=c/part-00000': '5' };
+  const sizes = async (through: FileSystem, options?: LockOptions) =>
+    (await findFiles(through, OUT, { ...options, recursive: true })).map(({ size }) => size);
+
+  test('starts again if a whole commit overlaps its listing', async () => {
+    await createTree(files, OUT, TABLE);
+    let committed: Promise<unknown> | undefined;
+    const slow = replacing(files, {
+      async list(location) {
+        if (location.includes('day='))
+          await (committed ??= commit(files, OUT, MOVED, written('day')));
+        return await files.list(location);
+      },
+    });
+    expect(await sizes(slow)).toEqual([1, 1, 1]);
+  });
+
+  test('waits for a running commit, but not forever', async () => {
+    await createTree(files, OUT, TABLE);
+    let resume = (): void => {};
+    let committed: Promise<unknown> | undefined;
+    await new Promise<void>((paused) => {
+      const create: FileSystem['create'] = async (location, content) => {
+        if (location.endsWith('/committed'))
+          await new Promise<void>((resolve) => {
+            resume = resolve;
+            paused();
+          });
+        await files.create(location, content);
+      };
+      committed = commit(replacing(files, { create }), OUT, MOVED, written('day'));
+    });
+    const processes = machine('elsewhere', false);
+    await expect(sizes(files, { processes })).rejects.toEqual(hasCode('LISPING_E_TABLE_LOCKED'));
+    const sleep = async (): Promise<void> => {
+      resume();
+      await committed;
+    };
+    expect(await sizes(files, { processes: { ...processes, sleep } })).toEqual([1, 1, 1]);
+  });
+
+  test('accepts a directory into which files keep arriving', async () => {
+    await createTree(files, OUT, { 0: 'x' });
+    let count = 1;
+    const busy = replacing(files, {
+      async list(location) {
+        await createTree(files, OUT, { [count++]: 'x' });
+        return await files.list(location);
+      },
+    });
+    expect((await sizes(busy)).length).toBeGreaterThan(1);
   });
 });
 
 describe('an output that exists', () => {
   test.each<[OverwriteMode, string[], string, string]>([
     ['nothing', ['_SUCCESS', 'part-00000'], 'already exists', 'pass `--overwrite`, which deletes'],
-    ['nothing', ['day=1/000000_0'], 'already exists', 'Pass `--overwrite-partitions written`'],
+    ['nothing', ['day=1/000000_0'], 'already exists', '`--overwrite-partitions day=VALUE`'],
     [
       'nothing',
       ['_SUCCESS', 'a/day=1/x'],
       'already exists',
-      'Pass `--overwrite-partitions written`',
+      '`--overwrite-partitions a/day=VALUE`',
     ],
     [
       'files',
       ['_SUCCESS', 'a/day=1/x'],
       'holds partitions',
-      'Pass `--overwrite-partitions written`',
+      '`--overwrite-partitions a/day=VALUE`',
     ],
     ['files', ['thesis.tex'], 'thesis.tex, which is not job output', 'Choose another'],
     ['all', ['day=1/x', 'thesis.tex'], 'thesis.tex, which is not job output', 'Choose another'],
@@ -213,6 +371,7 @@ describe('table formats', () => {
   test.each([
     ['_delta_log/00000000000000000000.json', 'a Delta Lake table'],
     ['.hoodie/hoodie.properties', 'a Hudi table'],
+    ['_spark_metadata/0', 'a Spark stream'],
     ['metadata/v3.metadata.json', 'an Iceberg table'],
     [`metadata/00001-${UUID}.gz.metadata.json`, 'an Iceberg table'],
   ])('refuses to read or write in a table with %s', async (marker, message) => {
@@ -221,6 +380,21 @@ describe('table formats', () => {
       await expect(findFiles(files, OUT + path, { recursive: true })).rejects.toThrow(message);
     for (const path of ['', '/data', '/data/day=1', '/data/day=2', '/new/out'])
       await expect(stage(files, OUT + path, {}, written())).rejects.toThrow(message);
+  });
+
+  test.each([
+    ['base_0000005/x', true],
+    ['delete_delta_0000002_0000002_0000/x', true],
+    ['base_12345678_v0000009/bucket_00000', true],
+    ['delta_1_1/000000_0', true],
+    ['base_20260301/sales.csv', false],
+    ['delta_0000001/x', false],
+  ])('takes %s for a file of a transactional Hive table: %s', async (path, isRefused) => {
+    await createTree(files, OUT, treeWith(path));
+    for (const input of [OUT, `${OUT}/${path}`]) {
+      const found = await findFiles(files, input, { recursive: true }).catch(errorCode);
+      expect(found).toEqual(isRefused ? 'LISPING_E_TABLE_FORMAT' : [expect.anything()]);
+    }
   });
 
   test('accepts a directory that is merely called metadata, or that may not be examined', async () => {
@@ -266,12 +440,12 @@ describe('an interrupted commit', () => {
   test.each([
     ['', '/good'],
     ['/good', ''],
-  ])('to "out%s" keeps a run from writing to "out%s"', async (crashed, next) => {
-    await createTree(files, OUT + crashed, interrupted({}));
+  ])('to "out%s" is undone by a run into "out%s"', async (crashed, next) => {
+    const added = { ...interrupted({ added: ['x'], files: ['x'] }), x: 'new' };
+    await createTree(files, OUT + crashed, added);
     const layouts = [{ directory: next === '' ? 'good' : '', partitionBy: [{ name: 'day' }] }];
-    await expect(stage(files, OUT + next, {}, { mode: 'written', layouts })).rejects.toMatchObject({
-      hint: expect.stringMatching(`\nlisping repair ${OUT + crashed}$`),
-    });
+    await stage(files, OUT + next, {}, { mode: 'written', layouts });
+    expect(await treeOf(files, OUT)).toEqual({});
   });
 
   test('is not undone over the files of another program', async () => {

@@ -1,6 +1,10 @@
 // The staging area of a file system that can rename directories.
-import type { FileSystem, StagingArea } from '../file-system.ts';
-import { childOf } from '../location.ts';
+import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
+import { isUrl } from '@lisping/core';
+import type { FileSystem, FoundWorkspace, OwnerState, StagingArea } from '../file-system.ts';
+import { ancestorsOf, canonical, childOf } from '../location.ts';
+import { isWorkspace } from './table.ts';
 import { listFiles } from './tree.ts';
 
 /** Stages the files for `output` in a subdirectory of `workspace`. */
@@ -19,4 +23,43 @@ export function directoryStaging(
     publish: (path) => files.move(childOf(directory, path), childOf(output, path)),
     discard: () => files.delete(workspace).catch(() => undefined),
   };
+}
+
+/**
+ * Returns the word in the name of a workspace that tells which output it belongs to. Only the last name of a
+ * local path counts, since containers mount one directory at different paths.
+ */
+export function workspaceTag(output: string): string {
+  const path = canonical(output);
+  const hash = createHash('sha256').update(isUrl(output) ? path : basename(path));
+  return hash.digest('hex').slice(0, 16);
+}
+
+/** Implements `FileSystem.findWorkspaces`. A workspace lies in its output, or next to it. */
+export async function findWorkspaceDirectories(
+  files: Pick<FileSystem, 'status' | 'list' | 'delete'>,
+  output: string,
+  ownerStateOf: (parent: string, name: string) => Promise<OwnerState> = async () => 'unknown',
+): Promise<FoundWorkspace[]> {
+  const tag = workspaceTag(output);
+  const found: FoundWorkspace[] = [];
+  for (const { directory, path } of ancestorsOf(output).slice(0, 2)) {
+    const isInside = path === '';
+    // A user may own a table, but not be allowed to list the directory of its database.
+    const listing = isInside ? files.list(directory) : files.list(directory).catch(() => null);
+    for (const { name } of (await listing) ?? []) {
+      if (!isWorkspace(name) || !(isInside || name.includes(tag))) continue;
+      const location = childOf(directory, name);
+      const status = await files.status(location);
+      if (status === null) continue;
+      found.push({
+        id: name,
+        location,
+        modifiedMs: status.modifiedMs ?? null,
+        owner: await ownerStateOf(directory, name),
+        delete: () => files.delete(location),
+      });
+    }
+  }
+  return found;
 }

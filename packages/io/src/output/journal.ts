@@ -4,7 +4,7 @@
 //   1. Record the intent.
 //   2. Move `_SUCCESS` into the backup, and then everything that the commit removes or replaces.
 //   3. Create the marker `backed-up`. From now on, all files in the changed paths are new.
-//   4. Publish the staged files.
+//   4. Publish the staged files, and run the checks that must read them there.
 //   5. Create the marker `committed`.
 //   6. Delete the backup, create `_SUCCESS`, and delete the intent.
 //
@@ -19,7 +19,7 @@ import type { LockOptions, TableLock } from './lock.ts';
 import { COMMIT_PREFIX, INTENT, readRecord, repairCommand, SUCCESS } from './table.ts';
 import { CONCURRENCY, listFiles } from './tree.ts';
 
-/** The changes to an output directory. All paths are relative to it, and exclude its `_SUCCESS`. */
+/** The changes to an output directory. The paths are relative to it, and exclude its `_SUCCESS`. */
 export interface Changes {
   /** The files and directories to remove, including those that are replaced. */
   readonly removed: readonly string[];
@@ -27,6 +27,8 @@ export interface Changes {
   readonly added: readonly string[];
   /** Every old and new file in those. */
   readonly files: readonly string[];
+  /** Further files to remove, which are relative to the table. */
+  readonly summaryFiles: readonly string[];
 }
 
 interface Intent extends Changes {
@@ -52,7 +54,8 @@ export class Journal {
   }
 
   /**
-   * Applies `changes` to the directory `output` of the table. After a failure, it recovers at once.
+   * Applies `changes` to the directory `output` of the table. After a failure, it recovers at once. `verify`
+   * is called when the new files are in place, and undoes the commit if it throws.
    *
    * @throws The error of the file system if the commit was undone, or `LISPING_E_TABLE_INCOMPLETE` if
    * the recovery has failed too.
@@ -62,6 +65,7 @@ export class Journal {
     changes: Changes,
     staging: StagingArea,
     lock: TableLock,
+    verify?: () => Promise<void>,
   ): Promise<void> {
     const intent = { id: randomBytes(6).toString('hex'), output, ...changes };
     let isCommitted = false;
@@ -70,6 +74,7 @@ export class Journal {
       await this.#backUp(intent);
       await lock.assertHeld();
       await inParallel(CONCURRENCY, intent.added, (path) => staging.publish(path));
+      await verify?.();
       await lock.assertHeld();
       await this.#mark(intent, 'committed');
       isCommitted = true;
@@ -103,8 +108,8 @@ export class Journal {
     // This creates the backup's directory. Recovery deletes it, so that a late move fails.
     await this.#mark(intent, 'backup/started');
     await this.#moveIfExists(this.#inOutput(intent, SUCCESS), this.#backupOf(intent, 'success'));
-    await inParallel(CONCURRENCY, [...intent.removed.entries()], ([index, path]) =>
-      this.#files.move(this.#inOutput(intent, path), this.#backupOf(intent, index)),
+    await inParallel(CONCURRENCY, this.#removedBy(intent), ([index, location]) =>
+      this.#files.move(location, this.#backupOf(intent, index)),
     );
     await this.#mark(intent, 'backed-up');
   }
@@ -129,8 +134,8 @@ export class Journal {
       // Old files are about to return, and a second recovery must not take them for new ones.
       await this.#files.delete(this.#inCommit(intent, 'backed-up'));
     }
-    await inParallel(CONCURRENCY, [...intent.removed.entries()], ([index, path]) =>
-      this.#moveIfExists(this.#backupOf(intent, index), this.#inOutput(intent, path)),
+    await inParallel(CONCURRENCY, this.#removedBy(intent), ([index, location]) =>
+      this.#moveIfExists(this.#backupOf(intent, index), location),
     );
     await this.#moveIfExists(this.#backupOf(intent, 'success'), this.#inOutput(intent, SUCCESS));
     await this.#end(intent);
@@ -171,10 +176,16 @@ export class Journal {
     const location = childOf(this.#table, INTENT);
     const record = await readRecord(this.#files, location);
     if (record === null) return null;
-    const { id, output, removed, added, files } = record;
+    const { id, output, removed, added, files, summaryFiles = [] } = record;
     const isValid = isRelative(id) && (output === '' || isRelative(output));
-    if (isValid && arePaths(removed) && arePaths(added) && arePaths(files))
-      return { id, output, removed, added, files };
+    if (
+      isValid &&
+      arePaths(removed) &&
+      arePaths(added) &&
+      arePaths(files) &&
+      arePaths(summaryFiles)
+    )
+      return { id, output, removed, added, files, summaryFiles };
     throw new LispingError('LISPING_E_TABLE_INCOMPLETE', `${location} is corrupt`, {
       hint: `Check the table by hand, and then delete that file. The files that the commit has replaced are in ${childOf(this.#table, COMMIT_PREFIX)}*/backup.`,
     });
@@ -202,6 +213,13 @@ export class Journal {
     if ((await this.#files.status(source)) !== null) await this.#files.move(source, target);
   }
 
+  /** Returns the locations that go into the backup, each with its index. */
+  #removedBy(intent: Intent): [index: number, location: string][] {
+    const inOutput = intent.removed.map((path) => this.#inOutput(intent, path));
+    const inTable = intent.summaryFiles.map((path) => childOf(this.#table, path));
+    return [...[...inOutput, ...inTable].entries()];
+  }
+
   #inOutput({ output }: Intent, path: string): string {
     return childOf(this.#table, childOf(output, path));
   }
@@ -210,7 +228,7 @@ export class Journal {
     return childOf(this.#table, childOf(COMMIT_PREFIX + id, path));
   }
 
-  /** A backup is named after its index in `removed`, so that no reader takes it for a partition. */
+  /** A backup is named after its index, so that no reader takes it for a partition. */
   #backupOf(intent: Intent, index: number | 'success'): string {
     return this.#inCommit(intent, `backup/${index}`);
   }

@@ -1,14 +1,33 @@
 // The lock of a table: a file that one process creates exclusively, and that names this process. It has
 // no timeout. Another process breaks it only if the owner is provably dead, or if the user says so.
 import { randomBytes } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LispingError } from '@lisping/core';
-import type { FileSystem } from '../file-system.ts';
+import { isUrl, LispingError } from '@lisping/core';
+import { withWriteErrors } from '../errors.ts';
+import type { FileSystem, OwnerState } from '../file-system.ts';
+import {
+  listenIfLocal,
+  probeIfLocal,
+  type LivenessSocket,
+  type SocketState,
+} from '../local/liveness-socket.ts';
 import { isAlive, pidNamespace } from '../local/owner.ts';
+import { removeQuietly } from '../local/remove.ts';
 import { childOf } from '../location.ts';
-import { LOCK, readRecord, repairCommand, type RepairFlags, type TableOutput } from './table.ts';
+import {
+  LOCK,
+  readRecord,
+  repairCommand,
+  SOCKET_PREFIX,
+  type RepairFlags,
+  type TableOutput,
+} from './table.ts';
 
+/** How long a run waits for the commit of another. */
+export const COMMIT_WAIT_MS = 120_000;
 const POLL_MS = 250;
 const RELEASE_ATTEMPTS = 3;
 
@@ -24,6 +43,9 @@ export interface Processes {
   readonly current: ProcessId;
   /** Takes a process id in the current namespace. */
   isAlive(pid: number): boolean;
+  /** Creates a liveness socket, which `close` deletes. Returns null unless the location is on a local disk. */
+  listen(location: string): Promise<LivenessSocket | null>;
+  probe(location: string): Promise<SocketState>;
   sleep(milliseconds: number): Promise<void>;
 }
 
@@ -41,6 +63,100 @@ interface Owner extends ProcessId {
   readonly id: string;
   /** The directory of the table that the owner changes. */
   readonly output: string;
+  /** Whether the table has a liveness socket with the same id. */
+  readonly hasSocket: boolean;
+}
+
+/** The owner of a lock that is not known to have ended. */
+interface Holder extends Owner {
+  readonly state: Exclude<OwnerState, 'ended'>;
+}
+
+/** Reads the lock of a table, and waits for its owner. It writes nothing. */
+export class LockWatcher {
+  readonly processes: Processes;
+  readonly #files: Pick<FileSystem, 'status' | 'read'>;
+  readonly #table: string;
+  readonly #options: LockOptions;
+
+  constructor(files: Pick<FileSystem, 'status' | 'read'>, table: string, options: LockOptions) {
+    this.processes = options.processes ?? realProcesses();
+    this.#files = files;
+    this.#table = table;
+    this.#options = options;
+  }
+
+  /**
+   * Calls `findObstacle` until it returns null.
+   *
+   * @throws `LISPING_E_TABLE_LOCKED` if it still returns a process after `waitMs`.
+   */
+  async waitWhile(waitMs: number, findObstacle: () => Promise<Holder | null>): Promise<void> {
+    const { signal, onNotice } = this.#options;
+    const began = performance.now();
+    for (let polls = 0; ; polls++) {
+      const holder = await findObstacle();
+      if (holder === null) return;
+      // Requests take time too, and the sleeps of a test take none.
+      const waitedMs = Math.max(polls * POLL_MS, performance.now() - began);
+      if (waitedMs >= waitMs) throw this.#lockedError(holder);
+      if (polls === 0) onNotice?.(`Waiting for ${describe(holder)} to unlock ${this.#table}`);
+      await this.processes.sleep(POLL_MS);
+      signal?.throwIfAborted();
+    }
+  }
+
+  /** Returns null if the table is unlocked, or if the owner of its lock has ended. */
+  async findHolder(): Promise<Holder | null> {
+    const owner = await this.readOwner(childOf(this.#table, LOCK));
+    return owner && (await this.unlessEnded(owner));
+  }
+
+  async readOwner(location: string): Promise<Owner | null> {
+    const record = await readRecord(this.#files, location);
+    if (record === null) return null;
+    const text = (name: keyof Owner): string =>
+      typeof record[name] === 'string' ? record[name] : 'unknown';
+    return {
+      id: /^\w+$/.test(text('id')) ? text('id') : 'unknown',
+      host: text('host'),
+      pid: Number(record['pid']),
+      pidNamespace: text('pidNamespace'),
+      output: text('output'),
+      hasSocket: record['hasSocket'] === true,
+    };
+  }
+
+  async unlessEnded(owner: Owner): Promise<Holder | null> {
+    const state = await this.#stateOf(owner);
+    return state === 'ended' ? null : { ...owner, state };
+  }
+
+  /** Returns the location of the liveness socket that belongs to a lock. */
+  socketOf(id: string): string {
+    return childOf(this.#table, SOCKET_PREFIX + id);
+  }
+
+  async #stateOf({ id, pid, pidNamespace: namespace, hasSocket }: Owner): Promise<OwnerState> {
+    if (this.#options.takeOver?.includes(id) === true) return 'ended';
+    const socket = hasSocket ? await this.processes.probe(this.socketOf(id)) : 'unknown';
+    if (socket === 'listening') return 'running';
+    if (socket !== 'unknown') return 'ended';
+    // A process with the same id proves nothing, since ids and namespaces are reused.
+    const isVisible = namespace === this.processes.current.pidNamespace;
+    return isVisible && !this.processes.isAlive(pid) ? 'ended' : 'unknown';
+  }
+
+  #lockedError(holder: Holder): LispingError {
+    const { takeOver = [], nameNode } = this.#options;
+    const command = repairCommand(this.#table, { takeOver: [...takeOver, holder.id], nameNode });
+    const isRunning = holder.state === 'running';
+    const message = `${this.#table} is locked by ${describe(holder)}, which ${isRunning ? 'is still running' : 'may still be running'}`;
+    const hint = isRunning
+      ? 'Wait for it, and try again. If it hangs, kill it. The next run into the table then completes or undoes its commit.'
+      : `Wait for it, and try again. Taking over from a running process can corrupt the table. If you are sure that it has ended, run:\n${command}`;
+    return new LispingError('LISPING_E_TABLE_LOCKED', message, { hint, lockId: holder.id });
+  }
 }
 
 /** One attempt to hold the lock of a table. */
@@ -48,17 +164,16 @@ export class TableLock {
   readonly #files: FileSystem;
   readonly #table: string;
   readonly #location: string;
-  readonly #options: LockOptions;
-  readonly #processes: Processes;
-  readonly #self: Owner;
+  readonly #watcher: LockWatcher;
+  #self: Owner;
 
   constructor(files: FileSystem, { table, output }: TableOutput, options: LockOptions) {
     this.#files = files;
     this.#table = table;
     this.#location = childOf(table, LOCK);
-    this.#options = options;
-    this.#processes = options.processes ?? realProcesses();
-    this.#self = { id: randomBytes(6).toString('hex'), ...this.#processes.current, output };
+    this.#watcher = new LockWatcher(files, table, options);
+    const id = randomBytes(6).toString('hex');
+    this.#self = { id, ...this.#watcher.processes.current, output, hasSocket: false };
   }
 
   /**
@@ -67,44 +182,44 @@ export class TableLock {
    * @throws `LISPING_E_TABLE_LOCKED` if another process still holds it after `waitMs`.
    */
   async hold<T>(waitMs: number, action: () => Promise<T>): Promise<T> {
+    const watcher = this.#watcher;
+    // The socket outlasts the lock, so a lock whose socket is missing has no owner.
+    const socket = await watcher.processes.listen(watcher.socketOf(this.#self.id));
+    this.#self = { ...this.#self, hasSocket: socket !== null };
     try {
-      await this.#acquire(waitMs);
+      await watcher.waitWhile(waitMs, () => this.#tryAcquire(this.#location));
       return await action();
     } finally {
       await this.#release(this.#location);
+      socket?.close();
     }
+  }
+
+  /** Returns whether an entry of the table is a guard or a socket that no process needs. Call it in `hold`. */
+  async isLeftover(name: string): Promise<boolean> {
+    if (!name.startsWith(SOCKET_PREFIX)) return name.startsWith(`${LOCK}-`);
+    return (await this.#watcher.processes.probe(childOf(this.#table, name))) === 'refused';
   }
 
   /** @throws `LISPING_E_OUTPUT_TAKEN` if the user has declared this process dead. */
   async assertHeld(): Promise<void> {
-    if ((await this.#readOwner(this.#location))?.id === this.#self.id) return;
+    if ((await this.#watcher.readOwner(this.#location))?.id === this.#self.id) return;
     const message = `Another process has taken over ${this.#table} during the commit`;
     throw new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
       hint: 'Check the partitions that this run writes, and run the job again.',
     });
   }
 
-  async #acquire(waitMs: number): Promise<void> {
-    const { signal, onNotice } = this.#options;
-    for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-      const owner = await this.#tryAcquire(this.#location);
-      if (owner === null) return;
-      if (waitedMs >= waitMs) throw this.#lockedError(owner);
-      if (waitedMs === 0) onNotice?.(`Waiting for ${describe(owner)} to unlock ${this.#table}`);
-      await this.#processes.sleep(POLL_MS);
-      signal?.throwIfAborted();
-    }
-  }
-
-  /** Returns null once the lock is acquired, or else the owner that is in the way. */
-  async #tryAcquire(location: string): Promise<Owner | null> {
+  /** Returns null once the lock is acquired, or else the process that is in the way. */
+  async #tryAcquire(location: string): Promise<Holder | null> {
     for (;;) {
       await this.#files.createExclusive(location, Buffer.from(JSON.stringify(this.#self)));
       // The lock's content names the winner. The result of the create is wrong after a lost response.
-      const owner = await this.#readOwner(location);
+      const owner = await this.#watcher.readOwner(location);
       if (owner === null) continue;
       if (owner.id === this.#self.id) return null;
-      const obstacle = this.#isDead(owner) ? await this.#tryBreak(location, owner) : owner;
+      const obstacle =
+        (await this.#watcher.unlessEnded(owner)) ?? (await this.#tryBreak(location, owner));
       if (obstacle !== null) return obstacle;
     }
   }
@@ -113,7 +228,7 @@ export class TableLock {
    * Deletes the lock of a dead owner. Of two processes that did so at once, the slower could delete the
    * new lock of the faster. So a second lock, which is named after the dead owner, guards the deletion.
    */
-  async #tryBreak(location: string, dead: Owner): Promise<Owner | null> {
+  async #tryBreak(location: string, dead: Owner): Promise<Holder | null> {
     const guard = `${location}-${dead.id}`;
     try {
       const obstacle = await this.#tryAcquire(guard);
@@ -136,40 +251,8 @@ export class TableLock {
   }
 
   async #deleteIfOwnedBy(location: string, { id }: Owner): Promise<void> {
-    if ((await this.#readOwner(location))?.id === id) await this.#files.deleteAtMostOnce(location);
-  }
-
-  async #readOwner(location: string): Promise<Owner | null> {
-    const record = await readRecord(this.#files, location);
-    if (record === null) return null;
-    const text = (name: keyof Owner): string =>
-      typeof record[name] === 'string' ? record[name] : 'unknown';
-    return {
-      id: /^\w+$/.test(text('id')) ? text('id') : 'unknown',
-      host: text('host'),
-      pid: Number(record['pid']),
-      pidNamespace: text('pidNamespace'),
-      output: text('output'),
-    };
-  }
-
-  #isDead(owner: Owner): boolean {
-    if (this.#options.takeOver?.includes(owner.id) === true) return true;
-    return this.#isVisible(owner) && !this.#processes.isAlive(owner.pid);
-  }
-
-  #isVisible(owner: Owner): boolean {
-    return owner.pidNamespace === this.#self.pidNamespace;
-  }
-
-  #lockedError(owner: Owner): LispingError {
-    const { takeOver = [], nameNode } = this.#options;
-    const command = repairCommand(this.#table, { takeOver: [...takeOver, owner.id], nameNode });
-    const state = this.#isVisible(owner) ? 'is still running' : 'may still be running';
-    const message = `${this.#table} is locked by ${describe(owner)}, which ${state}`;
-    return new LispingError('LISPING_E_TABLE_LOCKED', message, {
-      hint: `Wait for it, and try again. Taking over from a running process can corrupt the table. If you are sure that it has ended, run:\n${command}`,
-    });
+    if ((await this.#watcher.readOwner(location))?.id === id)
+      await this.#files.deleteAtMostOnce(location);
   }
 }
 
@@ -178,6 +261,25 @@ function describe({ pid, host }: Owner): string {
 }
 
 function realProcesses(): Processes {
-  const current = { host: hostname(), pid: process.pid, pidNamespace: pidNamespace() };
-  return { current, isAlive, sleep };
+  return {
+    current: { host: hostname(), pid: process.pid, pidNamespace: pidNamespace() },
+    isAlive,
+    listen,
+    probe: async (location) => (isUrl(location) ? 'unknown' : await probeIfLocal(location)),
+    sleep,
+  };
+}
+
+async function listen(location: string): Promise<LivenessSocket | null> {
+  if (isUrl(location)) return null;
+  const table = dirname(location);
+  withWriteErrors(table, () => mkdirSync(table, { recursive: true }));
+  const socket = await listenIfLocal(location);
+  if (socket === null) return null;
+  return {
+    close() {
+      socket.close();
+      removeQuietly(location);
+    },
+  };
 }

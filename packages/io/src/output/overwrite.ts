@@ -1,10 +1,11 @@
 // The rules for an output directory that exists already, on any file system.
-import { LispingError } from '@lisping/core';
-import type { ListedFile, Listing } from '../file-system.ts';
+import { compareStrings, LispingError } from '@lisping/core';
+import type { Listing } from '../file-system.ts';
+import { isHidden } from '../input/walk.ts';
 import { canonical, childOf } from '../location.ts';
-import { assertNoTableFormat, unfinishedCommitError } from './table-checks.ts';
+import { assertNoTableFormat, UnfinishedCommitError } from './table-checks.ts';
 import { INTENT, isInternal, isPartition, LOCK, nameOf, SUCCESS } from './table.ts';
-import { readDirectory, walkTree, type Directory } from './tree.ts';
+import { readDirectory, walkTree, type Directory, type StoredFile } from './tree.ts';
 
 /**
  * What a commit may replace:
@@ -13,9 +14,19 @@ import { readDirectory, walkTree, type Directory } from './tree.ts';
  * - `nothing`: the output must not exist;
  * - `files`: all of an output that has no partitions;
  * - `written`: the partitions that get rows, and each output without partitions;
+ * - `named`: the partitions that the user has named, and each output without partitions;
  * - `all`: everything.
  */
-export type OverwriteMode = 'unsupported' | 'nothing' | 'files' | 'written' | 'all';
+export type OverwriteMode = 'unsupported' | 'nothing' | 'files' | 'written' | 'named' | 'all';
+
+/** What the user allows a commit to do. */
+export interface OverwriteRules {
+  readonly mode: OverwriteMode;
+  /** In the mode `named`: paths below the output, such as `sales/month=2026-03`. */
+  readonly namedPartitions?: readonly string[] | undefined;
+  /** In the mode `all`: a run that reads the table may change its columns. */
+  readonly overwriteSchema?: boolean | undefined;
+}
 
 /** The options of `run()` and `submit()` for an output that exists. */
 export interface OverwriteOptions {
@@ -25,15 +36,35 @@ export interface OverwriteOptions {
    */
   readonly overwrite?: boolean | undefined;
   /**
-   * Writes into a partitioned table, which may exist. `written` adds or replaces each partition that gets
-   * rows, and keeps the others. It never appends to a partition, and it replaces an output without
-   * partitions whole. `all` replaces the whole table. Either takes precedence over `overwrite`.
+   * Loads into a table, which may exist, and which the run may also read. It takes precedence over `overwrite`.
+   *
+   * An array such as `['day=2026-03-01']` replaces exactly those partitions, even by no rows. A row for any
+   * other fails the run. `written` replaces each partition that gets rows, and keeps the others. Neither appends
+   * to a partition, and both replace an output without partitions whole. `all` replaces the whole table.
    */
-  readonly overwritePartitions?: 'written' | 'all' | undefined;
+  readonly overwritePartitions?: 'written' | 'all' | readonly string[] | undefined;
+  /**
+   * Lets a run that reads its table drop or retype columns, or change the format. It requires
+   * `overwritePartitions: 'all'`. [default: false]
+   */
+  readonly overwriteSchema?: boolean | undefined;
 }
 
-export function overwriteModeOf(options: OverwriteOptions): OverwriteMode {
-  return options.overwritePartitions ?? (options.overwrite === true ? 'files' : 'nothing');
+export function overwriteRulesOf(options: OverwriteOptions): OverwriteRules {
+  const { overwrite, overwritePartitions, overwriteSchema } = options;
+  if (typeof overwritePartitions === 'object')
+    return { mode: 'named', namedPartitions: overwritePartitions };
+  return { mode: overwritePartitions ?? (overwrite ? 'files' : 'nothing'), overwriteSchema };
+}
+
+/** Returns whether a commit keeps the partitions that it does not replace, so that loads can share a table. */
+export function keepsPartitions(mode: OverwriteMode): boolean {
+  return mode === 'written' || mode === 'named';
+}
+
+/** Returns whether the mode is a form of `--overwrite-partitions`. */
+export function isLoad(mode: OverwriteMode): boolean {
+  return mode === 'all' || keepsPartitions(mode);
 }
 
 /** The data files of Lisping, Hadoop, Spark and Hive. */
@@ -44,11 +75,19 @@ const DATA_FILE = /^data_?\d*\.\w+|\.(parquet|orc|avro)$/;
 const METADATA = /^(_SUCCESS|_metadata|_common_metadata|\..+\.crc|.+_\$folder\$)$/;
 const HADOOP_DIRECTORY = /^(_temporary|_logs)$/;
 
-const PARTITIONS_HINT =
-  'Pass `--overwrite-partitions written` to add or replace only the partitions that this run writes rows to. A replaced partition loses its old rows: nothing is appended. To delete every old partition instead, pass `--overwrite-partitions all`.';
+/** `partition` is one that the table has. */
+function partitionsHint(partition: string): string {
+  const example = partition.replace(/=[^/]*$/, '=VALUE');
+  return `To load one partition, name it: \`--overwrite-partitions ${example}\`. For a backfill, \`--overwrite-partitions written\` replaces each partition that gets rows. A replaced partition loses its old rows: nothing is appended. To delete every old partition instead, pass \`--overwrite-partitions all\`.`;
+}
 
 export function isPart(path: string): boolean {
   return PART.test(nameOf(path));
+}
+
+/** Returns whether a file has a name that some writer gives to the data of a table. */
+export function isNamedLikeData(path: string): boolean {
+  return isPart(path) || DATA_FILE.test(nameOf(path));
 }
 
 /**
@@ -68,9 +107,9 @@ export async function assertWritable(
       `Output path ${location} exists and is not a directory`,
       'Choose another path.',
     );
-  if (mode === 'written') return;
-  if (mode === 'files' || mode === 'all') {
-    await listReplaceable(files, location, '', mode === 'all' ? 'skip' : 'refuse');
+  if (isLoad(mode)) return;
+  if (mode === 'files') {
+    await listReplaceable(files, location, '', { partitions: 'refuse' });
     return;
   }
   const top = await readDirectory(files, location);
@@ -82,14 +121,23 @@ export async function assertWritable(
 
 async function overwriteHint(files: Listing, location: string, top: Directory): Promise<string> {
   const isComplete = top.names.includes(SUCCESS);
-  let hasPartitions = false;
+  const partitions: string[] = [];
   await walkTree(files, location, [''], ({ subdirectories }) => {
-    hasPartitions ||= subdirectories.some((path) => isPartition(nameOf(path)));
-    return isComplete && !hasPartitions ? subdirectories : [];
+    const partition = subdirectories.find((path) => isPartition(nameOf(path)));
+    if (partition !== undefined) partitions.push(partition);
+    return isComplete && partitions.length === 0 ? subdirectories : [];
   });
-  if (hasPartitions) return PARTITIONS_HINT;
+  const [partition] = partitions.sort(compareStrings);
+  if (partition !== undefined) return partitionsHint(partition);
   const hint = 'Choose another directory, or pass `--overwrite`, which deletes the old files.';
   return isComplete ? hint : `It has no _SUCCESS, so a job may still be writing to it. ${hint}`;
+}
+
+interface ReplaceableOptions {
+  /** Whether to refuse the partitions below `top`, to list them, or to skip those that need no check. */
+  readonly partitions: 'refuse' | 'list' | 'skip';
+  /** The run's input covers the directory, which shows that its files are a table, whatever their names. */
+  readonly isRewritten?: boolean | undefined;
 }
 
 /**
@@ -97,17 +145,16 @@ async function overwriteHint(files: Listing, location: string, top: Directory): 
  * be job output, so that a mistyped path deletes nothing. A partition may hold any files if it is `top`
  * itself, or if `top` has a `_SUCCESS`.
  *
- * @param partitions - Whether to refuse the partitions below `top`, to list them, or to skip those that need no check.
  * @throws `LISPING_E_OUTPUT_EXISTS`, or the errors of `assertNotNested`.
  */
 export async function listReplaceable(
   files: Listing,
   location: string,
   top: string,
-  partitions: 'refuse' | 'list' | 'skip',
-): Promise<ListedFile[]> {
-  const found: (readonly ListedFile[])[] = [];
-  let isTable = isPartition(nameOf(top));
+  { partitions, isRewritten = false }: ReplaceableOptions,
+): Promise<StoredFile[]> {
+  const found: (readonly StoredFile[])[] = [];
+  let isTable = isRewritten || isPartition(nameOf(top));
   await walkTree(files, location, [top], async (directory) => {
     await assertNotNested(files, location, directory);
     found.push(directory.files);
@@ -121,9 +168,10 @@ export async function listReplaceable(
     const partition = directory.subdirectories.find((path) => isPartition(nameOf(path)));
     if (partition !== undefined && partitions === 'refuse') {
       const message = `Cannot overwrite ${location}: it holds partitions, such as ${partition}`;
-      throw existsError(message, PARTITIONS_HINT);
+      throw existsError(message, partitionsHint(partition));
     }
-    assertJobOutput(location, directory, directory.path === top);
+    const unread = directory.files.filter(({ path }) => !isRewritten || isHidden(path));
+    assertJobOutput(location, { ...directory, files: unread }, directory.path === top);
     const skips = partitions === 'skip' && isTable;
     return directory.subdirectories.filter((path) => !(skips && isPartition(nameOf(path))));
   });
@@ -151,7 +199,7 @@ function assertJobOutput(location: string, directory: Directory, isTop: boolean)
 }
 
 function assertDataFiles(location: string, { files }: Directory): void {
-  const other = files.find(({ path }) => !isJobOutput(path) && !DATA_FILE.test(nameOf(path)));
+  const other = files.find(({ path }) => !isJobOutput(path) && !isNamedLikeData(path));
   if (other !== undefined)
     refuse(location, `it has no _SUCCESS, and ${other.path} is not named like the data of a table`);
 }
@@ -168,7 +216,7 @@ function refuse(location: string, reason: string): never {
 /**
  * Checks a directory of an output that a commit may change.
  *
- * @throws `LISPING_E_TABLE_FORMAT`, or `LISPING_E_TABLE_INCOMPLETE` if it has a commit of its own.
+ * @throws `LISPING_E_TABLE_FORMAT`, or `UnfinishedCommitError` if it has a commit of its own.
  */
 export async function assertNotNested(
   files: Listing,
@@ -178,7 +226,7 @@ export async function assertNotNested(
   const directory = childOf(location, path);
   await assertNoTableFormat(files, directory, 'write', names);
   if (path !== '' && (names.includes(LOCK) || names.includes(INTENT)))
-    throw unfinishedCommitError(directory);
+    throw new UnfinishedCommitError(directory);
 }
 
 /** @throws `LISPING_E_FILE` if replacing the directory `output` would delete one of `locations`. */

@@ -1,13 +1,14 @@
 // Finds the partitions of an existing table, whichever program wrote it, and checks their columns.
-import { compareStrings, LispingError, type PartitionColumn } from '@lisping/core';
+import { compareStrings, LispingError, type FileSchema, type PartitionColumn } from '@lisping/core';
 import { isHidden } from '../input/walk.ts';
 import {
+  fitsPartitionColumn,
   normalizePartitionName,
   parseAsAnyType,
   parsePartitionName,
 } from '@lisping/formats/partitions';
 import type { Listing } from '../file-system.ts';
-import { isWithin } from '../location.ts';
+import { childOf, isWithin, prefixesOf } from '../location.ts';
 import { assertNotNested, existsError, isPart } from './overwrite.ts';
 import { isPartition, nameOf, type TableOutput } from './table.ts';
 import { readDirectory, walkTree, type Directory } from './tree.ts';
@@ -18,6 +19,21 @@ export interface OutputLayout {
   readonly directory: string;
   /** Empty if the output has no partitions. */
   readonly partitionBy: readonly PartitionColumn[];
+  /** Absent if the files are not to be compared with those of the table. */
+  readonly schema?: FileSchema | undefined;
+}
+
+/** Returns the output that a path belongs to. */
+export function layoutOf(path: string, layouts: readonly OutputLayout[]): OutputLayout | undefined {
+  return layouts.find(({ directory }) => isWithin(path, directory));
+}
+
+/** Returns the columns of the partitions in a path, outermost first. */
+export function columnsInPath(path: string): string[] {
+  return path
+    .split('/')
+    .filter(isPartition)
+    .flatMap((name) => parsePartitionName(name)?.column ?? []);
 }
 
 /** Returns the path of the innermost partition that holds a file, or null if there is none. */
@@ -33,7 +49,7 @@ export function partitionKey(
   layouts: readonly OutputLayout[],
   parseUntyped?: (text: string) => unknown,
 ): string {
-  const layout = layouts.find(({ directory }) => isWithin(path, directory));
+  const layout = layoutOf(path, layouts);
   return path
     .split('/')
     .map((name) => normalizePartitionName(name, layout?.partitionBy ?? [], parseUntyped))
@@ -68,7 +84,7 @@ export function assertNotInOwnPartition(
   { table, output }: TableOutput,
   layouts: readonly OutputLayout[],
 ): void {
-  const inPath = output.split('/').map((name) => parsePartitionName(name)?.column);
+  const inPath = columnsInPath(output);
   const repeated = layouts
     .flatMap(({ partitionBy }) => partitionBy)
     .find(({ name }) => inPath.includes(name));
@@ -82,7 +98,8 @@ export function assertNotInOwnPartition(
 /**
  * Lists the innermost partitions of all outputs, without looking into each of them.
  *
- * @throws `LISPING_E_OUTPUT_EXISTS` if the table has other partition columns than `layouts`.
+ * @throws `LISPING_E_OUTPUT_EXISTS` if the table has other partition columns than `layouts`, or
+ * `LISPING_E_TABLE_MISMATCH` if one of their values has another type.
  */
 export async function listPartitions(
   files: Listing,
@@ -101,7 +118,7 @@ async function listPartitionsOf(
   layout: OutputLayout,
 ): Promise<string[]> {
   let level = [layout.directory];
-  for (const depth of layout.partitionBy.keys()) {
+  for (const [depth, column] of layout.partitionBy.entries()) {
     const next: string[][] = [];
     await walkTree(files, location, level, async (directory) => {
       await assertNotNested(files, location, directory);
@@ -110,14 +127,26 @@ async function listPartitionsOf(
       return [];
     });
     level = next.flat().sort(compareStrings);
+    for (const path of level) assertValueFits(location, path, column);
   }
   // The first partition that has data shows whether the table has further columns.
   for (const path of level) {
     const directory = await readDirectory(files, location, path);
+    await assertNotNested(files, location, directory);
     assertColumn(location, layout, directory, layout.partitionBy.length);
     if (visibleEntries(directory).length > 0) break;
   }
   return layout.partitionBy.length === 0 ? [] : level;
+}
+
+/** A value of another type may stand for a partition that the run writes, which would then exist twice. */
+function assertValueFits(location: string, path: string, column: PartitionColumn): void {
+  const value = parsePartitionName(nameOf(path))?.value ?? null;
+  if (fitsPartitionColumn(value, column)) return;
+  const message = `The output does not fit the table: ${childOf(location, path)} has the value ${JSON.stringify(value)}, but the output's column "${column.name}" has the type ${column.type}`;
+  throw new LispingError('LISPING_E_TABLE_MISMATCH', message, {
+    hint: `Give "${column.name}" the type that \`lisping head\` shows for the table, or rename that directory.`,
+  });
 }
 
 /**
@@ -130,10 +159,7 @@ async function assertHoldsMembers(
   location: string,
   layouts: readonly OutputLayout[],
 ): Promise<void> {
-  const parents = layouts.flatMap(({ directory }) => {
-    const names = directory.split('/').filter((name) => name !== '');
-    return names.map((_, depth) => names.slice(0, depth).join('/'));
-  });
+  const parents = layouts.flatMap(({ directory }) => ['', ...prefixesOf(directory)].slice(0, -1));
   await walkTree(files, location, [...new Set(parents)], async (directory) => {
     await assertNotNested(files, location, directory);
     const [data] = [...partitionsIn(directory), ...partsIn(directory)];

@@ -4,18 +4,27 @@ import { errorCode, LispingError } from '@lisping/core';
 import type { FileSystem, Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
 import { childOf, isWithin } from '../location.ts';
-import { readRecord, repairCommand } from './table.ts';
+import { nameOf, readRecord, repairCommand, type RepairFlags } from './table.ts';
 
 export type Access = 'read' | 'write';
 
-/** The entry that marks the root of a table, by format. */
-const MARKERS = { 'Delta Lake': '_delta_log', Hudi: '.hoodie', Iceberg: 'metadata' };
+/** The entry that marks the root of a table, and what it shows the table to be. */
+const MARKERS = {
+  _delta_log: 'a Delta Lake table',
+  '.hoodie': 'a Hudi table',
+  metadata: 'an Iceberg table',
+  _spark_metadata: 'the output of a Spark stream, whose log is _spark_metadata',
+};
 /** The names that Iceberg's catalogs give to the files in `metadata`. */
 const ICEBERG_METADATA = /^(v\d+|(\d+-)?[\da-f-]{36})(\.gz)?\.metadata\.json(\.gz)?$/;
+/** The directories of Hive's transactional tables. The group is the first write id. */
+const HIVE_DIRECTORY = /^(?:base|(?:delete_)?delta(?=_\d+_\d))_(\d+)(?:_v?\d+)*$/;
+const HIVE_ID_DIGITS = 7;
+const HIVE_FILE = /^(bucket_\d+|\d{6}_\d+|_orc_acid_version|_metadata_acid)/;
 const DENIED = ['LISPING_E_INPUT_READ', 'LISPING_E_HDFS_DENIED', 'LISPING_E_S3_DENIED'];
 
 const HINTS: Readonly<Record<Access, string>> = {
-  read: "Its files can hold deleted rows, and only the table's log says which. Export the table as plain Parquet, with Spark or DuckDB, and read the export.",
+  read: "Its files can hold deleted or uncommitted rows, and only the table's log says which. Export the table as plain Parquet, with the program that has written it, and read the export.",
   write:
     "A change to its files would corrupt it. Write to a directory outside the table, and load that with the table's own tools.",
 };
@@ -24,7 +33,7 @@ const HINTS: Readonly<Record<Access, string>> = {
  * `names` are the entries of `directory`. Without them, the markers are looked up one by one, which
  * also works in a directory that is very large or may not be listed.
  *
- * @throws `LISPING_E_TABLE_FORMAT` if `directory` is the root of a Delta Lake, Hudi or Iceberg table.
+ * @throws `LISPING_E_TABLE_FORMAT` if `directory` is the root of a table that has a transaction log.
  */
 export async function assertNoTableFormat(
   files: Listing,
@@ -32,25 +41,39 @@ export async function assertNoTableFormat(
   access: Access,
   names?: readonly string[],
 ): Promise<void> {
-  const hasMarker = async (format: string, marker: string): Promise<boolean> => {
+  const refuse = (table: string): never => {
+    const message = `Cannot ${access} in ${directory}: it is ${table}`;
+    throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint: HINTS[access] });
+  };
+  const hasMarker = async (marker: string): Promise<boolean> => {
     if (names?.includes(marker) === false) return false;
     const location = childOf(directory, marker);
-    if (format !== 'Iceberg') return (await files.status(location)) !== null;
+    if (marker !== 'metadata') return (await files.status(location)) !== null;
     return (await files.list(location))?.some(({ name }) => ICEBERG_METADATA.test(name)) ?? false;
   };
   const markers = Object.entries(MARKERS);
-  await inParallel(markers.length, markers, async ([format, marker]) => {
-    if ((await unlessDenied(hasMarker(format, marker))) !== true) return;
-    const article = format === 'Iceberg' ? 'an' : 'a';
-    const message = `Cannot ${access} in ${directory}: it is ${article} ${format} table`;
-    throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint: HINTS[access] });
+  await inParallel(markers.length, markers, async ([marker, table]) => {
+    if ((await unlessDenied(hasMarker(marker))) === true) refuse(table);
   });
+  const inside = (names ?? []).filter((name) => HIVE_DIRECTORY.test(name));
+  for (const location of [directory, ...inside.map((name) => childOf(directory, name))]) {
+    if ((await unlessDenied(isHiveTransaction(files, location))) === true)
+      refuse(`part of a transactional Hive table, as ${nameOf(location)} shows`);
+  }
+}
+
+/** A name such as `base_2025` is not enough. Hive pads its ids, and has its own names for files. */
+async function isHiveTransaction(files: Listing, location: string): Promise<boolean> {
+  const [, id] = HIVE_DIRECTORY.exec(nameOf(location)) ?? [];
+  const entries = id === undefined ? null : await files.list(location);
+  if (entries === null) return false;
+  return id?.length === HIVE_ID_DIGITS || entries.some(({ name }) => HIVE_FILE.test(name));
 }
 
 /**
  * `marker` is the name of the lock or the intent. Both say which directory of the table is changing.
  *
- * @throws `LISPING_E_TABLE_INCOMPLETE` if a commit to `directory` affects one of the `paths` below it.
+ * @throws `UnfinishedCommitError` if a commit to `directory` affects one of the `paths` below it.
  */
 export async function assertNoCommit(
   files: Pick<FileSystem, 'status' | 'read'>,
@@ -62,14 +85,19 @@ export async function assertNoCommit(
   if (record === null) return;
   const output = typeof record['output'] === 'string' ? record['output'] : '';
   if (paths.some((path) => isWithin(path, output) || isWithin(output, path)))
-    throw unfinishedCommitError(directory);
+    throw new UnfinishedCommitError(directory);
 }
 
-export function unfinishedCommitError(table: string): LispingError {
-  const message = `A commit to ${table} is in progress, or was interrupted`;
-  return new LispingError('LISPING_E_TABLE_INCOMPLETE', message, {
-    hint: `Try again after this command, which waits for a running commit, and completes or undoes an interrupted one:\n${repairCommand(table)}`,
-  });
+/** A commit to `table` is in the way. `recovery.ts` waits for it, and tries again. */
+export class UnfinishedCommitError extends LispingError {
+  readonly table: string;
+
+  constructor(table: string, flags?: RepairFlags) {
+    super('LISPING_E_TABLE_INCOMPLETE', `A commit to ${table} was interrupted`, {
+      hint: `The next run into the table completes or undoes the commit, and so does this command:\n${repairCommand(table, flags)}`,
+    });
+    this.table = table;
+  }
 }
 
 /** A user may have access to a directory, but not to those above it. */

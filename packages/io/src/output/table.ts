@@ -1,6 +1,7 @@
 // Finds the table to which an output belongs, and names the files that a commit keeps in it:
 //
 //   _lisping.lock         the process that may change the table (lock.ts)
+//   _lisping.socket-ID    on a local disk, shows whether that process is alive
 //   _lisping.intent       the changes of a commit that has not ended (journal.ts)
 //   _lisping.commit-ID/   how far that commit has come, and the files that it replaces
 //
@@ -12,6 +13,7 @@ import { ancestorsOf, isS3 } from '../location.ts';
 
 export const SUCCESS = '_SUCCESS';
 export const LOCK = '_lisping.lock';
+export const SOCKET_PREFIX = '_lisping.socket-';
 export const INTENT = '_lisping.intent';
 export const COMMIT_PREFIX = '_lisping.commit-';
 
@@ -40,9 +42,14 @@ export function nameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
+/** Returns whether a name is that of a workspace or a temporary file. */
+export function isWorkspace(name: string): boolean {
+  return /^\.lisping-[^=]*$/.test(name);
+}
+
 /** Returns whether a name is that of a commit's file, or of a workspace or temporary file. */
 export function isInternal(name: string): boolean {
-  return /^(_lisping\.|\.lisping-)[^=]*$/.test(name);
+  return /^_lisping\.[^=]*$/.test(name) || isWorkspace(name);
 }
 
 /**
@@ -80,7 +87,17 @@ export function repairCommand(
   table: string,
   { takeOver = [], nameNode }: RepairFlags = {},
 ): string {
-  const words = ['lisping', 'repair', table, ...takeOver.flatMap((id) => ['--take-over', id])];
-  if (nameNode !== undefined && isUrl(table) && !isS3(table)) words.push('--namenode', nameNode);
-  return words.map(shellQuote).join(' ');
+  const flags = takeOver.flatMap((id) => ['--take-over', id]);
+  return commandOn(table, ['repair', table, ...flags], nameNode);
+}
+
+/** Returns a command line of `lisping` that works on `location`, with the NameNode if that is in HDFS. */
+export function commandOn(
+  location: string,
+  words: readonly string[],
+  nameNode: string | undefined,
+): string {
+  const isHdfs = isUrl(location) && !isS3(location);
+  const flags = isHdfs && nameNode !== undefined ? ['--namenode', nameNode] : [];
+  return ['lisping', ...words, ...flags].map(shellQuote).join(' ');
 }

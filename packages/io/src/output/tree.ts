@@ -1,32 +1,40 @@
 // Lists a directory tree, one level at a time. It leaves out the files of commits and workspaces.
-import type { ListedFile, Listing } from '../file-system.ts';
+import { fileAt, type FileRef, type ListedFile, type Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
+import { isHidden } from '../input/walk.ts';
 import { childOf } from '../location.ts';
 import { isInternal } from './table.ts';
 
 /** The number of file operations in flight. */
 export const CONCURRENCY = 16;
 
+/** A file of an output that exists. */
+export interface StoredFile extends ListedFile {
+  /** The version that the listing has seen. */
+  readonly ref: FileRef;
+}
+
 export interface Directory {
   /** Relative to the top of the tree, like the paths of its entries. */
   readonly path: string;
   /** The names of all entries, including the internal ones. */
   readonly names: readonly string[];
-  readonly files: readonly ListedFile[];
+  readonly files: readonly StoredFile[];
   readonly subdirectories: readonly string[];
 }
 
 /** Lists the directory `path` below `top`. A missing directory is empty. */
 export async function readDirectory(files: Listing, top: string, path = ''): Promise<Directory> {
   const entries = (await files.list(childOf(top, path))) ?? [];
-  const found: ListedFile[] = [];
+  const found: StoredFile[] = [];
   const subdirectories: string[] = [];
   for (const entry of entries.filter(({ name }) => !isInternal(name))) {
     const inner = childOf(path, entry.name);
-    const status = entry.status ?? (await files.status(childOf(top, inner)));
+    const location = childOf(top, inner);
+    const status = entry.status ?? (await files.status(location));
     if (status === null) continue; // a broken link, or a concurrent commit has moved it
     if (status.kind === 'directory') subdirectories.push(inner);
-    else found.push({ path: inner, size: status.size });
+    else found.push({ path: inner, size: status.size, ref: fileAt(location, status) });
   }
   return { path, names: entries.map(({ name }) => name), files: found, subdirectories };
 }
@@ -52,11 +60,16 @@ export async function listFiles(
   files: Listing,
   top: string,
   paths: readonly string[] = [''],
-): Promise<ListedFile[]> {
-  const found: (readonly ListedFile[])[] = [];
+): Promise<StoredFile[]> {
+  const found: (readonly StoredFile[])[] = [];
   await walkTree(files, top, paths, (directory) => {
     found.push(directory.files);
     return directory.subdirectories;
   });
   return found.flat();
+}
+
+/** Returns whether a reader of the table would get rows from this file. */
+export function holdsData({ path, size }: ListedFile): boolean {
+  return size > 0 && !path.split('/').some(isHidden);
 }

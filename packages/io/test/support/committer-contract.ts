@@ -1,14 +1,18 @@
 // What `OutputCommitter` promises, as tests for every file system.
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 import { expect, test } from 'vitest';
 import {
   findFiles,
   OutputCommitter,
   repairTable,
   type CommitterOptions,
+  type FileRef,
   type FileSystem,
   type JobSetup,
+  type LockOptions,
   type OutputLayout,
+  type PartitionSkipper,
+  type RunInput,
 } from '../../src/index.ts';
 import type { Processes } from '../../src/output/lock.ts';
 import type { OverwriteMode } from '../../src/output/overwrite.ts';
@@ -56,10 +60,36 @@ export async function commit(
   }
 }
 
-/** The processes of a machine on which waiting takes no time. */
-function machine(host: string, isAlive: boolean): Processes {
-  const current = { host, pid: 7, pidNamespace: host };
-  return { current, isAlive: () => isAlive, async sleep() {} };
+/** Describes a run that reads `path`, and skips the directories for which `skips` is true. */
+export async function reading(
+  files: FileSystem,
+  path: string,
+  { skips, ...options }: LockOptions & { skips?: (directory: string) => boolean } = {},
+): Promise<RunInput> {
+  const skipped = new Set<string>();
+  const skipper: PartitionSkipper = {
+    rejects: async (directories) => directories.map((each) => skips?.(each.path) ?? false),
+    onSkipped: (location) => void skipped.add(location),
+  };
+  const findAgain = async (which: 'unskipped' | 'all'): Promise<FileRef[]> => {
+    const walk = { recursive: true, skipper: which === 'all' ? undefined : skipper };
+    return await findFiles(files, path, { ...options, ...walk }).catch((error: unknown) => {
+      if (errorCode(error).endsWith('_MISSING')) return [];
+      throw error;
+    });
+  };
+  return { paths: [path], files: await findAgain('unskipped'), skipped: [...skipped], findAgain };
+}
+
+/** The processes of a machine without liveness sockets, on which waiting takes no time. */
+export function machine(host: string, isAlive: boolean): Processes {
+  return {
+    current: { host, pid: 7, pidNamespace: host },
+    isAlive: () => isAlive,
+    listen: async () => null,
+    probe: async () => 'unknown',
+    async sleep() {},
+  };
 }
 
 /** Commits until the process is about to create the marker `marker`, and then dies. */
@@ -177,7 +207,7 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     await crashBefore('/committed', files, out, DELIVERY, options);
     expect(await files.status(`${out}/_SUCCESS`)).toBeNull();
     for (const path of ['', '/day=1', '/day=*/part-*', '/day=1/part-00000', '/day=9'])
-      await expect(findFiles(files, out + path, { recursive: true })).rejects.toEqual(
+      await expect(findFiles(files, out + path, { ...options, recursive: true })).rejects.toEqual(
         hasCode('LISPING_E_TABLE_INCOMPLETE'),
       );
     await commit(
@@ -196,7 +226,8 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     const processes = machine('here', false);
     const refusal = await repairTable(files, out, { processes }).catch((error: unknown) => error);
     expect(refusal).toEqual(hasCode('LISPING_E_TABLE_LOCKED'));
-    const [, id = ''] = /--take-over (\w+)/.exec((refusal as LispingError).hint) ?? [];
+    const { lockId: id = '', hint } = refusal as LispingError;
+    expect(hint).toContain(`--take-over ${id}`);
     const repaired = await repairTable(files, out, { processes, takeOver: [id] });
     expect(repaired.recovery).toBe('completed');
     expect(await treeOf(files, out)).toEqual(LOADED);

@@ -19,6 +19,8 @@ export interface Faults {
   readonly crash: { readonly at: number; readonly when: 'before' | 'after' } | null;
   /** The operation takes effect. Then it fails, or the client repeats it if that is allowed. */
   readonly lost: readonly { readonly at: number; readonly outcome: 'fail' | 'repeat' }[];
+  /** The process stands still before an operation, while the others take this many turns. */
+  readonly pauses?: readonly { readonly at: number; readonly turns: number }[];
 }
 
 export interface Environment {
@@ -136,8 +138,10 @@ export class FaultyProcess implements FileSystem {
   }
 
   async #perform<T>(label: string, operation: () => Promise<T>, mayRepeat = true): Promise<T> {
-    const { crash, lost } = this.#faults;
+    const { crash, lost, pauses = [] } = this.#faults;
     const at = this.#operations++;
+    const turns = pauses.find((each) => each.at === at)?.turns ?? 0;
+    for (let turn = 0; turn < turns; turn++) await this.sleep();
     const result = await this.#inTurn(label, async () => {
       if (crash?.at === at && crash.when === 'before') this.#crash();
       if (!this.isAlive) return null;

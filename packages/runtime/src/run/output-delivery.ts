@@ -1,16 +1,18 @@
 // Delivers the output of a run: as a directory, on stdout, as an async iterable, or as arrays.
-import { createReadStream, rmSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeJobDirectory } from '@lisping/bundle/load';
 import { errorCode, isUrl, LispingError, type PassOutline, type Result } from '@lisping/core';
 import { commitOutputs, type CallerWatch } from '@lisping/driver';
 import {
+  createWorkspace,
   OutputCommitter,
-  overwriteModeOf,
+  overwriteRulesOf,
   withWriteErrors,
+  writeError,
   type FileSystems,
   type JobSetup,
+  type LocalWorkspace,
   type Part,
   type PartitionChanges,
   type StagingArea,
@@ -63,17 +65,18 @@ export class OutputDelivery {
   readonly #context: DeliveryContext;
   readonly #committer: OutputCommitter;
   /** Holds output that is not kept, or the workspace for remote output. */
-  readonly #temporary: string | null;
+  readonly #temporary: LocalWorkspace | null;
   #setup: Promise<StagingArea> | undefined;
 
   /** Opens the committer, which rejects an existing output directory. */
   static async open(context: DeliveryContext): Promise<OutputDelivery> {
     const { options, files, watch, onNotice } = context;
-    const { location, temporary } = createLocation(options.output);
+    const { location, temporary } = await createLocation(options.output);
     try {
       const committer = await watch.race(
         OutputCommitter.open(files, location, {
-          mode: overwriteModeOf(options),
+          ...overwriteRulesOf(options),
+          compress: options.compress,
           nameNode: options.nameNode,
           onNotice,
           signal: watch.stopped,
@@ -81,7 +84,7 @@ export class OutputDelivery {
       );
       return new OutputDelivery(context, committer, { location, temporary });
     } catch (error) {
-      removeTemporary(temporary);
+      temporary?.remove();
       throw error;
     }
   }
@@ -110,7 +113,7 @@ export class OutputDelivery {
   async setUp(setup: JobSetup): Promise<RunDirectories> {
     this.#setup = this.#committer.setupJob(setup);
     const staging = await this.#setup;
-    return { staging, workspace: this.#temporary ?? staging.workspace };
+    return { staging, workspace: this.#temporary?.path ?? staging.workspace };
   }
 
   async deliver(pending: PendingOutput): Promise<DeliveredOutput> {
@@ -132,14 +135,14 @@ export class OutputDelivery {
     if (output === undefined)
       return { parts, partitions: null, destination: this.#resultsOf(pending) };
     const partitions = output === STANDARD_STREAM ? null : await committer.commitJob();
-    removeTemporary(this.#temporary);
+    this.#temporary?.remove();
     return { parts, partitions, destination: { output } };
   }
 
   /** Members of `outputs()` are read at once, so that the files can be removed whichever of them the caller uses. */
   #resultsOf(pending: PendingOutput): Results {
     const { passes, outputs, workspace } = pending;
-    const discard = (): void => removeTemporary(this.#temporary);
+    const discard = (): void => this.#temporary?.remove();
     const hasRows = passes.some(({ facts }) => facts.hasRows);
     if (hasRows && outputs.some(({ directory }) => directory !== '')) {
       const byName = rowsByName(collectResults(pending));
@@ -157,26 +160,24 @@ export class OutputDelivery {
     // An interrupted run does not wait for `setUp`, which may still be creating directories.
     await this.#setup?.catch(() => undefined);
     await this.#committer.abortJob();
-    removeTemporary(this.#temporary);
+    this.#temporary?.remove();
   }
 }
 
 interface OutputLocation {
   /** The directory that the committer writes. */
   readonly location: string;
-  readonly temporary: string | null;
+  readonly temporary: LocalWorkspace | null;
 }
 
 /** Creates a temporary directory, unless the output is a local directory. */
-function createLocation(output: string | undefined): OutputLocation {
-  if (output !== undefined && output !== STANDARD_STREAM)
-    return { location: output, temporary: isUrl(output) ? makeJobDirectory() : null };
-  const temporary = makeJobDirectory();
-  return { location: join(temporary, 'output'), temporary };
-}
-
-function removeTemporary(directory: string | null): void {
-  if (directory !== null) rmSync(directory, { recursive: true, force: true });
+async function createLocation(output: string | undefined): Promise<OutputLocation> {
+  const isKept = output !== undefined && output !== STANDARD_STREAM;
+  if (isKept && !isUrl(output)) return { location: output, temporary: null };
+  const temporary = await createWorkspace(tmpdir(), { tag: 'run' }).catch((error: unknown) => {
+    throw writeError(tmpdir(), error);
+  });
+  return { location: isKept ? output : join(temporary.path, 'output'), temporary };
 }
 
 function writingPasses(passes: readonly PassOutline[]): PassOutline[] {

@@ -1,7 +1,6 @@
 // Loads a job file in a worker thread for the commands that plan its passes: `submit`, `explain` and
 // `doctor`. The worker is that of a local run, so the job sees its tasks' environment, and `submit` can
 // run small passes in it.
-import { rmSync } from 'node:fs';
 import { compileJobModule, type JobModule, type RunningCopy } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import {
@@ -12,7 +11,7 @@ import {
 } from '@lisping/bundle/load';
 import { assert, type PassOutline } from '@lisping/core';
 import type { Engine, Program } from '@lisping/driver';
-import { FileSystems, type FileSystem } from '@lisping/io';
+import { FileSystems, removeQuietly, type FileSystem } from '@lisping/io';
 import { clientEngine, type ClientEngineOptions } from '../run/client-engine.ts';
 import type { OnTaskEvent, WorkerRequest } from '../task/messages.ts';
 import { Pool, startThread, type TaskWorker } from './pool.ts';
@@ -98,7 +97,7 @@ export class Planner {
     if (this.#pending === 0) await this.#worker?.finish().catch(() => undefined);
     await this.#worker?.stop();
     this.#worker = undefined;
-    if (this.#workspace !== undefined) rmSync(this.#workspace, { recursive: true, force: true });
+    if (this.#workspace !== undefined) removeQuietly(this.#workspace);
   }
 
   /** A worker takes one request at a time. */

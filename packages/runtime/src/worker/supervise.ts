@@ -3,7 +3,13 @@
 // `OutputCommitter` and `makeJobDirectory`), so the main thread can clean up after it.
 import { Worker, type ResourceLimits, type TransferListItem } from 'node:worker_threads';
 import { removeJobDirectories } from '@lisping/bundle/load';
-import { errorCode, LispingError, type ErrorReport, type RecordRef } from '@lisping/core';
+import {
+  errorCode,
+  LispingError,
+  toLispingError,
+  type ErrorReport,
+  type RecordRef,
+} from '@lisping/core';
 import { createFileChannel, portsOf, serveFiles, type FileSystem } from '@lisping/io';
 
 /** A worker sends any number of `progress` messages, then one `done` or `failed`. */
@@ -117,7 +123,7 @@ function workerError(error: Error, place: string): LispingError {
         hint: 'Hold less data in map() and reduce(), or raise the heap limit with NODE_OPTIONS=--max-old-space-size=MB.',
         cause: error,
       })
-    : new LispingError('LISPING_E_INTERNAL', error.message, { cause: error });
+    : toLispingError(error);
 }
 
 /** Node's exit code for an unsettled top-level await. Only the job file's top level can cause it. */

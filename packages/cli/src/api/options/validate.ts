@@ -3,6 +3,7 @@
 import { totalmem } from 'node:os';
 import { inspect } from 'node:util';
 import { assertKnownOptions, isProgram, LispingError, shorten } from '@lisping/core';
+import type { OverwriteOptions } from '@lisping/io';
 import type { RunOptions } from '@lisping/runtime';
 import * as v from 'valibot';
 import { usageError } from '../../usage-error.ts';
@@ -40,6 +41,7 @@ export function validateRun(job: unknown, options: RunOptions): void {
       "Pass the table's directory with `--output DIR`.",
     );
   }
+  validateOverwriteSchema(options);
   if (options.on !== undefined) return validateClusterRun(job, options);
   for (const name of ['secretFile', 'attach', 'reconnectTimeout'] as const) {
     if (options[name] === undefined) continue;
@@ -48,6 +50,14 @@ export function validateRun(job: unknown, options: RunOptions): void {
       "Pass the primary's address with `--on HOST:PORT`, or remove it to run locally.",
     );
   }
+}
+
+function validateOverwriteSchema({ overwriteSchema, overwritePartitions }: OverwriteOptions): void {
+  if (overwriteSchema !== true || overwritePartitions === 'all') return;
+  throw usageError(
+    '--overwrite-schema requires --overwrite-partitions all',
+    'All files of a table must have the same columns. To drop or retype one, read the whole table, and pass `--overwrite-partitions all`, which deletes every old file.',
+  );
 }
 
 function validateClusterRun(job: unknown, options: RunOptions): void {
@@ -73,7 +83,7 @@ export function validateSubmit(job: unknown, options: SubmitOptions | undefined)
     });
   }
   validateCall('submit', job, options ?? {}, SUBMIT);
-  if (options?.output !== undefined) return;
+  if (options?.output !== undefined) return validateOverwriteSchema(options);
   throw usageError(
     'The submit() option "output" is required',
     "Pass the path of a new directory in HDFS, as in `{ output: 'out' }`.",

@@ -88,6 +88,7 @@ export class JobSubmission {
       output: options.output,
       overwrite: options.overwrite,
       overwritePartitions: options.overwritePartitions,
+      overwriteSchema: options.overwriteSchema,
       compress: options.compress,
       splitBytes: options.splitBytes ?? null,
       parameters: options.parameters ?? {},

@@ -1,6 +1,5 @@
 // Opens an output in HDFS, and chooses how it is committed.
-import { parentOf } from '@lisping/hdfs';
-import { OutputCommitter, type CommitterOptions } from '@lisping/io';
+import { OutputCommitter, tableOf, type CommitterOptions } from '@lisping/io';
 import { CLUSTER } from '../engine.ts';
 import { inHdfs } from './directory.ts';
 import { setUpInPlace } from './in-place.ts';
@@ -14,12 +13,14 @@ export async function openHdfsOutput(
   const location = CLUSTER + output.path;
   const committer = await OutputCommitter.open(output.files, location, options).catch(inHdfs);
   return {
-    runParents: [CLUSTER + parentOf(output.path), location],
+    runsNear: location,
     async setUpInPlace(layouts) {
       const isPlain = layouts.every(
         ({ directory, partitionBy }) => directory === '' && partitionBy.length === 0,
       );
-      return isPlain && options.mode === 'nothing' ? await setUpInPlace(output) : null;
+      // A new partition must fit its table, and needs the table's lock.
+      const isNewTable = options.mode === 'nothing' && tableOf(location).output === '';
+      return isPlain && isNewTable ? await setUpInPlace(output) : null;
     },
     setUp: (setup, log) => setUpStaged(output, committer, setup, log),
   };

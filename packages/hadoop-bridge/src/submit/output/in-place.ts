@@ -1,6 +1,7 @@
 // Commits a new directory in HDFS that a single pass writes without partitions. Hadoop's own committer
 // writes it, so the client need not outlive the job (ADR 23).
 import { parentOf, temporaryPathIn } from '@lisping/hdfs';
+import { DEFAULT_NAMING } from '@lisping/io';
 import { CLUSTER } from '../engine.ts';
 import { claimOutput, removeFailedOutput, removeQuietly } from './directory.ts';
 import type { HdfsOutput, JobOutput } from './job-output.ts';
@@ -16,6 +17,7 @@ export async function setUpInPlace(output: HdfsOutput): Promise<JobOutput> {
     directory: path,
     work,
     isInPlace: true,
+    namingOf: () => DEFAULT_NAMING,
     async commit(parts) {
       for (const { name, bytes } of parts.empty) await hdfs.create(`${path}/${name}`, bytes);
       return { parts: await locateParts(files, CLUSTER + path, parts), partitions: null };

@@ -1,18 +1,18 @@
 // Where the tasks of a submission write its output, and how that is committed. There are three ways:
 // `in-place.ts` and `staged.ts` for HDFS, between which `hdfs-output.ts` chooses, and `uploaded.ts` for S3.
 import type { Configuration, Hdfs } from '@lisping/hdfs';
-import type { FileSystem, JobSetup, OutputLayout, PartitionChanges } from '@lisping/io';
+import type { FileSystem, JobSetup, OutputLayout, PartitionChanges, PartNaming } from '@lisping/io';
 import type { RunLog } from '../resume/run-log.ts';
 import type { FoundParts, StoredPart } from './parts.ts';
 
 /** An output that has passed the committer's checks. Nothing has been written yet. */
 export interface OpenOutput {
-  /** The locations that may hold the directory of a run, in the order of preference. */
-  readonly runParents: readonly [string, ...string[]];
+  /** The directory in HDFS next to which, or else in which, a run keeps its files. */
+  readonly runsNear: string;
   /** Lets Hadoop commit the output of a single pass. Returns null if only the client can commit it. */
   setUpInPlace(layouts: readonly OutputLayout[]): Promise<JobOutput | null>;
   /** Stages the output in the directory of a run, which `commit` and `abort` delete. */
-  setUp(setup: Required<Omit<JobSetup, 'protect'>>, log: RunLog): Promise<JobOutput>;
+  setUp(setup: JobSetup, log: RunLog): Promise<JobOutput>;
 }
 
 export interface JobOutput {
@@ -23,6 +23,8 @@ export interface JobOutput {
   /** The output directory in S3, if the tasks upload their files. */
   readonly s3Output?: string;
   readonly isInPlace: boolean;
+  /** Returns how the files of the output in `directory` must be named. */
+  readonly namingOf: (directory: string) => PartNaming;
   /** Takes the parts in `directory`, and returns those in the output, in order. */
   commit(parts: FoundParts): Promise<CommittedOutput>;
   /** Removes what the job has written. No pass may be running. */

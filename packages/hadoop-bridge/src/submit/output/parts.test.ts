@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { LispingError } from '@lisping/core';
-import { localFileSystem, OutputCommitter, type FileRef } from '@lisping/io';
+import { DEFAULT_NAMING, localFileSystem, OutputCommitter, type FileRef } from '@lisping/io';
 import { afterAll, expect, test } from 'vitest';
 import { findParts, readParts } from './parts.ts';
 
@@ -42,7 +42,13 @@ async function readOutput(
   output: string,
   options: { fetch: OutputCommitter | null; stop: AbortSignal; compress?: 'gzip' },
 ): ReturnType<typeof readParts> {
-  const { stored } = await findParts(files, output, outputs, options.compress);
+  const { stored } = await findParts(
+    files,
+    output,
+    outputs,
+    options.compress,
+    () => DEFAULT_NAMING,
+  );
   return await readParts(files, stored, { ...options, output });
 }
 

@@ -13,6 +13,7 @@ import {
   type FileRef,
   type FileSystem,
   type OutputCommitter,
+  type PartNaming,
 } from '@lisping/io';
 import { createRecordCounter, type TextFormat } from './record-counter.ts';
 
@@ -102,6 +103,7 @@ export async function findParts(
   output: string,
   outputs: readonly WrittenOutput[],
   compress: 'gzip' | undefined,
+  namingOf: (directory: string) => PartNaming,
 ): Promise<FoundParts> {
   const stored: StoredPart[] = [];
   const empty: FoundParts['empty'][number][] = [];
@@ -111,7 +113,7 @@ export async function findParts(
     // Tasks that write archives name and compress their files themselves.
     if (count !== null) {
       assertPartCount(splitOrigin(path)[1], found.length, count);
-      assertCompression(found, compress);
+      assertCompression(found, namingOf(directory).suffix, compress);
     }
     for (const file of found)
       stored.push({ name: file.location.slice(output.length + 1), file, format });
@@ -143,7 +145,12 @@ async function readAllParts(
   }));
 }
 
-async function listParts(files: Files, directory: string, recursive: boolean): Promise<FileRef[]> {
+/** Lists the files called `part-*` in a directory of HDFS. */
+export async function listParts(
+  files: Files,
+  directory: string,
+  recursive: boolean,
+): Promise<FileRef[]> {
   const entries = await files.list(directory);
   if (entries === null)
     throw new LispingError('LISPING_E_HDFS_MISSING', `${splitOrigin(directory)[1]} was deleted`);
@@ -158,9 +165,13 @@ async function listParts(files: Files, directory: string, recursive: boolean): P
 }
 
 /** Lisping sets the output compression, but a cluster can override it. */
-function assertCompression(parts: readonly FileRef[], compress: 'gzip' | undefined): void {
-  const expected = compress === undefined ? /\/part-\d+$/ : /\/part-\d+\.gz$/;
-  const other = parts.find(({ path }) => !expected.test(path));
+function assertCompression(
+  parts: readonly FileRef[],
+  suffix: string,
+  compress: 'gzip' | undefined,
+): void {
+  const expected = compress === undefined ? suffix : `${suffix}.gz`;
+  const other = parts.find(({ path }) => path.replace(/^.*\/part-\d+/s, '') !== expected);
   if (other === undefined) return;
   const text = `The job succeeded, but the cluster overrode the compression of its output: ${other.path}`;
   throw new LispingError('LISPING_E_HADOOP_JOB', text, {

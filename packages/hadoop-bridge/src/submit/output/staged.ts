@@ -22,6 +22,7 @@ export async function setUpStaged(
     directory: splitOrigin(staging.directory)[1],
     work: splitOrigin(log.work)[1],
     isInPlace: false,
+    namingOf: (directory) => committer.namingOf(directory),
     async commit(parts) {
       await committer.commitTask(parts.empty.map(asOutputFile));
       const partitions = await committer.commitJob().catch(inHdfs);

@@ -1,4 +1,5 @@
 // Commits an output in S3. Tasks upload their files and leave receipts in HDFS (ADR 52).
+import { LispingError, parseJson } from '@lisping/core';
 import { asOutputFile } from '@lisping/driver';
 import {
   childOf,
@@ -7,12 +8,15 @@ import {
   readAll,
   splitOrigin,
   type CommitterOptions,
+  type FileRef,
   type FileSystem,
 } from '@lisping/io';
 import type { PendingUpload, S3FileSystem } from '@lisping/s3';
 import { loggedStaging } from '../resume/staging.ts';
+import { ignoreFileErrors } from './directory.ts';
 import type { OpenOutput } from './job-output.ts';
 import { locateParts } from './locate-parts.ts';
+import { listParts } from './parts.ts';
 
 const CONCURRENCY = 8;
 
@@ -21,42 +25,57 @@ interface S3Output {
   /** The cluster's HDFS, which holds the receipts. */
   readonly files: FileSystem;
   readonly location: string;
-  /** The location in HDFS that holds the directories of the user's runs. */
-  readonly runParent: string;
+  /** An unused location in HDFS, next to the directories of the user's runs. */
+  readonly runsNear: string;
 }
 
 export async function openS3Output(
-  { bucket, files, location, runParent }: S3Output,
+  { bucket, files, location, runsNear }: S3Output,
   options: CommitterOptions,
 ): Promise<OpenOutput> {
   const committer = await OutputCommitter.open(bucket, location, options);
   return {
-    runParents: [runParent],
+    runsNear,
     setUpInPlace: async () => null,
     async setUp(setup, log) {
       const staging = loggedStaging(await bucket.stage(location), log);
       await committer.setupJob(setup, staging);
+      const receipts = childOf(log.staging, 'output');
       return {
-        directory: splitOrigin(childOf(log.staging, 'output'))[1],
+        directory: splitOrigin(receipts)[1],
         work: splitOrigin(log.work)[1],
         s3Output: staging.directory,
         isInPlace: false,
+        namingOf: (directory) => committer.namingOf(directory),
         async commit(parts) {
           // Hadoop has kept only the receipts of successful attempts.
-          await inParallel(CONCURRENCY, parts.stored, async ({ file }) => {
-            const text = Buffer.from(await readAll(files, file)).toString();
-            staging.addUpload(JSON.parse(text) as PendingUpload); // written by uploadPart
-          });
+          for (const upload of await readReceipts(
+            files,
+            parts.stored.map(({ file }) => file),
+          ))
+            staging.addUpload(upload);
           await committer.commitTask(parts.empty.map(asOutputFile));
           const partitions = await committer.commitJob();
           return { parts: await locateParts(bucket, staging.directory, parts), partitions };
         },
         async abort() {
+          // Only the receipts tell the uploads of this run from those of another.
+          const addUploads = async (): Promise<void> => {
+            for (const upload of await readReceipts(files, await listParts(files, receipts, true)))
+              staging.addUpload(upload);
+          };
+          await ignoreFileErrors(addUploads());
           await committer.abortJob();
-          // Under `written`, the uploads in the table may be those of another day's run.
-          if (options.mode !== 'written') await staging.sweep(() => true);
         },
       };
     },
   };
+}
+
+function readReceipts(files: FileSystem, receipts: readonly FileRef[]): Promise<PendingUpload[]> {
+  return inParallel(CONCURRENCY, receipts, async (file) => {
+    const receipt = parseJson(Buffer.from(await readAll(files, file)).toString());
+    if (receipt !== undefined) return receipt as PendingUpload; // written by uploadPart
+    throw new LispingError('LISPING_E_HADOOP_JOB', `The receipt ${file.path} is incomplete`);
+  });
 }

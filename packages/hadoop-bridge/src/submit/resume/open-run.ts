@@ -1,17 +1,19 @@
 // Finds the directory that an earlier run into the same output has left, and decides whether a
 // submission resumes that run, is refused, or starts its own (ADR 70).
 import { errorCode, LispingError, plural, shellQuote } from '@lisping/core';
-import { canonical, childOf, splitOrigin, type FileSystem } from '@lisping/io';
+import { parentOf } from '@lisping/hdfs';
+import { childOf, splitOrigin, workspaceTag, type FileSystem } from '@lisping/io';
 import { changesBetween, describeChanges, digestOf } from './identity.ts';
 import { RunLog, type RunStart } from './run-log.ts';
 
 export interface OpenRequest extends RunStart, ResumeCommands {
   readonly files: FileSystem;
-  readonly createDirectory: (location: string) => Promise<void>;
+  /** Creates the private directory `name` next to `near` or else in it, and returns its location. */
+  readonly createWorkspace: (near: string, name: string) => Promise<string>;
   /** The location of the output. */
   readonly output: string;
-  /** The directories that may hold the directory of a run. The first that is writable gets a new one. */
-  readonly parents: readonly [string, ...string[]];
+  /** The output if it is in HDFS, or else an unused location there. */
+  readonly near: string;
   /** Different runs may write to the output at the same time, as those that add partitions do. */
   readonly isShared: boolean;
   readonly resume: boolean;
@@ -91,18 +93,8 @@ function assertNotInTheWay({ log, changes }: EarlierRun, request: OpenRequest): 
 export async function createRun(request: OpenRequest): Promise<RunLog> {
   const { files, output, identity, taskMemoryBytes, isShared } = request;
   const name = prefixOf(output) + (isShared ? `-${digestOf(identity)}` : '');
-  const createIn = async (parent: string): Promise<RunLog | null> => {
-    const directory = childOf(parent, name);
-    await request.createDirectory(directory);
-    return await RunLog.create(files, directory, { identity, taskMemoryBytes });
-  };
-  const [preferred, fallback] = request.parents;
-  const log = await createIn(preferred).catch(async (error: unknown) => {
-    // A user may own a table, but not the directory of its database.
-    if (!isDenied(error) || fallback === undefined || (await files.status(fallback)) === null)
-      throw error;
-    return await createIn(fallback);
-  });
+  const directory = await request.createWorkspace(request.near, name);
+  const log = await RunLog.create(files, directory, { identity, taskMemoryBytes });
   if (log !== null) return log;
   const message = `Another client has just started a run into ${nameOf(output)}`;
   throw new LispingError('LISPING_E_HDFS_EXISTS', message, {
@@ -134,7 +126,9 @@ function publishingError(log: RunLog, request: OpenRequest): LispingError {
   });
 }
 
-async function readRuns({ files, output, parents }: OpenRequest): Promise<RunLog[]> {
+async function readRuns({ files, output, near }: OpenRequest): Promise<RunLog[]> {
+  const [origin, path] = splitOrigin(near);
+  const parents = [origin + parentOf(path), near];
   const prefix = prefixOf(output);
   const readIn = async (parent: string): Promise<(RunLog | null)[]> => {
     const entries = (await files.list(parent)) ?? [];
@@ -158,7 +152,7 @@ function isDenied(error: unknown): boolean {
 }
 
 function prefixOf(output: string): string {
-  return `.lisping-run-${digestOf(canonical(output))}`;
+  return `.lisping-run-${workspaceTag(output)}`;
 }
 
 function unfinished(output: string): string {

@@ -1,0 +1,56 @@
+// Lets a merge read the table that it is about to create: before its first run, that input is empty.
+import { splitPathList, type PassOutline } from '@lisping/core';
+import {
+  childOf,
+  createRelativizer,
+  isPattern,
+  splitOrigin,
+  tableOf,
+  type InputFinder,
+} from '@lisping/io';
+import type { InputRequest } from './input-request.ts';
+import { outputLayouts } from './output-layouts.ts';
+
+/** Recognizes the input paths that name a table which the run writes, and which has no files yet. */
+export class NewTables {
+  readonly #finder: InputFinder;
+  readonly #locate: (path: string) => string;
+  /** Empty unless the run may read its output. */
+  readonly #tables: readonly string[] = [];
+
+  constructor(passes: readonly PassOutline[], request: InputRequest, finder: InputFinder) {
+    const {
+      output,
+      outputLocation = output,
+      overwritePartitions,
+      locate = (path) => path,
+    } = request;
+    this.#finder = finder;
+    this.#locate = locate;
+    if (outputLocation === undefined || overwritePartitions === undefined) return;
+    const members = outputLayouts(passes).map(({ directory }) =>
+      childOf(outputLocation, directory),
+    );
+    this.#tables = [...new Set([...members, tableOf(outputLocation).table])];
+  }
+
+  /** Returns whether `path` is such a table, or a partition or a pattern within it. */
+  async includes(path: string): Promise<boolean> {
+    const location = this.#locate(path);
+    for (const table of this.#tables) {
+      if (splitOrigin(table)[0] !== splitOrigin(location)[0]) continue;
+      const inner = createRelativizer(table)(location);
+      const isOfTable = inner !== null && (inner === '' || inner.includes('=') || isPattern(inner));
+      if (isOfTable && (await this.#finder.isVacant(table))) return true;
+    }
+    return false;
+  }
+
+  /** Removes such paths from a comma-separated list. Returns null if none is left. */
+  async removeFrom(list: string): Promise<string | null> {
+    if (this.#tables.length === 0) return list;
+    const others: string[] = [];
+    for (const path of splitPathList(list)) if (!(await this.includes(path))) others.push(path);
+    return others.length === 0 ? null : others.join();
+  }
+}

@@ -1,0 +1,93 @@
+// Compares an output's columns with the header and the first row of a CSV file.
+import { plural, shorten, type FileSchema, type InputFile, type Reading } from '@lisping/core';
+import { csv } from '../csv/csv.ts';
+import { firstRecords } from '../preview/first-records.ts';
+import { isScalar, type Field } from '../types/column-type.ts';
+import {
+  findRequired,
+  missingColumn,
+  otherType,
+  type Comparison,
+  type Fit,
+  type Misfit,
+} from './misfit.ts';
+
+export type CsvSchema = Extract<FileSchema, { format: 'csv' }>;
+
+/** Returns the fields of the first two records. */
+export function readCsvStart(file: InputFile, { delimiter }: CsvSchema): Reading<string[][]> {
+  const format = csv({ delimiter, relaxQuotes: true });
+  return firstRecords(format, file, { min: 2, max: 2, chunkBytes: 16_384 }, () => {});
+}
+
+export function* compareCsv(
+  file: InputFile,
+  schema: CsvSchema,
+  columns: readonly Field[],
+  comparison: Comparison,
+): Reading<Fit> {
+  const [first, second] = yield* readCsvStart(file, schema);
+  if (first === undefined) return 'unknown';
+  if (!schema.hasHeader)
+    return compareWidth(first, columns, comparison) ?? compareRow(first, columns, schema) ?? 'fits';
+  // Readers find a column by its position, so one can move to the path only if no old file stays.
+  const isCompared = (at: number): boolean =>
+    comparison.fate === 'kept' || !comparison.inPath.includes(first[at] ?? '');
+  const header = first.filter((_, at) => isCompared(at));
+  const row = second?.filter((_, at) => isCompared(at)) ?? [];
+  return compareHeader(header, columns, comparison) ?? compareRow(row, columns, schema) ?? 'fits';
+}
+
+function compareHeader(
+  header: readonly string[],
+  columns: readonly Field[],
+  comparison: Comparison,
+): Misfit | undefined {
+  const names = columns.map(({ name }) => name);
+  if (!header.some((name) => names.includes(name))) {
+    const problem = `starts with the fields ${quoted(header)}, but the output has the header ${quoted(names)}`;
+    return { kind: 'layout', problem };
+  }
+  const missing = header.find((name) => !names.includes(name));
+  if (missing !== undefined && comparison.inPath.includes(missing)) {
+    const problem = `has the partition column "${missing}" in its header, but Lisping writes it only to the path`;
+    return { kind: 'unwritable type', problem };
+  }
+  if (missing !== undefined) return missingColumn(missing);
+  const moved = header.findIndex((name, at) => name !== names[at]);
+  if (moved < 0) return findRequired(columns.slice(header.length), comparison);
+  const problem = `has "${header[moved]}" as column ${moved + 1}, but the output has "${names[moved]}" there`;
+  return { kind: 'layout', problem };
+}
+
+/** Compares the first record of a file with an output that has no header. */
+function compareWidth(
+  first: readonly string[],
+  columns: readonly Field[],
+  comparison: Comparison,
+): Misfit | undefined {
+  if (first.every((text, at) => text === columns[at]?.name))
+    return { kind: 'layout', problem: 'has a header, but the output has none' };
+  if (first.length <= columns.length) return findRequired(columns.slice(first.length), comparison);
+  const problem = `has ${plural(first.length, 'column')}, but the output lacks column ${columns.length + 1}`;
+  return { kind: 'missing column', problem };
+}
+
+/** CSV declares no types, but the output's schema must be able to read the table's rows. */
+function compareRow(
+  row: readonly string[],
+  columns: readonly Field[],
+  { nulls }: CsvSchema,
+): Misfit | undefined {
+  for (const [at, column] of columns.entries()) {
+    const text = row[at] ?? '';
+    if (text === '' || nulls.includes(text) || !isScalar(column)) continue;
+    if (column.type.fromText(text) === undefined)
+      return otherType(column, `the value ${quoted([text])}`);
+  }
+  return undefined;
+}
+
+function quoted(fields: readonly string[]): string {
+  return shorten(fields.map((text) => JSON.stringify(text)).join(', '), 200);
+}

@@ -1,0 +1,119 @@
+// Finds out whether an output fits a file of the table that it is loaded into (ADR 76).
+import {
+  assert,
+  compressionOf,
+  isLispingError,
+  parseJson,
+  recordText,
+  shorten,
+  type DeclaredColumns,
+  type FileSchema,
+  type InputFile,
+  type Reading,
+} from '@lisping/core';
+import { lines } from '../lines/lines.ts';
+import { parquet } from '../parquet/parquet.ts';
+import { firstRecords, visitRecords } from '../preview/first-records.ts';
+import { describeNonText, HEAD_BYTES, PARQUET } from '../text/signatures.ts';
+import type { Field } from '../types/column-type.ts';
+import { isRow } from '../types/convert.ts';
+import { parseColumn } from '../types/declaration.ts';
+import { compareCsv, readCsvStart } from './csv.ts';
+import { compareJson, visitPaths } from './json.ts';
+import { otherFormat, type Comparison, type Fit } from './misfit.ts';
+import { compareParquet } from './parquet.ts';
+
+export { missingColumn, type Fate, type Fit, type Misfit } from './misfit.ts';
+
+const FORMAT_NAMES: Readonly<Record<FileSchema['format'], string>> = {
+  csv: 'CSV',
+  jsonLines: 'JSON Lines',
+  parquet: 'Parquet',
+  text: 'text',
+};
+
+/** Compares an output with the footer, the header or the lines of a file. */
+export function* compareWithFile(
+  schema: FileSchema,
+  file: InputFile,
+  comparison: Comparison,
+): Reading<Fit> {
+  const head = yield { start: 0, length: Math.min(file.size, HEAD_BYTES) };
+  const signature = Buffer.from(head).toString('latin1');
+  const written = FORMAT_NAMES[schema.format];
+  if (schema.format === 'parquet') {
+    if (!PARQUET.test(signature)) return otherFormat(describeNonText(signature) ?? 'text', written);
+    return yield* compareParquet(file.size, parseColumns(schema.columns), comparison);
+  }
+  const nonText = compressionOf(file.path) === null ? describeNonText(signature) : undefined;
+  if (nonText !== undefined) return otherFormat(nonText, written);
+  try {
+    return yield* compareText(schema, file, comparison);
+  } catch (error) {
+    if (!isLispingError(error)) throw error;
+    if (error.code === 'LISPING_E_INPUT_NOT_TEXT') return otherFormat('not UTF-8 text', written);
+    return 'unknown'; // a load may replace a corrupt file
+  }
+}
+
+function* compareText(
+  schema: Exclude<FileSchema, { format: 'parquet' }>,
+  file: InputFile,
+  comparison: Comparison,
+): Reading<Fit> {
+  const start = yield* readFirstLines(file);
+  if (start.length === 0) return 'unknown';
+  if (schema.format === 'text') return 'fits';
+  const values = start.map(parseJson);
+  const written = FORMAT_NAMES[schema.format];
+  if (schema.format === 'csv') {
+    if (values.some(isRow)) return otherFormat(FORMAT_NAMES.jsonLines, written);
+    if (schema.columns === null) return 'fits';
+    return yield* compareCsv(file, schema, parseColumns(schema.columns), comparison);
+  }
+  // Without a schema, a line may be any JSON value.
+  const isJson = values.some(isRow) || (schema.columns === null && !values.includes(undefined));
+  if (!isJson) return otherFormat('text of another format', written);
+  if (schema.columns === null) return 'fits';
+  return yield* compareJson(file, parseColumns(schema.columns), comparison);
+}
+
+/** Returns the first lines that are not blank. One is not enough, since it may be malformed. */
+function* readFirstLines(file: InputFile): Reading<string[]> {
+  const found: string[] = [];
+  yield* visitRecords(lines(), file, {
+    chunkBytes: 16_384,
+    warn() {},
+    onRecord: (line) => line.trim() === '' || found.push(line) < 5,
+  });
+  return found;
+}
+
+function parseColumns(columns: DeclaredColumns): Field[] {
+  const invalid = (problem: string): never => {
+    assert(false, `a format has parsed its schema before, but ${problem}`);
+  };
+  return columns.map(([name, declaration]) => parseColumn(name, declaration, invalid));
+}
+
+/**
+ * Passes the columns that the rows of a text file have, for an output that declares none: the paths of the
+ * properties in JSON, or the numbers of the fields in CSV. `onColumn` returns whether to go on.
+ */
+export function* visitColumns(
+  schema: FileSchema,
+  file: InputFile,
+  onColumn: (name: string) => boolean,
+): Reading<void> {
+  if (schema.format !== 'csv') return yield* visitPaths(file, onColumn);
+  const [first = []] = yield* readCsvStart(file, schema);
+  for (const at of first.keys()) if (!onColumn(String(at + 1))) return;
+}
+
+/** Returns the first row of a file that an output has written, as an error shows it. */
+export function* showFirstRow(schema: FileSchema, file: InputFile): Reading<string | undefined> {
+  const count = schema.format === 'csv' && schema.hasHeader ? 2 : 1;
+  const format = schema.format === 'parquet' ? parquet() : lines();
+  const rows = yield* firstRecords<unknown>(format, file, { min: count, max: count }, () => {});
+  return rows.length < count ? undefined : shorten(recordText(rows.at(-1)), 200);
+}

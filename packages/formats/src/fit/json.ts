@@ -1,0 +1,123 @@
+// Compares an output's columns with the properties in a file of JSON Lines.
+import { parseJson, shorten, type InputFile, type Reading } from '@lisping/core';
+import { lines } from '../lines/lines.ts';
+import { visitRecords } from '../preview/first-records.ts';
+import type { ColumnType, Field } from '../types/column-type.ts';
+import { isRow } from '../types/convert.ts';
+import {
+  findRequired,
+  missingColumn,
+  otherType,
+  type Comparison,
+  type Fit,
+  type Misfit,
+} from './misfit.ts';
+
+/** The objects that stand for a header. One is not enough, since some writers leave out a null. */
+const SAMPLE_OBJECTS = 100;
+
+export function* compareJson(
+  file: InputFile,
+  columns: readonly Field[],
+  comparison: Comparison,
+): Reading<Fit> {
+  const isWholeFile = comparison.fate === 'rewritten';
+  const unseen = new Set(columns);
+  const top = new Map(columns.map((column) => [column.name, column]));
+  let misfit: Misfit | undefined;
+  let count = 0;
+  yield* visitObjects(file, isWholeFile, (object) => {
+    // A later value of another type is a dirty record, which the program may reject.
+    const checksTypes = count++ === 0;
+    for (const [name, value] of Object.entries(object)) {
+      if (comparison.inPath.includes(name)) continue;
+      const column = top.get(name);
+      if (column !== undefined) unseen.delete(column);
+      misfit ??= column ? compareValue(value, column, checksTypes) : missingColumn(name);
+    }
+    return misfit === undefined && (isWholeFile || count < SAMPLE_OBJECTS);
+  });
+  return count === 0 ? 'unknown' : (misfit ?? findRequired([...unseen], comparison) ?? 'fits');
+}
+
+/** Passes the path of every property in a file, such as `stops[].name`, until `onPath` returns false. */
+export function visitPaths(file: InputFile, onPath: (path: string) => boolean): Reading<void> {
+  const visit = (value: unknown, path: string): boolean => {
+    if (Array.isArray(value)) return value.every((item) => visit(item, `${path}[]`));
+    if (!isRow(value)) return true;
+    return Object.entries(value).every(([name, inner]) => {
+      const innerPath = path === '' ? name : `${path}.${name}`;
+      return onPath(innerPath) && visit(inner, innerPath);
+    });
+  };
+  return visitObjects(file, true, (object) => visit(object, ''));
+}
+
+/** Skips the lines that are not objects. `onObject` returns whether to go on. */
+function visitObjects(
+  file: InputFile,
+  isWholeFile: boolean,
+  onObject: (object: Record<string, unknown>) => boolean,
+): Reading<void> {
+  return visitRecords(lines(), file, {
+    chunkBytes: (isWholeFile ? 4096 : 64) * 1024,
+    warn() {},
+    onRecord(line) {
+      const value = parseJson(line);
+      return !isRow(value) || onObject(value);
+    },
+  });
+}
+
+function compareValue(value: unknown, field: Field, checksTypes: boolean): Misfit | undefined {
+  if (value === null) return undefined;
+  const { type } = field;
+  if (!hasFormOf(type, value))
+    return checksTypes ? otherType(field, describeForm(value)) : undefined;
+  for (const [part, inner] of partsOf(value, field)) {
+    const misfit =
+      typeof inner === 'string' ? missingColumn(inner) : compareValue(part, inner, checksTypes);
+    if (misfit !== undefined) return misfit;
+  }
+  return undefined;
+}
+
+/** Pairs the values within `value` with their fields, or with their paths if the output has no field. */
+function partsOf(value: unknown, { type, path }: Field): (readonly [unknown, Field | string])[] {
+  const items: readonly unknown[] = Array.isArray(value) ? value : [];
+  const members = isRow(value) ? Object.entries(value) : [];
+  switch (type.kind) {
+    case 'scalar':
+      return [];
+    case 'list':
+      return items.map((item) => [item, type.item]);
+    case 'map': {
+      // Lisping writes a map as pairs, and other programs as an object.
+      const pairs: readonly unknown[][] = [
+        ...items.filter((item) => Array.isArray(item)),
+        ...members,
+      ];
+      return pairs.map(([, each = null]) => [each, type.value]);
+    }
+    case 'struct':
+      return members.map(([name, each]) => [
+        each,
+        type.fields.find((field) => field.name === name) ?? `${path}.${name}`,
+      ]);
+  }
+}
+
+function hasFormOf(type: ColumnType, value: unknown): boolean {
+  if (type.kind === 'list') return Array.isArray(value);
+  if (type.kind === 'struct') return isRow(value);
+  if (type.kind === 'map') return typeof value === 'object';
+  if (typeof value === 'string') return type.json !== 'bare' && type.fromText(value) !== undefined;
+  if (typeof value === 'boolean') return type.name === 'boolean';
+  if (typeof value !== 'number' || type.json === 'quoted' || type.name === 'boolean') return false;
+  return Number.isInteger(value) || type.roundsFractions === true || type.json === 'decimal';
+}
+
+function describeForm(value: unknown): string {
+  if (typeof value === 'object') return Array.isArray(value) ? 'an array' : 'an object';
+  return `the value ${shorten(JSON.stringify(value), 60)}`;
+}

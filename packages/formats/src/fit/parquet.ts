@@ -1,0 +1,100 @@
+// Compares an output's columns with those in the footer of a Parquet file.
+import type { Reading } from '@lisping/core';
+import type { SchemaElement, SchemaTree } from 'hyparquet';
+import { describeLeaf } from '../parquet/describe.ts';
+import { readFooter } from '../parquet/footer.ts';
+import { kindOf, shapeOf } from '../parquet/values.ts';
+import type { Field } from '../types/column-type.ts';
+import {
+  findRequired,
+  missingColumn,
+  otherType,
+  type Comparison,
+  type Fit,
+  type Misfit,
+} from './misfit.ts';
+
+/**
+ * The types that `lisping head` declares as another, which readers do not take for the same. They do convert
+ * between the widths of integers and between the units of timestamps.
+ */
+const UNWRITABLE = /^(UUID|FLOAT16|TIME|TIME_\w+|INTERVAL|BSON|GEOMETRY|GEOGRAPHY|VARIANT)$/;
+
+export function* compareParquet(
+  size: number,
+  columns: readonly Field[],
+  comparison: Comparison,
+): Reading<Fit> {
+  const footer = readFooter(size);
+  let stored: readonly SchemaTree[];
+  try {
+    stored = (yield* footer).columns;
+  } catch {
+    return 'unknown'; // a load may replace a corrupt file
+  }
+  const inFile = stored.filter(({ element }) => !comparison.inPath.includes(element.name));
+  return compareFields(inFile, columns, '', comparison) ?? 'fits';
+}
+
+function compareFields(
+  stored: readonly SchemaTree[],
+  fields: readonly Field[],
+  prefix: string,
+  comparison: Comparison,
+): Misfit | undefined {
+  for (const node of stored) {
+    const field = fields.find(({ name }) => name === node.element.name);
+    const misfit = field
+      ? compareField(node, field, comparison)
+      : missingColumn(prefix + node.element.name);
+    if (misfit !== undefined) return misfit;
+  }
+  const added = fields.filter(({ name }) => stored.every(({ element }) => element.name !== name));
+  return findRequired(added, comparison);
+}
+
+function compareField(node: SchemaTree, field: Field, comparison: Comparison): Misfit | undefined {
+  if (node.element.repetition_type !== 'REPEATED') return compareValue(node, field, comparison);
+  const { type } = field;
+  return type.kind === 'list'
+    ? compareValue(node, type.item, comparison)
+    : otherType(field, 'a list');
+}
+
+/** Compares one value of a node, whatever its repetition. */
+function compareValue(node: SchemaTree, field: Field, comparison: Comparison): Misfit | undefined {
+  const kind = kindOf(node.element);
+  if (UNWRITABLE.test(kind)) {
+    const problem = `has the type ${kind} in the column "${field.path}", which Lisping cannot write`;
+    return { kind: 'unwritable type', problem };
+  }
+  if (node.children.length === 0) return compareLeaf(node.element, field);
+  const { type } = field;
+  const shape = shapeOf(node);
+  switch (shape.kind) {
+    case 'old list':
+      return compareField(shape.repeated, field, comparison);
+    case 'list':
+      if (type.kind !== 'list') return otherType(field, 'a list');
+      return compareField(shape.item, type.item, comparison);
+    case 'map':
+      if (type.kind !== 'map') return otherType(field, 'a map');
+      return (
+        compareField(shape.key, type.key, comparison) ??
+        (shape.value && compareField(shape.value, type.value, comparison))
+      );
+    case 'struct':
+      if (type.kind !== 'struct') return otherType(field, 'a struct');
+      return compareFields(node.children, type.fields, `${field.path}.`, comparison);
+  }
+}
+
+/** The output must have the type that `lisping head` declares. */
+function compareLeaf(element: SchemaElement, field: Field): Misfit | undefined {
+  // Arrow gives this type to a column that holds only nulls.
+  if (kindOf(element) === 'NULL') return undefined;
+  const declared = describeLeaf(element, [])(field.path, { widened: [], omitted: [] });
+  const written = field.type.name === 'bigint' ? 'int' : field.type.name; // they are stored alike
+  if (declared === written) return undefined;
+  return otherType(field, `the type ${typeof declared === 'string' ? declared : kindOf(element)}`);
+}

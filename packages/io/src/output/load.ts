@@ -1,0 +1,295 @@
+// Checks that a run may replace what it is about to, and that its files fit the rest of the table (ADR 76).
+// Each check comes as early as possible: before the first task, after the last, or under the table's lock.
+import { LispingError, type FileSchema } from '@lisping/core';
+import {
+  fileAt,
+  runReading,
+  type FileRef,
+  type FileSystem,
+  type ListedFile,
+} from '../file-system.ts';
+import { childOf, isWithin } from '../location.ts';
+import { NamedPartitions, otherPartitionError } from './named-partitions.ts';
+import { DEFAULT_NAMING, findSpellings, suffixesOf, type PartNaming } from './naming.ts';
+import {
+  assertOutputExcludes,
+  isLoad,
+  keepsPartitions,
+  listReplaceable,
+  type OverwriteRules,
+} from './overwrite.ts';
+import { OwnInput, type RunInput } from './own-input.ts';
+import {
+  assertNotInOwnPartition,
+  layoutOf,
+  listPartitions,
+  partitionKey,
+  partitionOfFile,
+  type OutputLayout,
+} from './partitions.ts';
+import { TableFit, type FitOptions } from './table-fit.ts';
+import { tableOf, type TableOutput } from './table.ts';
+import { holdsData, type StoredFile } from './tree.ts';
+
+/** What a run is about to write, and what it reads. */
+export interface JobSetup {
+  /** [default: one output without partitions] */
+  readonly layouts?: readonly OutputLayout[];
+  readonly input?: RunInput | undefined;
+  /** Other locations that the commit must not delete, such as the job file. */
+  readonly protect?: readonly string[];
+}
+
+export type LoadOptions = OverwriteRules & FitOptions;
+
+/** An output whose files are compared with those of its table. */
+interface CheckedOutput {
+  readonly layout: OutputLayout;
+  readonly fit: TableFit;
+  /** The run leaves none of the table's files. */
+  readonly replacesTable: boolean;
+}
+
+/** One run's change to one output directory. */
+export class Load {
+  readonly layouts: readonly OutputLayout[];
+  /** Null unless the mode is `named`. */
+  readonly named: NamedPartitions | null;
+  readonly #files: FileSystem;
+  readonly #location: string;
+  readonly #target: TableOutput;
+  readonly #options: LoadOptions;
+  readonly #outputs: CheckedOutput[] = [];
+  /** By the directory of the output. */
+  readonly #namings = new Map<string, PartNaming>();
+  #own: OwnInput | null = null;
+
+  /**
+   * Runs the checks that need no task. It writes nothing.
+   *
+   * @throws `LISPING_E_TABLE_MISMATCH`, `LISPING_E_OUTPUT_EXISTS` if the table has other partition columns or
+   * foreign files, `LISPING_E_USAGE`, or `LISPING_E_FILE` if the commit would delete an input.
+   */
+  static async plan(
+    files: FileSystem,
+    location: string,
+    options: LoadOptions,
+    setup: JobSetup,
+  ): Promise<Load> {
+    const load = new Load(files, location, options, setup.layouts);
+    await load.#plan(setup);
+    return load;
+  }
+
+  private constructor(
+    files: FileSystem,
+    location: string,
+    options: LoadOptions,
+    layouts: readonly OutputLayout[] = [{ directory: '', partitionBy: [] }],
+  ) {
+    this.#files = files;
+    this.#location = location;
+    this.#target = tableOf(location);
+    this.#options = options;
+    this.layouts = layouts;
+    const { namedPartitions } = options;
+    this.named = namedPartitions ? new NamedPartitions(namedPartitions, layouts) : null;
+  }
+
+  /** Returns how to name the files of the output in `directory`. */
+  namingOf(directory: string): PartNaming {
+    return this.#namings.get(directory) ?? DEFAULT_NAMING;
+  }
+
+  /** Returns whether the run reads all of a directory that it replaces whole. */
+  readonly rewrites = (directory: string): boolean => this.#own?.reaches(directory) ?? false;
+
+  /**
+   * Runs the checks that need the list of staged files. `directory` holds those, or is null if they cannot be read.
+   *
+   * @throws `LISPING_E_OTHER_PARTITION` or `LISPING_E_TABLE_MISMATCH`.
+   */
+  async checkStaged(staged: readonly ListedFile[], directory: string | null): Promise<void> {
+    const others = this.named?.findOthers(staged) ?? [];
+    if (others[0] !== undefined) {
+      const row = directory === null ? undefined : await this.#showFirstRow(directory, others[0]);
+      throw otherPartitionError(others, row);
+    }
+    await this.#checkRewritten(staged);
+  }
+
+  /**
+   * Checks that an output which declares no columns has kept those of the files that the run rewrites.
+   * `directory` holds the staged files.
+   */
+  async checkWritten(staged: readonly ListedFile[], directory: string): Promise<void> {
+    for (const { layout, fit } of this.#outputs)
+      await fit.checkWritten(this.#locate(directory, filesOf(layout, staged)));
+  }
+
+  /**
+   * Runs the checks that depend on the current state of the table. The caller holds its lock, unless it
+   * creates the table.
+   *
+   * @throws `LISPING_E_INPUT_CHANGED` or `LISPING_E_TABLE_MISMATCH`.
+   */
+  async checkCommit(staged: readonly ListedFile[], replaced: readonly StoredFile[]): Promise<void> {
+    await this.#own?.assertNoLostUpdate(replaced);
+    const refilled = replaced.filter(this.#createWrittenTest(staged));
+    for (const { layout, fit, replacesTable } of this.#outputs) {
+      if (!replacesTable) await fit.checkTable();
+      // The files that the run has read are checked already.
+      const unread = filesOf(layout, refilled).filter(({ path }) => !this.#own?.read.has(path));
+      if (this.#options.overwriteSchema !== true) await fit.checkReplaced(unread);
+    }
+  }
+
+  async #plan({ input, protect = [] }: JobSetup): Promise<void> {
+    const files = this.#files;
+    const location = this.#location;
+    const { mode } = this.#options;
+    const whole = this.#replacedWhole();
+    for (const directory of whole) assertOutputExcludes(childOf(location, directory), protect);
+    assertNotInOwnPartition(this.#target, this.layouts);
+    const partitions = keepsPartitions(mode)
+      ? await listPartitions(files, location, this.layouts)
+      : [];
+    const mayReplace = mode === 'files' || isLoad(mode);
+    const own = input && mayReplace ? await OwnInput.find(files, location, input) : null;
+    if (own !== null) await this.#protect(own, whole, partitions);
+    for (const directory of isLoad(mode) ? whole : []) {
+      const isRewritten = this.rewrites(directory);
+      const below = mode === 'all' ? 'skip' : 'refuse';
+      await listReplaceable(files, location, directory, { partitions: below, isRewritten });
+    }
+    for (const layout of this.layouts) {
+      if (layout.schema !== undefined)
+        await this.#planOutput({ ...layout, schema: layout.schema }, partitions);
+    }
+    this.#assertNoOutputDropped();
+    await this.#checkRewritten([]);
+  }
+
+  /** Notes the state of everything that a run which reads its own table may replace. */
+  async #protect(
+    own: OwnInput,
+    whole: readonly string[],
+    partitions: readonly string[],
+  ): Promise<void> {
+    if (this.#options.mode === 'files') {
+      const [file] = (await own.covered()).values();
+      if (file !== undefined) throw overwritesInputError(this.#location, file);
+      return;
+    }
+    const { named } = this;
+    const replaceable = named ? partitions.flatMap((path) => named.find(path) ?? []) : partitions;
+    await own.takeSnapshot([...whole, ...new Set(replaceable)]);
+    for (const directory of whole) if (own.reaches(directory)) await own.assertCovers(directory);
+    this.#own = own;
+  }
+
+  /** Compares one output with a file of its table, from which it also takes its naming. */
+  async #planOutput(
+    layout: OutputLayout & { readonly schema: FileSchema },
+    partitions: readonly string[],
+  ): Promise<void> {
+    const { mode, overwriteSchema = false } = this.#options;
+    const fit = new TableFit(this.#files, this.#target, layout, this.#options);
+    const isWhole = !keepsPartitions(mode) || layout.partitionBy.length === 0;
+    const kept = isWhole && this.#target.output === '' ? null : await fit.checkTable();
+    const replacesTable = isWhole && kept === null;
+    if (replacesTable && !this.rewrites(mode === 'all' ? '' : layout.directory)) return;
+    const existing = filesOf(layout, this.#own?.existing ?? []);
+    const sample =
+      kept ??
+      (overwriteSchema ? await fit.findSameFormat(existing) : await fit.checkOneOf(existing));
+    if (sample !== null && (kept !== null || !overwriteSchema)) fit.checkCompression(sample);
+    const known = isWhole
+      ? existing.flatMap(({ path }) => partitionOfFile(path) ?? [])
+      : partitions;
+    const isText = layout.schema.format !== 'parquet';
+    this.#namings.set(layout.directory, {
+      suffix: sample !== null && isText ? suffixesOf(sample.path).format : '',
+      spellings: findSpellings(
+        layout,
+        known.filter((path) => isWithin(path, layout.directory)),
+      ),
+    });
+    this.#outputs.push({ layout, fit, replacesTable });
+  }
+
+  /** Under `all`, a member of `outputs()` that the program reads, but no longer writes, would lose every column. */
+  #assertNoOutputDropped(): void {
+    if (this.#options.overwriteSchema === true) return;
+    const dropped = this.#own?.existing.find(({ path }) => !layoutOf(path, this.layouts));
+    if (dropped === undefined) return;
+    const message = `The output does not fit the table: the program writes nothing in place of ${dropped.ref.location}`;
+    throw new LispingError('LISPING_E_TABLE_MISMATCH', message, {
+      hint: 'Give the members of outputs() the names of the directories. To delete that file and arrange the rows anew, also pass `--overwrite-schema`.',
+    });
+  }
+
+  /** Checks the files that the run reads and is known to replace, given the files that it has staged so far. */
+  async #checkRewritten(staged: readonly ListedFile[]): Promise<void> {
+    const own = this.#own;
+    if (own === null || this.#options.overwriteSchema === true) return;
+    const isWritten = this.#createWrittenTest(staged);
+    // The snapshot has only files that are replaced, except for the partitions under `written`.
+    const isReplaced = (file: StoredFile): boolean =>
+      this.#options.mode !== 'written' || isWritten(file);
+    const rewritten = own.existing.filter((file) => own.read.has(file.path) && isReplaced(file));
+    for (const { layout, fit } of this.#outputs)
+      await fit.checkRewritten(filesOf(layout, rewritten));
+  }
+
+  /** Returns a test for the old files whose partition gets rows, or that have no partition. */
+  #createWrittenTest(staged: readonly ListedFile[]): (file: ListedFile) => boolean {
+    const keyOf = (partition: string): string => partitionKey(partition, this.layouts);
+    const written = new Set(
+      [...new Set(staged.flatMap(({ path }) => partitionOfFile(path) ?? []))].map(keyOf),
+    );
+    return ({ path }) => {
+      const partition = partitionOfFile(path);
+      return partition === null || written.has(keyOf(partition));
+    };
+  }
+
+  /** Returns the directories whose files the commit replaces, whichever rows the run writes. */
+  #replacedWhole(): string[] {
+    const { mode } = this.#options;
+    if (mode === 'files' || mode === 'all') return [''];
+    if (!keepsPartitions(mode)) return [];
+    return this.layouts
+      .filter(({ partitionBy }) => partitionBy.length === 0)
+      .map(({ directory }) => directory);
+  }
+
+  async #showFirstRow(directory: string, staged: ListedFile): Promise<string | undefined> {
+    const schema = layoutOf(staged.path, this.layouts)?.schema;
+    if (schema === undefined) return undefined;
+    const { showFirstRow } = await import('@lisping/formats/fit');
+    for await (const file of this.#locate(directory, [staged]))
+      return await runReading(this.#files, file, showFirstRow(schema, file));
+    return undefined;
+  }
+
+  /** Yields the current version of each file that has rows. */
+  async *#locate(directory: string, files: readonly ListedFile[]): AsyncGenerator<FileRef> {
+    for (const { path } of files.filter(holdsData)) {
+      const location = childOf(directory, path);
+      const status = await this.#files.status(location);
+      if (status !== null) yield fileAt(location, status);
+    }
+  }
+}
+
+function filesOf<F extends ListedFile>({ directory }: OutputLayout, files: readonly F[]): F[] {
+  return files.filter(({ path }) => isWithin(path, directory));
+}
+
+function overwritesInputError(output: string, file: FileRef): LispingError {
+  const message = `Overwriting ${output} would delete ${file.location}, which is inside it`;
+  return new LispingError('LISPING_E_FILE', message, {
+    hint: 'Choose another output directory. To replace the input with the result, and so delete its old rows, pass `--overwrite-partitions all` instead of `--overwrite`.',
+  });
+}

@@ -1,0 +1,48 @@
+// Names the files of a load as its table does, since other readers find them by patterns such as
+// `*/*.csv`, and a metastore knows each partition by its path.
+import { childOf, prefixesOf } from '../location.ts';
+import { partitionKey, type OutputLayout } from './partitions.ts';
+import { nameOf } from './table.ts';
+
+/** How to name the files of one output. It is plain data, since tasks on Hadoop name their own files. */
+export interface PartNaming {
+  /** What follows the number of a text part, such as `.csv`. The suffix of its compression comes after it. */
+  readonly suffix: string;
+  /** The table's name for each directory that Lisping would spell otherwise, such as `month=03` for `month=3`. */
+  readonly spellings: Readonly<Record<string, string>>;
+}
+
+/** The naming of a new table. */
+export const DEFAULT_NAMING: PartNaming = { suffix: '', spellings: {} };
+
+const COMPRESSION_SUFFIX = /\.(gz|deflate|bz2|lz4|snappy|zst)$/i;
+
+/** Returns the two suffixes of a name such as `part-0.c000.csv.gz`. Each may be empty. */
+export function suffixesOf(path: string): { format: string; compression: string } {
+  const name = nameOf(path);
+  const [compression = ''] = COMPRESSION_SUFFIX.exec(name) ?? [];
+  const [format = ''] = /\.[a-z]+$/i.exec(name.replace(COMPRESSION_SUFFIX, '')) ?? [];
+  return { format, compression: compression.toLowerCase() };
+}
+
+/** Returns the `spellings` of an output from the paths of its partitions, which start with its directory. */
+export function findSpellings(
+  layout: OutputLayout,
+  partitions: readonly string[],
+): PartNaming['spellings'] {
+  const layouts = [{ ...layout, directory: '' }];
+  const start = layout.directory === '' ? 0 : layout.directory.length + 1;
+  const spellings = new Map<string, string>();
+  for (const path of new Set(partitions.flatMap((each) => prefixesOf(each.slice(start))))) {
+    const own = partitionKey(path, layouts);
+    if (own === path || !spellings.has(own)) spellings.set(own, path);
+  }
+  return Object.fromEntries([...spellings].filter(([own, path]) => own !== path));
+}
+
+/** Returns the table's spelling of a directory. A new partition goes below the parents that exist. */
+export function respell(directory: string, { spellings }: PartNaming): string {
+  const known = prefixesOf(directory).findLast((prefix) => Object.hasOwn(spellings, prefix));
+  if (known === undefined) return directory;
+  return childOf(spellings[known] ?? known, directory.slice(known.length + 1));
+}

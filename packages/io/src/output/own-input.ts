@@ -1,0 +1,146 @@
+// Protects a table from a run that reads it and writes it back (ADR 76). Such a run must not delete rows
+// that it has not seen: those that another run commits meanwhile, and those outside its input paths.
+import { resolve, sep } from 'node:path';
+import { isUrl, LispingError, shellQuote } from '@lisping/core';
+import { inputChangedError } from '../errors.ts';
+import type { FileRef, Listing } from '../file-system.ts';
+import { assertUnchanged } from '../input/unchanged.ts';
+import { canonical, childOf, isWithin } from '../location.ts';
+import { holdsData, listFiles, type StoredFile } from './tree.ts';
+
+/** What a run reads. */
+export interface RunInput {
+  /** Its input paths and patterns, as locations. */
+  readonly paths: readonly string[];
+  readonly files: readonly FileRef[];
+  /** The directories that the run has not entered, since its filters reject all their rows. */
+  readonly skipped: readonly string[];
+  /** Finds the files again, as they are now. With `all`, it skips no directory. */
+  findAgain(which: 'unskipped' | 'all'): Promise<readonly FileRef[]>;
+}
+
+/** The part of a run's input that lies in its output. All paths are relative to the output. */
+export class OwnInput {
+  /** The files that the run reads. */
+  readonly read: ReadonlyMap<string, FileRef>;
+  readonly #files: Listing;
+  readonly #location: string;
+  readonly #input: RunInput;
+  /** The paths that the run has named, read or skipped. */
+  readonly #reached: string[];
+  #covered: Promise<ReadonlyMap<string, FileRef>> | undefined;
+  /** The files that the commit may replace, as they were before the first task. */
+  #snapshot: ReadonlyMap<string, StoredFile> = new Map();
+
+  /** Returns null unless the run reads its output, even if that has no files yet. */
+  static async find(files: Listing, location: string, input: RunInput): Promise<OwnInput | null> {
+    const own = new OwnInput(files, location, input);
+    const mayHideFiles = input.skipped.some((directory) => mayShareFiles(directory, location));
+    if (own.#reached.length === 0 && mayHideFiles && (await files.status(location)) !== null)
+      for (const path of (await own.covered()).keys()) own.#reached.push(path);
+    return own.#reached.length > 0 ? own : null;
+  }
+
+  private constructor(files: Listing, location: string, input: RunInput) {
+    this.#files = files;
+    this.#location = location;
+    this.#input = input;
+    this.read = this.#byPath(input.files);
+    const named = [...input.paths, ...input.skipped].map(createRelativizer(location));
+    this.#reached = [...this.read.keys(), ...named.filter((path) => path !== null)];
+  }
+
+  /** Returns whether the run reads from this directory of the output. */
+  reaches(directory: string): boolean {
+    return this.#reached.some((path) => isWithin(path, directory));
+  }
+
+  /** Returns the files that the input paths cover, including those that a filter skips. */
+  covered(): Promise<ReadonlyMap<string, FileRef>> {
+    if (this.#input.skipped.length === 0) return Promise.resolve(this.read);
+    return (this.#covered ??= this.#input.findAgain('all').then((found) => this.#byPath(found)));
+  }
+
+  /** The files of the snapshot. */
+  get existing(): StoredFile[] {
+    return [...this.#snapshot.values()];
+  }
+
+  /** Lists the directories that the commit may replace, for `assertNoLostUpdate`. */
+  async takeSnapshot(directories: readonly string[]): Promise<void> {
+    const found = (await listFiles(this.#files, this.#location, directories)).filter(holdsData);
+    const unread = found.filter(({ path }) => !this.read.has(path));
+    // Another run may have committed a file after the input was listed. Leaving it out makes it a conflict.
+    const current = this.#byPath(unread.length > 0 ? await this.#input.findAgain('unskipped') : []);
+    const known = found.filter(({ path }) => this.read.has(path) || !current.has(path));
+    this.#snapshot = new Map(known.map((file) => [file.path, file]));
+  }
+
+  /** @throws `LISPING_E_USAGE` if the input paths do not cover a directory that the run replaces whole. */
+  async assertCovers(directory: string): Promise<void> {
+    const unread = this.existing.filter(
+      ({ path }) => isWithin(path, directory) && !this.read.has(path),
+    );
+    if (unread.length === 0) return;
+    const covered = await this.covered();
+    const other = unread.find(({ path }) => !covered.has(path));
+    if (other === undefined) return;
+    const table = childOf(this.#location, directory);
+    const message = `Replacing ${table} would delete ${other.ref.location}, which the run does not read`;
+    throw new LispingError('LISPING_E_USAGE', message, {
+      hint: `The run reads only a part of the table. To rewrite all of it, pass ${shellQuote(table)} as the input. To rewrite some partitions and keep the others, name those, as in \`--overwrite-partitions day=2026-03-01\`.`,
+    });
+  }
+
+  /**
+   * The caller holds the table's lock, unless it creates the table.
+   *
+   * @throws `LISPING_E_INPUT_CHANGED` if a file that the run has read or is about to replace is not the one
+   * that it has seen.
+   */
+  async assertNoLostUpdate(replaced: readonly StoredFile[]): Promise<void> {
+    await assertUnchanged(this.#files, [...this.read.values()]);
+    const unseen = replaced
+      .filter(holdsData)
+      .find(({ path, ref }) => this.#snapshot.get(path)?.ref.version !== ref.version);
+    if (unseen === undefined) return;
+    throw inputChangedError(unseen.ref).replacing({
+      message: `Another run has written ${unseen.ref.location}, which this run would replace`,
+      hint: 'This run has changed nothing. Run it again, so that it reads the new rows.',
+    });
+  }
+
+  #byPath(files: readonly FileRef[]): Map<string, FileRef> {
+    const relativize = createRelativizer(this.#location);
+    return new Map(
+      files.flatMap((file) => {
+        const path = relativize(file.location);
+        return path === null ? [] : [[path, file] as const];
+      }),
+    );
+  }
+}
+
+/**
+ * Returns a function that gives the path of a location within `directory`, or null if it lies outside. A local
+ * file counts if a link leads to it from outside, and also if a link in the directory leads out to it.
+ */
+export function createRelativizer(directory: string): (location: string) => string | null {
+  const literal = (location: string): string => resolve(location) + sep;
+  const forms = isUrl(directory) ? [canonical] : [canonical, literal];
+  const prefixes = forms.map((form) => ({ form, prefix: form(directory) }));
+  return (location) => {
+    if (isUrl(location) !== isUrl(directory)) return null;
+    for (const { form, prefix } of prefixes) {
+      const path = form(location);
+      if (path.startsWith(prefix)) return path.slice(prefix.length, -1);
+    }
+    return null;
+  };
+}
+
+/** On the local disk, any directory may hold a symbolic link into another. */
+function mayShareFiles(a: string, b: string): boolean {
+  if (!isUrl(a) && !isUrl(b)) return true;
+  return canonical(a).startsWith(canonical(b)) || canonical(b).startsWith(canonical(a));
+}

@@ -1,0 +1,118 @@
+// What a process does about the commit of another: it waits for one that is running. A writer also
+// completes or undoes one whose process has ended, and a reader refuses the table.
+import { isLispingError, LispingError } from '@lisping/core';
+import type { FileSystem } from '../file-system.ts';
+import { childOf } from '../location.ts';
+import { Journal, type Recovery } from './journal.ts';
+import { COMMIT_WAIT_MS, LockWatcher, TableLock, type LockOptions } from './lock.ts';
+import { UnfinishedCommitError } from './table-checks.ts';
+import { COMMIT_PREFIX, INTENT, LOCK, readRecord, type TableOutput } from './table.ts';
+
+/** The number of commits in a row that one action waits for. */
+const COMMITS_AWAITED_MAX = 100;
+
+/** Runs `action`. If a commit is in its way, it calls `settle` with that table, and starts again. */
+export async function retryAfterCommits<T>(
+  action: () => Promise<T>,
+  settle: (table: string) => Promise<unknown>,
+): Promise<T> {
+  for (let awaited = 0; ; awaited++) {
+    try {
+      return await action();
+    } catch (error) {
+      if (!(error instanceof UnfinishedCommitError)) throw error;
+      if (awaited === COMMITS_AWAITED_MAX) {
+        const message = `Other runs keep committing to ${error.table}`;
+        const hint = 'Try again when they have ended.';
+        throw new LispingError('LISPING_E_TABLE_LOCKED', message, { hint });
+      }
+      await settle(error.table);
+    }
+  }
+}
+
+/**
+ * Waits until the current commit to a table has ended. It writes nothing.
+ *
+ * @throws `LISPING_E_TABLE_LOCKED`, or `LISPING_E_TABLE_INCOMPLETE` if the commit's process has ended.
+ */
+export async function waitForCommit(
+  files: Pick<FileSystem, 'status' | 'read'>,
+  table: string,
+  options: LockOptions,
+): Promise<void> {
+  const readIntent = () => readRecord(files, childOf(table, INTENT));
+  const awaited = await readIntent();
+  if (awaited === null) return;
+  const watcher = new LockWatcher(files, table, options);
+  await watcher.waitWhile(COMMIT_WAIT_MS, async () => {
+    // A commit holds the lock for longer than its intent exists, so the lock is read first.
+    const holder = await watcher.findHolder();
+    const intent = await readIntent();
+    if (intent === null || intent['id'] !== awaited['id']) return null;
+    if (holder === null) throw new UnfinishedCommitError(table, options);
+    return holder;
+  });
+}
+
+/**
+ * Waits for the lock of a table if it has one, and then completes or undoes an interrupted commit.
+ *
+ * @throws `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
+ */
+export async function recoverTable(
+  files: FileSystem,
+  target: TableOutput,
+  options: LockOptions,
+  waitMs: number = COMMIT_WAIT_MS,
+): Promise<Recovery> {
+  const { table } = target;
+  if (!(await needsRecovery(files, table))) return 'nothing';
+  const lock = new TableLock(files, target, options);
+  try {
+    return await lock.hold(waitMs, () => recoverLocked(files, table, lock, options));
+  } catch (error) {
+    if (!isLispingError(error) || error.code !== 'LISPING_E_OUTPUT_WRITE') throw error;
+    throw new LispingError(error.code, `Cannot repair ${table}: ${error.message}`, {
+      hint: 'Check the disk, and try again as a user who may write to the table. No data is lost.',
+      cause: error,
+    });
+  }
+}
+
+/** Completes or undoes an interrupted commit, and deletes what ended commits have left. */
+export async function recoverLocked(
+  files: FileSystem,
+  table: string,
+  lock: TableLock,
+  options: LockOptions,
+): Promise<Recovery> {
+  const recovery = await new Journal(files, table, options).recover();
+  try {
+    for (const { name } of (await files.list(table)) ?? []) {
+      if (name.startsWith(COMMIT_PREFIX) || (await lock.isLeftover(name)))
+        await files.delete(childOf(table, name));
+    }
+  } catch (error) {
+    if (!isLispingError(error)) throw error; // leftovers do no harm, and the next commit tries again
+  }
+  return recovery;
+}
+
+export function describeRecovery(recovery: Recovery, table: string): string {
+  const sentences = {
+    completed: `Completed an interrupted commit to ${table}`,
+    undone: `Undid an interrupted commit to ${table}, and restored its old files`,
+    nothing: `${table} has no interrupted commit`,
+  };
+  return sentences[recovery];
+}
+
+async function needsRecovery(files: FileSystem, table: string): Promise<boolean> {
+  const exists = async (name: string): Promise<boolean> =>
+    (await files.status(childOf(table, name))) !== null;
+  return (
+    (await files.status(table))?.kind === 'directory' &&
+    ((await exists(LOCK)) || (await exists(INTENT)))
+  );
+}

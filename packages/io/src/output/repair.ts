@@ -1,0 +1,91 @@
+// Repairs a table on the user's command: it recovers an interrupted commit, and deals with the workspaces
+// that runs have left.
+import { compareStrings, LispingError } from '@lisping/core';
+import { asOutputErrors } from '../errors.ts';
+import type { FileSystem, FoundWorkspace } from '../file-system.ts';
+import type { Recovery } from './journal.ts';
+import type { LockOptions } from './lock.ts';
+import { recoverTable } from './recovery.ts';
+import { commandOn, tableOf } from './table.ts';
+
+/** A person is waiting, most likely for the id of a lock whose owner has ended. */
+const REPAIR_WAIT_MS = 10_000;
+
+export interface RepairOptions extends LockOptions {
+  /** The ids of workspaces whose runs the user has declared dead. */
+  readonly deleteWorkspaces?: readonly string[] | undefined;
+}
+
+export interface RepairResult {
+  readonly table: string;
+  readonly recovery: Recovery;
+  /** The locations of the workspaces that were deleted. */
+  readonly deletedWorkspaces: readonly string[];
+  /** The workspaces whose runs may or may not be alive, oldest first. */
+  readonly workspaces: readonly LeftWorkspace[];
+}
+
+interface LeftWorkspace {
+  readonly id: string;
+  readonly location: string;
+  /** The time since it was created or last changed, or null if that is unknown. */
+  readonly ageSeconds: number | null;
+  /** The command line that deletes it. */
+  readonly command: string;
+}
+
+/**
+ * Completes or undoes an interrupted commit to the table that `location` belongs to, and unlocks it. It
+ * also deletes the workspaces of dead runs.
+ *
+ * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_USAGE`, `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
+ */
+export function repairTable(
+  files: FileSystem,
+  location: string,
+  options: RepairOptions = {},
+): Promise<RepairResult> {
+  return asOutputErrors(location, async () => {
+    const target = tableOf(location);
+    const { table } = target;
+    const found = (await files.findWorkspaces?.(location)) ?? [];
+    // A run that dies before its first commit leaves only a workspace.
+    if (found.length === 0 && (await files.status(table))?.kind !== 'directory') {
+      const hint = 'Pass the output directory of the run that was interrupted.';
+      throw new LispingError('LISPING_E_INPUT_MISSING', `Table not found: ${table}`, { hint });
+    }
+    const declaredDead = (options.deleteWorkspaces ?? []).map((id) => findById(found, id, table));
+    const recovery = await recoverTable(files, target, options, REPAIR_WAIT_MS);
+    const dead = found.filter((each) => each.owner === 'ended' || declaredDead.includes(each));
+    for (const workspace of dead) await workspace.delete();
+    const workspaces = found
+      .filter((each) => each.owner === 'unknown' && !dead.includes(each))
+      .sort((a, b) => (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0) || compareStrings(a.id, b.id))
+      .map((each) => describeLeft(each, location, options));
+    return { table, recovery, deletedWorkspaces: dead.map((each) => each.location), workspaces };
+  });
+}
+
+function findById(found: readonly FoundWorkspace[], id: string, table: string): FoundWorkspace {
+  const workspace = found.find((each) => each.id === id);
+  if (workspace !== undefined && workspace.owner !== 'running') return workspace;
+  const message = workspace
+    ? `Cannot delete ${workspace.location}: its run is still alive`
+    : `${table} has no workspace ${id}`;
+  const hint = 'Without `--delete-workspace`, the command lists those that can be deleted.';
+  throw new LispingError('LISPING_E_USAGE', message, { hint });
+}
+
+function describeLeft(
+  { id, location, modifiedMs }: FoundWorkspace,
+  output: string,
+  { nameNode }: RepairOptions,
+): LeftWorkspace {
+  return {
+    id,
+    location,
+    ageSeconds: modifiedMs && Math.max(0, Math.round((Date.now() - modifiedMs) / 1000)),
+    // The id of an upload may start with a dash.
+    command: commandOn(output, ['repair', output, `--delete-workspace=${id}`], nameNode),
+  };
+}

@@ -1,0 +1,257 @@
+// Compares one output of a load with the files of its table (ADR 76). `@lisping/formats/fit` knows the
+// formats. This module chooses the files, and words the errors.
+import { posix } from 'node:path';
+import { compareStrings, errorCode, LispingError, type FileSchema } from '@lisping/core';
+import type { Fate, Fit, Misfit } from '@lisping/formats/fit';
+import { runReading, type FileRef, type FileSystem } from '../file-system.ts';
+import { requestAll } from '../in-parallel.ts';
+import { escapeName } from '../input/glob/name-pattern.ts';
+import { prefixesOf, splitOrigin } from '../location.ts';
+import { suffixesOf } from './naming.ts';
+import { assertNotNested, isNamedLikeData } from './overwrite.ts';
+import { columnsInPath, partitionOfFile, type OutputLayout } from './partitions.ts';
+import { commandOn, nameOf, type RepairFlags, type TableOutput } from './table.ts';
+import { holdsData, listFiles, readDirectory, type StoredFile } from './tree.ts';
+
+/** Limits the memory for the properties of JSON, whose names may be data, such as the ids of users. */
+const PROPERTIES_MAX = 100_000;
+
+const REWRITE = '`--overwrite-partitions all --overwrite-schema`';
+
+/** What to do about each kind of misfit. */
+const REMEDIES: Readonly<Record<Misfit['kind'], string>> = {
+  format: `Write the table's format, or choose another directory. To convert the table, read all of it, and write it back with ${REWRITE}.`,
+  layout:
+    "Give csv() the table's `header` and `delimiter`, and the columns in the table's order. A new column comes last.",
+  'missing column': `Add the column to the schemas of the output, and of the input if the run reads the table. To delete it with all its values, read the whole table, and write it back with ${REWRITE}.`,
+  'new column': 'A new column must allow null, since the old files lack it. Add ? to its type.',
+  type: `Give the column the table's type in the output. To change the type, read the whole table, and write it back with ${REWRITE}.`,
+  'unwritable type': `Lisping cannot add to such a table. To convert it, read all of it, and write it back with ${REWRITE}.`,
+};
+
+export interface FitOptions extends RepairFlags {
+  /** The compression of text parts. */
+  readonly compress?: 'gzip' | undefined;
+}
+
+/** The formats take long to load, and a run that creates its output does not need them. */
+const loadFormats = () => import('@lisping/formats/fit');
+
+export class TableFit {
+  readonly #files: FileSystem;
+  readonly #target: TableOutput;
+  readonly #layout: OutputLayout;
+  readonly #schema: FileSchema;
+  readonly #options: FitOptions;
+  readonly #inPath: readonly string[];
+  /** The results so far, so that each version of a file is read once for each purpose. */
+  readonly #results = new Map<string, Fit>();
+  /** The paths that `checkRewritten` has checked. */
+  readonly #rewritten = new Set<string>();
+  /** If the output declares no columns: those of the rewritten files, each with a file that has it. */
+  readonly #oldColumns = new Map<string, FileRef>();
+
+  constructor(
+    files: FileSystem,
+    target: TableOutput,
+    layout: OutputLayout & { readonly schema: FileSchema },
+    options: FitOptions,
+  ) {
+    this.#files = files;
+    this.#target = target;
+    this.#layout = layout;
+    this.#schema = layout.schema;
+    this.#options = options;
+    this.#inPath = [...columnsInPath(target.output), ...layout.partitionBy.map(({ name }) => name)];
+  }
+
+  /**
+   * Compares the output with a file of the table's last partition, which usually has the newest columns.
+   * If the output is itself a partition, it takes the file from another. Returns null if there is none.
+   *
+   * @throws `LISPING_E_TABLE_MISMATCH`, like all the methods that check.
+   */
+  async checkTable(): Promise<FileRef | null> {
+    const steps = [this.#target.output, this.#layout.directory]
+      .flatMap(prefixesOf)
+      .map(nameOf)
+      .concat(this.#layout.partitionBy.map(({ name }) => `${name}=`));
+    for await (const files of this.#walkPartitions('', steps)) {
+      const sample = await this.checkOneOf(files, 'kept');
+      if (sample !== null) return sample;
+    }
+    return null;
+  }
+
+  /** Compares the output with one file from each partition of `replaced`. */
+  async checkReplaced(replaced: readonly StoredFile[]): Promise<void> {
+    const partitions = new Map<string | null, StoredFile[]>();
+    for (const file of sortedByPath(replaced)) {
+      const partition = partitionOfFile(file.path);
+      const group = partitions.get(partition) ?? [];
+      group.push(file);
+      partitions.set(partition, group);
+    }
+    await requestAll([...partitions.values()], (files) => this.checkOneOf(files));
+  }
+
+  /** Compares the output with the last of `files` that says anything about its table, and returns that file. */
+  async checkOneOf(files: readonly StoredFile[], fate: Fate = 'replaced'): Promise<FileRef | null> {
+    for (const { ref } of candidatesAmong(files)) {
+      const fit = await this.#check(ref, fate).catch((error: unknown) => {
+        // Another commit is replacing the file. This run checks again once it holds the lock.
+        if (errorCode(error) === 'LISPING_E_INPUT_CHANGED') return 'unknown';
+        throw error;
+      });
+      if (fit === 'fits') return ref;
+    }
+    return null;
+  }
+
+  /**
+   * Compares the output with every file that the run reads and replaces. If the output declares no columns,
+   * it notes those of the files for `checkWritten`.
+   */
+  async checkRewritten(files: readonly StoredFile[]): Promise<void> {
+    const unchecked = sortedByPath(files).filter(({ path }) => !this.#rewritten.has(path));
+    await requestAll(unchecked, ({ ref }) => this.#check(ref, 'rewritten'));
+    for (const file of unchecked) {
+      await this.#checkUndeclared(file);
+      this.#rewritten.add(file.path);
+    }
+  }
+
+  /** Checks that the files of an output without declared columns have all those of the rewritten files. */
+  async checkWritten(written: AsyncIterable<FileRef>): Promise<void> {
+    if (this.#oldColumns.size === 0) return;
+    const { missingColumn, visitColumns } = await loadFormats();
+    const unseen = new Map(this.#oldColumns);
+    let hasRows = false;
+    const onColumn = (name: string): boolean => {
+      hasRows = true;
+      unseen.delete(name);
+      return unseen.size > 0;
+    };
+    for await (const file of written) {
+      await runReading(this.#files, file, visitColumns(this.#schema, file, onColumn));
+      if (unseen.size === 0) return;
+    }
+    const [first] = unseen;
+    // A run that deletes all rows drops no column.
+    if (first !== undefined && hasRows) throw this.#error(first[1], missingColumn(first[0]));
+  }
+
+  /** Checks that the output has the compression of `sample`, a text file of the table. */
+  checkCompression(sample: FileRef): void {
+    if (this.#schema.format === 'parquet') return;
+    const { compression: found } = suffixesOf(sample.path);
+    const isCompressed = this.#options.compress !== undefined;
+    if (found === (isCompressed ? '.gz' : '')) return;
+    const hints: Readonly<Record<string, string>> = {
+      '': 'Remove `--compress`.',
+      '.gz': 'Pass `--compress gzip`.',
+    };
+    const remedy = hints[found] ?? 'Lisping writes only `--compress gzip`, or no compression.';
+    const table = found === '' ? 'is not compressed' : `is compressed as ${found}`;
+    const output = isCompressed ? 'has --compress gzip' : 'has no --compress';
+    throw new LispingError(
+      'LISPING_E_TABLE_MISMATCH',
+      `The output does not fit the table: ${sample.location} ${table}, but the run ${output}`,
+      {
+        hint: `${remedy} To change the table's compression, read all of it, and write it back with ${REWRITE}.`,
+      },
+    );
+  }
+
+  /** Returns the last of `files` if it has the output's format, whatever its columns. */
+  async findSameFormat(files: readonly StoredFile[]): Promise<FileRef | null> {
+    const file = candidatesAmong(files)[0]?.ref;
+    if (file === undefined) return null;
+    const fit = await this.#compare(file, 'replaced');
+    return typeof fit === 'object' && fit.kind === 'format' ? null : file;
+  }
+
+  /** Handles the columns that no schema compares: those in a file's path, and all if the output declares none. */
+  async #checkUndeclared({ path, ref }: StoredFile): Promise<void> {
+    const schema = this.#schema;
+    if (schema.format === 'text') return;
+    const { missingColumn, visitColumns } = await loadFormats();
+    const inOldPath = columnsInPath(posix.dirname(path)).filter(
+      (name) => !this.#inPath.includes(name),
+    );
+    const { columns } = schema;
+    if (columns !== null) {
+      const lost = inOldPath.find((name) => columns.every(([declared]) => declared !== name));
+      if (lost !== undefined) throw this.#error(ref, missingColumn(lost));
+      return;
+    }
+    const note = (name: string): boolean => {
+      if (!this.#oldColumns.has(name) && !this.#inPath.includes(name))
+        this.#oldColumns.set(name, ref);
+      return this.#oldColumns.size < PROPERTIES_MAX;
+    };
+    if (schema.format === 'jsonLines') inOldPath.forEach(note);
+    await runReading(this.#files, ref, visitColumns(schema, ref, note));
+  }
+
+  /**
+   * Yields the files of each partition below `path`, last first. Each step is the name of a directory. One that
+   * has a `=` stands for any value of its column.
+   */
+  async *#walkPartitions(path: string, steps: readonly string[]): AsyncGenerator<StoredFile[]> {
+    const { table, output } = this.#target;
+    const [step, ...rest] = steps;
+    if (output !== '' && path === output) return;
+    const directory = await readDirectory(this.#files, table, path);
+    await assertNotNested(this.#files, table, directory);
+    if (step === undefined) {
+      yield [
+        ...directory.files,
+        ...(await listFiles(this.#files, table, directory.subdirectories)),
+      ];
+      return;
+    }
+    const [column] = columnsInPath(step);
+    const matches = (inner: string): boolean =>
+      column === undefined ? nameOf(inner) === step : columnsInPath(nameOf(inner))[0] === column;
+    for (const inner of directory.subdirectories.filter(matches).sort(compareStrings).reverse())
+      yield* this.#walkPartitions(inner, rest);
+  }
+
+  async #check(file: FileRef, fate: Fate): Promise<'fits' | 'unknown'> {
+    const fit = await this.#compare(file, fate);
+    if (typeof fit === 'string') return fit;
+    throw this.#error(file, fit);
+  }
+
+  async #compare(file: FileRef, fate: Fate): Promise<Fit> {
+    const key = JSON.stringify([file.location, file.version, fate]);
+    const known = this.#results.get(key);
+    if (known !== undefined) return known;
+    const { compareWithFile } = await loadFormats();
+    const comparison = compareWithFile(this.#schema, file, { fate, inPath: this.#inPath });
+    const fit = await runReading(this.#files, file, comparison);
+    this.#results.set(key, fit);
+    return fit;
+  }
+
+  #error({ location }: FileRef, { kind, problem }: Misfit): LispingError {
+    const [origin, path] = splitOrigin(location);
+    const head = commandOn(location, ['head', origin + escapeName(path)], this.#options.nameNode);
+    const message = `The output does not fit the table: ${location} ${problem}`;
+    return new LispingError('LISPING_E_TABLE_MISMATCH', message, {
+      hint: `${REMEDIES[kind]} This command prints the format and the schema of the file:\n${head}`,
+    });
+  }
+}
+
+/** Returns the files that may stand for a partition, last first. It may also hold a note or a manifest. */
+function candidatesAmong(files: readonly StoredFile[]): StoredFile[] {
+  const all = sortedByPath(files.filter(holdsData)).reverse();
+  const parts = all.filter(({ path }) => isNamedLikeData(path));
+  return parts.length > 0 ? parts : all;
+}
+
+function sortedByPath(files: readonly StoredFile[]): StoredFile[] {
+  return files.toSorted((a, b) => compareStrings(a.path, b.path));
+}
