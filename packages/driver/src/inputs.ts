@@ -87,12 +87,23 @@ export async function resolveInputs(
       paths,
       files: allFilesOf({ bound, files, sideFiles }),
       skipped: skipped.flatMap(({ locations }) => locations),
+      parsed: new Set(
+        parsedInputsOf(program)
+          .flatMap((name) => files.get(name) ?? [])
+          .map(({ location }) => location),
+      ),
       async findAgain(which) {
         const again = await search.run(which === 'all' ? { passes: program.passes } : program);
         return [...again.files.values()].flat();
       },
     },
   };
+}
+
+/** Lists the inputs whose text the program reads as columns. */
+function parsedInputsOf({ passes }: InputProgram): string[] {
+  const inputs = passes.flatMap((pass) => pass.inputs).filter(({ parsesColumns }) => parsesColumns);
+  return [...new Set(inputs.flatMap(({ origin }) => origin?.input ?? []))];
 }
 
 /** Binds the paths of a request to the inputs of a program, and expands them. */

@@ -40,7 +40,10 @@ async function parquetOf(columns: string): Promise<Uint8Array> {
 
 test.each<[string, Schema, string]>([
   ['1::int a, 2::bigint b, 3 as day', { b: 'bigint?', a: 'int32', c: 'string?' }, 'fits'],
-  ['1::tinyint a, now()::timestamp_ns b', { a: 'int32', b: 'datetime' }, 'fits'],
+  ['now()::timestamp_ns a', { a: 'datetime' }, 'fits'],
+  ['now()::timestamp_ns a', { a: 'string' }, 'NANOS in the column "a", which Lisping cannot write'],
+  ['1::tinyint a', { a: 'int32' }, 'INT_8 in the column "a", which Lisping cannot write'],
+  ['1::uinteger a', { a: 'int' }, 'UINT_32 in the column "a", which Lisping cannot write'],
   [
     "[{x: 1}] a, map {'k': 1.5} b",
     { a: [{ x: 'int32', y: 'int?' }], b: mapOf('string', 'decimal(2,1)') },
@@ -72,6 +75,8 @@ test.each<[string, boolean, Schema, string]>([
   ['a;b\n', true, AB, 'starts with the fields "a;b"'],
   ['a,b\n1.5,x\n', true, AB, 'has the value "1.5" in the column "a"'],
   ['a,b\n', false, AB, 'has a header'],
+  ['b,a\n', false, AB, 'has a header'],
+  ['1;x\n', false, { a: 'string', b: 'string?' }, 'has another delimiter'],
   ['1,x,y\n', false, AB, 'lacks column 3'],
   ['{"a":1}\n', true, AB, 'is JSON Lines'],
 ])('CSV with %j, header %s and the schema %j: %s', (text, header, schema, expected) => {
@@ -80,13 +85,15 @@ test.each<[string, boolean, Schema, string]>([
 
 test.each<[string, Schema, string]>([
   ['{"a":1,"day":2}\n{"a":"dirty","b":"x"}\n{"a', AB, 'fits'],
-  ['{"a":{"k":1},"b":[["k",1]]}', { a: mapOf('string', 'int'), b: mapOf('string', 'int') }, 'fits'],
+  ['{"a":[["k",1]]}', { a: mapOf('string', 'int') }, 'fits'],
+  ['{"a":{"k":1}}', { a: mapOf('string', 'int') }, 'writes a map as a list of pairs'],
+  ['{"a":null}\n{"a":"x"}', { a: 'int?' }, 'has the value "x" in the column "a"'],
   ['{"a":"9007199254740993","b":1.5}', { a: 'bigint', b: 'decimal(9,2)' }, 'fits'],
   ['{"a":1.5,"b":"x"}', AB, 'has the value 1.5 in the column "a"'],
   ['{"a":1,"b":2}', AB, 'has the value 2 in the column "b"'],
   ['{"a":1}', AB, 'lacks the column "b"'],
   [
-    '{"a":{"k":{"x":1,"y":null}}}',
+    '{"a":[["k",{"x":1,"y":null}]]}',
     { a: mapOf('string', { x: 'int' }) },
     'has the column "a.value.y"',
   ],
@@ -105,6 +112,15 @@ test('a file that is replaced may lack any column, and may be corrupt', async ()
   const bytes = await parquetOf('1::bigint a');
   expect(compare(parquet({ schema: AB }), bytes, 'replaced')).toBe('fits');
   expect(compare(parquet({ schema: AB }), bytes.subarray(0, 50), 'replaced')).toBe('unknown');
+});
+
+test('lines fit a text file unless its name gives it columns', () => {
+  const fits = ['a.log', 'a.csv', 'a.jsonl'].map((path) => compare(lines(), '1\n', 'kept', path));
+  expect(fits).toEqual([
+    'fits',
+    'is CSV, but the output is text',
+    'is JSON Lines, but the output is text',
+  ]);
 });
 
 test('text and Parquet do not fit each other', async () => {

@@ -148,8 +148,9 @@ describe.each([
   ] as const)('%s', async (name, tables) => {
     const planned = await plan(PROGRAMS[name], table);
     expect(planned).toMatchObject({ tasks: tasks[name], parts: parts[name] });
-    expect(new Set(planned.requests).size).toBe(planned.requests.length);
-    expect(planned.requests.length).toBeLessThanOrEqual(tables * (table.directories + 10));
+    // The input is listed twice, to notice a commit in between (ADR 77).
+    expect(planned.requests.length).toBeLessThanOrEqual(2 * new Set(planned.requests).size);
+    expect(planned.requests.length).toBeLessThanOrEqual(2 * tables * (table.directories + 12));
     const files = tables * table.directories * table.filesPerDirectory;
     expect(planned.planBytes / files).toBeLessThan(320);
   });

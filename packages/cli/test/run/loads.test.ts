@@ -6,6 +6,11 @@ const sandbox = createSandbox({
   'merge.mjs': `import { csv, read } from 'lisping';
 const format = csv({ header: true, schema: { id: 'int', day: 'int' } });
 export default read('table', format).union(read('feed', format)).distinct().write(format, { partitionBy: ['day'] });`,
+  'ids.mjs': `import { csv, lines, read } from 'lisping';
+export default read('table', csv({ header: true })).map((row) => row.id).write(lines());`,
+  'bare/part-00000': 'id,note\n1,a\n',
+  'two/day=1/a.csv': 'id\n1\n',
+  'two/day=1/b.csv': 'id\n3\n',
   'lake/feed.csv': 'id,day\n2,1\n',
   'theirs/day=01/data_0.csv': 'id\n1\n',
   // Makes every deletion of a temporary file fail, as a dying disk would.
@@ -39,6 +44,31 @@ test('a merge keeps the names of a table that another program has written', asyn
     'day=01/part-00000.csv',
   ]);
 });
+
+test(
+  'a rewrite deletes neither columns nor files that it has not read',
+  { tags: 'long' },
+  async () => {
+    const rewrite = ['--input=bare', '--output=bare', '--overwrite-partitions=all'];
+    const asLines = await sandbox.lisping('run', 'ids.mjs', ...rewrite);
+    expect([asLines.code, asLines.stderr]).toEqual([
+      2,
+      expect.stringContaining('has columns, but'),
+    ]);
+    const inputs = ['--input=table=two/day=1/a.csv', '--input=feed=lake/feed.csv'];
+    const partial = await sandbox.lisping(
+      'run',
+      'merge.mjs',
+      ...inputs,
+      '--output=two',
+      '--overwrite-partitions=written',
+    );
+    expect([partial.code, partial.stderr]).toEqual([
+      2,
+      expect.stringContaining('does not read its file'),
+    ]);
+  },
+);
 
 test('only the table that a load creates may be missing', { tags: 'long' }, async () => {
   const run = async (input: string, flag: string): Promise<number | null> => {

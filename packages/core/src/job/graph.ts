@@ -181,6 +181,8 @@ export interface InputOutline {
   readonly hasPartitionFilter?: boolean;
   /** The format can parse lines that another reader has divided. */
   readonly acceptsLines?: boolean;
+  /** The format is CSV or JSON Lines, so it reads text as columns. */
+  readonly parsesColumns?: boolean;
   /** The format has a `headerLength` function. */
   readonly hasHeader?: boolean;
 }
@@ -251,6 +253,7 @@ export function outlineOf(job: AnyJob, index: number): PassOutline {
         origin.input !== undefined && job.partitionFilters?.has(origin.input) === true,
       acceptsLines: input === null || input.openNumbered !== undefined, // the default formats do
       hasHeader: input?.headerLength !== undefined,
+      parsesColumns: input?.name === 'csv' || input?.name === 'jsonLines',
     };
   });
   return {

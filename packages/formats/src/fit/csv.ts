@@ -66,8 +66,11 @@ function compareWidth(
   columns: readonly Field[],
   comparison: Comparison,
 ): Misfit | undefined {
-  if (first.every((text, at) => text === columns[at]?.name))
+  if (first.every((text) => columns.some(({ name }) => name === text)))
     return { kind: 'layout', problem: 'has a header, but the output has none' };
+  const [only = ''] = first;
+  if (first.length === 1 && columns.length > 1 && only.split(/[,;\t|]/).length === columns.length)
+    return { kind: 'layout', problem: `has another delimiter, as in ${quoted(first)}` };
   if (first.length <= columns.length) return findRequired(columns.slice(first.length), comparison);
   const problem = `has ${plural(first.length, 'column')}, but the output lacks column ${columns.length + 1}`;
   return { kind: 'missing column', problem };

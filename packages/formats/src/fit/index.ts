@@ -63,7 +63,7 @@ function* compareText(
 ): Reading<Fit> {
   const start = yield* readFirstLines(file);
   if (start.length === 0) return 'unknown';
-  if (schema.format === 'text') return 'fits';
+  if (schema.format === 'text') return compareLines(file);
   const values = start.map(parseJson);
   const written = FORMAT_NAMES[schema.format];
   if (schema.format === 'csv') {
@@ -76,6 +76,14 @@ function* compareText(
   if (!isJson) return otherFormat('text of another format', written);
   if (schema.columns === null) return 'fits';
   return yield* compareJson(file, parseColumns(schema.columns), comparison);
+}
+
+/** Lines have no columns to compare, so only the name of a file can say that it has another format. */
+function compareLines({ path }: InputFile): Fit {
+  if (/\.[ct]sv(\.\w+)?$/i.test(path)) return otherFormat(FORMAT_NAMES.csv, FORMAT_NAMES.text);
+  if (/\.(nd)?jsonl?(\.\w+)?$/i.test(path))
+    return otherFormat(FORMAT_NAMES.jsonLines, FORMAT_NAMES.text);
+  return 'fits';
 }
 
 /** Returns the first lines that are not blank. One is not enough, since it may be malformed. */

@@ -24,16 +24,16 @@ export function* compareJson(
   const isWholeFile = comparison.fate === 'rewritten';
   const unseen = new Set(columns);
   const top = new Map(columns.map((column) => [column.name, column]));
+  const typed = new Set<Field>();
   let misfit: Misfit | undefined;
   let count = 0;
   yield* visitObjects(file, isWholeFile, (object) => {
-    // A later value of another type is a dirty record, which the program may reject.
-    const checksTypes = count++ === 0;
+    count++;
     for (const [name, value] of Object.entries(object)) {
       if (comparison.inPath.includes(name)) continue;
       const column = top.get(name);
       if (column !== undefined) unseen.delete(column);
-      misfit ??= column ? compareValue(value, column, checksTypes) : missingColumn(name);
+      misfit ??= column ? compareValue(value, column, typed) : missingColumn(name);
     }
     return misfit === undefined && (isWholeFile || count < SAMPLE_OBJECTS);
   });
@@ -69,14 +69,18 @@ function visitObjects(
   });
 }
 
-function compareValue(value: unknown, field: Field, checksTypes: boolean): Misfit | undefined {
+/**
+ * `typed` has the fields that have had a value. Only the first must have the field's type: a later one of another
+ * type is a dirty record, which the program may reject.
+ */
+function compareValue(value: unknown, field: Field, typed: Set<Field>): Misfit | undefined {
   if (value === null) return undefined;
-  const { type } = field;
-  if (!hasFormOf(type, value))
-    return checksTypes ? otherType(field, describeForm(value)) : undefined;
+  const isFirst = !typed.has(field);
+  typed.add(field);
+  if (!hasFormOf(field.type, value)) return isFirst ? misfitOf(value, field) : undefined;
   for (const [part, inner] of partsOf(value, field)) {
     const misfit =
-      typeof inner === 'string' ? missingColumn(inner) : compareValue(part, inner, checksTypes);
+      typeof inner === 'string' ? missingColumn(inner) : compareValue(part, inner, typed);
     if (misfit !== undefined) return misfit;
   }
   return undefined;
@@ -92,11 +96,7 @@ function partsOf(value: unknown, { type, path }: Field): (readonly [unknown, Fie
     case 'list':
       return items.map((item) => [item, type.item]);
     case 'map': {
-      // Lisping writes a map as pairs, and other programs as an object.
-      const pairs: readonly unknown[][] = [
-        ...items.filter((item) => Array.isArray(item)),
-        ...members,
-      ];
+      const pairs: readonly unknown[][] = items.filter((item) => Array.isArray(item));
       return pairs.map(([, each = null]) => [each, type.value]);
     }
     case 'struct':
@@ -108,13 +108,18 @@ function partsOf(value: unknown, { type, path }: Field): (readonly [unknown, Fie
 }
 
 function hasFormOf(type: ColumnType, value: unknown): boolean {
-  if (type.kind === 'list') return Array.isArray(value);
+  if (type.kind === 'list' || type.kind === 'map') return Array.isArray(value);
   if (type.kind === 'struct') return isRow(value);
-  if (type.kind === 'map') return typeof value === 'object';
   if (typeof value === 'string') return type.json !== 'bare' && type.fromText(value) !== undefined;
   if (typeof value === 'boolean') return type.name === 'boolean';
   if (typeof value !== 'number' || type.json === 'quoted' || type.name === 'boolean') return false;
   return Number.isInteger(value) || type.roundsFractions === true || type.json === 'decimal';
+}
+
+function misfitOf(value: unknown, field: Field): Misfit {
+  if (field.type.kind !== 'map' || !isRow(value)) return otherType(field, describeForm(value));
+  const problem = `has an object in the column "${field.path}", but Lisping writes a map as a list of pairs`;
+  return { kind: 'unwritable type', problem };
 }
 
 function describeForm(value: unknown): string {

@@ -1,7 +1,7 @@
 // Compares an output's columns with those in the footer of a Parquet file.
 import type { Reading } from '@lisping/core';
 import type { SchemaElement, SchemaTree } from 'hyparquet';
-import { describeLeaf } from '../parquet/describe.ts';
+import { describeLeaf, sizedKindOf } from '../parquet/describe.ts';
 import { readFooter } from '../parquet/footer.ts';
 import { kindOf, shapeOf } from '../parquet/values.ts';
 import type { Field } from '../types/column-type.ts';
@@ -14,11 +14,11 @@ import {
   type Misfit,
 } from './misfit.ts';
 
-/**
- * The types that `lisping head` declares as another, which readers do not take for the same. They do convert
- * between the widths of integers and between the units of timestamps.
- */
+/** The types that `lisping head` declares as another, which readers do not take for the same. */
 const UNWRITABLE = /^(UUID|FLOAT16|TIME|TIME_\w+|INTERVAL|BSON|GEOMETRY|GEOGRAPHY|VARIANT)$/;
+/** Readers convert the integers of a new file to these types of an old one, and fail if they do not fit. */
+const NARROW = /^(INT_(8|16)|UINT_\d+)$/;
+const NANOSECONDS = /^(TIMESTAMP_NANOS|INT96)$/;
 
 export function* compareParquet(
   size: number,
@@ -63,8 +63,13 @@ function compareField(node: SchemaTree, field: Field, comparison: Comparison): M
 
 /** Compares one value of a node, whatever its repetition. */
 function compareValue(node: SchemaTree, field: Field, comparison: Comparison): Misfit | undefined {
-  const kind = kindOf(node.element);
-  if (UNWRITABLE.test(kind)) {
+  const kind = sizedKindOf(node.element);
+  const isUnwritable =
+    UNWRITABLE.test(kind) ||
+    (NARROW.test(kind) && comparison.fate === 'kept') ||
+    // Only a string holds a time whose nanoseconds are not zero.
+    (NANOSECONDS.test(kind) && field.type.name === 'string');
+  if (isUnwritable) {
     const problem = `has the type ${kind} in the column "${field.path}", which Lisping cannot write`;
     return { kind: 'unwritable type', problem };
   }

@@ -107,10 +107,16 @@ function describeShape(node: SchemaTree, evidence: Evidence): Describe {
   }
 }
 
+/** Like `kindOf`, but a signed integer has its width, such as `INT_8`. */
+export function sizedKindOf(element: SchemaElement): string {
+  const { logical_type: logical } = element;
+  const isSigned = logical?.type === 'INTEGER' && logical.isSigned;
+  return isSigned ? `INT_${logical.bitWidth}` : kindOf(element);
+}
+
 export function describeLeaf(element: SchemaElement, statistics: readonly Statistics[]): Describe {
   const { logical_type: logical, type } = element;
-  const kind =
-    logical?.type === 'INTEGER' && logical.isSigned ? `INT_${logical.bitWidth}` : kindOf(element);
+  const kind = sizedKindOf(element);
   const isLocal = logical?.type === 'TIMESTAMP' && !logical.isAdjustedToUTC;
   const fine = isLocal ? 'datetime' : 'timestamp';
   const int64 = statistics.some(exceedsSafeIntegers) ? 'bigint' : 'int';

@@ -87,12 +87,14 @@ test.runIf(process.platform === 'linux')(
     chownSync(table, -1, gid);
     chmodSync(table, 0o2770);
     mkdirSync(join(table, 'model'));
+    mkdirSync(join(table, 'day=2'), { mode: 0o700 });
     const staging = await localFileSystem.stage(table);
-    for (const name of ['day=1/part-00000', 'secret/part-00000'])
+    for (const name of ['day=1/part-00000', 'day=2/part-00000', 'secret/part-00000'])
       await staging.add({ name, content: contentOf('x') });
     const modeOf = (...path: string[]): number => statSync(join(...path)).mode & 0o7777;
     expect(modeOf(staging.workspace) & 0o077).toBe(0);
     expect(modeOf(staging.directory, 'secret')).toBe(0o700);
+    expect(modeOf(staging.directory, 'day=2')).toBe(modeOf(table, 'day=2'));
     await staging.publish('day=1');
     expect(modeOf(table, 'day=1')).toBe(modeOf(table, 'model'));
     expect(statSync(join(table, 'day=1/part-00000')).gid).toBe(gid);

@@ -22,6 +22,9 @@ import { temporaryName } from './owner.ts';
 import { removeQuietly } from './remove.ts';
 import { createWorkspace, tryRename, type LocalWorkspace } from './workspace.ts';
 
+const OWNER_ACCESS = 0o700;
+const SET_GROUP_ID = 0o2000;
+
 /** Implements `FileSystem.stage`. */
 export async function localStaging(files: FileSystem, path: string): Promise<StagingArea> {
   assertNoBrokenLink(path);
@@ -38,9 +41,12 @@ export async function localStaging(files: FileSystem, path: string): Promise<Sta
   const createDirectory = (directory: string): void => {
     if (isMember.has(directory)) return;
     const staged = join(area.directory, directory);
-    const inherits =
-      !isPartition(nameOf(directory)) && tryCreateLike(join(target, directory), staged);
-    if (!inherits) mkdirSync(staged);
+    const model = join(target, directory);
+    const inherits = !isPartition(nameOf(directory)) && tryCreateLike(model, staged);
+    if (!inherits) {
+      mkdirSync(staged);
+      copyGroupAndMode(model, staged);
+    }
     isMember.set(directory, inherits);
   };
 
@@ -62,7 +68,7 @@ export async function localStaging(files: FileSystem, path: string): Promise<Sta
       const canMove =
         location?.startsWith(workspace.path) === true &&
         !directories.some((directory) => isMember.get(directory));
-      if (canMove) writing(() => renameSync(location, staged));
+      if (canMove) writing(() => moveInheritingGroup(location, staged));
       else await writeContent(staged, join(path, name), content);
     },
 
@@ -131,13 +137,32 @@ function tryCreateLike(model: string, path: string): boolean {
   } finally {
     removeQuietly(created);
   }
+  copyGroupAndMode(model, path);
+  return true;
+}
+
+/** Does nothing if there is no directory `model`. The owner keeps the access that staging needs. */
+function copyGroupAndMode(model: string, path: string): void {
+  const stats = statSync(model, { throwIfNoEntry: false });
+  if (stats?.isDirectory() !== true) return;
+  trySetGroup(path, stats.gid);
+  const mode = stats.mode | OWNER_ACCESS;
+  if (statSync(path).mode !== mode) chmodSync(path, mode);
+}
+
+/** Moves a file, and gives it the group that it would have if it had been created there. */
+function moveInheritingGroup(from: string, to: string): void {
+  renameSync(from, to);
+  const { mode, gid } = statSync(dirname(to));
+  if ((mode & SET_GROUP_ID) !== 0) trySetGroup(to, gid);
+}
+
+function trySetGroup(path: string, gid: number): void {
   try {
-    chownSync(path, -1, stats.gid);
+    chownSync(path, -1, gid);
   } catch {
     // This user is not in that group.
   }
-  if (statSync(path).mode !== stats.mode) chmodSync(path, stats.mode);
-  return true;
 }
 
 function assertNoBrokenLink(path: string): void {

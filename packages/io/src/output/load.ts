@@ -1,5 +1,10 @@
 // Checks that a run may replace what it is about to, and that its files fit the rest of the table (ADR 76).
-// Each check comes as early as possible: before the first task, after the last, or under the table's lock.
+// Each check comes as early as possible:
+//
+//   `plan`          before the first task   the table's last partition, and the files known to be rewritten
+//   `checkStaged`   after the last task     the partitions that got rows, and their files that the run has read
+//   `checkWritten`  then                    the new files, if the output declares no columns
+//   `checkCommit`   under the table's lock  lost updates, the last partition again, and the other replaced files
 import { LispingError, type FileSchema } from '@lisping/core';
 import {
   fileAt,
@@ -101,7 +106,7 @@ export class Load {
     return this.#namings.get(directory) ?? DEFAULT_NAMING;
   }
 
-  /** Returns whether the run reads all of a directory that it replaces whole. */
+  /** Returns whether the run reads a directory that it replaces whole. `plan` has checked that it reads all of it. */
   readonly rewrites = (directory: string): boolean => this.#own?.reaches(directory) ?? false;
 
   /**
@@ -135,9 +140,10 @@ export class Load {
    */
   async checkCommit(staged: readonly ListedFile[], replaced: readonly StoredFile[]): Promise<void> {
     await this.#own?.assertNoLostUpdate(replaced);
-    const refilled = replaced.filter(this.#createWrittenTest(staged));
+    const refilled = replaced.filter(this.#createPartitionTest(staged));
     for (const { layout, fit, replacesTable } of this.#outputs) {
-      if (!replacesTable) await fit.checkTable();
+      const keptFile = replacesTable ? null : await fit.checkTable();
+      if (keptFile !== null) fit.checkCompression(keptFile);
       // The files that the run has read are checked already.
       const unread = filesOf(layout, refilled).filter(({ path }) => !this.#own?.read.has(path));
       if (this.#options.overwriteSchema !== true) await fit.checkReplaced(unread);
@@ -196,14 +202,16 @@ export class Load {
     const { mode, overwriteSchema = false } = this.#options;
     const fit = new TableFit(this.#files, this.#target, layout, this.#options);
     const isWhole = !keepsPartitions(mode) || layout.partitionBy.length === 0;
-    const kept = isWhole && this.#target.output === '' ? null : await fit.checkTable();
-    const replacesTable = isWhole && kept === null;
+    const mayKeepFiles = !isWhole || this.#target.output !== '';
+    const keptFile = mayKeepFiles ? await fit.checkTable() : null;
+    const replacesTable = isWhole && keptFile === null;
     if (replacesTable && !this.rewrites(mode === 'all' ? '' : layout.directory)) return;
     const existing = filesOf(layout, this.#own?.existing ?? []);
-    const sample =
-      kept ??
-      (overwriteSchema ? await fit.findSameFormat(existing) : await fit.checkOneOf(existing));
-    if (sample !== null && (kept !== null || !overwriteSchema)) fit.checkCompression(sample);
+    // The file that stands for the table. `--overwrite-schema` frees the output only from files that it replaces.
+    let sample = keptFile;
+    if (!overwriteSchema) sample ??= await fit.checkOneOf(existing);
+    if (sample !== null) fit.checkCompression(sample);
+    if (overwriteSchema) sample ??= await fit.findSameFormat(existing);
     const known = isWhole
       ? existing.flatMap(({ path }) => partitionOfFile(path) ?? [])
       : partitions;
@@ -232,25 +240,32 @@ export class Load {
   /** Checks the files that the run reads and is known to replace, given the files that it has staged so far. */
   async #checkRewritten(staged: readonly ListedFile[]): Promise<void> {
     const own = this.#own;
-    if (own === null || this.#options.overwriteSchema === true) return;
-    const isWritten = this.#createWrittenTest(staged);
+    if (own === null) return;
+    const isWritten = this.#createPartitionTest(staged);
     // The snapshot has only files that are replaced, except for the partitions under `written`.
     const isReplaced = (file: StoredFile): boolean =>
       this.#options.mode !== 'written' || isWritten(file);
     const rewritten = own.existing.filter((file) => own.read.has(file.path) && isReplaced(file));
+    if (keepsPartitions(this.#options.mode)) {
+      const isInRewritten = this.#createPartitionTest(rewritten);
+      await own.assertCoversPartitions(
+        (file) => partitionOfFile(file.path) !== null && isInRewritten(file),
+      );
+    }
+    if (this.#options.overwriteSchema === true) return;
     for (const { layout, fit } of this.#outputs)
-      await fit.checkRewritten(filesOf(layout, rewritten));
+      await fit.checkRewritten(filesOf(layout, rewritten), ({ path }) => own.parses(path));
   }
 
-  /** Returns a test for the old files whose partition gets rows, or that have no partition. */
-  #createWrittenTest(staged: readonly ListedFile[]): (file: ListedFile) => boolean {
+  /** Returns a test for the old files that share a partition with one of `others`, or that have no partition. */
+  #createPartitionTest(others: readonly ListedFile[]): (file: ListedFile) => boolean {
     const keyOf = (partition: string): string => partitionKey(partition, this.layouts);
-    const written = new Set(
-      [...new Set(staged.flatMap(({ path }) => partitionOfFile(path) ?? []))].map(keyOf),
+    const keys = new Set(
+      [...new Set(others.flatMap(({ path }) => partitionOfFile(path) ?? []))].map(keyOf),
     );
     return ({ path }) => {
       const partition = partitionOfFile(path);
-      return partition === null || written.has(keyOf(partition));
+      return partition === null || keys.has(keyOf(partition));
     };
   }
 

@@ -1,12 +1,14 @@
 // Protects a table from a run that reads it and writes it back (ADR 76). Such a run must not delete rows
 // that it has not seen: those that another run commits meanwhile, and those outside its input paths.
 import { resolve, sep } from 'node:path';
-import { isUrl, LispingError, shellQuote } from '@lisping/core';
+import { isLispingError, isUrl, LispingError, shellQuote } from '@lisping/core';
 import { inputChangedError } from '../errors.ts';
 import type { FileRef, Listing } from '../file-system.ts';
 import { assertUnchanged } from '../input/unchanged.ts';
 import { canonical, childOf, isWithin } from '../location.ts';
 import { holdsData, listFiles, type StoredFile } from './tree.ts';
+
+const RUN_AGAIN = 'This run has changed nothing. Run it again, so that it reads the new rows.';
 
 /** What a run reads. */
 export interface RunInput {
@@ -15,6 +17,8 @@ export interface RunInput {
   readonly files: readonly FileRef[];
   /** The directories that the run has not entered, since its filters reject all their rows. */
   readonly skipped: readonly string[];
+  /** The locations of the text files that it reads as columns. */
+  readonly parsed?: ReadonlySet<string>;
   /** Finds the files again, as they are now. With `all`, it skips no directory. */
   findAgain(which: 'unskipped' | 'all'): Promise<readonly FileRef[]>;
 }
@@ -35,6 +39,7 @@ export class OwnInput {
   /** Returns null unless the run reads its output, even if that has no files yet. */
   static async find(files: Listing, location: string, input: RunInput): Promise<OwnInput | null> {
     const own = new OwnInput(files, location, input);
+    // A filter may have skipped the only directories through which the input leads into the output.
     const mayHideFiles = input.skipped.some((directory) => mayShareFiles(directory, location));
     if (own.#reached.length === 0 && mayHideFiles && (await files.status(location)) !== null)
       for (const path of (await own.covered()).keys()) own.#reached.push(path);
@@ -78,18 +83,36 @@ export class OwnInput {
 
   /** @throws `LISPING_E_USAGE` if the input paths do not cover a directory that the run replaces whole. */
   async assertCovers(directory: string): Promise<void> {
-    const unread = this.existing.filter(
-      ({ path }) => isWithin(path, directory) && !this.read.has(path),
-    );
-    if (unread.length === 0) return;
-    const covered = await this.covered();
-    const other = unread.find(({ path }) => !covered.has(path));
+    const other = await this.#findUncovered(({ path }) => isWithin(path, directory));
     if (other === undefined) return;
     const table = childOf(this.#location, directory);
     const message = `Replacing ${table} would delete ${other.ref.location}, which the run does not read`;
     throw new LispingError('LISPING_E_USAGE', message, {
-      hint: `The run reads only a part of the table. To rewrite all of it, pass ${shellQuote(table)} as the input. To rewrite some partitions and keep the others, name those, as in \`--overwrite-partitions day=2026-03-01\`.`,
+      hint: `The run reads only a part of the table. To rewrite all of it, pass ${shellQuote(table)} as the input. To rewrite only one of its members or partitions, pass that directory as the output, or name the partition, as in \`--overwrite-partitions day=2026-03-01\`.`,
     });
+  }
+
+  /** @throws `LISPING_E_USAGE` if the input paths leave out a file of a partition that the run rewrites. */
+  async assertCoversPartitions(isRewritten: (file: StoredFile) => boolean): Promise<void> {
+    const other = await this.#findUncovered(isRewritten);
+    if (other === undefined) return;
+    const message = `The run rewrites a partition, but does not read its file ${other.ref.location}, which would be deleted`;
+    throw new LispingError('LISPING_E_USAGE', message, {
+      hint: `Read all of the partition, for example by passing ${shellQuote(this.#location)} as the input.`,
+    });
+  }
+
+  /** Returns whether the run reads a text file as columns. */
+  parses(path: string): boolean {
+    const file = this.read.get(path);
+    return file !== undefined && this.#input.parsed?.has(file.location) === true;
+  }
+
+  async #findUncovered(isWanted: (file: StoredFile) => boolean): Promise<StoredFile | undefined> {
+    const unread = this.existing.filter((file) => !this.read.has(file.path) && isWanted(file));
+    if (unread.length === 0) return undefined;
+    const covered = await this.covered();
+    return unread.find(({ path }) => !covered.has(path));
   }
 
   /**
@@ -99,14 +122,17 @@ export class OwnInput {
    * that it has seen.
    */
   async assertNoLostUpdate(replaced: readonly StoredFile[]): Promise<void> {
-    await assertUnchanged(this.#files, [...this.read.values()]);
+    await assertUnchanged(this.#files, [...this.read.values()]).catch((error: unknown) => {
+      const isConflict = isLispingError(error) && error.code === 'LISPING_E_INPUT_CHANGED';
+      throw isConflict ? error.replacing({ hint: RUN_AGAIN }) : error;
+    });
     const unseen = replaced
       .filter(holdsData)
       .find(({ path, ref }) => this.#snapshot.get(path)?.ref.version !== ref.version);
     if (unseen === undefined) return;
     throw inputChangedError(unseen.ref).replacing({
       message: `Another run has written ${unseen.ref.location}, which this run would replace`,
-      hint: 'This run has changed nothing. Run it again, so that it reads the new rows.',
+      hint: RUN_AGAIN,
     });
   }
 

@@ -110,9 +110,17 @@ export class TableFit {
 
   /**
    * Compares the output with every file that the run reads and replaces. If the output declares no columns,
-   * it notes those of the files for `checkWritten`.
+   * it notes those of the files for `checkWritten`. `isParsed` says whether the run reads a text file as columns.
    */
-  async checkRewritten(files: readonly StoredFile[]): Promise<void> {
+  async checkRewritten(
+    files: readonly StoredFile[],
+    isParsed: (file: StoredFile) => boolean,
+  ): Promise<void> {
+    const parsed = this.#schema.format === 'text' ? files.find(isParsed) : undefined;
+    if (parsed !== undefined) {
+      const problem = 'has columns, but the output is text without any';
+      throw this.#error(parsed.ref, { kind: 'format', problem });
+    }
     const unchecked = sortedByPath(files).filter(({ path }) => !this.#rewritten.has(path));
     await requestAll(unchecked, ({ ref }) => this.#check(ref, 'rewritten'));
     for (const file of unchecked) {
