@@ -88,7 +88,7 @@ module.exports = {
       from: {},
       to: { couldNotResolve: true },
     },
-    only('core', 'The core is pure, and needs only decimal arithmetic.', npm('big.js')),
+    only('core', 'The core is pure, and has no dependencies.'),
     only(
       'formats',
       'Formats are pure parsers that are bundled with the job.',

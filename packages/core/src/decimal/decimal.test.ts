@@ -1,13 +1,22 @@
 // The arithmetic of Decimals, and how rows, codecs and messages treat them.
 import { inspect } from 'node:util';
+import Big from 'big.js';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
+import { caseCount } from '@lisping/test-support/rotation';
 import { deepEqual } from '../codec/deep-equal.ts';
 import { jsonError } from '../codec/json-error.ts';
 import { encodeOrdered } from '../codec/ordered-key.ts';
 import { decodeRow, encodeRow } from '../codec/row.ts';
 import { describeValue } from '../errors/describe.ts';
-import { decimal, digitsOf, fromDouble, fromUnscaled, isDecimal } from './decimal.ts';
+import {
+  decimal,
+  digitsOf,
+  fromDouble,
+  fromUnscaled,
+  isDecimal,
+  roundingErrorSign,
+} from './decimal.ts';
 
 test.each<[unknown, string]>([
   [decimal('0.1').plus('0.2'), '0.3'],
@@ -41,6 +50,41 @@ test('arithmetic agrees with that of scaled integers, and equal results are deep
     expect(quotient).toEqual(decimal(quotient.toString()));
   });
   fc.assert(property, { numRuns: 500 });
+});
+
+test('every method agrees with big.js', () => {
+  const Exact = Big();
+  Exact.RM = Big.roundHalfUp;
+  const nearLimit = fc.bigInt(-20n, 20n).map((offset) => 2n ** 53n + offset);
+  const digits = fc.oneof(
+    fc.bigInt(0n, 2000n),
+    fc.bigInt(0n, 2n ** 54n),
+    nearLimit,
+    fc.bigInt(0n, 10n ** 40n),
+  );
+  const exponents = fc.oneof(fc.integer({ min: -4, max: 0 }), fc.integer({ min: -40, max: 20 }));
+  const texts = fc
+    .tuple(fc.constantFrom('', '-'), digits, exponents)
+    .map(([sign, n, e]) => `${sign}${n}e${e}`);
+  const expectSame = (actual: unknown, expected: Big): void =>
+    expect(actual).toStrictEqual(decimal(expected.toFixed()));
+  const property = fc.property(texts, texts, fc.nat(22), (a, b, places) => {
+    const x = decimal(a);
+    const big = Exact(a).eq(0) ? Exact(0) : Exact(a);
+    expect([x.toString(), x.toNumber()]).toEqual([big.toFixed(), Number(big.toExponential())]);
+    expect(x.toFixed(places)).toBe(big.round(places).plus(0).toFixed(places));
+    expect(x.compare(b)).toBe(big.cmp(b));
+    expectSame(x.plus(b), big.plus(b));
+    expectSame(x.minus(b), big.minus(b));
+    expectSame(x.times(b), big.times(b));
+    expectSame(x.round(places), big.round(places));
+    Exact.DP = places;
+    if (!Exact(b).eq(0)) expectSame(x.dividedBy(b, places), big.div(b));
+    expect(Math.sign(roundingErrorSign(x)) + 0).toBe(
+      Exact(fromDouble(x.toNumber()).toString()).cmp(a),
+    );
+  });
+  fc.assert(property, { numRuns: caseCount(500) });
 });
 
 test.each([0.1, 2 ** 53, NaN, '', ' 1', '1,5', '0x10', '1e1000', null])('rejects %o', (value) => {
