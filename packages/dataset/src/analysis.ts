@@ -2,6 +2,7 @@
 // analyzer, and all of them must drop the same columns. So the client records the analyzer's answers, and
 // each task replays them, once it has confirmed that it has loaded the same program.
 import {
+  hashText,
   assert,
   LispingError,
   type FunctionAnalyzer,
@@ -10,7 +11,6 @@ import {
 } from '@lisping/core';
 import type { Node, Plan } from './logical/nodes.ts';
 import { nodesOf } from './logical/traverse.ts';
-import { hashOf } from './operators/keys.ts';
 
 export interface Analysis {
   readonly projectionOf: FunctionAnalyzer['projectionOf'];
@@ -46,7 +46,7 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
   const answers: Entries[] = [];
   const recording: Recording = {
     shape,
-    text: hashOf(functions.join()),
+    text: hashText(functions.join()),
     columns: functions.map((text) => columns.filter((name) => text.includes(name))),
     answers,
   };
@@ -71,7 +71,7 @@ function replay(plan: Plan, text: string, { isRebundled = false }: ProgramHost):
     );
   const hasSameFunctions = isRebundled
     ? functions.every(readsNoOtherColumn)
-    : hashOf(functions.join()) === recording.text;
+    : hashText(functions.join()) === recording.text;
   if (shape !== recording.shape || !hasSameFunctions) throw otherProgramError();
   const answers = recording.answers.values();
   const projectionOf = (): Projection => {
@@ -93,7 +93,7 @@ function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns:
     return functions.push(Function.prototype.toString.call(value));
   };
   const shape = JSON.stringify(nodes.map(argumentsOf), replace);
-  return { shape: hashOf(shape), functions, columns: [...new Set(nodes.flatMap(schemaOf))] };
+  return { shape: hashText(shape), functions, columns: [...new Set(nodes.flatMap(schemaOf))] };
 }
 
 /** Returns a copy of a node, without its rows or its format. */

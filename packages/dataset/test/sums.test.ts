@@ -1,5 +1,5 @@
 // The types and the exactness of sums, in any order of the rows and any division into tasks.
-import { decimal, decodeRow, encodeRow, type Decimal } from '@lisping/core';
+import { decimal, RowCodec, type Decimal } from '@lisping/core';
 import { lines } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import { fromRows, read } from '../src/index.ts';
@@ -7,20 +7,21 @@ import { runInMemory } from './support/run-in-memory.ts';
 
 type Term = number | bigint | Decimal | null;
 const MAX = Number.MAX_SAFE_INTEGER;
+const codec = new RowCodec();
 const ENCODED = {
-  openOutput: () => ({ header: '', format: (row: unknown) => `${encodeRow(row)}\n` }),
+  openOutput: () => ({ header: '', format: (row: unknown) => `${codec.toText(row)}\n` }),
 };
 
 /** Runs the aggregate with all values in one task, reversed, and with a task for each value. */
 function runsOf(method: 'sum' | 'mean', terms: readonly Term[]): (() => Promise<unknown>)[] {
   const program = read('terms', lines())
-    .aggregate((a) => ({ result: a[method as 'sum']((line) => decodeRow(line) as Term) }))
+    .aggregate((a) => ({ result: a[method as 'sum']((line) => codec.fromText(line) as Term) }))
     .map(({ result }) => result)
     .write(ENCODED);
-  const texts = terms.map((term) => `${encodeRow(term)}\n`);
+  const texts = terms.map((term) => `${codec.toText(term)}\n`);
   return [[texts.join('')], [texts.toReversed().join('')], texts].map((files) => async () => {
     const { parts } = await runInMemory(program, { terms: files });
-    return decodeRow(Object.values(parts).join(''));
+    return codec.fromText(Object.values(parts).join('').trimEnd());
   });
 }
 

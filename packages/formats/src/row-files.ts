@@ -1,15 +1,16 @@
 // Rows in memory, which a test passes in place of an input's files. They travel as a file with one encoded row
 // per line, so that every engine can read them. The file's name tells it from those in the input's own format.
 import {
-  decodeRow,
   describeValue,
-  encodeRow,
   InvalidValueError,
   LispingError,
+  recordText,
+  validateRow,
   withOverrides,
   type InputFormat,
 } from '@lisping/core';
 import { lineFormat } from './lines/line-format.ts';
+import { createRowCodec } from './lines/rows.ts';
 import { isRow } from './types/convert.ts';
 
 const SUFFIX = ' (rows in memory)';
@@ -27,9 +28,11 @@ export function createRowFile(
   rows: readonly unknown[],
 ): { readonly path: string; readonly bytes: Uint8Array } {
   const path = input + SUFFIX;
+  const codec = createRowCodec();
   const lines = Array.from(rows, (row, index) => {
     try {
-      return `[${index},${encodeNamingColumn(row)}]\n`;
+      validateNamingColumn(row);
+      return `${codec.toText([index, row] satisfies IndexedRow)}\n`;
     } catch (error) {
       throw error instanceof InvalidValueError ? invalidRowError(path, index, error) : error;
     }
@@ -37,16 +40,15 @@ export function createRowFile(
   return { path, bytes: Buffer.from(lines.join('')) };
 }
 
-function encodeNamingColumn(row: unknown): string {
+function validateNamingColumn(row: unknown): void {
   for (const [name, value] of isRow(row) ? Object.entries(row) : []) {
     try {
-      encodeRow(value);
+      validateRow(value);
     } catch (error) {
       if (!(error instanceof InvalidValueError)) throw error;
       throw new InvalidValueError(`in column "${name}", ${error.problem}`, error.hint);
     }
   }
-  return encodeRow(row);
 }
 
 /** Returns a format that also reads row files. It checks their rows against its schema, if it has one. */
@@ -71,16 +73,17 @@ export function withRowFiles(format: InputFormat<unknown>): InputFormat<unknown>
 /** In `tryRead()`, a row that does not fit is rejected like any other record. */
 function rowFileFormat({ name, table }: InputFormat<unknown>): InputFormat<unknown> {
   return lineFormat('rows', (path, emit, { reject }) => {
+    const codec = createRowCodec();
     const check = name === 'lines' ? refuseAsLine : table?.createRowChecker?.();
     return {
       line(text, offset) {
-        const [index, given] = decodeRow(text) as IndexedRow; // written by `createRowFile`
+        const [index, given] = codec.fromText(text) as IndexedRow; // written by `createRowFile`
         let row: unknown;
         try {
           row = check === undefined ? given : check(given);
         } catch (error) {
           if (!(error instanceof InvalidValueError)) throw error;
-          const record = { input: path, offset, text: encodeRow(given) };
+          const record = { input: path, offset, text: recordText(given) };
           if (reject === undefined) throw invalidRowError(path, index, error).with({ record });
           return reject({ offset, text: record.text, reason: error.problem });
         }

@@ -1,7 +1,6 @@
 // Calls a function of the user's apart from the run, and describes what it gave.
 import { mixKey, hashText } from '@lisping/bundle/random';
 import {
-  encodeRow,
   errorMessage,
   estimateBytes,
   isPlainObject,
@@ -10,6 +9,7 @@ import {
   type Invocation,
   type UserFunction,
 } from '@lisping/core';
+import { createRowCodec } from '@lisping/formats';
 import { isOutOfBudget } from '../budget.ts';
 
 /** A function may yield any number of rows, so only the first few are kept. */
@@ -23,6 +23,8 @@ const LINES_MAX = 8;
 const SHOWN_LENGTH = 200;
 const VALUE_BYTES_MAX = 8 * 2 ** 20;
 const CLIPPED_LENGTH = 10_000;
+/** Fingerprints belong to no program, and are never decoded. */
+const FINGERPRINTS = createRowCodec();
 
 /** `onResult` is called for each result, and may end the call by throwing as `Meter.tick` does. */
 export function runProbe(
@@ -53,7 +55,7 @@ export function differ(a: ProbeResult, b: ProbeResult): boolean {
 export function fingerprintOf(value: unknown): string {
   const bounded = withoutBulk(value);
   try {
-    return encodeRow(bounded);
+    return FINGERPRINTS.toText(bounded);
   } catch {
     return recordText(bounded);
   }

@@ -6,8 +6,8 @@ import { expect, test, vi } from 'vitest';
 import { caseCount } from '@lisping/test-support/rotation';
 import { deepEqual } from '../codec/deep-equal.ts';
 import { jsonError } from '../codec/json-error.ts';
-import { encodeOrdered } from '../codec/ordered-key.ts';
-import { decodeRow, encodeRow } from '../codec/row.ts';
+import { RowCodec } from '../rows/row-codec.ts';
+import { TYPED_KEYS } from '../rows/typed-keys.ts';
 import { describeValue } from '../errors/describe.ts';
 import {
   decimal,
@@ -107,9 +107,10 @@ test('counts digits without leading or trailing zeros', () => {
 });
 
 test('equal Decimals have one encoding in a row', () => {
-  const row = { a: decimal('1.10'), b: [decimal('-0.0')], c: '~d1' };
-  expect(encodeRow(row)).toBe('{"a":"~d1.1","b":["~d0"],"c":"~~d1"}');
-  expect(decodeRow(encodeRow(row))).toStrictEqual(row);
+  const codec = new RowCodec();
+  expect(codec.toText([decimal('1.10'), decimal('-0.0')])).toBe(
+    codec.toText([decimal('1.1'), decimal(0)]),
+  );
 });
 
 test('messages show the value', () => {
@@ -123,8 +124,8 @@ test("a host accepts the Decimals of a bundle's copy of the class", async () => 
   const foreign = (await import('./decimal.ts')).decimal('1.1');
   expect(foreign.constructor).not.toBe(decimal(1).constructor);
   expect(isDecimal(foreign)).toBe(true);
-  expect(encodeRow(foreign)).toBe('"~d1.1"');
-  expect(encodeOrdered(foreign)).toBe(encodeOrdered(decimal('1.1')));
+  expect(new RowCodec().toText(foreign)).toBe(new RowCodec().toText(decimal('1.1')));
+  expect(TYPED_KEYS.encode(foreign)).toEqual(TYPED_KEYS.encode(decimal('1.1')));
   expect(deepEqual(foreign, decimal('1.10'))).toBe(true);
   expect(deepEqual(foreign, decimal('1.2'))).toBe(false);
   expect(decimal(1).plus(foreign).toString()).toBe('2.1');

@@ -1,7 +1,7 @@
 // `job()`, the entry point of the job API.
 import { json } from '../codec/json.ts';
-import { ORDERED_CODEC } from '../codec/ordered-key.ts';
-import { ROW_CODEC } from '../codec/row.ts';
+import { RowCodec } from '../rows/row-codec.ts';
+import { TYPED_KEYS } from '../rows/typed-keys.ts';
 import { text } from '../codec/text.ts';
 import { isFold } from '../fold/fold.ts';
 import { asJob, NO_FACTS, type AnyCombine, type AnyJob } from './any-job.ts';
@@ -108,7 +108,9 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
     throw missingMapError(name);
   };
   // Without `map`, the pairs of the previous pass must keep their types through the shuffle.
-  const [ordered, unordered] = missingMap ? [ORDERED_CODEC, ROW_CODEC] : [text(), json()];
+  const [ordered, unordered] = missingMap
+    ? [TYPED_KEYS, new RowCodec().forValues()]
+    : [text(), json()];
   const reduce = valid.reduce?.bind(definition) ?? null;
   const hasTypedKeys = missingMap !== undefined && valid.key === undefined && reduce !== null;
   return asJob({

@@ -2,30 +2,32 @@
 // equal keys to one reduce task, where they are adjacent, and fail the job there (ADR 58).
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { hashKey, partitionOfHash } from '../bytes/hash.ts';
-import { encodeOrdered, ORDERED_CODEC, untypedLength } from '../codec/ordered-key.ts';
-import { wireOf } from '../codec/wire.ts';
+import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { LispingError } from '../errors/lisping-error.ts';
+import { writeKey } from '../rows/key-writer.ts';
 import type { AnyJob } from './any-job.ts';
 
 type Reduce = NonNullable<AnyJob['reduce']>;
 
-/** Returns Hadoop's partitioner for keys of `ORDERED_CODEC`, except that it ignores numeric types. */
+/** Returns Hadoop's partitioner for keys of `TYPED_KEYS`, except that it ignores numeric types. */
 export function partitionByValue(sortValues: boolean): NonNullable<AnyJob['partition']> {
   const out = new ByteWriter();
   const seed = sortValues ? 0 : 1; // see `createPartitioner`
   return (key, partitions) => {
     out.length = 0;
-    wireOf(ORDERED_CODEC).write(out, key, 'key');
-    const length = untypedLength(out.bytes.subarray(0, out.length));
-    return partitionOfHash(hashKey(out.bytes, 0, length, seed), partitions);
+    writeKey(out, key);
+    return partitionOfHash(hashKey(out.bytes, 0, out.length, seed), partitions);
   };
 }
 
 /** Returns a `reduce` that throws `LISPING_E_KEY` for a key that equals the previous one by value. */
 export function rejectingEqualKeys(reduce: Reduce): Reduce {
   const previousKeys = new WeakMap<object, string>(); // by the context of each task
+  const out = new ByteWriter();
   return (key, values, emit, context) => {
-    const encoded = encodeOrdered(key);
+    out.length = 0;
+    writeKey(out, key);
+    const encoded = decodeUtf8(out.bytes, 0, out.length);
     if (previousKeys.get(context) === encoded) {
       const message =
         'The previous job emitted this key with two numeric types, such as a number and a bigint';

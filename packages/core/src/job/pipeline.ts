@@ -3,7 +3,7 @@ import { unescapeBytes, unescapeText } from '../codec/escape.ts';
 import { codecName } from '../codec/wire.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
-import { encodeRow } from '../codec/row.ts';
+import { RowCodec } from '../rows/row-codec.ts';
 import { asJob, isJob, type AnyJob, type Result } from './any-job.ts';
 import { graph, type Pipeline } from './graph.ts';
 import type { Job } from './job.ts';
@@ -138,10 +138,13 @@ function shapeError(message: string, hint: string): LispingError {
 
 /** Writes each pair as a row. A pair without a value is an array of one element. */
 const PAIRS: OutputFormat = {
-  openOutput: () => ({
-    header: '',
-    format: (key, value) => `${encodeRow(value === undefined ? [key] : [key, value])}\n`,
-  }),
+  openOutput() {
+    const codec = new RowCodec();
+    return {
+      header: '',
+      format: (key, value) => `${codec.toText(value === undefined ? [key] : [key, value])}\n`,
+    };
+  },
 };
 
 function asPairs(writer: AnyJob, reader: AnyJob): AnyJob[] {

@@ -3,7 +3,7 @@ import {
   assertKnownOptions,
   declarations,
   describeNonOutput,
-  encodeRow,
+  validateRow,
   isInOutput,
   isLispingError,
   isOutputFormat,
@@ -98,7 +98,7 @@ export function fromRows<T>(rows: Iterable<T>): TypedDataset<T> {
   expectArgument(call, isIterable, 'an array', rows);
   const all = [...rows];
   try {
-    for (const row of all) encodeRow(row);
+    for (const row of all) validateRow(row);
   } catch (error) {
     throw restateInvalid(call, 'row', error);
   }

@@ -215,8 +215,10 @@ interface TopNode extends UnaryNode<'top'> {
 }
 
 /** Orders the rows within and across parts. */
-interface TotalSortNode extends UnaryNode<'totalSort'> {
+export interface TotalSortNode extends UnaryNode<'totalSort'> {
   readonly order: Order;
+  /** Present if its sample can read fewer columns: the `read` that the sample uses in place of the sort's. */
+  readonly sampledRead?: ReadNode | undefined;
 }
 
 // The nodes that the planner creates.

@@ -9,8 +9,9 @@ import {
   type Projection,
 } from '@lisping/core';
 import type { Aggregation, JoinKey } from './expressions.ts';
-import type { BroadcastJoinNode, JoinNode, Node, Plan } from './nodes.ts';
+import type { BroadcastJoinNode, JoinNode, Node, Plan, TotalSortNode } from './nodes.ts';
 import { isAdaptiveJoin, isStep, streamedParent, usesOnlyKeys } from './properties.ts';
+import { sampledPartOf } from './sampled-part.ts';
 import { nodesOf, parentsOf } from './traverse.ts';
 
 /** The indexes that lead to a row within the pairs of joins. */
@@ -42,6 +43,15 @@ export class Projections {
   /** Returns what one node observes of the rows of its parent number `at`. */
   ofParent(node: Node, at: number): Projection {
     return this.#ofParents.get(node)?.[at] ?? WHOLE;
+  }
+
+  /** Returns what the sample of a sort observes of the rows of its source, if only filters lie between them. */
+  ofSample({ order, parent }: TotalSortNode): Projection {
+    const selectors = order.columns.map(({ selector }) => selector);
+    let observed = unionOf(sampledPartOf(parent), this.#ofKey(selectors, parent));
+    for (let node = parent; isStep(node); node = streamedParent(node))
+      observed = this.#neededOfParents(node, observed)[0] ?? WHOLE;
+    return observed;
   }
 
   /** Returns the operator because of which the rows of a node are needed whole. */

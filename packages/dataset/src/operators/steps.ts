@@ -1,9 +1,10 @@
 // The operators that look at one row at a time.
-import { copyRow, type Projection } from '@lisping/core';
+import { copyRow, hashText, type Projection } from '@lisping/core';
 import { createToObject, specialize } from '@lisping/formats';
 import type { RowFunction } from '../logical/expressions.ts';
 import type { KeyFilterNode } from '../logical/nodes.ts';
-import { encodeKey, getterOf, hashOf, keyGetterOf, SEPARATOR } from './keys.ts';
+import { SEPARATOR, textOf } from './encoding.ts';
+import { createKeyEncoder, getterOf, keyGetterOf } from './keys.ts';
 import type { Call, Operator, Push } from './operator.ts';
 import type { Step, Task } from './task.ts';
 
@@ -42,8 +43,9 @@ export function filter(operator: Operator, f: RowFunction): Step {
 /** The choice depends only on the seed and on the value of the key, which is encoded as for a join. */
 export function keyFilter(operator: Operator, { key, fraction, seed }: KeyFilterNode): Step {
   const keyOf = keyGetterOf(operator, key);
+  const encodeKey = createKeyEncoder(operator);
   const isChosen = (row: unknown): boolean =>
-    hashOf(seed + SEPARATOR + encodeKey(operator, keyOf(row))) < fraction * 2 ** 32;
+    hashText(seed + SEPARATOR + textOf(encodeKey(keyOf(row)))) >>> 0 < fraction * 2 ** 32;
   return (push) => (row) => {
     if (isChosen(row)) push(row);
   };

@@ -11,6 +11,7 @@ import type {
   ShuffleNode,
   SourceNode,
   StepNode,
+  TotalSortNode,
   VariableNode,
   WriteNode,
 } from '../logical/nodes.ts';
@@ -101,10 +102,18 @@ class Planner {
     const inputs = parentsOf(shuffle).map((parent, at) =>
       this.#branchesFor(shuffle, parent).map((branch) => asInputOf(shuffle, at, branch)),
     );
-    const sample =
-      shuffle.kind === 'totalSort' ? this.#storingPass({ ...shuffle, kind: 'sample' }) : null;
+    const sample = shuffle.kind === 'totalSort' ? this.#samplePass(shuffle) : null;
     const fused = steps.map((step) => this.#fuse(step));
     return { ...shufflePass(shuffle, inputs), steps: fused, sample };
+  }
+
+  #samplePass(sort: TotalSortNode): Pass {
+    const pass = this.#storingPass({ ...sort, kind: 'sample' });
+    const { sampledRead: node } = sort;
+    if (node === undefined || pass.kind !== 'shuffle') return pass;
+    const narrow = (branch: Branch): Branch =>
+      branch.source.kind === 'input' ? { ...branch, source: { ...branch.source, node } } : branch;
+    return { ...pass, inputs: pass.inputs.map((branches) => branches.map(narrow)) };
   }
 
   /**

@@ -1,9 +1,10 @@
 // read  →  read, of only the columns that the program can observe
 //
 // It also notes the observed part of every node's rows, so that passes shuffle and store only that (ADR 65).
-import { WHOLE } from '@lisping/core';
+import { WHOLE, type Projection } from '@lisping/core';
 import type { Node, Plan, ReadNode } from '../logical/nodes.ts';
 import { Projections } from '../logical/projections.ts';
+import { readBeneathFilters } from '../logical/sampled-part.ts';
 import { transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
@@ -15,6 +16,11 @@ export function pruneColumns(plan: Plan, { projectionOf }: RuleContext): Plan {
     if (node.kind === 'variable') return node;
     const projection = observed.of(original);
     if (node.kind === 'read') return { ...narrow(node, observed), projection };
+    if (node.kind === 'totalSort') {
+      const read = readBeneathFilters(node.parent);
+      const sampledRead = read && onlyColumns(read, observed.ofSample(node));
+      return { ...node, projection, sampledRead };
+    }
     if (node.kind !== 'join' && node.kind !== 'broadcastJoin') return { ...node, projection };
     const [left, other] = [observed.ofParent(original, 0), observed.ofParent(original, 1)];
     return { ...node, projection, projections: { left, other } };
@@ -23,13 +29,17 @@ export function pruneColumns(plan: Plan, { projectionOf }: RuleContext): Plan {
 
 /** All users of a `read` get the same columns, because only one of them reports its warnings. */
 function narrow(read: ReadNode, observed: Projections): ReadNode {
-  const { prunable, select } = read.format.table ?? {};
-  if (prunable === undefined || !select) return read;
   const projection = observed.of(read);
-  if (projection === WHOLE) {
-    const isSelected = read.columns !== null;
-    return isSelected ? read : { ...read, needsAllColumns: observed.findCauseOfWhole(read) };
-  }
+  if (projection !== WHOLE) return onlyColumns(read, projection);
+  const { prunable, select } = read.format.table ?? {};
+  const isSelected = read.columns !== null;
+  if (prunable === undefined || !select || isSelected) return read;
+  return { ...read, needsAllColumns: observed.findCauseOfWhole(read) };
+}
+
+function onlyColumns(read: ReadNode, projection: Projection): ReadNode {
+  const { prunable, select } = read.format.table ?? {};
+  if (prunable === undefined || !select || projection === WHOLE) return read;
   const used = prunable.filter((name) => projection.has(name));
   // If the program names only columns that do not exist, its error should show those that do.
   if (used.length === 0 && projection.size > 0) return read;

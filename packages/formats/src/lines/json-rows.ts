@@ -2,7 +2,7 @@
 import {
   describeValue,
   digitsOf,
-  encodeRow,
+  validateRow,
   InvalidValueError,
   isDate,
   isDecimal,
@@ -161,9 +161,18 @@ export function jsonOutput(output: OutputColumns | null): OutputFormat {
 
 function untypedLine(key: unknown, value: unknown): string {
   const row = value === undefined ? key : [key, value];
-  // This validates the row, and is its JSON unless something needed a tag.
-  const encoded = encodeRow(row);
-  return `${encoded.includes('"~') ? jsonOf(row) : encoded}\n`;
+  validateRow(row);
+  return `${needsOwnJson(row) ? jsonOf(row) : JSON.stringify(row)}\n`;
+}
+
+/** Returns whether a row has a value that `JSON.stringify` would refuse or write differently from `jsonOf`. */
+function needsOwnJson(value: unknown): boolean {
+  if (typeof value === 'number') return !Number.isFinite(value);
+  if (typeof value !== 'object' || value === null) return typeof value === 'bigint';
+  if (Array.isArray(value)) return value.some(needsOwnJson);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return true;
+  for (const name in value) if (needsOwnJson(value[name as never])) return true;
+  return false;
 }
 
 const TO_JSON: Encoder = ({ type: { json, toText } }) =>

@@ -1,10 +1,34 @@
-// The input format for the rows that an earlier pass has written.
-import { decodeRow, type InputFormat } from '@lisping/core';
-import { lineFormat } from './line-format.ts';
+// The input format for the rows that an earlier pass has written, one per line.
+import { blockOf, RowCodec, type InputFormat } from '@lisping/core';
+import { createToObject } from '../compile.ts';
+import { NATIVE_TEXT } from '../decoder.ts';
+import { createLineSplitter } from './line-splitter.ts';
+import { createNumberedTextLines } from './numbered-lines.ts';
 
-/** Reads one encoded row per line. */
-export function rows(): InputFormat<unknown> {
-  return lineFormat('rows', (_file, emit) => ({
-    line: (text, offset) => emit(decodeRow(text), offset),
-  }));
+/** Creates a `RowCodec` that uses the native functions of Node. */
+export function createRowCodec(columns: readonly string[] = []): RowCodec {
+  return new RowCodec(columns, { ...NATIVE_TEXT, createToObject });
+}
+
+/** Reads the rows of a codec with these column names. */
+export function rows(columns?: readonly string[]): InputFormat<unknown> {
+  const codec = createRowCodec(columns);
+  return {
+    name: 'rows',
+    splittable: true,
+    open({ start, length }, emit) {
+      const reader = codec.createReader();
+      return createLineSplitter(start, start + length, ({ bytes, from, to, base }) => {
+        const block = blockOf(bytes.subarray(0, to));
+        // A row ends by itself, so there is no need to look for the line break.
+        for (let at = from; at < to; at = reader.at + 1) {
+          if (base + at > start + length) return false;
+          emit(reader.read(block, at), base + at);
+        }
+        return true;
+      });
+    },
+    openNumbered: (file, emit, context) =>
+      createNumberedTextLines(file, (line, offset) => emit(codec.fromText(line), offset), context),
+  };
 }

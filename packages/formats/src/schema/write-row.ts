@@ -1,6 +1,7 @@
 // Matches an output pair with the columns of a schema, and converts its values for a format.
-import { describeValue, encodeRow, InvalidValueError } from '@lisping/core';
+import { describeValue, InvalidValueError, type RowCodec } from '@lisping/core';
 import { compile, escapeAll } from '../compile.ts';
+import { createRowCodec } from '../lines/rows.ts';
 import { isScalar, type Field, type MapType, type ScalarType } from '../types/column-type.ts';
 import {
   allowNullHint,
@@ -87,6 +88,7 @@ function compileValuesOfRow(
 
 /** Checks and converts the values of one field. The result throws `LISPING_E_VALUE`. */
 export function createFieldWriter(field: Field, encoder: Encoder): Convert {
+  let codec: RowCodec | undefined;
   const conversion: Conversion = {
     scalar(scalar) {
       const encode = encoder(scalar);
@@ -99,15 +101,19 @@ export function createFieldWriter(field: Field, encoder: Encoder): Convert {
       const surplus = names.find((name) => fields.every((each) => each.name !== name));
       throw surplusColumnError(`${path}.${surplus}`);
     },
-    checkMap: checkDistinctKeys,
+    checkMap: (map, pairs) => checkDistinctKeys(map, pairs, (codec ??= createRowCodec())),
   };
   return createConverter(field, conversion);
 }
 
-function checkDistinctKeys({ path }: Field<MapType>, pairs: readonly (readonly unknown[])[]): void {
+function checkDistinctKeys(
+  { path }: Field<MapType>,
+  pairs: readonly (readonly unknown[])[],
+  codec: RowCodec,
+): void {
   const seen = new Set<string>();
   for (const [key] of pairs) {
-    const encoded = encodeRow(key === 0 ? 0 : key); // -0 is the same key
+    const encoded = codec.toText(key === 0 ? 0 : key); // -0 is the same key
     if (seen.has(encoded)) {
       const problem = `the map "${path}" has the key ${describeValue(key)} twice`;
       throw new InvalidValueError(problem, 'Keep one pair for each key, or use a list of structs.');

@@ -4,15 +4,15 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import {
-  decodeRow,
-  encodeRow,
   isLispingError,
   isOutputFormat,
   LispingError,
   threwError,
   type AnyJob,
   type Result,
+  type RowCodec,
 } from '@lisping/core';
+import { createRowCodec } from '@lisping/formats';
 import type { FileWriter } from '@lisping/io';
 
 /** Records the output pairs of one attempt. */
@@ -27,9 +27,10 @@ const LENGTH_BYTES = 4;
 
 export function captureResults(file: FileWriter): Capture {
   const errors: unknown[] = [];
+  const codec = createRowCodec();
   return {
     add(key, value) {
-      const record = encodeResult([key, value]);
+      const record = encodeResult([key, value], codec);
       try {
         if (errors.length === 0) file.write(record);
       } catch (error) {
@@ -53,27 +54,28 @@ export function resultsPath(directory: string, task: number): string {
 export function withEncodedOutput(job: AnyJob): AnyJob {
   const isPlainOutput = isOutputFormat(job.output) && job.output.archived === undefined;
   if (!job.facts.hasRows || !isPlainOutput) return job;
-  const format = (row: unknown): string => `${encodeRow(row)}\n`;
+  const codec = createRowCodec(job.rowColumns);
+  const format = (row: unknown): string => `${codec.toText(row)}\n`;
   return { ...job, output: { openOutput: () => ({ header: '', format }) } };
 }
 
 /** A structured clone cannot hold a Decimal. A result with one is stored as an encoded row, which is a string. */
-function serializeResult([key, value]: Result): Buffer {
+function serializeResult([key, value]: Result, codec: RowCodec): Buffer {
   try {
     return serialize([key, value]);
   } catch {
-    return serialize(encodeRow(value === undefined ? [key] : [key, value]));
+    return serialize(codec.toText(value === undefined ? [key] : [key, value]));
   }
 }
 
-function deserializeResult(body: Buffer): Result {
+function deserializeResult(body: Buffer, codec: RowCodec): Result {
   const stored: unknown = deserialize(body);
-  const [key, value] = (typeof stored === 'string' ? decodeRow(stored) : stored) as Result; // written by `serializeResult`
+  const [key, value] = (typeof stored === 'string' ? codec.fromText(stored) : stored) as Result; // written by `serializeResult`
   return [key, value];
 }
 
-function encodeResult(result: Result): Buffer {
-  const body = serializeResult(result);
+function encodeResult(result: Result, codec: RowCodec): Buffer {
+  const body = serializeResult(result, codec);
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeUInt32LE(body.length);
   return Buffer.concat([length, body]);
@@ -99,6 +101,7 @@ export function* readResults(paths: readonly string[]): Generator<Result> {
 
 /** Reads one result at a time, because the file may not fit in memory. */
 function* resultsIn(path: string): Generator<Result> {
+  const codec = createRowCodec();
   const fd = openSync(path, 'r');
   const length = Buffer.alloc(LENGTH_BYTES);
   try {
@@ -110,7 +113,7 @@ function* resultsIn(path: string): Generator<Result> {
         throw new LispingError('LISPING_E_SEGMENT_CORRUPT', `${path} is truncated`);
       }
       at += body.length;
-      yield deserializeResult(body);
+      yield deserializeResult(body, codec);
     }
   } finally {
     closeSync(fd);

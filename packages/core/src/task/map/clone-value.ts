@@ -2,7 +2,7 @@
 // mutate a value that the job emits again. And V8 keeps the parent of a sliced string alive, so one
 // word could pin a whole chunk of input.
 import { classOf } from '../../codec/json-check.ts';
-import { dateAt, isDate } from '../../codec/row.ts';
+import { dateAt, isDate } from '../../rows/row.ts';
 
 const SLICED_MIN = 13; // V8 copies shorter substrings instead of slicing
 const DEPTH_MAX = 8; // deeper values are shared, which also stops cycles

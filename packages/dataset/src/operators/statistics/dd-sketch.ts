@@ -10,14 +10,20 @@ const FRACTION_BITS = 6;
 /** The upper word of a double has 20 bits of its fraction. */
 const DROPPED_BITS = 20 - FRACTION_BITS;
 
-/** The counts by bucket, and the extreme values, which are null until there is a value. */
-type Sketch = [counts: Record<number, number>, min: number | null, max: number | null];
+/** The counts by bucket, the extreme values, which are null until there is a value, and the number of buckets. */
+type Sketch = [
+  counts: Record<number, number>,
+  min: number | null,
+  max: number | null,
+  buckets: number,
+];
+const BUCKET_BYTES = 64;
 
 const bits = new DataView(new ArrayBuffer(8));
 
 export function approxQuantile(get: Getter, q: number): Aggregate<Sketch> {
   return {
-    start: () => [{}, null, null],
+    start: () => [{}, null, null, 0],
     add(sketch, row) {
       const value = asMeasurement('approxQuantile', get(row));
       if (value === null) return sketch;
@@ -30,11 +36,15 @@ export function approxQuantile(get: Getter, q: number): Aggregate<Sketch> {
     },
     result: (sketch) => quantileOf(sketch, q),
     isBounded: false, // it gains a bucket for each new magnitude
+    bytesOf: ([, , , buckets]) => buckets * BUCKET_BYTES,
   };
 }
 
-function addCount([counts]: Sketch, bucket: number, count: number): void {
-  counts[bucket] = (counts[bucket] ?? 0) + count;
+function addCount(sketch: Sketch, bucket: number, count: number): void {
+  const [counts] = sketch;
+  const before = counts[bucket];
+  if (before === undefined) sketch[3]++;
+  counts[bucket] = (before ?? 0) + count;
 }
 
 function including(sketch: Sketch, value: number): Sketch {

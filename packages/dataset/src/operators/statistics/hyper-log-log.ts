@@ -1,8 +1,9 @@
 // Estimates the number of distinct values with HyperLogLog (Flajolet et al., 2007), and the estimator of Ertl
 // ("New cardinality estimation algorithms for HyperLogLog sketches", 2017), which needs no table of corrections.
 // A sketch depends only on the set of its values. No library has one that is a valid row.
-import { encodeOrdered, mix32 } from '@lisping/core';
+import { mix32 } from '@lisping/core';
 import type { Aggregate } from '../aggregate.ts';
+import { KeyBuffer, textOf } from '../encoding.ts';
 import type { Getter } from '../keys.ts';
 
 /** The standard error is 1.04 / √REGISTERS, or 0.81%. */
@@ -11,16 +12,18 @@ const REGISTERS = 2 ** INDEX_BITS;
 const RANK_BITS = 32;
 /** Up to this many distinct hashes are kept as they are, which takes less memory and gives their exact number. */
 const HASHES_MAX = 1024;
+const HASH_BYTES = 16;
 
 /** Either the sorted hashes, or the registers. A hash has the index of its register above the bits for its rank. */
 type Sketch = number[] | Uint8Array;
 
 export function approxCountDistinct(get: Getter): Aggregate<Sketch> {
+  const keys = new KeyBuffer();
   return {
     start: () => [],
     add(sketch, row) {
       const value = get(row);
-      return value === null ? sketch : withHash(sketch, longHashOf(encodeOrdered(value)));
+      return value === null ? sketch : withHash(sketch, longHashOf(textOf(keys.encode(value))));
     },
     merge(left, right) {
       if (Array.isArray(right)) return right.reduce<Sketch>(withHash, left);
@@ -29,6 +32,7 @@ export function approxCountDistinct(get: Getter): Aggregate<Sketch> {
     },
     result: (sketch) => (Array.isArray(sketch) ? sketch.length : estimate(sketch)),
     isBounded: false,
+    bytesOf: (sketch) => (Array.isArray(sketch) ? sketch.length * HASH_BYTES : REGISTERS),
   };
 }
 

@@ -1,8 +1,18 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/rotation';
+import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decimal, fromDouble, fromUnscaled, isDecimal } from '../decimal/decimal.ts';
-import { decodeOrdered, encodeOrdered, numericTypesOf, ORDERED_CODEC } from './ordered-key.ts';
+import { numericTypesOf } from './key-format.ts';
+import { decodeKey } from './key-reader.ts';
+import { writeKey } from './key-writer.ts';
+import { TYPED_KEYS } from './typed-keys.ts';
+
+function encodeKey(key: unknown): string {
+  const out = new ByteWriter();
+  writeKey(out, key);
+  return Buffer.from(out.take()).toString();
+}
 
 const TYPES = ['Boolean', 'Number', 'Date', 'String', 'Array'];
 const rankOf = (key: unknown): number =>
@@ -31,7 +41,7 @@ const { key } = fc.letrec((tie) => ({
     fc.double({ noNaN: true }).map((n) => n + 0),
     fc.bigInt(),
     fc
-      .tuple(fc.bigInt(-999n, 999n), fc.nat(3))
+      .tuple(fc.oneof(fc.bigInt(-999n, 999n), fc.maxSafeInteger(), fc.bigInt()), fc.nat(18))
       .map(([digits, scale]) => fromUnscaled(digits, scale)),
     fc.date({ noInvalidDate: true }),
     fc.string({ unit: fc.constantFrom(...'\0\t\n\x10\x11\x12\\a｡'.split(''), '𝒳'), maxLength: 3 }),
@@ -70,13 +80,13 @@ test('keys round-trip, and their lines sort in the order of the values', () => {
   const property = fc.property(
     fc.oneof(fc.tuple(key, key), neighbors, nearDouble, inArrays),
     ([a, b]) => {
-      const [text, other] = [encodeOrdered(a), encodeOrdered(b)];
-      expect(decodeOrdered(text, numericTypesOf(a))).toEqual(a);
+      const [text, other] = [encodeKey(a), encodeKey(b)];
+      expect(decodeKey(text, numericTypesOf(a))).toEqual(a);
       expect(text).not.toMatch(/[\t\n\r]/);
       expect(Buffer.compare(lineOf(text), lineOf(other))).toBe(compare(a, b));
 
-      const [typed, otherTyped] = [ORDERED_CODEC.encode(a), ORDERED_CODEC.encode(b)];
-      expect(ORDERED_CODEC.decode(Buffer.from(typed))).toEqual(a);
+      const [typed, otherTyped] = [TYPED_KEYS.encode(a), TYPED_KEYS.encode(b)];
+      expect(TYPED_KEYS.decode(Buffer.from(typed))).toEqual(a);
       if (text !== other)
         expect(Buffer.compare(lineOf(typed), lineOf(otherTyped))).toBe(compare(a, b));
     },
@@ -85,5 +95,5 @@ test('keys round-trip, and their lines sort in the order of the values', () => {
 });
 
 test.each([[NaN], [undefined], [{}], [new Date(NaN)], [[1, undefined]]])('rejects %o', (value) => {
-  expect(() => encodeOrdered(value)).toThrow('is not allowed in a key');
+  expect(() => encodeKey(value)).toThrow('is not allowed in a key');
 });

@@ -1,0 +1,145 @@
+// Appends keys to a buffer, in the encoding of key-format.ts.
+import type { ByteWriter } from '../bytes/byte-writer.ts';
+import type { Encoder } from '../bytes/utf8-encode.ts';
+import {
+  decimal,
+  isDecimal,
+  roundingErrorSign,
+  scaleOf,
+  unscaledOf,
+  type Decimal,
+  type Unscaled,
+} from '../decimal/decimal.ts';
+import { describeValue } from '../errors/describe.ts';
+import { InvalidValueError } from '../errors/invalid-value.ts';
+import { KEY_TAGS, NEGATIVE_END, NUMBER_DIGITS } from './key-format.ts';
+import { END } from './row-format.ts';
+import { isDate } from './row.ts';
+import { writeEscapedString, writePlainString } from './strings.ts';
+
+const ZERO = 0x30;
+const NINE = 0x39;
+const SIGN_BIT = 1 << 31;
+const bits = new DataView(new ArrayBuffer(8));
+
+/**
+ * Appends a string, number, bigint, Decimal, boolean, Date or null, or an array of these. The numeric
+ * types compare by exact value. Other types are never equal, and sort in the order of their tags.
+ *
+ * @throws `LISPING_E_VALUE` for anything else, for NaN, for an invalid Date, and for a lone surrogate.
+ */
+export function writeKey(out: ByteWriter, key: unknown, encode?: Encoder): void {
+  writeKeyPart(out, key, encode);
+  while (out.bytes[out.length - 1] === END) out.length--;
+}
+
+/** Like `writeKey`, but no result is a prefix of another, so that anything may follow it. */
+export function writeKeyPart(out: ByteWriter, key: unknown, encode?: Encoder): void {
+  if (typeof key === 'string') {
+    if (!writePlainString(out, key, encode)) writeEscapedString(out, wellFormed(key), encode);
+    return;
+  }
+  if (typeof key === 'number' && !Number.isNaN(key)) {
+    writeNumber(out, KEY_TAGS.number, key);
+  } else if (Array.isArray(key)) {
+    out.writeByte(KEY_TAGS.array);
+    for (let at = 0; at < key.length; at++) writeKeyPart(out, key[at], encode);
+  } else if (key === null) {
+    out.writeByte(KEY_TAGS.null);
+  } else if (typeof key === 'boolean') {
+    out.writeByte(KEY_TAGS.boolean);
+    out.writeByte(ZERO + Number(key));
+  } else if (typeof key === 'bigint' || isDecimal(key)) {
+    writeDecimal(out, decimal(key));
+  } else {
+    writeNumber(out, KEY_TAGS.date, timeOf(key));
+  }
+  out.writeByte(END);
+}
+
+function wellFormed(text: string): string {
+  if (!/\p{Surrogate}/u.test(text)) return text;
+  throw new InvalidValueError(
+    `${describeValue(text)} has a lone surrogate`,
+    'Call toWellFormed() on the string.',
+  );
+}
+
+function timeOf(key: unknown): number {
+  const time = isDate(key) ? key.getTime() : Number.NaN;
+  if (!Number.isNaN(time)) return time;
+  throw new InvalidValueError(
+    `${isDate(key) ? 'an invalid Date' : describeValue(key)} is not allowed in a key`,
+    'Use a string, number, bigint, Decimal, boolean, Date or null, or an array of these.',
+  );
+}
+
+function writeNumber(out: ByteWriter, tag: number, value: number): void {
+  out.writeByte(tag);
+  writeSortable(out, value, 0);
+  dropTrailingZeros(out);
+}
+
+function writeDecimal(out: ByteWriter, value: Decimal): void {
+  const nearest = value.toNumber();
+  const excess = roundingErrorSign(value);
+  if (excess === 0) {
+    writeNumber(out, KEY_TAGS.number, nearest);
+    return;
+  }
+  out.writeByte(KEY_TAGS.number);
+  writeSortable(out, nearest, excess > 0 ? 1 : 0);
+  // The exponent depends on the number of digits, so they are written first, behind its place.
+  const exponentStart = out.length;
+  const digitsStart = exponentStart + NUMBER_DIGITS;
+  const unscaled = unscaledOf(value);
+  out.reserve(NUMBER_DIGITS);
+  out.length = digitsStart;
+  writeMagnitude(out, unscaled);
+  const exponent = out.length - digitsStart - 1 - scaleOf(value);
+  dropTrailingZeros(out);
+  putSortable(out.view, exponentStart, unscaled < 0 ? -exponent : exponent, 0);
+  if (unscaled > 0) return;
+  const { bytes, length } = out;
+  for (let at = digitsStart; at < length; at++) bytes[at] = ZERO + NINE - bytes[at]!;
+  out.writeAscii(NEGATIVE_END);
+}
+
+function writeMagnitude(out: ByteWriter, unscaled: Unscaled): void {
+  if (typeof unscaled === 'number') out.writeInteger(Math.abs(unscaled));
+  else out.writeAscii(String(unscaled < 0n ? -unscaled : unscaled));
+}
+
+function dropTrailingZeros(out: ByteWriter): void {
+  const { bytes } = out;
+  let end = out.length;
+  while (bytes[end - 1] === ZERO) end--;
+  out.length = end;
+}
+
+function writeSortable(out: ByteWriter, value: number, stepsDown: 0 | 1): void {
+  out.reserve(NUMBER_DIGITS);
+  putSortable(out.view, out.length, value, stepsDown);
+  out.length += NUMBER_DIGITS;
+}
+
+/** Stores the digits of `encodeSortable` for `value`, or for the next smaller double. */
+function putSortable(view: DataView, at: number, value: number, stepsDown: 0 | 1): void {
+  bits.setFloat64(0, value + 0); // -0 equals 0
+  const sign = bits.getInt32(0) >> 31;
+  const low = ((bits.getInt32(4) ^ sign) - stepsDown) | 0;
+  const borrow = low === -1 ? stepsDown : 0;
+  const high = ((bits.getInt32(0) ^ (sign | SIGN_BIT)) - borrow) | 0;
+  view.setInt32(at, toHexDigits(high >>> 16));
+  view.setInt32(at + 4, toHexDigits(high & 0xffff));
+  view.setInt32(at + 8, toHexDigits(low >>> 16));
+  view.setInt32(at + 12, toHexDigits(low & 0xffff));
+}
+
+/** Returns the four hexadecimal digits of 16 bits, as a big-endian word. */
+function toHexDigits(n: number): number {
+  const pairs = (n | (n << 8)) & 0x00ff_00ff;
+  const nibbles = (pairs | (pairs << 4)) & 0x0f0f_0f0f;
+  const letters = ((nibbles + 0x0606_0606) >> 4) & 0x0101_0101;
+  return (nibbles + 0x3030_3030 + Math.imul(letters, 0x27)) | 0;
+}

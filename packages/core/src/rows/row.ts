@@ -1,0 +1,103 @@
+// What a row is: a string, number, bigint, Decimal, boolean, Date, Uint8Array or null, or an array or
+// plain object of these.
+import { classOf, DEPTH_MAX, isPlainArray, isPlainObject } from '../codec/json-check.ts';
+import { projectionAt, WHOLE, type Projection } from '../codec/projection.ts';
+import { Decimal, isDecimal } from '../decimal/decimal.ts';
+import { describeValue } from '../errors/describe.ts';
+import { InvalidValueError } from '../errors/invalid-value.ts';
+
+/** @throws `LISPING_E_VALUE` unless the value is a row. */
+export function validateRow(row: unknown, depth = 0): void {
+  if (row === null || (typeof row !== 'object' && isRowLike(row))) return;
+  if (typeof row !== 'object' || depth === DEPTH_MAX) throw invalidRowError(row, depth);
+  if (isRowArray(row)) {
+    for (const item of row) validateRow(item, depth + 1);
+    return;
+  }
+  if (Object.getPrototypeOf(row) !== Object.prototype) {
+    if (isDecimal(row) || isDate(row) || row instanceof Uint8Array) return;
+    if (!isPlainObject(row)) throw invalidRowError(row, depth);
+  }
+  for (const name in row) validateRow(row[name as never], depth + 1);
+}
+
+/**
+ * Returns the part of a row that `projection` keeps, as a later pass would read it.
+ *
+ * @throws `LISPING_E_VALUE` if that part is not a valid row.
+ */
+export function copyRow(row: unknown, projection: Projection, depth = 0): unknown {
+  if (row === null || (typeof row !== 'object' && isRowLike(row))) return row;
+  if (typeof row !== 'object' || depth === DEPTH_MAX) throw invalidRowError(row, depth);
+  if (row instanceof Decimal) return row;
+  if (isRowArray(row))
+    return row.map((item, at) => copyRow(item, projectionAt(projection, at), depth + 1));
+  if (Object.getPrototypeOf(row) !== Object.prototype) {
+    if (isDecimal(row)) return row;
+    if (isDate(row)) return dateAt(row.getTime());
+    if (row instanceof Uint8Array) return new Uint8Array(row);
+    if (!isPlainObject(row)) throw invalidRowError(row, depth);
+  }
+  const copy: Record<string, unknown> = {};
+  for (const name in row) {
+    const inner = projection === WHOLE ? WHOLE : projection.get(name);
+    if (inner !== undefined) setProperty(copy, name, copyRow(row[name as never], inner, depth + 1));
+  }
+  return copy;
+}
+
+/** Creates or replaces a property of a row. Assigning to `__proto__` would not. */
+export function setProperty(row: Record<string, unknown>, name: string, value: unknown): void {
+  if (name !== '__proto__') row[name] = value;
+  else
+    Object.defineProperty(row, name, {
+      value,
+      enumerable: true,
+      writable: true,
+      configurable: true,
+    });
+}
+
+/** A quick test that does not look inside an array or an object. */
+export function isRowLike(value: unknown): boolean {
+  if (typeof value !== 'object')
+    return value !== undefined && typeof value !== 'function' && typeof value !== 'symbol';
+  return (
+    value === null ||
+    Array.isArray(value) ||
+    classOf(value) === Object.prototype ||
+    isDecimal(value)
+  );
+}
+
+/** `isPlainArray` makes a string of every index, which takes longer than encoding the array. */
+export function isRowArray(value: object): value is unknown[] {
+  if (!Array.isArray(value)) return false;
+  if (Object.getPrototypeOf(value) !== Array.prototype) return isPlainArray(value);
+  return Object.values(value).length === value.length;
+}
+
+export function dateAt(time: number): Date {
+  // oxlint-disable-next-line no-restricted-globals -- this does not read the clock
+  return new Date(time);
+}
+
+/** Also recognizes a Date of another realm. */
+export function isDate(value: unknown): value is Date {
+  // oxlint-disable-next-line no-restricted-globals -- this does not read the clock
+  if (value instanceof Date) return true;
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'getTime' in value &&
+    Object.prototype.toString.call(value) === '[object Date]'
+  );
+}
+
+export function invalidRowError(value: unknown, depth: number): InvalidValueError {
+  const what = Array.isArray(value) ? 'an array with holes or properties' : describeValue(value);
+  return new InvalidValueError(
+    depth === DEPTH_MAX ? 'the object is circular' : `${what} is not allowed in a row`,
+    'Use strings, numbers, bigints, Decimals, booleans, Dates and null, and arrays or plain objects of these.',
+  );
+}

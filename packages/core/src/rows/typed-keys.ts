@@ -1,0 +1,39 @@
+// The codec for the keys of a job without `map`. They sort by value, and keep their numeric types.
+import { ByteWriter } from '../bytes/byte-writer.ts';
+import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import type { Encoder } from '../bytes/utf8-encode.ts';
+import { builtIn, type BuiltInCodec } from '../codec/codec.ts';
+import { numericTypesOf } from './key-format.ts';
+import { decodeKey } from './key-reader.ts';
+import { writeKey } from './key-writer.ts';
+
+/** Precedes the numeric types. It is smaller than every byte of a key. */
+const TYPES = '\x0f';
+
+export const TYPED_KEYS: BuiltInCodec<unknown> = builtIn<unknown>(
+  {
+    encode(key) {
+      const out = new ByteWriter();
+      writeTypedKey(out, key);
+      return out.take();
+    },
+    decode: (bytes) => decodeTypedKey(decodeUtf8(bytes)),
+  },
+  {
+    name: 'ordered',
+    missing: 'empty',
+    write: (out, key, _role, encode) => writeTypedKey(out, key, encode),
+    read: (bytes, start, end, _role, decode) => decodeTypedKey(decode(bytes, start, end)),
+  },
+);
+
+function writeTypedKey(out: ByteWriter, key: unknown, encode?: Encoder): void {
+  writeKey(out, key, encode);
+  const types = numericTypesOf(key);
+  if (types !== '') out.writeAscii(TYPES + types);
+}
+
+export function decodeTypedKey(text: string): unknown {
+  const at = text.indexOf(TYPES);
+  return at < 0 ? decodeKey(text) : decodeKey(text.slice(0, at), text.slice(at + 1));
+}

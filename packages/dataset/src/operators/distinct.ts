@@ -1,0 +1,134 @@
+// `distinct` groups rows by a canonical encoding, in which properties are sorted and equal numeric values have
+// one type. What that leaves out is a row's form. Of equal rows, it keeps the one with the smallest form.
+import { ByteWriter, setProperty, type Packing, type RowCodec } from '@lisping/core';
+import type { Aggregate } from './aggregate.ts';
+import { SCALAR_PACKING } from './aggregators.ts';
+import { compareUtf8 } from './encoding.ts';
+import { folded } from './folds.ts';
+import { createLayouts, isObject, ONE_GROUP } from './grouping.ts';
+import { canonicalScalar } from './keys.ts';
+import type { Operator } from './operator.ts';
+import type { MapSide, Shuffle } from './task.ts';
+
+/**
+ * If a row's values are canonical scalars, its form is the rank of the order of its columns, so that the row is
+ * shuffled only once. Otherwise, it is the encoded row. Every rank is smaller than an encoded row.
+ */
+type Form = number | string;
+
+/** 18! is a safe integer. */
+const RANKED_COLUMNS_MAX = 18;
+
+export function distinct(operator: Operator, codec: RowCodec): Shuffle {
+  const restore = createRestorer(codec);
+  const shuffle = folded(operator, {
+    grouping: { ...ONE_GROUP, decode: (key) => codec.fromText(key) },
+    aggregates: [SMALLEST_FORM],
+    finish: ({ key }, [form], push) => push(restore(key, form as Form)),
+  });
+  const open: MapSide['open'] = (emit) => {
+    const key = new ByteWriter();
+    const writeCanonical = createCanonicalWriter(codec);
+    return (row) => {
+      key.length = 0;
+      emit(key, ['', writeCanonical(key, row)]);
+    };
+  };
+  return { ...shuffle, mapSides: [{ open }] };
+}
+
+/** Returns the function that appends the canonical encoding of a row, and returns its form. */
+function createCanonicalWriter(codec: RowCodec): (out: ByteWriter, row: unknown) => Form {
+  const writer = codec.createWriter();
+  const layoutOf = createLayouts();
+  const values: unknown[] = [];
+  let rankedNames: readonly string[] = [];
+  let rank = 0;
+  return (out, row) => {
+    if (!isObject(row)) {
+      const value = canonical(row);
+      writer.write(out, value);
+      return Object.is(value, row) ? 0 : codec.toText(row);
+    }
+    const { names, sorted } = layoutOf(row);
+    let isRanked = sorted.length <= RANKED_COLUMNS_MAX;
+    for (let at = 0; at < sorted.length; at++) {
+      const value = row[sorted[at]!];
+      values[at] = typeof value === 'string' ? value : canonical(value);
+      if (!Object.is(values[at], value)) isRanked = false;
+    }
+    writer.writeColumns(out, sorted, values);
+    if (!isRanked) return codec.toText(row);
+    if (names !== rankedNames) {
+      rankedNames = names;
+      rank = rankOf(names, sorted);
+    }
+    return rank;
+  };
+}
+
+function canonical(row: unknown): unknown {
+  if (Array.isArray(row)) return row.map(canonical);
+  if (!isObject(row)) return canonicalScalar(row);
+  return Object.fromEntries(
+    Object.keys(row)
+      .sort(compareUtf8)
+      .map((name) => [name, canonical(row[name])]),
+  );
+}
+
+/** Returns the position of `names` among all orders of `sorted`, in lexicographic order (its Lehmer code). */
+function rankOf(names: readonly string[], sorted: readonly string[]): number {
+  const remaining = [...sorted];
+  let rank = 0;
+  for (const name of names) {
+    const at = remaining.indexOf(name);
+    rank = rank * remaining.length + at;
+    remaining.splice(at, 1);
+  }
+  return rank;
+}
+
+/** The inverse of `rankOf`. */
+function namesOfRank(rank: number, sorted: readonly string[]): string[] {
+  const choices: number[] = [];
+  let rest = rank;
+  for (let count = 1; count <= sorted.length; count++) {
+    choices.unshift(rest % count);
+    rest = Math.floor(rest / count);
+  }
+  const remaining = [...sorted];
+  return choices.flatMap((at) => remaining.splice(at, 1));
+}
+
+/** Returns the function that gives the row with a key and a form. */
+function createRestorer(codec: RowCodec): (key: string, form: Form) => unknown {
+  const layoutOf = createLayouts();
+  let last = { rank: 0, sorted: [] as readonly string[], names: [] as readonly string[] };
+  return (key, form) => {
+    if (typeof form === 'string') return codec.fromText(form);
+    const canonicalRow = codec.fromText(key);
+    if (form === 0 || !isObject(canonicalRow)) return canonicalRow;
+    const { sorted } = layoutOf(canonicalRow);
+    if (form !== last.rank || sorted !== last.sorted)
+      last = { rank: form, sorted, names: namesOfRank(form, sorted) };
+    const row = {};
+    for (const name of last.names) setProperty(row, name, canonicalRow[name]);
+    return row;
+  };
+}
+
+function smallerForm(a: Form | null, b: Form | null): Form | null {
+  if (a === null || b === null) return a ?? b;
+  if (typeof a === 'number') return typeof b === 'number' ? Math.min(a, b) : a;
+  return typeof b === 'number' || compareUtf8(b, a) < 0 ? b : a;
+}
+
+const SMALLEST_FORM: Aggregate<Form | null> = {
+  start: () => null,
+  add: (best, form) => smallerForm(best, form as Form), // `distinct` emits a form in place of the row
+  merge: smallerForm,
+  result: (best) => best,
+  isBounded: true,
+  packing: SCALAR_PACKING as Packing<Form | null>,
+};

@@ -1,0 +1,72 @@
+// Helpers for the bytes that operators write: keys, rows and their hashes.
+import {
+  appendEncoded,
+  ByteWriter,
+  hashBytes,
+  SLICED_LENGTH_MIN,
+  writeKey,
+  type Encoded,
+} from '@lisping/core';
+import { NATIVE_TEXT } from '@lisping/formats';
+
+/** Joins the fields of a shuffled value. It is in no encoded key or row, and sorts before their bytes. */
+export const SEPARATOR = '\x0e';
+export const SEPARATOR_BYTE: number = SEPARATOR.charCodeAt(0);
+
+/** About the memory that a string in a list takes beyond its characters, with the copies made as the list grows. */
+const STRING_BYTES = 80;
+
+/** Encodes one key at a time, into a buffer that it reuses. */
+export class KeyBuffer {
+  readonly #out = new ByteWriter();
+
+  /**
+   * Returns the bytes of a key, after `prefix`. They are valid until the next call.
+   *
+   * @throws `LISPING_E_VALUE` for an invalid key.
+   */
+  encode(key: unknown, prefix = ''): ByteWriter {
+    const out = this.#out;
+    out.length = 0;
+    if (prefix !== '') out.writeAscii(prefix);
+    writeKey(out, key, NATIVE_TEXT.encode);
+    return out;
+  }
+}
+
+/** Returns a copy of encoded bytes as a string, to keep them or to look them up in a Map. */
+export function textOf(encoded: Encoded): string {
+  if (encoded instanceof ByteWriter) return NATIVE_TEXT.decode(encoded.bytes, 0, encoded.length);
+  return String(encoded);
+}
+
+/** Returns `encoded` itself if it is a writer, and otherwise `scratch` with its bytes. */
+export function asWriter(encoded: Encoded, scratch: ByteWriter): ByteWriter {
+  if (encoded instanceof ByteWriter) return encoded;
+  scratch.length = 0;
+  appendEncoded(scratch, encoded);
+  return scratch;
+}
+
+/** Returns an unsigned 32-bit hash. */
+export function hashOf(out: ByteWriter): number {
+  out.reserve(4);
+  return hashBytes(out.view, out.length) >>> 0;
+}
+
+/** Compares as the shuffle does. `<` would compare UTF-16, in which emoji sort too early. */
+export function compareUtf8(a: string, b: string): number {
+  let at = 0;
+  while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;
+  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
+}
+
+/** Copies a string into one flat piece. A slice of a line would keep its whole chunk of input alive. */
+export function detached(text: string): string {
+  return text.length < SLICED_LENGTH_MIN ? text : String(JSON.parse(JSON.stringify(text)));
+}
+
+/** Estimates the memory of a string that an accumulator keeps. */
+export function textBytesOf(text: string): number {
+  return STRING_BYTES + text.length;
+}

@@ -1,0 +1,108 @@
+// A sortable row is its sort key, a separator, and the encoded row, which breaks ties (ADR 49).
+import {
+  InvalidValueError,
+  KEY_PART_END,
+  KEY_TAGS,
+  writeKeyPart,
+  type ByteWriter,
+  type RowCodec,
+  type RowWriter,
+  type Span,
+} from '@lisping/core';
+import { NATIVE_TEXT } from '@lisping/formats';
+import { isDescending, type SortColumn } from '../logical/expressions.ts';
+import { SEPARATOR, SEPARATOR_BYTE } from './encoding.ts';
+import { getterOf } from './keys.ts';
+import type { Operator } from './operator.ts';
+
+/** Appends bytes that sort in the order of a `sortBy`. No key is a prefix of another, so anything may follow one. */
+export type WriteSortKey = (out: ByteWriter, row: unknown) => void;
+
+export const NO_SORT_KEY: WriteSortKey = () => {};
+
+/** The tag of a value in descending order. */
+const DESCENDING = ')'.charCodeAt(0);
+/** An ASCII byte of a key and its mirror image have this sum. */
+const MIRROR = 0x10 + 0x7f;
+/** U+0080, which sorts after all of ASCII. */
+const AFTER_ASCII = Uint8Array.of(0xc2, 0x80);
+
+export function createSortKey(operator: Operator, columns: readonly SortColumn[]): WriteSortKey {
+  const parts = columns.map((column) => ({
+    get: getterOf(operator, column.selector),
+    write: column.isDescending ? writeDescending : writeAscending,
+  }));
+  return (out, row) => {
+    try {
+      for (const { get, write } of parts) write(out, get(row));
+    } catch (error) {
+      throw operator.invalid('key', error);
+    }
+  };
+}
+
+/** Unlike other keys, a sort key may contain `desc()`. */
+function writeAscending(out: ByteWriter, value: unknown): void {
+  if (Array.isArray(value)) {
+    out.writeByte(KEY_TAGS.array);
+    for (const item of value) writeAscending(out, item);
+    out.writeByte(KEY_PART_END);
+  } else if (isDescending(value)) {
+    writeDescending(out, value.descending);
+  } else {
+    writeKeyPart(out, value, NATIVE_TEXT.encode);
+  }
+}
+
+function writeDescending(out: ByteWriter, value: unknown): void {
+  if (isDescending(value)) throw new InvalidValueError('desc() is nested', 'Remove both calls.');
+  out.writeByte(DESCENDING);
+  const start = out.length;
+  writeAscending(out, value);
+  mirror(out, start);
+}
+
+/**
+ * Reverses the order of the bytes from `start` on. ASCII from 0x10 to 0x7f maps onto itself, so `a` (0x61)
+ * becomes 0x2e and `b` becomes 0x2d. A greater byte must now sort first, so it becomes 0x0f and the two
+ * hexadecimal digits of its complement. The 0x0f of an inner `desc()` must sort last.
+ */
+function mirror(out: ByteWriter, start: number): void {
+  const { bytes, length } = out;
+  let at = start;
+  for (; at < length && bytes[at]! >= 0x10 && bytes[at]! < 0x80; at++)
+    bytes[at] = MIRROR - bytes[at]!;
+  if (at === length) return;
+  const rest = bytes.slice(at, length);
+  out.length = at;
+  for (const byte of rest) {
+    if (byte >= 0x80) out.writeAscii(`\x0f${(0xff - byte).toString(16).padStart(2, '0')}`);
+    else if (byte >= 0x10) out.writeByte(MIRROR - byte);
+    else out.writeBytes(AFTER_ASCII);
+  }
+}
+
+/** Replaces the bytes of `out` by a sortable row. */
+export function writeSortable(
+  out: ByteWriter,
+  sortKey: WriteSortKey,
+  writer: RowWriter,
+  row: unknown,
+): void {
+  out.length = 0;
+  sortKey(out, row);
+  out.writeByte(SEPARATOR_BYTE);
+  writer.write(out, row);
+}
+
+/** Returns the position of the separator in a sortable row. */
+export function endOfSortKey({ block: { bytes }, start }: Span): number {
+  let at = start;
+  while (bytes[at]! > SEPARATOR_BYTE) at++;
+  return at;
+}
+
+/** Decodes a sortable row that has been converted to a string. */
+export function rowOfSortable(codec: RowCodec, sortable: string): unknown {
+  return codec.fromText(sortable.slice(sortable.indexOf(SEPARATOR) + 1));
+}
