@@ -45,7 +45,14 @@ const pages = fc.oneof(
   page({ type: 'INT64', converted_type: 'TIMESTAMP_MICROS' }, int64s),
   page(decimal('INT32'), int32s),
   page(decimal('INT64'), int64s),
-  page(decimal('FIXED_LEN_BYTE_ARRAY'), few(fc.uint8Array({ minLength: 1, maxLength: 9 }))),
+  page(decimal('FIXED_LEN_BYTE_ARRAY'), few(fc.uint8Array({ minLength: 1, maxLength: 17 }))),
+  // A large page of decimals stays unscaled.
+  page(
+    { type: 'INT32', converted_type: 'DECIMAL', scale: 2 },
+    int32s.map((values) =>
+      Int32Array.from({ length: 1025 }, (_, at) => values[at % values.length] ?? 0),
+    ),
+  ),
   page(
     { type: 'DOUBLE' },
     few(fc.double()).map((values) => Float64Array.from(values)),

@@ -1,15 +1,31 @@
 // The values of the types that JavaScript lacks, without rounding.
 import { LispingError } from '@lisping/core';
 
+/** A longer integer, as in a corrupt file, is read in halves, since shifting would take quadratic time. */
+const SHIFTED_BYTES_MAX = 64;
+
 /** Returns `unscaled / 10^scale` as text. Bytes are a big-endian integer in two's complement. */
 export function decimalText(unscaled: number | bigint | Uint8Array, scale: number): string {
-  const n =
-    unscaled instanceof Uint8Array
-      ? BigInt.asIntN(8 * unscaled.length, BigInt(`0x0${Buffer.from(unscaled).toString('hex')}`))
-      : unscaled;
+  const n = unscaled instanceof Uint8Array ? bigintOf(unscaled) : unscaled;
   const digits = String(n < 0 ? -n : n).padStart(scale + 1, '0');
   const text = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
   return n < 0 ? `-${text}` : text;
+}
+
+/** Reads a big-endian integer in two's complement. */
+export function bigintOf(bytes: Uint8Array): bigint {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  if (bytes.length > SHIFTED_BYTES_MAX) {
+    const half = bytes.length >> 1;
+    const lowBits = 8 * (bytes.length - half);
+    const low = BigInt.asUintN(lowBits, bigintOf(bytes.subarray(half)));
+    return (bigintOf(bytes.subarray(0, half)) << BigInt(lowBits)) | low;
+  }
+  let value = 0n;
+  let at = 0;
+  for (; at + 8 <= bytes.length; at += 8) value = (value << 64n) | view.getBigUint64(at);
+  for (; at < bytes.length; at++) value = (value << 8n) | BigInt(view.getUint8(at));
+  return BigInt.asIntN(8 * bytes.length, value);
 }
 
 /** @throws `LISPING_E_RECORD` if a Date cannot hold this time. */

@@ -196,8 +196,8 @@ function createTypedLine(
 
 /** Shows the rows of a binary format as lines. Unlike JSON, these hold NaN and infinities. */
 export function jsonView(output: OutputColumns): OutputFormat {
-  const format = createTypedLine(output, (field) => {
-    const encode = TO_JSON(field);
+  const format = createTypedLine(output, (field, column) => {
+    const encode = TO_JSON(field, column);
     return (value, path) =>
       typeof value === 'number' && !Number.isFinite(value) ? `"${value}"` : encode(value, path);
   });

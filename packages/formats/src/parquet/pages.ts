@@ -4,6 +4,7 @@ import type { Decoder } from '@lisping/core';
 import type { ColumnMetaData, DecodedArray, Encoding, PageHeader, SchemaElement } from 'hyparquet';
 import { decompressBlock } from '../compression/block.ts';
 import { hyparquetColumn, hyparquetDataPage, lz4, zlib } from '../libraries.ts';
+import { LENGTH_BYTES } from './plain.ts';
 import { readRuns } from './runs.ts';
 
 /** Writers keep pages near 1 MiB. The limits keep a corrupt header from using up memory. */
@@ -11,7 +12,6 @@ const PAGE_BYTES_MAX = 1024 * 1024 * 1024;
 const PAGE_VALUES_MAX = 32 * 1024 * 1024;
 const LZ4_RATIO_MAX = 256;
 const CODECS = { SNAPPY: 'raw-snappy', GZIP: 'gzip', BROTLI: 'brotli', ZSTD: 'zstd' } as const;
-const LENGTH_BYTES = 4;
 const BOOLEANS = [false, true];
 
 /** A column without children. */

@@ -1,6 +1,11 @@
-// Decodes Parquet's hybrid of repeated and bit-packed runs, which holds levels and dictionary indexes.
+// Reads and writes Parquet's hybrid of repeated and bit-packed runs, which holds levels and dictionary indexes.
 // See "Run Length Encoding / Bit-Packing Hybrid" in Encodings.md of apache/parquet-format.
+import type { ByteWriter } from '@lisping/core';
 
+/** A bit-packed run consists of groups of this many values. */
+const GROUP_VALUES = 8;
+/** Fewer repetitions stay in a bit-packed run, since two more headers would cost about as much. */
+const REPEATS_MIN = 24;
 /** A writer may pad the last run of a page, as DuckDB does to 256 values. */
 const RUN_PADDING = 1024;
 /** Room after the runs, so that a header or a value can be loaded before its bounds are checked. */
@@ -54,4 +59,56 @@ function expandRuns(
     from = next;
   }
   return signs >= 0;
+}
+
+/** Appends values of `width` bits, which is at most 16. */
+export function writeRuns(out: ByteWriter, values: Uint16Array, width: number): void {
+  let written = 0;
+  for (let at = 0; at < values.length;) {
+    const value = values[at]!;
+    let end = at + 1;
+    while (end < values.length && values[end] === value) end++;
+    if (end - at < REPEATS_MIN) {
+      at += GROUP_VALUES; // only the last bit-packed run may end within a group
+      continue;
+    }
+    writePackedRun(out, values.subarray(written, at), width);
+    writeVarint(out, 2 * (end - at));
+    out.writeByte(value & 0xff);
+    if (width > 8) out.writeByte(value >> 8);
+    written = end;
+    at = end;
+  }
+  writePackedRun(out, values.subarray(written), width);
+}
+
+function writePackedRun(out: ByteWriter, values: Uint16Array, width: number): void {
+  if (values.length === 0) return;
+  writeVarint(out, 2 * Math.ceil(values.length / GROUP_VALUES) + 1);
+  writePacked(out, values, width);
+}
+
+/** Appends `width` bits of each value, from the lowest. Zeros complete the last group. */
+export function writePacked(out: ByteWriter, values: Uint16Array, width: number): void {
+  const size = Math.ceil(values.length / GROUP_VALUES) * width;
+  out.reserve(size);
+  const { bytes } = out;
+  let to = out.length;
+  let pending = 0;
+  let pendingBits = 0;
+  for (let at = 0; at < values.length; at++) {
+    pending |= values[at]! << pendingBits;
+    for (pendingBits += width; pendingBits >= 8; pendingBits -= 8) {
+      bytes[to++] = pending;
+      pending >>= 8;
+    }
+  }
+  out.length += size;
+  for (; to < out.length; pending = 0) bytes[to++] = pending;
+}
+
+function writeVarint(out: ByteWriter, value: number): void {
+  let rest = value;
+  for (; rest >= 0x80; rest >>>= 7) out.writeByte((rest & 0x7f) | 0x80);
+  out.writeByte(rest);
 }

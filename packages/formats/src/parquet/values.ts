@@ -1,7 +1,9 @@
 // Gives physical values the meaning of their logical types, as LogicalTypes.md in apache/parquet-format
 // defines it. hyparquet's own conversion rounds decimals and timestamps, so it is not used.
+import { fromUnscaled } from '@lisping/core';
 import type { SchemaElement, SchemaTree } from 'hyparquet';
 import {
+  bigintOf,
   dateOf,
   dateRangeError,
   decimalText,
@@ -9,7 +11,7 @@ import {
   timestampText,
 } from '../binary/exact-values.ts';
 import { hyparquetConvert } from '../libraries.ts';
-import type { ColumnType } from '../types/column-type.ts';
+import type { ColumnType, Field } from '../types/column-type.ts';
 import { NUMBER } from '../types/numbers.ts';
 import { STRING } from '../types/strings.ts';
 import { DATE, DAY_MS } from '../types/times.ts';
@@ -48,11 +50,22 @@ export function isText(element: SchemaElement, wanted?: ColumnType): boolean {
  * is its type in a schema, which can save a detour through text.
  */
 export function converterOf(node: SchemaTree, wanted?: ColumnType): Convert {
+  const isRepeated = node.element.repetition_type === 'REPEATED';
+  const type = isRepeated ? wantedItem(wanted) : wanted;
   const convert =
-    node.children.length === 0 ? leafConverter(node.element, wanted) : groupConverter(node);
-  if (node.element.repetition_type === 'REPEATED')
-    return (values: never[]) => values.map((value) => convert(value));
+    node.children.length === 0 ? leafConverter(node.element, type) : groupConverter(node, type);
+  if (isRepeated) return (values: never[]) => values.map((value) => convert(value));
   return convert === identity ? identity : (value) => (value === null ? null : convert(value));
+}
+
+/** Of the scalars in a nested column, only decimals are converted by their type in the schema. */
+function wantedPart(part: Field | undefined): ColumnType | undefined {
+  const type = part?.type;
+  return type?.kind === 'scalar' && type.json !== 'decimal' ? undefined : type;
+}
+
+function wantedItem(list: ColumnType | undefined): ColumnType | undefined {
+  return list?.kind === 'list' ? wantedPart(list.item) : undefined;
 }
 
 type Fields = Readonly<Record<number, never>>;
@@ -81,26 +94,31 @@ export function shapeOf({ element, children }: SchemaTree): GroupShape {
   return isOld ? { kind: 'old list', repeated: inner } : { kind: 'list', item: first };
 }
 
-function groupConverter(node: SchemaTree): Convert {
+function groupConverter(node: SchemaTree, wanted: ColumnType | undefined): Convert {
   const shape = shapeOf(node);
   switch (shape.kind) {
     case 'map': {
-      const [key, value] = [converterOf(shape.key), shape.value && converterOf(shape.value)];
+      const parts = wanted?.kind === 'map' ? wanted : undefined;
+      const key = converterOf(shape.key, wantedPart(parts?.key));
+      const value = shape.value && converterOf(shape.value, wantedPart(parts?.value));
       return (map: { 0: Fields[] }) =>
         map[0].map((entry) => [key(entry[0]!), value ? value(entry[1]!) : null]);
     }
     case 'list': {
-      const convert = converterOf(shape.item);
+      const convert = converterOf(shape.item, wantedItem(wanted));
       return (list: { 0: Fields[] }) => list[0].map((item) => convert(item[0]!));
     }
     case 'old list': {
-      const convert = converterOf(shape.repeated);
+      const convert = converterOf(shape.repeated, wanted);
       return (list: Fields) => convert(list[0]!);
     }
     case 'struct': {
-      const fields = node.children.map(
-        (child) => [child.element.name, converterOf(child)] as const,
-      );
+      const parts = wanted?.kind === 'struct' ? wanted.fields : [];
+      const fields = node.children.map((child) => {
+        const { name } = child.element;
+        const part = parts.find((each) => each.name === name);
+        return [name, converterOf(child, wantedPart(part))] as const;
+      });
       return (struct: Fields) =>
         Object.fromEntries(fields.map(([name, convert], at) => [name, convert(struct[at]!)]));
     }
@@ -116,7 +134,7 @@ function leafConverter(element: SchemaElement, wanted: ColumnType | undefined): 
   };
   switch (kindOf(element)) {
     case 'DECIMAL':
-      return decimalConverter(element, wanted === NUMBER);
+      return decimalConverter(element, wanted);
     case 'DATE':
       return (days: number) => dateOf(days * DAY_MS);
     case 'TIMESTAMP_MILLIS':
@@ -154,10 +172,18 @@ export function scaleOf({ logical_type: logical, scale = 0 }: SchemaElement): nu
   return logical?.type === 'DECIMAL' ? logical.scale : scale;
 }
 
-function decimalConverter(element: SchemaElement, rounds: boolean): Convert {
+function decimalConverter(element: SchemaElement, wanted: ColumnType | undefined): Convert {
   const scale = scaleOf(element);
   if (!(scale >= 0 && scale <= SCALE_MAX)) throw new Error('a decimal has an invalid scale');
-  const divisor = rounds && scale <= EXACT_SCALE_MAX ? Number(`1e${scale}`) : null;
+  if (wanted?.kind === 'scalar' && wanted.json === 'decimal') {
+    return (unscaled: number | bigint | Uint8Array) => {
+      const integer = typeof unscaled === 'object' ? exactIntegerOf(unscaled) : unscaled;
+      const value = fromUnscaled(integer, scale);
+      // An error shows a value that does not fit with all the digits that the file has.
+      return wanted.fits(value) ? value : decimalText(unscaled, scale);
+    };
+  }
+  const divisor = wanted === NUMBER && scale <= EXACT_SCALE_MAX ? Number(`1e${scale}`) : null;
   return (unscaled: number | bigint | Uint8Array) => {
     // The quotient of two exact numbers is rounded once, as the text would be.
     const n = typeof unscaled === 'object' ? integerOf(unscaled) : Number(unscaled);
@@ -165,8 +191,13 @@ function decimalConverter(element: SchemaElement, rounds: boolean): Convert {
   };
 }
 
+function exactIntegerOf(bytes: Uint8Array): number | bigint {
+  const nearest = integerOf(bytes);
+  return Number.isSafeInteger(nearest) ? nearest : bigintOf(bytes);
+}
+
 /** Reads big-endian two's complement. The result is exact if it is a safe integer. */
-function integerOf(bytes: Uint8Array): number {
+export function integerOf(bytes: Uint8Array): number {
   let n = (bytes[0] ?? 0) >= 0x80 ? -1 : 0;
   for (const byte of bytes) n = n * 256 + byte;
   return n;

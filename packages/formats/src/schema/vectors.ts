@@ -5,7 +5,7 @@ import type { Column } from './schema.ts';
 
 /** Some rows of one column. A row has `values[indexes[row]]`, or null if that index is negative. */
 export interface Vector {
-  /** They fit the type of the column, and are frozen if it is mutable. */
+  /** They fit the type of the column, and are frozen if it has such a form. */
   readonly values: ArrayLike<unknown>;
   readonly indexes: Int32Array;
   readonly hasNulls: boolean;
@@ -13,17 +13,17 @@ export interface Vector {
 
 /** Returns the form in which a vector holds a value. For a Date, that is its time in milliseconds. */
 function toVectorValue(column: Field, value: unknown): unknown {
-  return value === null ? null : (mutableOf(column)?.freeze(value) ?? value);
+  return value === null ? null : (frozenFormOf(column)?.freeze(value) ?? value);
 }
 
 /** Returns a value from a file's path for one row, which the job may then modify. */
 export function copyOfConstant(column: Field, constant: unknown): unknown {
-  const mutable = constant === null ? undefined : mutableOf(column);
-  return mutable === undefined ? constant : mutable.thaw(mutable.freeze(constant) as never);
+  const frozen = constant === null ? undefined : frozenFormOf(column);
+  return frozen === undefined ? constant : frozen.thaw(frozen.freeze(constant) as never);
 }
 
-function mutableOf({ type }: Field): ScalarType['mutable'] {
-  return type.kind === 'scalar' ? type.mutable : undefined;
+function frozenFormOf({ type }: Field): ScalarType['frozen'] {
+  return type.kind === 'scalar' ? type.frozen : undefined;
 }
 
 /** Where a column of the schema comes from: the vector `index`, or `constant` if that is negative. */
@@ -51,7 +51,7 @@ export function createToRows(sources: readonly ColumnSource[]): ToRows {
   const bind = compile<RowAt, unknown>(`((${parameters}) => (row) => (${literal}))(...values)`);
   return (vectors) => {
     const given = sources.map(({ column, index, constant }) => {
-      const thaw = mutableOf(column)?.thaw;
+      const thaw = frozenFormOf(column)?.thaw;
       if (index < 0) return { values: toVectorValue(column, constant), thaw };
       const vector = vectors[index] ?? null;
       return vector === null || (vector.hasNulls && !column.isNullable)
@@ -64,7 +64,7 @@ export function createToRows(sources: readonly ColumnSource[]): ToRows {
 
 /** Returns the source of the expression for the column's value in `row`. */
 function loadOf({ column, index, constant }: ColumnSource, at: number): string {
-  const thawed = (stored: string): string => (mutableOf(column) ? `t${at}(${stored})` : stored);
+  const thawed = (stored: string): string => (frozenFormOf(column) ? `t${at}(${stored})` : stored);
   if (index < 0) return constant === null ? 'null' : thawed(`v${at}`);
   const value = thawed(`v${at}[i${at}[row]]`);
   return column.isNullable ? `i${at}[row] < 0 ? null : ${value}` : value;

@@ -19,8 +19,11 @@ export interface OutputColumns {
   readonly inPath: readonly string[];
 }
 
-/** Returns the function with which a format converts the values that fit a field. */
-export type Encoder = (field: Field<ScalarType>) => (value: unknown, path: string) => unknown;
+/** Returns the function with which a format converts the values that fit a field within `column`. */
+export type Encoder = (
+  field: Field<ScalarType>,
+  column: Field,
+) => (value: unknown, path: string) => unknown;
 
 /**
  * Returns a new array with one converted value for each column. The properties of objects go to the
@@ -80,7 +83,7 @@ function compileValuesOfRow(
   return bind?.(
     columns.map((column, at) =>
       isScalar(column)
-        ? [column.type.fits, encoder(column), converters[at]]
+        ? [column.type.fits, encoder(column, column), converters[at]]
         : [() => false, null, converters[at]],
     ),
   );
@@ -91,7 +94,7 @@ export function createFieldWriter(field: Field, encoder: Encoder): Convert {
   let codec: RowCodec | undefined;
   const conversion: Conversion = {
     scalar(scalar) {
-      const encode = encoder(scalar);
+      const encode = encoder(scalar, field);
       return (value) => (scalar.type.fits(value) ? encode(value, scalar.path) : undefined);
     },
     refuse: refuseValue,

@@ -1,0 +1,98 @@
+// Builds the dictionary of a column chunk. It compares encoded values, so one hash table serves all
+// types, and -0 stays different from 0.
+import { ByteWriter } from '@lisping/core';
+import { locateValues, type PlainValues } from './plain.ts';
+
+/** An index has at most 16 bits. */
+const ENTRIES_MAX = 0xffff;
+/**
+ * The search ends early if it finds this many different values in hardly more runs of equal values. Such
+ * a column is nearly unique, or is sorted, and then compresses better without a dictionary.
+ */
+const TRIAL_ENTRIES = 2048;
+const TRIAL_RUNS = TRIAL_ENTRIES + TRIAL_ENTRIES / 16;
+const WORD_BYTES = 4;
+
+export interface Dictionary {
+  /** The different values, in the order of their first occurrence. */
+  readonly entries: PlainValues;
+  /** The entry of each value. */
+  readonly indexes: Uint16Array;
+  /** The bits of an index. */
+  readonly bitWidth: number;
+}
+
+/** Returns null unless the dictionary and its indexes have at most half the size of the values. */
+export function buildDictionary(values: PlainValues): Dictionary | null {
+  const { layout, count, bytes } = values;
+  if (layout.type === 'BOOLEAN' || count < 2) return null;
+  const entries = new ByteWriter();
+  const indexes = new Uint16Array(count);
+  const size = indexValues(values, entries, indexes);
+  if (size === null) return null;
+  const bitWidth = Math.max(1, 32 - Math.clz32(size - 1));
+  if (entries.length + (count * bitWidth) / 8 > bytes.length / 2) return null;
+  return { entries: locateValues(entries, layout, size), indexes, bitWidth };
+}
+
+/** Fills `entries` and `indexes`. Returns the number of entries, or null if there are too many. */
+function indexValues(
+  { count, bytes, view, starts }: PlainValues,
+  entries: ByteWriter,
+  indexes: Uint16Array,
+): number | null {
+  const sizeMax = Math.min(ENTRIES_MAX, count >> 1);
+  const entryStarts = new Int32Array(sizeMax);
+  // A table with linear probing, which is at most half full. A slot has 0, or one more than an index.
+  const shift = Math.clz32(sizeMax) - 1;
+  const slots = new Uint16Array(1 << (32 - shift));
+  const mask = slots.length - 1;
+  let size = 0;
+  let runs = 0;
+  let previous = -1;
+  for (let at = 0; at < count; at++) {
+    const start = starts[at]!;
+    const end = starts[at + 1]!;
+    let slot = hashValue(view, start, end) >>> shift;
+    let index = slots[slot]! - 1;
+    while (index >= 0 && !areEqual(view, start, end, entries.view, entryStarts[index]!)) {
+      slot = (slot + 1) & mask;
+      index = slots[slot]! - 1;
+    }
+    if (index < 0) {
+      if (size === sizeMax || (size === TRIAL_ENTRIES && runs < TRIAL_RUNS)) return null;
+      index = size++;
+      slots[slot] = size;
+      entryStarts[index] = entries.length;
+      entries.writeBytes(bytes, start, end);
+    }
+    indexes[at] = index;
+    if (index !== previous) runs++;
+    previous = index;
+  }
+  return size;
+}
+
+/** The high bits of the result are the best. A value has at least one word, and its last may overlap. */
+function hashValue(view: DataView, start: number, end: number): number {
+  const last = end - WORD_BYTES;
+  let hash = Math.imul(view.getInt32(last, true), 0x85eb_ca6b);
+  for (let at = start; at < last; at += WORD_BYTES)
+    hash = Math.imul((hash >>> 15) ^ hash ^ view.getInt32(at, true), 0x9e37_79b1);
+  return hash;
+}
+
+/** The first word of a BYTE_ARRAY is its length, so nothing is read beyond a shorter entry. */
+function areEqual(
+  view: DataView,
+  start: number,
+  end: number,
+  entries: DataView,
+  entryStart: number,
+): boolean {
+  const last = end - WORD_BYTES;
+  const distance = entryStart - start;
+  for (let at = start; at < last; at += WORD_BYTES)
+    if (view.getInt32(at, true) !== entries.getInt32(at + distance, true)) return false;
+  return view.getInt32(last, true) === entries.getInt32(last + distance, true);
+}
