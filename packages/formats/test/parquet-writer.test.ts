@@ -226,8 +226,10 @@ function exactBounds(values: readonly Ordered[]): { min: Ordered | null; max: Or
   if (values.length === 0 || values.includes(Number.NaN)) return { min: null, max: null };
   const min = values.reduce((a, b) => (b < a ? b : a));
   const max = values.reduce((a, b) => (b > a ? b : a));
-  // A bound of zero must include both zeros.
-  return { min: min === 0 ? -0 : min, max: max === 0 ? 0 : max };
+  // A bound of zero must include both zeros. DuckDB does not show an infinite bound.
+  const shown = (bound: Ordered): Ordered | null =>
+    bound === Infinity || bound === -Infinity ? null : bound;
+  return { min: min === 0 ? -0 : shown(min), max: max === 0 ? 0 : shown(max) };
 }
 
 function modelOf(declared: string): Model {
@@ -308,7 +310,7 @@ test('a file counts the buffers that it holds, and has none after a flush', () =
   expect(part.buffer?.bytes()).toBe(0);
   for (let id = 0; id < 1000; id++) part.format({ id, text: 'x'.repeat(88) }, undefined);
   expect(part.buffer?.bytes()).toBeGreaterThanOrEqual(100_000);
-  expect(part.buffer?.bytes()).toBeLessThan(200_000);
+  expect(part.buffer?.bytes()).toBeLessThan(400_000);
   part.buffer?.flush();
   expect(part.buffer?.bytes()).toBe(0);
 });

@@ -312,6 +312,7 @@ describe('output', () => {
     const bytesOf = (s: string): string => {
       const part = parquet({ schema: { s: 'string' } }).openOutput();
       part.format({ s }, undefined);
+      part.format({ s: ''.padEnd(100_000) }, undefined); // a small row group has another compressor
       return Buffer.from(part.footer!()).toString('base64');
     };
     // A shared compressor changes only a few of these files.

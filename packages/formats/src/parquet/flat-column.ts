@@ -6,7 +6,7 @@ import type { Field, PhysicalValue, ScalarType } from '../types/column-type.ts';
 import { buildDictionary, type Dictionary } from './dictionary.ts';
 import { layoutOf, locateValues, writePlain, type Layout, type PlainValues } from './plain.ts';
 import { writePacked, writeRuns } from './runs.ts';
-import { findBounds } from './statistics.ts';
+import { boundsForFooter, findBounds, type Bounds } from './statistics.ts';
 
 /** A page of plain values ends with the value that reaches this size. */
 const PAGE_BYTES = 1024 * 1024;
@@ -19,6 +19,22 @@ export type ColumnChunk = ParquetWriter['row_groups'][number]['columns'][number]
 type PageHeader = Parameters<ReturnType<typeof hyparquetWriterPages>['writePageHeader']>[1];
 
 type Compress = (bytes: Uint8Array) => Uint8Array;
+
+/**
+ * A chunk that has been written. A task keeps these for all its open files, and they take a fifth of the
+ * memory of the library's form.
+ */
+export interface FlatChunk {
+  readonly field: Field<ScalarType>;
+  /** Offsets in the file. A dictionary lies between `start` and `dataStart`. */
+  readonly start: number;
+  readonly dataStart: number;
+  readonly end: number;
+  readonly uncompressedBytes: number;
+  readonly rows: number;
+  readonly nulls: number;
+  readonly bounds: Bounds | null;
+}
 
 /** The rows of a data page, as ranges of the column's values and of its nulls. */
 interface PageRange {
@@ -43,9 +59,12 @@ export class FlatColumn {
     this.#layout = layoutOf(field.type.parquet.element);
   }
 
-  /** The capacity of its buffers in bytes, which depends only on the values. */
+  /**
+   * The bytes of its buffers, which depend only on the values. The buffer counts twice, since those that it
+   * has outgrown take as much until the next garbage collection.
+   */
   get memory(): number {
-    return this.#plain.bytes.length + NULL_BYTES * this.#nulls.length;
+    return 2 * this.#plain.bytes.length + NULL_BYTES * this.#nulls.length;
   }
 
   push(value: PhysicalValue | null): void {
@@ -57,8 +76,8 @@ export class FlatColumn {
     this.#count++;
   }
 
-  /** Writes the pages, and returns their entry for the footer. */
-  write(out: FileWriter, compress: Compress): ColumnChunk {
+  /** Writes the pages, and returns what the footer needs to know. */
+  write(out: FileWriter, compress: Compress): FlatChunk {
     const values = locateValues(this.#plain, this.#layout, this.#count);
     const dictionary = buildDictionary(values);
     const pages = new PageWriter(out, compress);
@@ -71,22 +90,15 @@ export class FlatColumn {
       pages.writeData(range, encoding, levels, encodeValues(values, dictionary, range));
     }
 
-    const isDecimal = this.#field.type.parquet.element.converted_type === 'DECIMAL';
-    const bounds = findBounds(dictionary?.entries ?? values, isDecimal);
     return {
-      file_offset: BigInt(start),
-      meta_data: {
-        type: this.#layout.type,
-        encodings: dictionary === null ? [encoding] : ['PLAIN', encoding],
-        path_in_schema: [this.#field.name],
-        codec: 'SNAPPY',
-        num_values: BigInt(this.#count + this.#nulls.length),
-        total_compressed_size: BigInt(out.offset - start),
-        total_uncompressed_size: BigInt(pages.uncompressedBytes),
-        data_page_offset: BigInt(dataStart),
-        statistics: { null_count: BigInt(this.#nulls.length), ...bounds },
-        ...(dictionary !== null && { dictionary_page_offset: BigInt(start) }),
-      },
+      field: this.#field,
+      start,
+      dataStart,
+      end: out.offset,
+      uncompressedBytes: pages.uncompressedBytes,
+      rows: this.#count + this.#nulls.length,
+      nulls: this.#nulls.length,
+      bounds: findBounds(dictionary?.entries ?? values),
     };
   }
 
@@ -120,6 +132,31 @@ export class FlatColumn {
     writeRuns(out, levels, 1);
     return out.take();
   }
+}
+
+/** Returns the entry of a chunk in the footer. */
+export function describeChunk(chunk: FlatChunk): ColumnChunk {
+  const { field, start, dataStart, end, bounds } = chunk;
+  const { element } = field.type.parquet;
+  const hasDictionary = dataStart > start;
+  return {
+    file_offset: BigInt(start),
+    meta_data: {
+      type: layoutOf(element).type,
+      encodings: hasDictionary ? ['PLAIN', 'RLE_DICTIONARY'] : ['PLAIN'],
+      path_in_schema: [field.name],
+      codec: 'SNAPPY',
+      num_values: BigInt(chunk.rows),
+      total_compressed_size: BigInt(end - start),
+      total_uncompressed_size: BigInt(chunk.uncompressedBytes),
+      data_page_offset: BigInt(dataStart),
+      statistics: {
+        null_count: BigInt(chunk.nulls),
+        ...(bounds && boundsForFooter(bounds, element)),
+      },
+      ...(hasDictionary && { dictionary_page_offset: BigInt(start) }),
+    },
+  };
 }
 
 function encodeValues(

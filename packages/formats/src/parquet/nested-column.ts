@@ -40,7 +40,6 @@ export class NestedColumn {
     const columnData = [{ name: this.#field.name, data, offsetIndex: false, ...encoding }];
     // The library writes only whole row groups, so it gets one with this column, which is then withdrawn.
     void writer.write({ columnData, rowGroupSize: data.length }); // the destination is synchronous
-    writer.num_rows -= BigInt(data.length);
     return writer.row_groups.splice(-1).flatMap((group) => group.columns);
   }
 }

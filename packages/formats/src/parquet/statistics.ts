@@ -1,8 +1,9 @@
 // Finds the minimum and maximum of a column chunk, with which other programs skip row groups. The rules
 // are those of `ColumnOrder` in parquet.thrift of apache/parquet-format.
 import { compareRanges } from '@lisping/core';
-import type { Statistics } from 'hyparquet';
+import type { SchemaElement, Statistics } from 'hyparquet';
 import { bigintOf } from '../binary/exact-values.ts';
+import { NATIVE_TEXT } from '../decoder.ts';
 import { LENGTH_BYTES, type PlainValues } from './plain.ts';
 
 /** The footer truncates longer strings, and rounds a truncated maximum up. */
@@ -10,26 +11,41 @@ export const BOUND_BYTES_MAX = 16;
 /** A prefix that starts with a smaller byte can always be rounded up, also as UTF-8. */
 const LAST_LEAD_BYTE = 0xf4;
 
-/** In the forms that hyparquet-writer takes for the footer. */
-type Bounds = Pick<Statistics, 'min_value' | 'max_value'> & { nan_count?: bigint };
+/** A BYTE_ARRAY is a string with one character for each byte, which takes less memory than an array. */
+type Bound = boolean | number | bigint | string;
 
-/** Returns no bounds if there are no values, or if one is NaN. */
-export function findBounds(values: PlainValues, isDecimal: boolean): Bounds {
+export interface Bounds {
+  readonly min: Bound;
+  readonly max: Bound;
+}
+
+/** Converts bounds to the forms that hyparquet-writer takes. */
+export function boundsForFooter(
+  { min, max }: Bounds,
+  element: Omit<SchemaElement, 'name'>,
+): Pick<Statistics, 'min_value' | 'max_value'> & { nan_count?: bigint } {
+  const convert = (bound: Bound): Exclude<Bound, string> | Uint8Array => {
+    if (typeof bound === 'string') return Buffer.from(bound, 'latin1');
+    // The library would take a number for the value of a decimal, not for its unscaled integer.
+    return element.converted_type === 'DECIMAL' ? BigInt(bound) : bound;
+  };
+  const isFloat = element.type === 'FLOAT' || element.type === 'DOUBLE';
+  return { min_value: convert(min), max_value: convert(max), ...(isFloat && { nan_count: 0n }) };
+}
+
+/** Returns null if there are no values, or if one is NaN. */
+export function findBounds(values: PlainValues): Bounds | null {
   const { layout, count, bytes, view } = values;
-  if (count === 0) return {};
+  if (count === 0) return null;
   switch (layout.type) {
     case 'BOOLEAN':
-      return { min_value: !bytes.includes(0), max_value: bytes.includes(1) };
+      return { min: !bytes.includes(0), max: bytes.includes(1) };
     case 'FLOAT':
       return floatBounds(new Float32Array(bytes.buffer, 0, count));
     case 'DOUBLE':
       return floatBounds(new Float64Array(bytes.buffer, 0, count));
-    case 'INT32': {
-      const { min, max } = findRange(new Int32Array(bytes.buffer, 0, count));
-      // The library would take a number for the value of a decimal, not for its unscaled integer.
-      const convert = isDecimal ? BigInt : Number;
-      return { min_value: convert(min), max_value: convert(max) };
-    }
+    case 'INT32':
+      return findRange(new Int32Array(bytes.buffer, 0, count));
     case 'INT64':
       return boundsBy(values, compareInt64s, (at) => view.getBigInt64(8 * at, true));
     case 'FIXED_LEN_BYTE_ARRAY':
@@ -37,7 +53,7 @@ export function findBounds(values: PlainValues, isDecimal: boolean): Bounds {
     case 'BYTE_ARRAY':
       return boundsBy(values, compareByteArrays, (at) => copyBound(bytesAt(values, at)));
     case 'INT96':
-      return {}; // it has no order
+      return null; // it has no order
   }
 }
 
@@ -52,28 +68,24 @@ function findRange(numbers: Int32Array | Float32Array | Float64Array) {
   return { min, max };
 }
 
-function floatBounds(numbers: Float32Array | Float64Array): Bounds {
+function floatBounds(numbers: Float32Array | Float64Array): Bounds | null {
   const { min, max } = findRange(numbers);
   // Spark and DuckDB order NaN above all numbers, so a bound that ignored it would make them skip rows.
-  if (Number.isNaN(min)) return {};
-  return { min_value: min === 0 ? -0 : min, max_value: max === 0 ? 0 : max, nan_count: 0n };
+  if (Number.isNaN(min)) return null;
+  return { min: min === 0 ? -0 : min, max: max === 0 ? 0 : max };
 }
 
 /** Compares the values at two positions. */
 type Compare = (values: PlainValues, a: number, b: number) => number;
 
-function boundsBy(
-  values: PlainValues,
-  compare: Compare,
-  read: (at: number) => bigint | Uint8Array,
-): Bounds {
+function boundsBy(values: PlainValues, compare: Compare, read: (at: number) => Bound): Bounds {
   let min = 0;
   let max = 0;
   for (let at = 1; at < values.count; at++) {
     if (compare(values, at, max) > 0) max = at;
     else if (compare(values, at, min) < 0) min = at;
   }
-  return { min_value: read(min), max_value: read(max) };
+  return { min: read(min), max: read(max) };
 }
 
 function compareInt64s({ view }: PlainValues, a: number, b: number): number {
@@ -103,7 +115,8 @@ function bytesAt({ layout, bytes, starts }: PlainValues, at: number): Uint8Array
 }
 
 /** Copies only as much as the footer needs, since a bound stays in memory until its file ends. */
-function copyBound(value: Uint8Array): Uint8Array {
+function copyBound(value: Uint8Array): string {
   const canRoundUp = (value[0] ?? 0) < LAST_LEAD_BYTE;
-  return value.slice(0, canRoundUp ? BOUND_BYTES_MAX + 1 : value.length);
+  const length = canRoundUp ? Math.min(BOUND_BYTES_MAX + 1, value.length) : value.length;
+  return NATIVE_TEXT.decodeLatin1(value, 0, length);
 }
