@@ -1,5 +1,5 @@
 // The number of parts of an output, and how a sort fills them.
-import { jsonLines, lines } from '@lisping/formats';
+import { csv, jsonLines, lines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { outputs, read, tryRead } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
@@ -24,6 +24,27 @@ describe('a sort into 8 parts', () => {
     expect(Math.max(...rowsOf(parts))).toBeLessThanOrEqual(largest);
     const splitBytes = inputs.t.join('').length >> 3;
     expect((await runInMemory(sorted, inputs, { parts: 8, splitBytes })).parts).toEqual(parts);
+  });
+
+  test('divides equal keys of a table, with a sample of only some columns', async () => {
+    const schema = {
+      id: 'int',
+      a: 'int',
+      b: 'int',
+      c: 'int',
+      d: 'int',
+      e: 'int',
+      kind: 'int',
+    } as const;
+    const program = read('t', csv({ schema }))
+      .filter(({ e }) => e > 0)
+      .sortBy('kind');
+    const inputs = { t: linesOf(4000, (at) => `${at},0,0,0,${at},1,${at % 2}`) };
+    const { parts } = await runInMemory(program, inputs, { parts: 8, optimize: true });
+    expect(Math.max(...rowsOf(parts))).toBeLessThanOrEqual(700);
+    expect((await runInMemory(program, inputs, { parts: 8, optimize: false })).parts).toEqual(
+      parts,
+    );
   });
 
   test('gives a frequent row a part of its own, and balances the others', async () => {

@@ -63,6 +63,14 @@ describe('a group that does not fit in memory', () => {
   const inputs = { t: [`g,x,s\n${lines.join('')}`] };
   const options = { hostMemoryBytes: 200_000 };
 
+  test('fails countDistinct of a few long values after a short one', async () => {
+    const long = Array.from({ length: 100 }, (_, at) => `1,0,${String(at).padEnd(5000, 'x')}\n`);
+    const program = table.aggregate((a) => ({ n: a.countDistinct('s') }));
+    await expect(
+      runInMemory(program, { t: [`g,x,s\n1,0,!\n${long.join('')}`] }, options),
+    ).rejects.toMatchObject({ code: 'LISPING_E_GROUP_MEMORY' });
+  });
+
   test.each([
     ['quantile', table.groupBy('g').aggregate((a) => ({ n: a.quantile('x', 0.5) }))],
     ['countDistinct', table.groupBy('g').aggregate((a) => ({ n: a.countDistinct('s') }))],
