@@ -1,4 +1,5 @@
 // Shows the progress of a submission, for `lisping submit` and `lisping doctor`.
+import { formatCount } from '@lisping/core';
 import type { SubmitOptions } from '../api/submit/options.ts';
 import { phaseLabel } from './run/progress.ts';
 import type { Progress } from './terminal/progress.ts';
@@ -9,9 +10,12 @@ export function showSubmission(progress: Progress): Pick<SubmitOptions, 'onProgr
     onNotice: progress.note,
     onProgress({ pass, phase, tasks, fraction }) {
       const label = phaseLabel({ pass, phase });
-      if (tasks.total > 0) progress.update({ label, ...tasks });
-      else
-        progress.update({ label, done: Math.round(100 * fraction), total: 100, unit: 'percent' });
+      // The `hadoop` command does not report its tasks.
+      const details =
+        tasks.total > 0 ? [`${formatCount(tasks.done)}/${formatCount(tasks.total)} tasks`] : [];
+      // A task that has read all its input may still run for long, and a log omits a complete update.
+      const percent = Math.min(Math.round(100 * fraction), tasks.done < tasks.total ? 99 : 100);
+      progress.update({ label, done: percent, total: 100, unit: 'percent', details });
     },
   };
 }

@@ -29,7 +29,14 @@ import { readManifestLine } from './manifest.ts';
 import type { ChildResult, MapChild } from './map-child.ts';
 import { HDFS_ACCESS_NAME, type ChildSettings } from './plan.ts';
 import { readSettings } from './program.ts';
-import { createStatus, oneLine, reportCounters, reportFailure } from './reporter.ts';
+import { ReadProgress } from './read-progress.ts';
+import {
+  createStatus,
+  oneLine,
+  reportCounters,
+  reportFailure,
+  reportPercentRead,
+} from './reporter.ts';
 import { isolateInput, readStream } from './standard-input.ts';
 import { ByteOutput, isolateOutput } from './standard-output.ts';
 import { runTask, type TaskKind } from './task.ts';
@@ -117,7 +124,10 @@ async function connectToHdfs() {
   return {
     async openSplit(): Promise<MapChild['direct']> {
       const line = readManifestLine(readStream(inputFd));
-      return { ...line, read: await access.startReader(options, HDFS_ACCESS_URL) };
+      reportPercentRead(0); // tells the client at once to ignore Hadoop's own figure
+      const ranges = line.slices.map(({ range }) => range);
+      const progress = new ReadProgress(ranges, reportPercentRead);
+      return { ...line, progress, read: await access.startReader(options, HDFS_ACCESS_URL) };
     },
     upload: (part: { task: number; writesArchives: boolean; onProgress: () => void }) =>
       access.uploadPart(options, {

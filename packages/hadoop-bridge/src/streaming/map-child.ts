@@ -14,10 +14,17 @@ import type { ManifestLine } from './manifest.ts';
 import type { CurrentRecord } from '@lisping/bundle/current-record';
 import { createPairOutput } from './pair-output.ts';
 import type { ChildSettings } from './plan.ts';
+import type { ReadProgress } from './read-progress.ts';
 import type { ByteStream } from './standard-input.ts';
 import type { ByteOutput } from './standard-output.ts';
 
 const LF = 0x0a;
+
+/** A split that the mapper reads itself. */
+interface DirectSplit extends ManifestLine {
+  readonly read: ReadSplit;
+  readonly progress?: ReadProgress;
+}
 
 /** The arguments of {@link runMapChild}. */
 export interface MapChild {
@@ -28,7 +35,7 @@ export interface MapChild {
   /** As in `FormatContext`. */
   readonly basePath?: string | undefined;
   /** In the mode `manifest`: the task's line, which was all of its standard input. */
-  readonly direct?: (ManifestLine & { readonly read: ReadSplit }) | undefined;
+  readonly direct?: DirectSplit | undefined;
   readonly input: ByteStream;
   readonly output: ByteOutput;
   /** Called before each record is mapped. */
@@ -47,24 +54,26 @@ export interface ChildResult {
 
 /** Runs a mapper. It always drains standard input, because Hadoop silently drops unread input. */
 export function runMapChild(child: MapChild): ChildResult {
-  const { config, settings, input, output, onProgress, currentRecord } = child;
+  const { config, settings, input, output, onProgress, currentRecord, direct } = child;
   const task = createStreamingMapTask(config, createPairOutput(settings, output));
   child.trackPosition(() => task.where());
   currentRecord?.begin(config.file);
   const onRecord = (offset: number | null): void => {
     currentRecord?.at(offset);
+    direct?.progress?.onRecord(offset);
     onProgress();
   };
   const onFile = (path: string): void => {
     currentRecord?.begin(path);
+    direct?.progress?.onFile();
     onProgress();
   };
-  const { direct } = child;
+  const onRead = (bytesRead: number): void => direct?.progress?.onRead(bytesRead);
   const split = settings.input === 'numbered-lines' ? numberedLines(child) : null;
   const bytes =
     direct === undefined || config.job.source !== null
       ? split
-      : direct.read({ slices: direct.slices, format: inputFormatOf(config.job), onFile });
+      : direct.read({ slices: direct.slices, format: inputFormatOf(config.job), onFile, onRead });
   const { counters } = runMapTask(task, bytes, onRecord);
   for (let chunk = input.next(); chunk !== null; chunk = input.next());
   output.flush();

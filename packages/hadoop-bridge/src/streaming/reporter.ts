@@ -19,6 +19,8 @@ export const REPORTER_PREFIX = 'lisping:order:';
 const COUNTER_GROUP = 'lisping';
 /** The group of `records_read`, which the submitter compares with Hadoop's input record counts. */
 export const CHECK_GROUP = 'lisping check';
+/** Counts the percent of its split that a mapper has mapped, if the mapper reads the split itself. */
+export const PROGRESS_COUNTER = { group: 'lisping progress', name: 'percent_read' } as const;
 /** Starts the log line that holds a {@link TaskFailure} as ASCII JSON. */
 const FAILURE_PREFIX = 'lisping:failure ';
 
@@ -59,6 +61,11 @@ export function createStatus(onReported: (text: string) => void): (text: string)
     writeLine(statusLine(text));
     onReported(text);
   };
+}
+
+/** Adds to `PROGRESS_COUNTER`, which the client polls while the task runs. */
+export function reportPercentRead(n: number): void {
+  writeLine(`${REPORTER_PREFIX}counter:${PROGRESS_COUNTER.group},${PROGRESS_COUNTER.name},${n}`);
 }
 
 function statusLine(text: string): string {

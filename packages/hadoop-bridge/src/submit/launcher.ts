@@ -350,13 +350,8 @@ function reportProgress(
   { onProgress }: Pick<PassEvents, 'onProgress'>,
 ): void {
   const phase = maps.done < maps.total || reduces.total === 0 ? 'map' : 'reduce';
-  const { done, total } = phase === 'map' ? maps : reduces;
-  onProgress({
-    phase,
-    tasks: { done, total },
-    bytes: UNKNOWN,
-    fraction: total === 0 ? 1 : done / total,
-  });
+  const { done, total, fraction } = phase === 'map' ? maps : reduces;
+  onProgress({ phase, tasks: { done, total }, bytes: UNKNOWN, fraction });
 }
 
 async function outcomeOf(

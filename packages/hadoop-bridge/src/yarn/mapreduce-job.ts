@@ -3,10 +3,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LispingError } from '@lisping/core';
 import * as v from 'valibot';
+import { PROGRESS_COUNTER } from '../streaming/reporter.ts';
 import { listOf } from './list-of.ts';
 import { request, errorText, parseResponse, type RestResponse, type Service } from './rest.ts';
 
-/** Completed and total task counts. */
+/** How far the two phases of a job have come. */
 export interface JobProgress {
   readonly maps: TaskProgress;
   readonly reduces: TaskProgress;
@@ -15,6 +16,8 @@ export interface JobProgress {
 interface TaskProgress {
   readonly done: number;
   readonly total: number;
+  /** The part of the phase that is done, from 0 to 1, including the work of running tasks. */
+  readonly fraction: number;
 }
 
 /** A Hadoop counter. */
@@ -56,6 +59,8 @@ export function historyServerAt(url: string, user: string): Service {
 /** The history server learns of a job only after its application master has exited. */
 const KNOWN_WITHIN_MS = 10_000;
 const POLL_MS = 200;
+/** With more map tasks, the finished ones show the progress well, and summing their counters takes long. */
+const DETAILED_MAPS_MAX = 100;
 
 /** Repeats a history server request until it returns a result. Returns null on timeout. */
 export async function pollHistory<T>(fetchResult: () => Promise<T | null>): Promise<T | null> {
@@ -71,11 +76,29 @@ export async function pollHistory<T>(fetchResult: () => Promise<T | null>): Prom
 export async function fetchProgress(source: JobSource, job: string): Promise<JobProgress | null> {
   const found = parseResponse(JOB, await requestJob(source, job, ''));
   if (found === null) return null;
-  const { mapsCompleted, mapsTotal, reducesCompleted, reducesTotal } = found.job;
+  const { mapsCompleted, mapsTotal, mapsRunning, mapProgress } = found.job;
+  const { reducesCompleted, reducesTotal, reduceProgress } = found.job;
+  let mapPercent = 0;
+  if (mapsRunning > 0 && mapsTotal <= DETAILED_MAPS_MAX) {
+    const percentRead = await fetchPercentRead(source, job);
+    mapPercent = percentRead === undefined ? mapProgress : percentRead / mapsTotal;
+  }
   return {
-    maps: { done: mapsCompleted, total: mapsTotal },
-    reduces: { done: reducesCompleted, total: reducesTotal },
+    maps: taskProgress(mapsCompleted, mapsTotal, mapPercent),
+    reduces: taskProgress(reducesCompleted, reducesTotal, reduceProgress),
   };
+}
+
+/** Returns the sum of `PROGRESS_COUNTER`, or undefined if Hadoop reads the splits for the mappers. */
+async function fetchPercentRead(source: JobSource, job: string): Promise<number | undefined> {
+  const counters = (await fetchCounters(source, job)) ?? [];
+  const { group, name } = PROGRESS_COUNTER;
+  return counters.find((each) => each.group === group && each.name === name)?.total;
+}
+
+function taskProgress(done: number, total: number, percent: number): TaskProgress {
+  const finished = total === 0 ? 1 : done / total;
+  return { done, total, fraction: Math.min(1, Math.max(finished, percent / 100)) };
 }
 
 /**
@@ -116,6 +139,10 @@ const JOB = v.object({
     mapsTotal: v.number(),
     reducesCompleted: v.number(),
     reducesTotal: v.number(),
+    // Only an application master has these. Progress is in percent.
+    mapsRunning: v.optional(v.number(), 0),
+    mapProgress: v.optional(v.number(), 0),
+    reduceProgress: v.optional(v.number(), 0),
   }),
 });
 

@@ -2,6 +2,7 @@
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { PROGRESS_COUNTER } from '../streaming/reporter.ts';
 import { fetchLog } from './container-log.ts';
 import {
   endedJob,
@@ -16,6 +17,15 @@ import { fetchAttempts, fetchTasks } from './task-attempts.ts';
 
 const ATTEMPT = { id: 'attempt_1_1_m_0_0', state: 'FAILED' };
 const COUNTER = { name: 'n', totalCounterValue: 3, mapCounterValue: 1, reduceCounterValue: 2 };
+const RUNNING_JOB = {
+  mapsCompleted: 1,
+  mapsRunning: 1,
+  mapsTotal: 2,
+  mapProgress: 80,
+  reducesCompleted: 0,
+  reducesTotal: 3,
+  reduceProgress: 10,
+};
 const RESPONSES: Readonly<Record<string, unknown>> = {
   '/ws/v1/history/mapreduce/jobs/job_3_5/tasks': { tasks: { task: { id: 't_0', type: 'MAP' } } },
   '/ws/v1/history/mapreduce/jobs/job_3_5/tasks/t_0/attempts': {
@@ -34,6 +44,17 @@ const RESPONSES: Readonly<Record<string, unknown>> = {
   '/ws/v1/node/containers/c': { container: { state: 'DONE' } },
   '/proxy/application_1_1/ws/v1/mapreduce/jobs/job_1_1': {
     job: { state: 'RUNNING', mapsCompleted: 1, mapsTotal: 2, reducesCompleted: 0, reducesTotal: 3 },
+  },
+  '/proxy/application_1_2/ws/v1/mapreduce/jobs/job_1_2': { job: RUNNING_JOB },
+  '/proxy/application_1_2/ws/v1/mapreduce/jobs/job_1_2/counters': { jobCounters: {} },
+  '/proxy/application_1_3/ws/v1/mapreduce/jobs/job_1_3': { job: RUNNING_JOB },
+  '/proxy/application_1_3/ws/v1/mapreduce/jobs/job_1_3/counters': {
+    jobCounters: {
+      counterGroup: {
+        counterGroupName: PROGRESS_COUNTER.group,
+        counter: { ...COUNTER, name: PROGRESS_COUNTER.name, totalCounterValue: 120 },
+      },
+    },
   },
 };
 
@@ -79,4 +100,13 @@ test('reaches the application master through the ResourceManager', async () => {
   const { service } = createResourceManager({ resourceManager: here, user: 'ann & co' });
   const progress = await fetchProgress(runningJob(service, 'application_1_1'), 'job_1_1');
   expect(progress).toMatchObject({ maps: { done: 1, total: 2 }, reduces: { done: 0, total: 3 } });
+});
+
+test.each([
+  ["Hadoop's figure", '1_2', 0.8],
+  ['the counter of mappers that read their own splits', '1_3', 0.6],
+])('takes the progress of running tasks from %s', async (_, id, fraction) => {
+  const { service } = createResourceManager({ resourceManager: here, user: 'ann & co' });
+  const progress = await fetchProgress(runningJob(service, `application_${id}`), `job_${id}`);
+  expect(progress).toMatchObject({ maps: { fraction }, reduces: { fraction: 0.1 } });
 });

@@ -78,7 +78,7 @@ export interface SubmitOptions
  * On YARN, `bytes` is always 0 of 0. So is `tasks` with the `hadoop` command, which reports only `fraction`.
  */
 export interface SubmitProgress extends RunProgress {
-  /** The part of the phase that is done, from 0 to 1. */
+  /** The part of the phase that is done, from 0 to 1. On YARN, it includes the work of running tasks. */
   readonly fraction: number;
   /** The id of the YARN application. Each pass has its own, and one on this machine has null. */
   readonly application: string | null;
