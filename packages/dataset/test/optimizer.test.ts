@@ -70,7 +70,13 @@ describe('a join', () => {
   /** The table of a broadcast may take 4,000 bytes, which is about 20 rows. */
   const SMALL = { optimize: true, taskMemoryBytes: 8000 };
 
-  async function strategiesOf(program: unknown, inputs: Record<string, string[]>, options = SMALL) {
+  /** The union keeps a join from being written at once, so that the memory of the engine decides. */
+  async function strategiesOf<T>(
+    rows: Dataset<T>,
+    inputs: Record<string, string[]>,
+    options = SMALL,
+  ) {
+    const program = rows.union(fromRows<T>([]));
     const [plain, { parts, summary }] = [
       await runInMemory(program, inputs),
       await runInMemory(program, inputs, options),
@@ -150,7 +156,7 @@ describe('a join', () => {
   test('does not count the rows of an abandoned trial', async () => {
     const rows = table('b').filter((_, context) => (context.counter('rows'), true));
     const { summary } = await runInMemory(
-      table('a').join(rows, 'k', 'k'),
+      counted(table('a').join(rows, 'k', 'k')),
       { a: [few], b: [many] },
       SMALL,
     );

@@ -307,6 +307,7 @@ const cases = fc.record({
   tables: fc.oneof(...tables),
   reduces: fc.constantFrom(undefined, 2, 3),
   parts: fc.constantFrom(undefined, undefined, 2),
+  fixedTableBytes: fc.constantFrom(1e6, 6000, 3000, 1500),
   engine: engines,
 });
 type Case = typeof cases extends fc.Arbitrary<infer T> ? T : never;
@@ -353,7 +354,7 @@ function runModel({ steps, sinks, tables: { inCsv, inJson, inProgram } }: Case) 
   return { lines: linesOf(files, isSorted), isSorted, counters };
 }
 
-async function runDataset({ steps, sinks, tables: given, reduces, parts, engine }: Case) {
+async function runDataset({ steps, sinks, tables: given, engine, ...sizes }: Case) {
   const schema = { k: `${given.type}?`, s: 'string?', n: 'number?', hash: 'int' } as const;
   const tried = tryRead('dirty', jsonLines({ schema }));
   const datasets = apply(steps, [
@@ -384,7 +385,7 @@ async function runDataset({ steps, sinks, tables: given, reduces, parts, engine 
   const runs = [];
   const onlyPruning = { optimize: true };
   for (const each of [{}, onlyPruning, { ...engine, optimize: true }])
-    runs.push(await runInMemory(program, inputs, { ...each, reduces, parts }));
+    runs.push(await runInMemory(program, inputs, { ...each, ...sizes }));
   return runs;
 }
 
@@ -408,17 +409,25 @@ async function check(given: Case): Promise<void> {
     await expect(runDataset(given)).rejects.toMatchObject({ code });
     return;
   }
-  const [bytes, ...otherBytes] = (await runDataset(given)).map(({ parts, mapOnly, summary }) => {
+  const [plain, optimized, onOtherEngine] = (await runDataset(given)).map((run) => {
+    const { parts, mapOnly, joined, summary } = run;
     const files = Object.entries(parts);
     expect(linesOf(files, expected.isSorted)).toEqual(expected.lines);
     const counters = Object.entries(summary.counters).filter(([name]) => name.startsWith('step'));
     expect(Object.fromEntries(counters)).toEqual(expected.counters);
     expect(summary.warnings.filter(({ code }) => !EXPECTED_WARNINGS.has(code))).toEqual([]);
     // The splits divide the output of a pass without a shuffle.
-    const isMapOnly = ([path]: [string, string]): boolean => mapOnly.includes(path[0]!);
-    return [files.filter((file) => !isMapOnly(file)), linesOf(files.filter(isMapOnly), () => true)];
+    const isMapOnly = ([path]: [string, string]): boolean => mapOnly.includes(path.charAt(0));
+    const bytesOf = (some: typeof files) => [
+      some.filter((file) => !isMapOnly(file)),
+      linesOf(some.filter(isMapOnly), () => true),
+    ];
+    const unjoined = files.filter(([path]) => !joined.includes(path.charAt(0)));
+    return { all: bytesOf(files), unjoined: bytesOf(unjoined) };
   });
-  for (const each of otherBytes) expect(each).toEqual(bytes);
+  expect(onOtherEngine?.all).toEqual(optimized?.all);
+  // The plain plan may order and divide the rows of a join differently.
+  expect(plain?.unjoined).toEqual(optimized?.unjoined);
 }
 
 const property = fc.asyncProperty(fc.noBias(cases), check);

@@ -22,6 +22,8 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   readonly reduces: number;
   /** In a preview, the engine may end a pass that writes output once it has this many of its first records. */
   readonly limit?: number | undefined;
+  /** The memory that a map task needs for the tables that the driver has chosen to broadcast, if it is known. */
+  readonly tableBytes?: number | undefined;
   readonly parameters: Readonly<Record<string, string>>;
   readonly environment: JobEnvironment;
   readonly sideFiles: Readonly<Record<string, FileRef>>;
@@ -69,12 +71,15 @@ export interface RunProgress {
 /** Receives the progress of a pass. The driver adds its name. */
 export type OnProgress = (progress: Omit<RunProgress, 'job' | 'pass'>) => void;
 
+/** The tables of a task may take this share of its memory. */
+export const TABLE_SHARE = 0.5;
+
 export interface Engine {
   /** The number of tasks that run at once, if small tasks are cheap and the input is close by. */
   readonly parallelism?: number | undefined;
   /** A task that reads less costs more to start than it saves. [default: 4 MiB] */
   readonly taskBytesMin?: number | undefined;
-  /** The memory that each task has for data. Without it, the driver chooses no broadcast. */
+  /** The memory that each task has for data. Without it, the driver broadcasts only within its fixed limit. */
   readonly taskMemoryBytes?: number | undefined;
   /**
    * Runs the tasks of a pass. The driver calls it for one pass at a time, and not again after a

@@ -28,6 +28,7 @@ export {
   type PassPlan,
   type PassResult,
   PROGRESS_INTERVAL_MS,
+  TABLE_SHARE,
   type RunProgress,
   type TaskPart,
 } from './engine.ts';

@@ -54,10 +54,13 @@ export type EndsLoop = (after: { readonly round: number; readonly isLast: boolea
 
 type PassOrigin = { readonly pass: number; readonly carried?: number };
 
+/** A join tries each side, and may try one of them again with a higher limit. */
+const TRIALS_MAX = 3;
+
 /** Returns the most passes that a run can take. */
 export function stepsMax(passes: readonly PassOutline[]): number {
   return passes.reduce((sum, { join, finalShuffle, sample }, at) => {
-    const trials = join === undefined ? 0 : 2;
+    const trials = join === undefined ? 0 : TRIALS_MAX;
     const stepsPerRound = 1 + trials + (sample ? 1 : 0) + (finalShuffle?.store ? 1 : 0);
     return sum + loopsAround(passes, at).reduce((runs, { rounds }) => runs * rounds, stepsPerRound);
   }, 0);

@@ -102,8 +102,10 @@ export async function planPass(
     : await planMapTasks(program, outline, allFiles, request.splitBytes, capacity);
 
   const wanted = isOutput ? (request.parts ?? request.reduces) : request.reduces;
+  // A stand-in gets as many parts as the shuffle of its join would.
+  const estimated = outline === cursor.outline.join?.orderingStandIn ? cursor.outline : outline;
   const sized = isOutput
-    ? sizer.partsOf(outline)
+    ? sizer.partsOf(estimated)
     : Math.max(usefulSlots(bytesOf(maps.files), capacity), reducesFor(outline, maps.files));
   return {
     ...outline,

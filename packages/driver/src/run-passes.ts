@@ -21,7 +21,7 @@ import {
 import { emptyFileOf, type EmptyFile } from './empty-file.ts';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
 import { sampleHeaders, reconcileHeaderWarnings } from './headers.ts';
-import { JoinChooser, quotaOf, type JoinSummary } from './join-chooser.ts';
+import { JoinChooser, type Quota, type JoinSummary } from './join-chooser.ts';
 import { planPass, type PlanRequest } from './plan.ts';
 import { PassCursor, recordsOut, storedOutput, type EndsLoop, type Stored } from './pass-cursor.ts';
 import type { Header, Program } from './program.ts';
@@ -29,6 +29,8 @@ import { assertPartsApply, OutputSizer } from './sizes.ts';
 import { undividedCsvWarning } from './undivided-csv.ts';
 
 export interface RunRequest extends PlanRequest {
+  /** The limit for the tables of joins that are written at once. Only tests set it, since it affects the output. */
+  readonly fixedTableBytes?: number | undefined;
   /** Makes a warning an error if it says that the output may be wrong. */
   readonly strict: boolean;
   /** The warnings from before the first pass, such as those about the job file. */
@@ -145,11 +147,11 @@ class Run {
     this.#engine = engine;
     this.#cursor = new PassCursor(program.passes);
     this.#sizer = new OutputSizer(request);
-    this.#chooser = new JoinChooser(
-      this.#cursor,
-      request,
-      program.passes.some(isOptimized) ? engine.taskMemoryBytes : undefined,
-    );
+    this.#chooser = new JoinChooser(this.#cursor, request, {
+      isOptimized: program.passes.some(isOptimized),
+      taskMemoryBytes: engine.taskMemoryBytes,
+      fixedTableBytes: request.fixedTableBytes,
+    });
   }
 
   /** Returns false if the engine has ended the run early. */
@@ -199,9 +201,7 @@ class Run {
     const { join } = this.#cursor.outline;
     if (join === undefined) return true;
     const firstStep = this.finished.length;
-    const chosen = await this.#chooser.choose(join, (trial, limitBytes) =>
-      this.#runPass(trial, limitBytes),
-    );
+    const chosen = await this.#chooser.choose(join, (trial, quota) => this.#runPass(trial, quota));
     if (chosen === null) return false;
     this.joins.push(chosen);
     const table = this.#cursor.outputOf({ pass: join.trial.index });
@@ -220,11 +220,16 @@ class Run {
     if (finalShuffle !== undefined && this.#sizer.needsFinalShuffle(outline))
       return [finalShuffle.store, finalShuffle.write].filter((each) => each !== null);
     if (outline.inputs.some((input) => this.#cursor.isActive(input))) return [outline];
-    return join?.standIn ? [join.standIn] : [];
+    if (!join?.standIn) return [];
+    const { standIn, orderingStandIn } = join;
+    if (orderingStandIn === null) return [standIn];
+    const needsShuffle =
+      this.#sizer.needsFinalShuffle(standIn) || !this.#chooser.hasFixedOrder(standIn);
+    return [needsShuffle ? orderingStandIn : standIn];
   }
 
-  /** `limitBytes` is given for a trial. */
-  async #runPass(outline: PassOutline, limitBytes?: number): Promise<PassResult> {
+  /** `quota` is given for a trial. */
+  async #runPass(outline: PassOutline, quota?: Quota): Promise<PassResult> {
     const [program, cursor, request] = [this.#program, this.#cursor, this.#request];
     // An auxiliary pass is shown as the one that it serves, even if that is the only one.
     const { index, name } = cursor.outline;
@@ -238,7 +243,8 @@ class Run {
         request,
         this.#engine,
       );
-      const plan = limitBytes === undefined ? planned : withQuota(planned, limitBytes);
+      const limited = quota === undefined ? planned : withQuota(planned, quota);
+      const plan = { ...limited, tableBytes: this.#chooser.tableBytesOf(outline) };
       const readsAll = plan.limit === undefined || plan.hasReduce;
       if (readsAll) this.#warnOfPlan(plan);
       const headers = readsAll ? await sampleHeaders(program, plan) : [];
@@ -264,9 +270,9 @@ class Run {
   }
 }
 
-function withQuota(plan: PassPlan, limitBytes: number): PassPlan {
-  const quota = String(quotaOf(limitBytes, plan.splits.length));
-  return { ...plan, parameters: { ...plan.parameters, [QUOTA_PARAMETER]: quota } };
+function withQuota(plan: PassPlan, quota: Quota): PassPlan {
+  const bytes = String(quota(plan.splits.length));
+  return { ...plan, parameters: { ...plan.parameters, [QUOTA_PARAMETER]: bytes } };
 }
 
 /** A later pass reads the same rows again, and has their counters and warnings. */
@@ -334,17 +340,18 @@ function summarize(
       result.counters,
     );
     addWarnings(plan, [...compared, ...(result.warnings ?? [])]);
+    const index = plan.auxiliaryOf ?? plan.index;
+    const finalShuffle = program.passes[index]?.finalShuffle;
     return {
-      index: plan.auxiliaryOf ?? plan.index,
+      index,
       name: plan.name,
       ...plan.pass,
       counters,
       wallMilliseconds,
       ...(trial && { trial }),
       ...(plan.facts.isSample && { isSample: true }),
-      ...(plan.auxiliaryOf !== undefined &&
-        plan.directory !== null &&
-        plan.inputs.every(({ origin }) => origin?.pass !== undefined) && { isFinalShuffle: true }),
+      ...(finalShuffle?.store &&
+        finalShuffle.write.index === plan.index && { isFinalShuffle: true }),
     };
   });
   // Only a complete run shows that a parameter or side file is unused.

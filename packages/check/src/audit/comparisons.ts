@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import {
   assert,
+  compareStrings,
   errorAt,
   isLispingError,
   isOptimized,
@@ -11,6 +12,7 @@ import {
   type AnyJob,
   type Invocation,
   type LispingError,
+  type PassOutline,
   type Recompiled,
   type UserFunction,
 } from '@lisping/core';
@@ -252,7 +254,7 @@ async function runOnHead(
     const endsLoop = ({ round, isLast }: { round: number; isLast: boolean }): boolean =>
       isLast || round >= ROUNDS_MAX;
     const { outputs } = await runPasses(program, { ...check.request, endsLoop }, engine);
-    if (outputs !== null) return readOutputs(outputs);
+    if (outputs !== null) return readOutputs(outputs, program.passes);
     return engine.failure
       ? { cause: 'threw', error: engine.failure.error }
       : { cause: 'ran out of time' };
@@ -262,10 +264,24 @@ async function runOnHead(
   }
 }
 
-function readOutputs(outputs: readonly PassOutput[]): RunResult {
+function readOutputs(outputs: readonly PassOutput[], passes: readonly PassOutline[]): RunResult {
   const files = outputs.flatMap(({ parts }) => parts.map(({ file }) => file));
   if (files.reduce((sum, { size }) => sum + size, 0) > OUTPUT_BYTES_MAX)
     return { cause: 'wrote too much output to compare' };
-  const lines = files.flatMap(({ location }) => linesOf(readFileSync(location)));
+  const lines = outputs.flatMap((output) => {
+    const pass = passes.find(({ directory }) => directory === output.directory);
+    const parts = output.parts.map(({ file }) => linesOf(readFileSync(file.location)));
+    return pass?.join === undefined ? parts.flat() : asMultiset(parts, pass);
+  });
   return { lines, parts: [], counters: {}, error: null, usesTaskContext: false };
+}
+
+/**
+ * Sorts the lines of an output that a join writes, and drops the header of each part. The strategy of the join
+ * decides the order and the division of its rows (ADR 66).
+ */
+function asMultiset(parts: readonly string[][], { fileFormat }: PassOutline): string[] {
+  const header = fileFormat.kind === 'text' ? fileFormat.header : '';
+  const headerLines = linesOf(Buffer.from(header)).length;
+  return parts.flatMap((lines) => lines.slice(headerLines)).sort(compareStrings);
 }

@@ -98,6 +98,8 @@ function explainReduces(
     if (pass.directory === null) sizer.notePass(pass, undefined);
     const isSized = pass.reduces === null && pass.facts.independentOfSplits;
     if (parts !== undefined && (isSized || !pass.hasReduce)) return parts;
+    // After a broadcast, the splits decide the parts.
+    if (pass.join !== undefined && isOptimized(pass)) return -1;
     if (!isSized || inputs === null) return fixed[pass.index] ?? -1;
     const estimate = sizer.partsOf(pass);
     return estimate === 1 || reduces !== undefined ? estimate : -1;

@@ -192,6 +192,22 @@ describe('a wrong program fails', () => {
   });
 });
 
+test('the plain plan may write the rows of a join in another order', async () => {
+  const program = () =>
+    table('a')
+      .semiJoin(
+        table('b').filter(({ id }) => id < 100),
+        'group',
+        'group',
+      )
+      .write(csv({ header: true, columns: ['id', 'group'] }));
+  const { properties, passes } = await audit(program, { inputs: ['a', 'b'] });
+  expect(passes).toMatchObject([{ broadcastRows: 100 }]);
+  expect(properties).toContainEqual(
+    expect.objectContaining({ name: 'optimizer', status: 'passed' }),
+  );
+});
+
 test('a cache, a timed log, a reused row and a counter are no bugs', async () => {
   const result = await audit(() => {
     const cache = new Map<number, string>();

@@ -163,6 +163,15 @@ test('the local engine abandons a trial, and broadcasts the other side', () => {
   expect(Object.values(files).join('')).toContain('{"key":"oslo","total":1002}');
 });
 
+test('the local engine writes a small join without a shuffle, in the order of its input', () => {
+  const { files = {}, passes = [] } = local.get('small-join.mjs') ?? {};
+  expect(passes).toMatchObject([{ trial: 'collected' }, { trial: undefined }]);
+  expect(passes[1]?.counters).not.toHaveProperty(['lisping.reduce_input_records']);
+  const cities = ['oslo', 'bern', 'lima', 'rome', 'bern'];
+  const lines = Object.values(files).join('').split('\n');
+  expect(lines.slice(0, 5).sort()).toEqual(cities.map((city) => `ann,0,${city}`).sort());
+});
+
 // The simulator rejects a job that depends on its attempt, so crashes end the attempts there.
 test.each(ALL)('%s in the simulator', async (plan) => {
   const faults = ['--param=throws=no', '--fail-rate=0.5', '--schedules=20', '--seed=plans'];
@@ -194,6 +203,7 @@ describe.each([
   ['dataset.mjs', 'http', false, 'the first pass'],
   ['joins.mjs', 'http', false, 'every pass'],
   ['joins.mjs', 'http', false, 'the first pass'],
+  ['small-join.mjs', 'http', false, 'every pass'],
   ['parquet.mjs', 'http', false, 'every pass'],
   ['types.mjs', 'http', false, 'every pass'],
   ['empty.mjs', 'http', false, 'every pass'],

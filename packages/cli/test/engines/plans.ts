@@ -108,6 +108,16 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
   .groupBy(([, user]) => user.city)
   .aggregate((a) => ({ total: a.sum(([order, user]) => order.amount + user.padding.length) }));`,
 
+  // The join is written at once, by map tasks. Each order has several matches, whose order shows in the output.
+  'small-join.mjs': `import { csv, jsonLines, lines, read } from 'lisping';
+const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema: { user: 'string', amount: 'int' } }));
+const users = read('users', jsonLines({ schema: { id: 'string', city: 'string' } }));
+read('refunds', lines());
+export default ({ parameter }) => parameter('throws', 'yes') && orders
+  .join(users, ({ user }) => user.length, ({ id }) => id.length)
+  .map(([{ user, amount }, { city }]) => ({ user, amount, city }))
+  .write(csv({ columns: ['user', 'amount', 'city'] }));`,
+
   'parquet.mjs': `import { parquet, read } from 'lisping';
 const schema = { id: 'int', half: 'int', name: 'string' };
 export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema })).write(parquet({ schema }), { partitionBy: ['half'] });`,

@@ -23,10 +23,18 @@ export interface AdaptiveJoin<Pass = number> {
   /** Collects one side in one part, unless it is too large. */
   readonly trial: Pass;
   /**
-   * Runs in place of the join's pass after a side has fit, if the result must be stored. Without it, the
-   * tasks that read the result compute it themselves.
+   * Runs in place of the join's pass after a side has fit, if the result must be stored or is an output.
+   * Without it, the tasks that read the result compute it themselves.
    */
   readonly standIn: Pass | null;
+  /** For an output: runs in place of `standIn` if the rows need a shuffle to fix their order or their parts. */
+  readonly orderingStandIn: Pass | null;
+  /**
+   * Present if the rows may reach an output without another shuffle, so that the output shows the strategy. It
+   * is the share of a fixed limit that the table may take. The trial then sorts its rows, and writes none if
+   * all tasks together exceed the quota.
+   */
+  readonly fixedShare: number | undefined;
   /** A small left side replaces the shuffle. Otherwise its keys only filter the rows of the other side. */
   readonly isSymmetric: boolean;
 }

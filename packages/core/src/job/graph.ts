@@ -203,7 +203,12 @@ export function outlinesOf(jobs: readonly AnyJob[]): PassOutline[] {
     const { join, finalShuffle, sample } = jobs[outline.index]?.links ?? {};
     return {
       ...outline,
-      join: join && { ...join, trial: outlineAt(join.trial), standIn: optional(join.standIn) },
+      join: join && {
+        ...join,
+        trial: outlineAt(join.trial),
+        standIn: optional(join.standIn),
+        orderingStandIn: optional(join.orderingStandIn),
+      },
       sample: sample === undefined ? undefined : outlineAt(sample),
       finalShuffle: finalShuffle && {
         store: optional(finalShuffle.store),

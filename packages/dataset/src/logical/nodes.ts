@@ -229,7 +229,10 @@ interface SampleNode extends UnaryNode<'sample'> {
 }
 
 /** Collects the rows of one side of a join in one part, unless they exceed a quota. */
-interface TrialNode extends BaseNode<'trial'>, Join {}
+export interface TrialNode extends BaseNode<'trial'>, Join {
+  /** Its output is the same on every host: all rows in sorted order, or none if together they exceed the quota. */
+  readonly isExact: boolean;
+}
 
 /** Copies the `projection` of each row, which then has exactly the form that it would have after a shuffle. */
 interface CopyNode extends UnaryNode<'copy'> {

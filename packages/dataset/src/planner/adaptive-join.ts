@@ -6,7 +6,7 @@
 //   left         a step in the tasks of `other`  a shuffle, for which the keys of `left` filter `other`
 //   neither      a shuffle                       a shuffle
 import type { JoinSide } from '@lisping/core';
-import type { BroadcastJoinNode, Join, JoinNode } from '../logical/nodes.ts';
+import type { BroadcastJoinNode, Join, JoinNode, TrialNode } from '../logical/nodes.ts';
 import { joinInput, projectionOfSide, validated } from './copies.ts';
 import {
   branchReading,
@@ -32,6 +32,7 @@ export interface JoinAlternatives {
 export function planAlternatives(
   join: JoinNode,
   sides: Readonly<Record<JoinSide, readonly Branch[]>>,
+  { isExact }: Pick<TrialNode, 'isExact'>,
 ): JoinAlternatives {
   const when = (small: JoinSide | null, branches: readonly Branch[]): Branch[] =>
     branches.map((branch) => ({ ...branch, choices: [...branch.choices, { join, small }] }));
@@ -40,7 +41,7 @@ export function planAlternatives(
 
   const { strategy: _, ...common } = join;
   const collected = [when('left', encoded('left')), when('other', encoded('other'))];
-  const trial = shufflePass({ ...common, kind: 'trial' }, collected);
+  const trial = shufflePass({ ...common, kind: 'trial', isExact }, collected);
 
   /** Streams one side past a table of the other. */
   const probing = (streamed: JoinSide, type: Join['type']): Branch[] => {

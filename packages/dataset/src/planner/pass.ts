@@ -43,9 +43,11 @@ export interface ShufflePass extends BasePass {
 }
 
 /** As in `AdaptiveJoin`. */
-interface AuxiliaryPasses {
+export interface AuxiliaryPasses {
   readonly trial: ShufflePass;
   readonly standIn: MapOnlyPass | null;
+  readonly orderingStandIn: ShufflePass | null;
+  readonly fixedShare: number | undefined;
 }
 
 /** The work of the map tasks of one input. */
@@ -121,10 +123,10 @@ export function visibleSteps(steps: readonly FusedStep[]): FusedStep[] {
 }
 
 export function auxiliaryPassesOf(pass: Pass): Pass[] {
-  const { trial, standIn } = (pass.kind === 'shuffle' && pass.auxiliary) || {};
+  const { trial, standIn, orderingStandIn } = (pass.kind === 'shuffle' && pass.auxiliary) || {};
   const { store, write } = pass.finalShuffle ?? {};
   const sample = pass.kind === 'shuffle' ? pass.sample : null;
-  return [sample, trial, standIn, store, write].filter(
+  return [sample, trial, standIn, orderingStandIn, store, write].filter(
     (each) => each !== undefined && each !== null,
   );
 }

@@ -34,6 +34,7 @@ import {
   repeated,
   shufflePass,
   withSteps,
+  type AuxiliaryPasses,
   type Block,
   type Branch,
   type FusedStep,
@@ -55,6 +56,11 @@ interface ReduceChain {
   readonly steps: readonly StepNode[];
 }
 
+interface AdaptivePlan {
+  readonly pass: ShufflePass & { readonly auxiliary: AuxiliaryPasses };
+  readonly broadcast: readonly Branch[];
+}
+
 class Planner {
   readonly program: (Pass | Loop)[] = [];
   readonly #uses: ReadonlyMap<Node, number>;
@@ -63,6 +69,8 @@ class Planner {
   readonly #storedInOnePart = new Map<Node, Pass>();
   /** The branches with the rows of each join that its user computes itself after a broadcast. */
   readonly #fused = new Map<Node, readonly Branch[]>();
+  /** The `fixedShare` of each join that has one. See `AdaptiveJoin`. */
+  readonly #fixedShares = new Map<JoinNode, number>();
   /** The sources and the steps for which a branch already has the counters. */
   readonly #counted: (SourceNode | StepNode)[] = [];
   /** The loops whose bodies are being planned, outermost first. */
@@ -74,15 +82,33 @@ class Planner {
   }
 
   addOutput(output: WriteNode): void {
-    const pass = this.#passInFixedOrder(output.parent);
-    this.program.push({ ...pass, output, finalShuffle: finalShuffleFor(pass, output) });
+    const joins = this.#joinsLeadingTo(output.parent);
+    // One task may hold the tables of all these joins.
+    for (const { join } of joins) this.#fixedShares.set(join, 1 / joins.length);
+    const [last] = joins;
+    if (last === undefined) {
+      const pass = this.#passInFixedOrder(output.parent);
+      this.program.push({ ...pass, output, finalShuffle: finalShuffleFor(pass, output) });
+    } else {
+      this.program.push(this.#writingJoin(output, last.join, last.steps));
+    }
+  }
+
+  /**
+   * Lists the adaptive joins of a chain such as `a.join(b).map(f).join(c)` that ends in a node, last first.
+   * Each comes with the steps after it. No other node uses their rows.
+   */
+  #joinsLeadingTo(node: Node): { join: JoinNode; steps: readonly StepNode[] }[] {
+    const chain = this.#reduceChainOf(node);
+    if (chain === null || !isAdaptiveJoin(chain.shuffle) || !this.#isUsedOnce(node)) return [];
+    const { shuffle: join, steps } = chain;
+    return [{ join, steps }, ...this.#joinsLeadingTo(join.left)];
   }
 
   /** Returns a new pass that gives the rows of a node in the same order on every engine. */
   #passInFixedOrder(node: Node): Pass {
     const chain = this.#reduceChainOf(node);
-    if (chain !== null && this.#isUsedOnce(node) && !isAdaptiveJoin(chain.shuffle))
-      return this.#shufflePass(chain);
+    if (chain !== null && this.#isUsedOnce(node)) return this.#shufflePass(chain);
     const branches = this.#branches(node);
     if (branches.every(({ source }) => source.kind === 'input')) return mapOnlyPass(branches);
     return shufflePass(inByteOrder('write', node, { isInOnePart: false }), [branches]);
@@ -117,36 +143,44 @@ class Planner {
   }
 
   /**
-   * Returns a pass that stores the rows of `node`, which are those of a join after some steps, and the
-   * branches that give these rows if the driver skips that pass.
+   * Returns the pass that shuffles a join and runs the steps after it, and the branches that give the same
+   * rows if the driver skips that pass.
    */
-  #adaptivePass(
-    node: Node,
-    join: JoinNode,
-    steps: readonly StepNode[],
-    { hasStandIn }: { readonly hasStandIn: boolean },
-  ): { pass: ShufflePass; broadcast: Branch[] } {
+  #planAdaptive(join: JoinNode, steps: readonly StepNode[]): AdaptivePlan {
     const left = this.#branchesFor(join, join.left);
     const other = this.#branchesFor(join, join.other);
-    const { trial, shuffled, broadcast: joined } = planAlternatives(join, { left, other });
+    const fixedShare = this.#fixedShares.get(join);
+    const isExact = fixedShare !== undefined;
+    const { trial, shuffled, broadcast } = planAlternatives(join, { left, other }, { isExact });
     const fused = steps.map((step) => this.#fuse(step));
-    const broadcast = joined.map((branch) => withSteps(branch, fused));
-    const standIn = hasStandIn
-      ? mapOnlyPass(broadcast.map((branch) => withSteps(branch, pruning(node))))
-      : null;
-    const pass = {
-      ...shufflePass(join, shuffled),
-      steps: [...fused, ...pruning(node)],
-      auxiliary: { trial, standIn },
+    const auxiliary = { trial, standIn: null, orderingStandIn: null, fixedShare };
+    return {
+      pass: { ...shufflePass(join, shuffled), steps: fused, auxiliary },
+      broadcast: broadcast.map((branch) => withSteps(branch, fused)),
     };
-    return { pass, broadcast };
+  }
+
+  /** Returns a pass that stores the rows of `node`, which are those of a join after some steps. */
+  #storingJoin(node: Node, join: JoinNode, steps: readonly StepNode[]): ShufflePass {
+    const { pass, broadcast } = this.#planAdaptive(join, steps);
+    const standIn = mapOnlyPass(broadcast.map((branch) => withSteps(branch, pruning(node))));
+    return { ...withPruning(pass, node), auxiliary: { ...pass.auxiliary, standIn } };
+  }
+
+  /** Returns a pass that writes the rows of a join after some steps, with no other shuffle if it can. */
+  #writingJoin(output: WriteNode, join: JoinNode, steps: readonly StepNode[]): ShufflePass {
+    const { pass, broadcast } = this.#planAdaptive(join, steps);
+    const standIn = { ...mapOnlyPass(broadcast), output };
+    const orderingStandIn = orderingPass(output, broadcast);
+    return { ...pass, output, auxiliary: { ...pass.auxiliary, standIn, orderingStandIn } };
   }
 
   /** Returns the branches for a join whose rows are stored only if it is a shuffle. */
   #branchesOfAdaptive(node: Node, join: JoinNode, steps: readonly StepNode[]): Branch[] {
     const known = this.#fused.get(node);
     if (known !== undefined) return known.map(repeated);
-    const { pass, broadcast } = this.#adaptivePass(node, join, steps, { hasStandIn: false });
+    const { pass: joining, broadcast } = this.#planAdaptive(join, steps);
+    const pass = withPruning(joining, node);
     this.#blockOf(node).push(pass);
     const branches = [
       branchReading(pass),
@@ -207,10 +241,8 @@ class Planner {
     const chain = this.#reduceChainOf(node);
     if (chain === null)
       return mapOnlyPass(this.#branches(node).map((branch) => withSteps(branch, pruning(node))));
-    if (isAdaptiveJoin(chain.shuffle))
-      return this.#adaptivePass(node, chain.shuffle, chain.steps, { hasStandIn: true }).pass;
-    const pass = this.#shufflePass(chain);
-    return { ...pass, steps: [...pass.steps, ...pruning(node)] };
+    if (isAdaptiveJoin(chain.shuffle)) return this.#storingJoin(node, chain.shuffle, chain.steps);
+    return withPruning(this.#shufflePass(chain), node);
   }
 
   /** Returns a pass that has the rows of a node in one part, in a fixed order. */
@@ -282,17 +314,26 @@ function asInputOf(shuffle: ShuffleNode, at: number, branch: Branch): Branch {
 
 /** Returns undefined if the driver can give the pass itself the right number of reduce tasks. */
 function finalShuffleFor(pass: Pass, output: WriteNode): FinalShuffle<Pass> | undefined {
-  const writing = (branches: readonly Branch[]): Pass => ({
-    ...shufflePass(inByteOrder('write', output.parent, { isInOnePart: false }), [branches]),
-    output,
-  });
-  if (pass.kind === 'map-only') return { store: null, write: writing(pass.branches) };
+  if (pass.kind === 'map-only') return { store: null, write: orderingPass(output, pass.branches) };
   // The size of its input says nothing about the number of its groups.
   const hasGroups =
     groupsByKey(pass.shuffle) &&
     !hasOneReduce(pass.shuffle) &&
     pass.shuffle.kind !== 'flatMapGroups';
-  return hasGroups ? { store: pass, write: writing([branchReading(pass)]) } : undefined;
+  return hasGroups
+    ? { store: pass, write: orderingPass(output, [branchReading(pass)]) }
+    : undefined;
+}
+
+/** Returns a pass that writes the rows of some branches in byte order, in any number of parts. */
+function orderingPass(output: WriteNode, branches: readonly Branch[]): ShufflePass {
+  const shuffle = inByteOrder('write', output.parent, { isInOnePart: false });
+  return { ...shufflePass(shuffle, [branches]), output };
+}
+
+/** Drops the unused parts of the rows of `node`, which a pass stores. */
+function withPruning(pass: ShufflePass, node: Node): ShufflePass {
+  return { ...pass, steps: [...pass.steps, ...pruning(node)] };
 }
 
 /** `purpose` is shown in place of a method. */

@@ -36,6 +36,8 @@ interface EngineOptions {
   readonly parallelism?: number;
   /** As in `Engine`. */
   readonly taskMemoryBytes?: number | undefined;
+  /** Hadoop may report none. [default: true] */
+  readonly hasCounters?: boolean;
   /** [default: false] */
   readonly optimize?: boolean;
 }
@@ -77,6 +79,8 @@ export async function runInMemory(
   options: EngineOptions & {
     readonly reduces?: number | undefined;
     readonly parts?: number | undefined;
+    /** As in `RunRequest`. */
+    readonly fixedTableBytes?: number | undefined;
   } = {},
 ) {
   const { splitBytes = null, memoryBytes = 100_000, parallelism = 1, taskMemoryBytes } = options;
@@ -161,9 +165,11 @@ export async function runInMemory(
       file: store(data),
       summary: { records, sha256: '' },
     }));
+    const counted = options.hasCounters === false ? [] : [...maps, ...reducers];
     return {
       parts,
-      counters: sumCounters([...maps, ...reducers].map(({ counters }) => counters)),
+      counters: sumCounters(counted.map(({ counters }) => counters)),
+      isPartial: options.hasCounters === false,
       discard: async () => parts.forEach(({ file }) => stored.delete(file.location)),
     };
   };
@@ -177,6 +183,7 @@ export async function runInMemory(
     inputs: { bound: new Map(), files: new Map(given), sideFiles: {} },
     reduces: options.reduces,
     parts: options.parts,
+    fixedTableBytes: options.fixedTableBytes,
     splitBytes,
     parameters: {},
     environment: { passed: { TZ: 'UTC' }, unpassed: [] },
@@ -203,5 +210,7 @@ export async function runInMemory(
     },
   });
   committed.sort(([a], [b]) => (a < b ? -1 : 1));
-  return { parts: Object.fromEntries(committed), mapOnly, tasks, summary, spilledRows };
+  /** The directories that a join writes at once. */
+  const joined = planned.flatMap(({ links }) => (links?.join ? (links.directory ?? []) : []));
+  return { parts: Object.fromEntries(committed), mapOnly, joined, tasks, summary, spilledRows };
 }

@@ -47,10 +47,13 @@ export class Pool {
   /**
    * Runs `count` tasks in order of their numbers, and returns their results in that order. It throws
    * the error of the first task that fails in that order, as a single worker would.
+   *
+   * @param slots - The most tasks that run at once.
    */
   async runAll<T>(
     count: number,
     run: (worker: TaskWorker, task: number) => Promise<T>,
+    slots: number = this.size,
   ): Promise<T[]> {
     const running: Promise<T>[] = [];
     let hasFailed = false;
@@ -61,7 +64,7 @@ export class Pool {
         await result;
       }
     };
-    for (let slot = 0; slot < Math.min(this.size, count); slot++) {
+    for (let slot = 0; slot < Math.min(slots, count); slot++) {
       work(slot).catch(() => void (hasFailed = true));
     }
     // A worker starts its next task before this loop resumes, so the array is always ahead of it.
