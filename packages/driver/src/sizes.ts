@@ -19,8 +19,10 @@ export interface SizeRequest {
   readonly parts?: number | undefined;
 }
 
-/** A dataset gets a part, or a reduce task, for each of these. */
-const PART_BYTES = 256 * 1024 * 1024;
+/** A pass of a dataset gets a reduce task for each of these. */
+const TASK_BYTES = 256 * 1024 * 1024;
+/** A small output gets smaller parts, up to this count, so that its pass uses several cores. */
+const SMALL_PARTS = { bytes: 64 * 1024 * 1024, countMax: 16 } as const;
 /** How much larger a compressed text file is when it has been read. */
 const COMPRESSION_RATIO = 4;
 /** The bytes of an encoded row, if only the number of rows or only their size is known. */
@@ -50,7 +52,12 @@ export function reducesFor(
 }
 
 function tasksFor(bytes: number): number {
-  return Math.max(1, Math.ceil(bytes / PART_BYTES));
+  return Math.max(1, Math.ceil(bytes / TASK_BYTES));
+}
+
+function partsFor(bytes: number): number {
+  const smallParts = Math.min(Math.ceil(bytes / SMALL_PARTS.bytes), SMALL_PARTS.countMax);
+  return Math.max(smallParts, tasksFor(bytes));
 }
 
 /** Decompression makes rows larger. If the pass combines them, the two effects are assumed to cancel out. */
@@ -94,7 +101,7 @@ export class OutputSizer {
   /** Returns the number of parts of an output, given its pass or the sample for that. */
   partsOf(outline: PassOutline): number {
     const { parts, reduces } = this.#request;
-    return parts ?? reduces ?? tasksFor(this.#estimate(outline).bytes);
+    return parts ?? reduces ?? partsFor(this.#estimate(outline).bytes);
   }
 
   /** Whether an output gets the right number of parts only from one more shuffle. */

@@ -12,7 +12,7 @@ export interface TestOptions<Progress> {
   readonly input?: Input | undefined;
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
-  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB that a pass reads] */
+  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB that a pass reads, and more for a small output] */
   readonly reduces?: number | undefined;
   /** The values for `context.parameter()`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;

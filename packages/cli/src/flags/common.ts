@@ -93,14 +93,14 @@ export const jobFlags = {
     max: MAX_PARTS,
     helpValue: 'R',
     summary:
-      'Number of reduce tasks in each pass, and so of parts, unless the job sets its own [default: 1, or for a dataset one per 256 MiB that the pass reads]',
+      'Number of reduce tasks in each pass, and so of parts, unless the job sets its own [default: 1, or for a dataset one per 256 MiB that the pass reads, and more for a small output]',
   }),
   parts: integerFlag({
     min: 1,
     max: MAX_PARTS,
     helpValue: 'N',
     summary:
-      "Number of parts of a dataset's output, whatever its other passes have [default: about one per 256 MiB of rows]",
+      "Number of parts of a dataset's output, whatever its other passes have [default: about one per 64 MiB of rows up to 16, or one per 256 MiB if that is more]",
   }),
   'split-bytes': sizeFlag({
     summary:

@@ -129,7 +129,7 @@ describe.each([
     table: TERABYTE,
     tasks: {
       aggregate: ['8192/4096', '1/1'],
-      join: ['16384/32768', '32768/32768'],
+      join: ['16384/32768'],
       sort: ['8192/1', '8192/16384'],
     },
     parts: { aggregate: 1, join: 32_768, sort: 16_384 },
@@ -137,8 +137,8 @@ describe.each([
   {
     title: '200,000 files of 16 KiB',
     table: SMALL_FILES,
-    tasks: { aggregate: ['1575/13'], join: ['3150/98', '98/98'], sort: ['1575/1', '1575/49'] },
-    parts: { aggregate: 13, join: 98, sort: 49 },
+    tasks: { aggregate: ['1575/16'], join: ['3150/98'], sort: ['1575/1', '1575/49'] },
+    parts: { aggregate: 16, join: 98, sort: 49 },
   },
 ])('$title', ({ table, tasks, parts }) => {
   test.each([

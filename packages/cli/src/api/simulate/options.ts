@@ -30,7 +30,7 @@ export interface SimulateOptions extends TestOptions<SimulateProgress> {
   readonly schedules?: number | undefined;
   /** The size of an input split in bytes. [default: 128 MiB, or for a dataset enough splits for the replicas] */
   readonly splitBytes?: number | undefined;
-  /** The number of parts of each output of a dataset. Other passes keep their size. [default: about one per 256 MiB of rows] */
+  /** The number of parts of each output of a dataset. Other passes keep their size. [default: about one per 64 MiB of rows up to 16, or one per 256 MiB if that is more] */
   readonly parts?: number | undefined;
   /** Runs only the job with this index in a pipeline, with `input` as its input, and tests no properties. [default: all] */
   readonly pass?: number | undefined;
