@@ -172,6 +172,19 @@ test('the local engine writes a small join without a shuffle, in the order of it
   expect(lines.slice(0, 5).sort()).toEqual(cities.map((city) => `ann,0,${city}`).sort());
 });
 
+test('the local engine keeps odd values through every kind of shuffle', () => {
+  const text = Object.values(local.get('values.mjs')?.files ?? {}).join('');
+  expect(text.split('\n')).toHaveLength(5 + 5 * 6 + 1);
+  for (const shown of [
+    String.raw`value: [ '\x00\t\n\r\x0E\x10\x11\\N' ], total: decimal('0')`,
+    String.raw`price: decimal('0.33'), 'zoe\n': 'lone \ud800', total: decimal('1.98')`,
+    `decimal('1${'0'.repeat(40)}.5')`,
+    '-1180591620717411303424n',
+    'value: [ -0 ]',
+  ])
+    expect(text).toContain(shown);
+});
+
 // The simulator rejects a job that depends on its attempt, so crashes end the attempts there.
 test.each(ALL)('%s in the simulator', async (plan) => {
   const faults = ['--param=throws=no', '--fail-rate=0.5', '--schedules=20', '--seed=plans'];
@@ -204,6 +217,7 @@ describe.each([
   ['joins.mjs', 'http', false, 'every pass'],
   ['joins.mjs', 'http', false, 'the first pass'],
   ['small-join.mjs', 'http', false, 'every pass'],
+  ['values.mjs', 'http', false, 'every pass'],
   ['parquet.mjs', 'http', false, 'every pass'],
   ['types.mjs', 'http', false, 'every pass'],
   ['empty.mjs', 'http', false, 'every pass'],

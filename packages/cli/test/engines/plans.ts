@@ -118,6 +118,22 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
   .map(([{ user, amount }, { city }]) => ({ user, amount, city }))
   .write(csv({ columns: ['user', 'amount', 'city'] }));`,
 
+  // Odd values and varying shapes cross every kind of shuffle. `inspect` shows their types.
+  'values.mjs': `import { inspect } from 'node:util';
+import { decimal, jsonLines, lines, read } from 'lisping';
+const ODD = ['\\0\\t\\n\\r\\x0e\\x10\\x11\\\\N', 'lone \\ud800', '\\ufeffé𝒳', decimal('-0.10'), decimal('1e40').plus('0.5'), -(2n ** 70n), -0, NaN, Uint8Array.of(9, 10, 255), new Date(-1)];
+const rows = read('users', jsonLines()).flatMap(({ id }) =>
+  ODD.map((value, n) => ({ key: '\\t' + n + '\\x10', price: decimal(n).dividedBy(3, 2), [n % 2 ? id + '\\n' : 'value']: n % 3 ? value : [value] })));
+read('orders', lines());
+read('refunds', lines());
+export default ({ parameter }) => parameter('throws', 'yes') && rows
+  .groupBy('key').flatMapGroups((key, group) => group)
+  .distinct()
+  .join(rows.groupBy('key').aggregate((a) => ({ total: a.sum('price') })), 'key', 'key')
+  .sortBy(([row]) => row.price)
+  .map(([row, { total }]) => inspect({ ...row, total }, { compact: true, breakLength: Infinity }))
+  .write(lines());`,
+
   'parquet.mjs': `import { parquet, read } from 'lisping';
 const schema = { id: 'int', half: 'int', name: 'string' };
 export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema })).write(parquet({ schema }), { partitionBy: ['half'] });`,
