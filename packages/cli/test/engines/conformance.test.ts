@@ -137,9 +137,9 @@ test('the local engine gives the right answers', async () => {
     _SUCCESS: '',
     [part('bern', 0)]: 'user,total\n,104\n',
     [part('bern', 1)]: 'user,total\ncy,100\n',
-    [part('lima', 0)]: 'user,total\ntom,102\n',
-    [part('oslo', 0)]: 'user,total\npam,101\n',
-    [part('rome', 0)]: 'user,total\nzoe,103\n',
+    [part('lima', 1)]: 'user,total\ntom,102\n',
+    [part('oslo', 1)]: 'user,total\npam,101\n',
+    [part('rome', 1)]: 'user,total\nzoe,103\n',
   });
 });
 

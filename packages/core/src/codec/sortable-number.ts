@@ -10,7 +10,7 @@ import type { BuiltInCodec } from './codec.ts';
 const SIGN = 0x8000_0000;
 const bits = new DataView(new ArrayBuffer(8));
 
-export function encodeSortable(value: unknown): string {
+function encodeSortable(value: unknown): string {
   if (typeof value !== 'number' || Number.isNaN(value)) {
     throw new InvalidValueError(
       `expected a number, got ${describeValue(value)}`,

@@ -3,7 +3,7 @@
 //
 //   !  null      #  boolean      $  number, bigint or Decimal      &  Date      '  string      (  array
 //
-// A number is the hexadecimal digits of `encodeSortable`, without trailing zeros. Equal values have one encoding,
+// A number is the hexadecimal digits of `sortableNumber()`, without trailing zeros. Equal values have one encoding,
 // so 1n and decimal('1.0') are encoded as 1. A value that no double holds is the next smaller double, and
 // then its own exponent and digits. `numericTypesOf` has what this leaves out.
 //

@@ -123,7 +123,7 @@ function writeSortable(out: ByteWriter, value: number, stepsDown: 0 | 1): void {
   out.length += NUMBER_DIGITS;
 }
 
-/** Stores the digits of `encodeSortable` for `value`, or for the next smaller double. */
+/** Stores the digits of `sortableNumber()` for `value`, or for the next smaller double. */
 function putSortable(view: DataView, at: number, value: number, stepsDown: 0 | 1): void {
   bits.setFloat64(0, value + 0); // -0 equals 0
   const sign = bits.getInt32(0) >> 31;

@@ -3,6 +3,7 @@ import {
   appendEncoded,
   ByteWriter,
   hashBytes,
+  KEY_TAGS,
   SLICED_LENGTH_MIN,
   writeKey,
   type Encoded,
@@ -15,6 +16,9 @@ export const SEPARATOR_BYTE: number = SEPARATOR.charCodeAt(0);
 
 /** About the memory that a string in a list takes beyond its characters, with the copies made as the list grows. */
 const STRING_BYTES = 80;
+
+/** Finds the strings that may have a lone surrogate, which no key may have. */
+export const SURROGATE: RegExp = /[\ud800-\udfff]/;
 
 /** Encodes one key at a time, into a buffer that it reuses. */
 export class KeyBuffer {
@@ -31,6 +35,13 @@ export class KeyBuffer {
     if (prefix !== '') out.writeAscii(prefix);
     writeKey(out, key, NATIVE_TEXT.encode);
     return out;
+  }
+
+  /** Returns a string that only equal keys share, and that may be kept. It does not sort like the key. */
+  identify(key: unknown): string {
+    // Every encoded key starts with a tag, so most strings can stand for themselves.
+    const isDistinct = typeof key === 'string' && key.charCodeAt(0) > KEY_TAGS.array;
+    return isDistinct && !SURROGATE.test(key) ? detached(key) : textOf(this.encode(key));
   }
 }
 
