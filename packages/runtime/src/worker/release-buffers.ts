@@ -1,18 +1,39 @@
-// Frees the buffers of a finished task. V8 would collect them only after the next task has filled
-// its own, which doubles the memory of a run.
+// Collects garbage earlier than V8 would, so that a run stays near its memory budget.
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 /** Below this, a collection costs more time than the memory is worth. */
 const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
 
+const LIVE_GROWTH = 1.25;
+
 let gc = globalThis.gc;
 
-/** Runs a full collection if this thread holds a significant part of a task's memory budget. */
+/**
+ * Frees the buffers of a finished task, if they are a significant part of its budget. V8 would collect them
+ * only after the next task has filled its own, which doubles the memory of a run.
+ */
 export function releaseBuffers(memoryBytes: number): void {
+  if (usedBytes() >= Math.max(GARBAGE_BYTES_MIN, memoryBytes / 4)) collectGarbage();
+}
+
+/**
+ * Returns a function that a task calls now and then, to collect garbage once the thread exceeds the task's
+ * budget. V8 would let the heap grow to four times the live objects.
+ */
+export function createGarbageLimiter(memoryBytes: number): () => void {
+  let limit = Math.max(memoryBytes, 2 * GARBAGE_BYTES_MIN);
+  return () => {
+    if (usedBytes() <= limit) return;
+    collectGarbage();
+    // If live objects fill the budget, collecting again soon would only cost time.
+    limit = Math.max(memoryBytes, usedBytes() * LIVE_GROWTH + GARBAGE_BYTES_MIN);
+  };
+}
+
+function usedBytes(): number {
   const { external_memory: buffers, used_heap_size: heap } = getHeapStatistics();
-  if (buffers + heap < Math.max(GARBAGE_BYTES_MIN, memoryBytes / 4)) return;
-  collectGarbage();
+  return buffers + heap;
 }
 
 /** Runs a full collection, even if Node was started without `--expose-gc`. */
