@@ -60,6 +60,11 @@ test.each([
   expect(await passesOf(joined, { a: left, b: other })).toEqual(expected);
 });
 
+test('a large CSV file that only a scan can split keeps the ordering shuffle', async () => {
+  const passes = await passesOf(a.join(b, 'k', 'k'), { a: MANY, b: FEW }, { splitBytes: 100 });
+  expect(passes).toEqual(['collected', 'shuffle']);
+});
+
 test('a broadcast gives the bytes of `broadcast: true`', async () => {
   const run = (options: { broadcast?: boolean }) =>
     runInMemory(a.join(b, 'k', 'k', options), { a: MANY, b: FEW }, LIMIT);

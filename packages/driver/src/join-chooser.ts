@@ -2,6 +2,7 @@
 // measured, so an estimate that is wrong costs only time. If a later shuffle hides the choice, the limit is
 // the memory of this host. If the output shows the choice, the limit and all figures are the same on every host.
 import {
+  BLOCK_BYTES_DEFAULT,
   STOPPED_TASKS,
   type AdaptiveJoin,
   type InputOutline,
@@ -69,7 +70,7 @@ interface Fit {
   readonly table: Stored;
 }
 
-/** With `ended`, the engine has ended the run. */
+/** `too large` stands for any reason to shuffle. With `ended`, the engine has ended the run. */
 type Outcome = Fit | 'too large' | 'ended';
 
 export interface ChooserOptions {
@@ -95,7 +96,7 @@ export class JoinChooser {
   readonly #abandoned = new Map<string, number>();
   /** The joins that have a table within the fixed limit, which every host then loads. */
   readonly #fixedJoins = new Set<number>();
-  /** The `#fixedBytesOf` both sides, for each join whose rows only some hosts store. */
+  /** For each join whose rows only some hosts store: the bytes of its input, which stand for those of its rows. */
   readonly #unstoredBytes = new Map<number, number>();
 
   constructor(cursor: PassCursor, request: PlanRequest, options: ChooserOptions) {
@@ -131,12 +132,21 @@ export class JoinChooser {
     return { name, pass: index, strategy, loaded };
   }
 
-  /** Whether the map tasks of a pass give the same rows in the same order on every host. */
+  /** Returns whether the map tasks of a pass divide and order their rows alike on every host. */
   hasFixedOrder({ inputs }: PassOutline): boolean {
-    const isFixed = ({ origin, alternative }: InputOutline): boolean =>
-      origin?.pass === undefined &&
-      (alternative?.choices ?? []).every(({ join }) => this.#fixedJoins.has(join));
+    const isFixed = (input: InputOutline): boolean =>
+      input.origin?.pass === undefined &&
+      (input.alternative?.choices ?? []).every(({ join }) => this.#fixedJoins.has(join)) &&
+      !this.#needsScanToSplit(input);
     return inputs.filter((input) => this.#cursor.isActive(input)).every(isFixed);
+  }
+
+  /** Only some hosts can split a large CSV file whose fields may hold line breaks. Otherwise one task would read it all. */
+  #needsScanToSplit(input: InputOutline): boolean {
+    if (input.splitting !== 'scan') return false;
+    const splitBytes = this.#request.splitBytes ?? BLOCK_BYTES_DEFAULT;
+    const files = filesOf(input, this.#cursor, this.#request.inputs);
+    return files.some(({ size }) => size > splitBytes);
   }
 
   /** Returns the most memory that a map task of a pass needs for the chosen tables. */

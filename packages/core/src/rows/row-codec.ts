@@ -9,7 +9,7 @@ import { RowWriter, type RowWriterOptions } from './row-writer.ts';
 import { ShapeCodec } from './shapes.ts';
 
 /**
- * Encodes and decodes rows. The names in `columns` take almost no space. The bytes of a row depend on that
+ * Encodes and decodes rows. The distinct names in `columns` take almost no space. The bytes of a row depend on that
  * list, so all tasks of a program must have the same one.
  *
  * @example

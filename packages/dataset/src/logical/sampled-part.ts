@@ -3,6 +3,7 @@
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Node, ReadNode } from './nodes.ts';
 
+/** A table's identifying columns usually come first. Rows that also tie in these stay in one part. */
 const LEADING_COLUMNS = 4;
 
 /** Returns the part of the rows of `node` that their sample keeps. It is the same with and without the analyzer. */

@@ -48,6 +48,7 @@ function createCanonicalWriter(codec: RowCodec): (out: ByteWriter, row: unknown)
     if (!isObject(row)) {
       const value = canonical(row);
       writer.write(out, value);
+      // A canonical scalar has no columns to order, so it has the first rank.
       return Object.is(value, row) ? 0 : codec.toText(row);
     }
     const { names, sorted } = layoutOf(row);
