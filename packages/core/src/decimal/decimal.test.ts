@@ -113,6 +113,10 @@ test('equal Decimals have one encoding in a row', () => {
   );
 });
 
+test('a structured clone fails rather than lose the class', () => {
+  expect(() => structuredClone({ price: decimal('1.5') })).toThrow('could not be cloned');
+});
+
 test('messages show the value', () => {
   expect(describeValue(decimal('1.10'))).toBe('the Decimal 1.1');
   expect(inspect([decimal('1.10')])).toBe("[ decimal('1.1') ]");
