@@ -217,7 +217,7 @@ describe.each([
   ['joins.mjs', 'http', false, 'every pass'],
   ['joins.mjs', 'http', false, 'the first pass'],
   ['small-join.mjs', 'http', false, 'every pass'],
-  ['values.mjs', 'http', false, 'every pass'],
+  ['values.mjs', 'http', false, 'the first pass'],
   ['parquet.mjs', 'http', false, 'every pass'],
   ['types.mjs', 'http', false, 'every pass'],
   ['empty.mjs', 'http', false, 'every pass'],
