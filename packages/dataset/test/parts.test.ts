@@ -36,7 +36,7 @@ describe('a sort into 8 parts', () => {
       e: 'int',
       kind: 'int',
     } as const;
-    const program = read('t', csv({ schema }))
+    const program = read('t', csv({ schema, header: false }))
       .filter(({ e }) => e > 0)
       .sortBy('kind');
     const inputs = { t: linesOf(4000, (at) => `${at},0,0,0,${at},1,${at % 2}`) };
