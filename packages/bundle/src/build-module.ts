@@ -95,6 +95,7 @@ async function runEsbuild(
         nativeLoaderPlugin(),
         encodingTablesPlugin(),
         librariesPlugin(),
+        tableFitPlugin(),
         ...resolvers,
         ...(localJobFile === undefined ? [] : [importMetaPlugin()]),
       ],
@@ -131,6 +132,19 @@ function encodingTablesPlugin(): Plugin {
           ? { contents: readFileSync(path, 'utf8').replace('module.exports =', 'export default') }
           : undefined,
       );
+    },
+  };
+}
+
+/**
+ * Leaves out the code that compares a load with its table, which no task runs. It is imported dynamically, so
+ * esbuild would wrap every module that it uses, and name each wrapper by its relative path.
+ */
+function tableFitPlugin(): Plugin {
+  return {
+    name: 'table-fit',
+    setup(build) {
+      build.onResolve({ filter: /^@lisping\/formats\/fit$/ }, () => ({ external: true }));
     },
   };
 }
