@@ -1,4 +1,5 @@
 // Decodes rows in place, from the encoding of row-format.ts. No value of a row refers to its block.
+import { SLICED_LENGTH_MIN } from '../bytes/detach.ts';
 import { decodeUtf8, type Decoder } from '../bytes/utf8-decode.ts';
 import type { Block } from '../codec/codec.ts';
 import { fromUnscaled, type Decimal } from '../decimal/decimal.ts';
@@ -31,8 +32,6 @@ import { dateAt } from './row.ts';
 import { corruptRowError, ShapeCache, type ShapeCodec } from './shapes.ts';
 import { endOfPlain, unescapeString } from './strings.ts';
 
-/** V8 copies a shorter substring. A longer one is a slice, which keeps all of its parent alive. */
-export const SLICED_LENGTH_MIN = 13;
 /** How much of a block is converted to text at once, for short strings. */
 const TEXT_BYTES = 16 * 1024;
 /** `push` leaves room for 17 items, so a shorter array is worth copying. */

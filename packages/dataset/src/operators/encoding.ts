@@ -2,9 +2,9 @@
 import {
   appendEncoded,
   ByteWriter,
+  detach,
   hashBytes,
   KEY_TAGS,
-  SLICED_LENGTH_MIN,
   writeKey,
   type Encoded,
 } from '@lisping/core';
@@ -41,7 +41,7 @@ export class KeyBuffer {
   identify(key: unknown): string {
     // Every encoded key starts with a tag, so most strings can stand for themselves.
     const isDistinct = typeof key === 'string' && key.charCodeAt(0) > KEY_TAGS.array;
-    return isDistinct && !SURROGATE.test(key) ? detached(key) : textOf(this.encode(key));
+    return isDistinct && !SURROGATE.test(key) ? detach(key) : textOf(this.encode(key));
   }
 }
 
@@ -70,11 +70,6 @@ export function compareUtf8(a: string, b: string): number {
   let at = 0;
   while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;
   return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
-}
-
-/** Copies a string into one flat piece. A slice of a line would keep its whole chunk of input alive. */
-export function detached(text: string): string {
-  return text.length < SLICED_LENGTH_MIN ? text : String(JSON.parse(JSON.stringify(text)));
 }
 
 /** Estimates the memory of a string that an accumulator keeps. */

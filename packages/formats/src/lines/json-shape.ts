@@ -1,8 +1,8 @@
 // The fast path of JSON Lines. Most files repeat one shape, and a regular expression with a compiled
 // object literal reads it faster than JSON.parse, which interns every key and every short string.
 // The expression matches only lines for which both give the same value.
+import { detach } from '@lisping/core';
 import { compile, escapeAll, objectLiteral } from '../compile.ts';
-import { detach } from './detach.ts';
 
 const STRING = String.raw`"([^"\\\0-\x1f]*)"`; // without escapes
 const NUMBER = String.raw`-?(?:0|[1-9]\d{0,14})(?:\.\d+)?`; // finite, and safe if an integer

@@ -1,15 +1,15 @@
 // Copies and measures the values that a fold retains. Copying matters for two reasons. A fold may
 // mutate a value that the job emits again. And V8 keeps the parent of a sliced string alive, so one
 // word could pin a whole chunk of input.
+import { detach } from '../../bytes/detach.ts';
 import { classOf } from '../../codec/json-check.ts';
 import { dateAt, isDate } from '../../rows/row.ts';
 
-const SLICED_MIN = 13; // V8 copies shorter substrings instead of slicing
 const DEPTH_MAX = 8; // deeper values are shared, which also stops cycles
 
 /** Deep-copies strings, Dates, arrays, typed arrays, sets, map values and plain objects. */
 export function cloneValue(value: unknown, depth = 0): unknown {
-  if (typeof value === 'string') return value.length < SLICED_MIN ? value : ` ${value}`.slice(1);
+  if (typeof value === 'string') return detach(value);
   if (typeof value !== 'object' || value === null || depth === DEPTH_MAX) return value;
   if (Array.isArray(value)) return isMatch(value) ? value : cloneArray(value, depth);
   // Buffer#slice would not copy
