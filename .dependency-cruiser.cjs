@@ -20,7 +20,7 @@ const driver = built('driver');
 const formats =
   '^packages/formats/dist/(index|compression/decompress|fit/index|preview/(file-start|first-records|preview)|schema/partitions)\\.';
 const bundle =
-  '^packages/bundle/dist/(index|analysis/index|current-record|environment|host|intercept|load/index|load-analyzer|load-passes|pending-work|source-map)\\.';
+  '^packages/bundle/dist/(index|analysis/index|current-record|environment|host|intercept|load/index|load-analyzer|compile-export|pending-work|source-map)\\.';
 /** What `sim` and `check` both use to control a job's code. */
 const instruments = '^packages/bundle/dist/(clock|default-locale|random|watchdog)\\.';
 const builtin =

@@ -7,7 +7,7 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import { outlineOf } from '@lisping/core';
+import { asOnlyPass, outlinePass } from '@lisping/core';
 import { bundleForHadoop, planStreaming, PROGRAM_NAME, buildProgram } from '@lisping/hadoop-bridge';
 import { bytes, job, sum } from 'lisping/job';
 import { median } from './median.ts';
@@ -110,7 +110,7 @@ async function child(name: string, source: string): Promise<string> {
   writeFileSync(file, source);
   const { code } = await bundleForHadoop({ file, jobApi });
   const shape = job({ input: bytes(), key: bytes(), map() {}, combine: sum, reduce() {} });
-  const { settings } = planStreaming({ outline: outlineOf(shape, 0), reduces: 4 });
+  const { settings } = planStreaming({ outline: outlinePass(asOnlyPass(shape)), reduces: 4 });
   writeFileSync(join(directory, PROGRAM_NAME), buildProgram(code, settings));
   return `cd ${directory} && ${process.execPath} ${PROGRAM_NAME} map 2>/dev/null`;
 }

@@ -1,6 +1,12 @@
 // Loads the analyzer of the user's functions where a run is planned. It must not ship with a job.
-import { isJob, isPipeline, notAJobError, type AnyJob, type FunctionAnalyzer } from '@lisping/core';
-import { loadPasses } from './load-passes.ts';
+import {
+  isJob,
+  isPipeline,
+  notAJobError,
+  type CompiledProgram,
+  type FunctionAnalyzer,
+} from '@lisping/core';
+import { compileExport } from './compile-export.ts';
 
 /** What determines the passes of a program, apart from its code. */
 export interface PlanningOptions {
@@ -19,16 +25,16 @@ export async function loadAnalyzer(
 }
 
 /**
- * Like `loadPasses`, for a program that runs on the thread that plans it.
+ * Like `compileExport`, for a program that runs on the thread that plans it.
  *
  * @throws `LISPING_E_JOB_SHAPE` for a function that returns no dataset.
  */
-export async function loadOptimizedPasses(
+export async function compileInThread(
   program: unknown,
   options: PlanningOptions,
-): Promise<readonly AnyJob[]> {
+): Promise<CompiledProgram> {
   const analyzer = await loadAnalyzer(program, options);
-  const passes = loadPasses(program, options.parameters, { analyzer });
-  if (passes !== null) return passes;
+  const compiled = compileExport(program, options.parameters, { analyzer });
+  if (compiled !== null) return compiled;
   throw notAJobError('The function did not return a dataset');
 }

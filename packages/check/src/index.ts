@@ -1,7 +1,7 @@
 // The public API of @lisping/check.
 export { SIM_ROW_LIMIT } from './budget.ts';
 export { checkInWorker } from './check-in-worker.ts';
-export { checkJobs } from './check-jobs.ts';
+export { checkProgram } from './check-program.ts';
 export type {
   CheckProgress,
   CheckResult,

@@ -1,6 +1,6 @@
 // What a check is asked to do, and what it has to work with.
 import type { Watchers } from '@lisping/bundle/host';
-import type { AnyJob, Warning } from '@lisping/core';
+import type { CompiledProgram, Warning } from '@lisping/core';
 import type {
   InputArgument,
   LocalCopies,
@@ -50,7 +50,8 @@ export interface CheckHost extends Pick<SubjectOptions, 'locate' | 'progress' | 
 
 /** A program with its resolved inputs. */
 export interface Check extends CheckHost {
-  readonly jobs: readonly AnyJob[];
+  readonly compiled: CompiledProgram;
+  /** `compiled`, as the driver sees it. */
   readonly program: Program;
   readonly settings: CheckSettings;
   /** For the driver. Its inputs can all be opened on this thread. */

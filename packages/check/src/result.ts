@@ -1,5 +1,12 @@
 // The result of checking a job. It is plain data, because it crosses threads and is the `--json`.
-import type { ErrorCode, ErrorReport, PassRef, SourceRef, Warning } from '@lisping/core';
+import type {
+  ErrorCode,
+  ErrorReport,
+  PassRef,
+  ProgramKind,
+  SourceRef,
+  Warning,
+} from '@lisping/core';
 
 /** A property that a correct job has. */
 export type PropertyName =
@@ -118,8 +125,8 @@ export interface CheckedFunction {
 export interface CheckResult {
   /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, the name of its file. */
   readonly job: string;
-  /** Present if the passes take and give rows, as those of a dataset do, and not pairs. */
-  readonly hasRows?: true;
+  /** The passes of a `dataset` take and give rows, and those of a `job` pairs. Absent if a type error has prevented loading. */
+  readonly kind?: ProgramKind;
   /** Pass it as `seed` to repeat the check. */
   readonly seed: string;
   /**

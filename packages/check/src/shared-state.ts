@@ -1,10 +1,10 @@
 // The warning for a job file that cannot be evaluated again for each task.
-import { createWarning, type AnyJob, type Warning } from '@lisping/core';
+import { createWarning, type CompiledProgram, type Warning } from '@lisping/core';
 import { keepsTaskState } from './harness.ts';
 
 /** Returns no warning unless one of the file's jobs keeps state for the duration of a task. */
-export function sharedStateWarnings(path: string, jobs: readonly AnyJob[]): Warning[] {
-  if (!jobs.some(keepsTaskState)) return [];
+export function sharedStateWarnings(path: string, { passes }: CompiledProgram): Warning[] {
+  if (!passes.some(keepsTaskState)) return [];
   const message = `${path} or one of its imports uses top-level await, so simulated tasks share module-level variables. In a real run, each task has its own`;
   return [createWarning('LISPING_W_SHARED_STATE', message)];
 }

@@ -1,23 +1,32 @@
 // Tests that a verdict says no more, and no less, than the check has found.
 // @module-tag long
-import { job, pipeline, sortableInt, sum, type AnyJob, type Emit } from '@lisping/core';
+import {
+  compileJobs,
+  job,
+  pipeline,
+  sortableInt,
+  sum,
+  type AnyJob,
+  type Emit,
+  type Pipeline,
+} from '@lisping/core';
 import { keyValue } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
-import { checkJobs } from './check-jobs.ts';
+import { checkProgram } from './check-program.ts';
 
 const range = (count: number): string[] => Array.from({ length: count }, (_, i) => String(i + 1));
 
 /** Checks the jobs on one file for each list of lines. */
-function check(jobs: readonly AnyJob[], ...files: string[][]) {
+function check(program: AnyJob | Pipeline, ...files: string[][]) {
   const inputs = files.map((lines, i) => ({
     path: `in${i}`,
     bytes: Buffer.from(lines.join('\n')),
   }));
-  return checkJobs(jobs, { inputs, seed: 'a' });
+  return checkProgram(compileJobs(program), { inputs, seed: 'a' });
 }
 
-async function problemsOf(jobs: readonly AnyJob[], ...files: string[][]): Promise<string[]> {
-  const { properties } = await check(jobs, ...files);
+async function problemsOf(program: AnyJob | Pipeline, ...files: string[][]): Promise<string[]> {
+  const { properties } = await check(program, ...files);
   return properties
     .filter(({ status }) => status === 'failed' || status === 'warning')
     .map(({ name, status }) => `${name} ${status}`);
@@ -30,7 +39,7 @@ describe('an error on a sample', () => {
     map: (_line: string, emit: Emit<string, number>) => emit('lines', 1),
     reduce: (key, ones, emit) => emit(key, sum(ones)),
   });
-  const expecting = (lines: number): readonly AnyJob[] =>
+  const expecting = (lines: number): AnyJob | Pipeline =>
     pipeline([
       total,
       job({
@@ -40,7 +49,7 @@ describe('an error on a sample', () => {
           emit(key);
         },
       }),
-    ]).jobs;
+    ]);
 
   test.each([
     ['passed', 3, 60, undefined],
@@ -61,13 +70,13 @@ describe('an error on a sample', () => {
         emit(key);
       },
     });
-    expect((await check([strict], megabytes(3))).verdict).toBe('passed');
+    expect((await check(strict, megabytes(3))).verdict).toBe('passed');
   });
 });
 
 test('names each pass that received no rows', async () => {
   const copy = job({ input: keyValue(), map: ([key], emit) => emit(key) });
-  const { warnings } = await check(pipeline([job({ map: () => {} }), copy, copy]).jobs, ['a']);
+  const { warnings } = await check(pipeline([job({ map: () => {} }), copy, copy]), ['a']);
   const untested = warnings.filter(({ code }) => code === 'LISPING_W_UNTESTED_PASS');
   expect(untested.map(({ message }) => message.slice(0, 6))).toEqual(['Pass 2', 'Pass 3']);
 });
@@ -102,14 +111,14 @@ describe('several numbers of reduces', () => {
   const merge = { ...topThree(1), input: keyValue() };
   merge.map = (pair, emit) => emit(-Number(Object(pair)[0]), 1);
 
-  test.each<[string, readonly AnyJob[], string[]]>([
-    ['a top three', [topThree()], ['partition warning']],
-    ['a total that reaches only one task', [shares], ['partition warning']],
-    ['a top three that is copied', pipeline([topThree(), copy]).jobs, ['partition warning']],
-    ['a top three with one reduce', [topThree(1)], []],
-    ['a top three that is merged', pipeline([topThree(), merge]).jobs, []],
-  ])('%s', async (_, jobs, expected) => {
-    expect(await problemsOf(jobs, range(30))).toEqual(expected);
+  test.each<[string, AnyJob | Pipeline, string[]]>([
+    ['a top three', topThree(), ['partition warning']],
+    ['a total that reaches only one task', shares, ['partition warning']],
+    ['a top three that is copied', pipeline([topThree(), copy]), ['partition warning']],
+    ['a top three with one reduce', topThree(1), []],
+    ['a top three that is merged', pipeline([topThree(), merge]), []],
+  ])('%s', async (_, program, expected) => {
+    expect(await problemsOf(program, range(30))).toEqual(expected);
   });
 });
 
@@ -151,7 +160,7 @@ describe('module state that no single task shows', () => {
     ['a job with a setup function', lookup({ mapSetup() {} }), [['1=a'], ['1']], []],
     ['a cache', cached, [['1', '2'], ['1']], []],
   ])('%s', async (_, create, files, expected) => {
-    expect(await problemsOf([jobFile(create)], ...files)).toEqual(expected);
+    expect(await problemsOf(jobFile(create), ...files)).toEqual(expected);
   });
 });
 
@@ -171,15 +180,15 @@ describe('keys that reduce spells alike', () => {
   });
   const warning = ['key-equality warning'];
 
-  test.each<[string, readonly AnyJob[], string[]]>([
-    ['case', [lower], warning],
-    ['whitespace', [counting((word, n) => [word.trim(), n])], warning],
-    ['case, in a row', [counting((word, n) => [{ word: word.toUpperCase(), n }])], warning],
-    ['unchanged keys', [counting((word, n) => [word, n])], []],
-    ['an index of spellings', [counting((word) => [word.toLowerCase(), word])], []],
-    ['keys that the next job adds up', pipeline([lower, addUp]).jobs, []],
-  ])('%s', async (_, jobs, expected) => {
-    expect(await problemsOf(jobs, ['The,cat', 'the,cat '])).toEqual(expected);
+  test.each<[string, AnyJob | Pipeline, string[]]>([
+    ['case', lower, warning],
+    ['whitespace', counting((word, n) => [word.trim(), n]), warning],
+    ['case, in a row', counting((word, n) => [{ word: word.toUpperCase(), n }]), warning],
+    ['unchanged keys', counting((word, n) => [word, n]), []],
+    ['an index of spellings', counting((word) => [word.toLowerCase(), word]), []],
+    ['keys that the next job adds up', pipeline([lower, addUp]), []],
+  ])('%s', async (_, program, expected) => {
+    expect(await problemsOf(program, ['The,cat', 'the,cat '])).toEqual(expected);
   });
 });
 
@@ -196,7 +205,7 @@ describe('an input that cannot be shrunk', () => {
     });
   const rejecting = (first: string): string => (Number(first) < 390 ? 'ok' : expect.unreachable());
   const counterexampleOf = async (subject: AnyJob) =>
-    (await check([subject], lines)).properties.find(({ status }) => status === 'failed')
+    (await check(subject, lines)).properties.find(({ status }) => status === 'failed')
       ?.counterexample;
 
   test.each([

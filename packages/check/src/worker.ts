@@ -3,7 +3,7 @@ import { loadJob } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { watchForAsyncWork, workerMain } from '@lisping/runtime';
 import type { CheckRequest } from './check-in-worker.ts';
-import { checkJobs } from './check-jobs.ts';
+import { checkProgram } from './check-program.ts';
 import { interceptSideEffects } from './instrument/side-effects.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
 import { sharedStateWarnings } from './shared-state.ts';
@@ -14,12 +14,12 @@ await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progr
     optimize: request.optimize,
     host: { environment: jobEnvironment(request.env, process.env), patch: interceptSideEffects },
   });
-  const { jobs, locator, watchers } = loaded;
-  const sharedState = loaded.isIsolated ? [] : sharedStateWarnings(request.job, jobs);
+  const { compiled, locator, watchers } = loaded;
+  const sharedState = loaded.isIsolated ? [] : sharedStateWarnings(request.job, compiled);
   const warnings = [...(request.warnings ?? []), ...loaded.warnings, ...sharedState];
   const late = watchForAsyncWork();
-  const result = await checkJobs(
-    jobs,
+  const result = await checkProgram(
+    compiled,
     { ...request, warnings },
     {
       locate: (error) => locator.find(error),

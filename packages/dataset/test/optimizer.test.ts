@@ -1,5 +1,5 @@
 // The cases in which reading fewer columns, or another way to run a join, could change a result.
-import { decimal, passesOf } from '@lisping/core';
+import { compileProgram, decimal } from '@lisping/core';
 import { csv } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { fromRows, outputs, read, type Dataset } from '../src/index.ts';
@@ -257,11 +257,11 @@ describe('a join', () => {
 
 describe('a task whose program differs from the analyzed one', () => {
   const host = HOST_WITHOUT_FILES;
-  const [planned] = passesOf(
+  const planned = compileProgram(
     table('t').map((row) => row.k),
     { ...host, analyzer },
   );
-  const analysis = planned?.links?.program?.analysis ?? '';
+  const analysis = planned.facts.analysis ?? '';
 
   describe.each([false, true])('with another bundle: %s', (isRebundled) => {
     test.each([
@@ -269,7 +269,7 @@ describe('a task whose program differs from the analyzed one', () => {
       ['another pattern', table('t').map(({ n }) => n)],
       ['another operator', table('t').filter((row) => row.k > 0)],
     ])('fails for %s', (_, program) => {
-      expect(() => passesOf(program, { ...host, analysis, isRebundled })).toThrow(
+      expect(() => compileProgram(program, { ...host, analysis, isRebundled })).toThrow(
         'describes other datasets',
       );
     });
@@ -277,6 +277,6 @@ describe('a task whose program differs from the analyzed one', () => {
 
   test('accepts the variables that another bundle has renamed', () => {
     const renamed = table('t').map((n) => n.k);
-    expect(() => passesOf(renamed, { ...host, analysis, isRebundled: true })).not.toThrow();
+    expect(() => compileProgram(renamed, { ...host, analysis, isRebundled: true })).not.toThrow();
   });
 });

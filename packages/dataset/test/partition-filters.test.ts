@@ -1,7 +1,7 @@
 // Skipping partitions changes neither the rows nor the user's counters. FC_RUNS sets the
 // number of random cases.
 import { inspect } from 'node:util';
-import { passesOf, type InputFormat, type OutputFormat } from '@lisping/core';
+import { compileProgram, type InputFormat, type OutputFormat } from '@lisping/core';
 import { csv, jsonLines, lines, parquet, type Schema } from '@lisping/formats';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -321,11 +321,11 @@ test('a filter that asks a side file skips nothing, even if it catches errors', 
     }
   };
   const rejectsSecondDay = (f: Filter): boolean | undefined => {
-    const [pass] = passesOf(readRows(FORMATS.csv(SCHEMA)).filter(f), {
+    const { partitionFilters } = compileProgram(readRows(FORMATS.csv(SCHEMA)).filter(f), {
       ...HOST_WITHOUT_FILES,
       analyzer,
     });
-    return pass?.partitionFilters?.get('t')?.({ path: 't/day=2/' }) ?? false;
+    return partitionFilters.get('t')?.({ path: 't/day=2/' }) ?? false;
   };
   expect([isFirstDay, isListed].map(rejectsSecondDay)).toEqual([true, false]);
 });

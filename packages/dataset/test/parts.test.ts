@@ -75,7 +75,7 @@ test('the sample of a sort has the number of its pass', async () => {
   expect(await passesWith(1)).toMatchObject([{ index: 0 }, { index: 1 }]);
   expect(await passesWith(2)).toMatchObject([
     { index: 0 },
-    { index: 1, isSample: true },
+    { index: 1, role: 'sample' },
     { index: 1 },
   ]);
 });

@@ -1,5 +1,5 @@
 // Decides which of the paths that the user gave belong to which input of a program.
-import { LispingError, withSite, type PassOutline } from '@lisping/core';
+import { LispingError, withSite, type PassOutline, type ProgramOutline } from '@lisping/core';
 import { escapeName } from '@lisping/io';
 import {
   splitName,
@@ -19,14 +19,15 @@ interface PathLookup {
 
 /** Checks what needs no file system. @throws `LISPING_E_USAGE` if there is input, but no use for it, or the reverse. */
 export function validateInputs(
-  passes: readonly PassOutline[],
+  { kind, passes }: ProgramOutline,
   { command, inputs }: InputRequest,
 ): void {
   const names = inputNamesOf(passes);
   if (names.length === 0 && inputs.length > 0) {
-    if (passes[0]?.operators)
+    if (kind === 'dataset')
       throw usageError('Cannot use --input: the program has no read()', 'Remove `--input`.');
-    const message = `Cannot use --input: job "${passes[0]?.name}" has a source`;
+    const withSource = passes.find((pass) => pass.inputs.some(({ origin }) => origin === null));
+    const message = `Cannot use --input: job "${withSource?.name}" has a source`;
     throw usageError(message, 'Remove `--input`, or remove `source` from the job.');
   }
   if (names[0] !== '' || inputs.length > 0) return;
@@ -41,15 +42,15 @@ export function validateInputs(
  * @throws `LISPING_E_USAGE` if the paths do not fit the program's inputs.
  */
 export async function bindInputs(
-  passes: readonly PassOutline[],
+  program: ProgramOutline,
   request: InputRequest,
   lookup: PathLookup,
 ): Promise<Map<string, InputSource[]>> {
-  validateInputs(passes, request);
-  const { bound, directories } = await bindArguments(passes, request, lookup.expand);
+  validateInputs(program, request);
+  const { bound, directories } = await bindArguments(program, request, lookup.expand);
   for (const [name, sources] of bound) {
     if (sources.length === 0)
-      sources.push(...(await findInDirectories(passes, name, directories, lookup)));
+      sources.push(...(await findInDirectories(program.passes, name, directories, lookup)));
   }
   return bound;
 }
@@ -65,13 +66,13 @@ function assertUnambiguous(given: InputArgument, names: readonly string[]): void
 
 /** Binds the arguments whose input is known. The others are directories to search. */
 async function bindArguments(
-  passes: readonly PassOutline[],
+  { passes, facts }: ProgramOutline,
   { inputs }: InputRequest,
   expand: Expand,
 ): Promise<{ bound: Map<string, InputSource[]>; directories: string[] }> {
   const names = inputNamesOf(passes);
   // A program that uses one table of a module accepts the same flags as one that uses them all.
-  const unused = passes[0]?.program?.declaredInputs.filter((name) => !names.includes(name)) ?? [];
+  const unused = facts.declaredInputs.filter((name) => !names.includes(name));
   const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
   const directories: string[] = [];
   for (const given of inputs) {

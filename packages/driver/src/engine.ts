@@ -8,6 +8,8 @@ import type { FileRef } from '@lisping/io';
 export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'sideFiles'> {
   /** An input that is not active belongs to another way to run a join, and has no files. */
   readonly inputs: readonly (InputOutline & { readonly isActive: boolean })[];
+  /** The name under which a cluster lists the job of the pass, such as `sales.ts: join on id`. */
+  readonly jobName: string;
   /** The number of passes that have run before it. A loop runs the job `index` more than once. */
   readonly step: number;
   /** The name of the pass in errors and progress, or that of its join. Absent if the program has no other pass. */

@@ -32,15 +32,8 @@ export {
   type RunProgress,
   type TaskPart,
 } from './engine.ts';
-export {
-  jobNameOf,
-  nameOf,
-  type PassOutput,
-  type PassSummary,
-  runPasses,
-  type RunRequest,
-  type RunSummary,
-} from './run-passes.ts';
+export { type PassOutput, runPasses, type RunRequest } from './run-passes.ts';
+export type { PassSummary, RunSummary } from './summary.ts';
 export { asOutputFile, emptyFileOf, type EmptyFile } from './empty-file.ts';
 export { commitOutputs, commitPart } from './commit.ts';
 export { outputLayouts } from './output-layouts.ts';

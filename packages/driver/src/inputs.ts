@@ -8,6 +8,7 @@ import {
   isUrl,
   sideFileError,
   splitPathList,
+  type ProgramOutline,
   type Warning,
 } from '@lisping/core';
 import {
@@ -47,7 +48,9 @@ interface FoundInputs extends Required<Omit<ResolvedInputs, 'sideFiles' | 'asRun
   readonly paths: readonly string[];
 }
 
-type InputProgram = Pick<Program, 'passes'> & Partial<Pick<Program, 'filterPartitions'>>;
+interface InputProgram extends ProgramOutline {
+  readonly filterPartitions?: Program['filterPartitions'] | undefined;
+}
 
 /**
  * Finds the input files and side files of a run, and notes their versions. It skips the partitions that
@@ -93,7 +96,9 @@ export async function resolveInputs(
           .map(({ location }) => location),
       ),
       async findAgain(which) {
-        const again = await search.run(which === 'all' ? { passes: program.passes } : program);
+        const again = await search.run(
+          which === 'all' ? { ...program, filterPartitions: undefined } : program,
+        );
         return [...again.files.values()].flat();
       },
     },
@@ -126,12 +131,10 @@ class InputSearch {
     );
   }
 
-  async #findAll(
-    { passes, filterPartitions }: InputProgram,
-    finder: InputFinder,
-  ): Promise<FoundInputs> {
+  async #findAll(program: InputProgram, finder: InputFinder): Promise<FoundInputs> {
+    const { passes, filterPartitions } = program;
     const newTables = new NewTables(passes, this.#request, finder);
-    const given = await bindInputs(passes, this.#request, {
+    const given = await bindInputs(program, this.#request, {
       expand: async (glob) =>
         (await finder.findPaths(this.#locate(glob))).filter((path) => !isHidden(path)),
       isNewTable: (path) => newTables.includes(path),

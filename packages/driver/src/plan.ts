@@ -47,7 +47,7 @@ export function reducesOf(
 }
 
 function reducesOfPass(
-  { name, reduces, hasReduce, facts: { independentOfSplits } }: PassOutline,
+  { name, reduces, hasReduce, independentOfSplits }: PassOutline,
   passes: readonly PassOutline[],
   wanted: number | undefined,
   sized: number,
@@ -95,8 +95,7 @@ export async function planPass(
   );
   const isOutput = outline.directory !== null;
   const limit = isOutput ? request.limit : undefined;
-  const readsOnlyStart =
-    limit !== undefined && !outline.hasReduce && outline.facts.independentOfSplits;
+  const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
   const maps = readsOnlyStart
     ? planWholeFiles(outline, allFiles)
     : await planMapTasks(program, outline, allFiles, request.splitBytes, capacity);
@@ -111,22 +110,27 @@ export async function planPass(
     ...outline,
     ...maps,
     inputs: outline.inputs.map((input) => ({ ...input, isActive: cursor.isActive(input) })),
+    jobName: program.kind === 'dataset' ? `${program.facts.name}: ${outline.name}` : outline.name,
     step: cursor.step,
     pass: cursor.pass,
     ...(limit !== undefined && { limit }),
     reduces: reducesOfPass(outline, program.passes, wanted, sized),
-    parameters: { ...request.parameters, ...ownParametersOf(outline, sizer) },
+    parameters: { ...request.parameters, ...ownParametersOf(program, outline, sizer) },
     environment,
     sideFiles: { ...inputs.sideFiles, ...broadcastFilesOf(outline, cursor) },
   };
 }
 
 /** Returns the parameters by which the driver instructs the tasks of a dataset. */
-function ownParametersOf(outline: PassOutline, sizer: OutputSizer): Record<string, string> {
-  const analysis = outline.program?.analysis;
+function ownParametersOf(
+  { facts }: Program,
+  outline: PassOutline,
+  sizer: OutputSizer,
+): Record<string, string> {
+  const { analysis } = facts;
   return {
     ...(analysis && { [ANALYSIS_PARAMETER]: analysis }),
-    ...(outline.facts.isSample && {
+    ...(outline.role === 'sample' && {
       [SAMPLE_PARAMETER]: JSON.stringify(sizer.sampleSizeOf(outline)),
     }),
   };

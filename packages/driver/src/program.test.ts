@@ -1,6 +1,6 @@
 // Counts the reads with which a program plans its passes.
 import { setImmediate } from 'node:timers/promises';
-import { graph, job, type InputFormat } from '@lisping/core';
+import { compileJobs, graph, job, type InputFormat } from '@lisping/core';
 import { csv, lines, parquet } from '@lisping/formats';
 import { FileSystems, type FileRef, type FileSystem } from '@lisping/io';
 import { expect, test } from 'vitest';
@@ -20,8 +20,8 @@ function setUp(input: InputFormat<unknown>, content: string) {
     yield* memory.read(file, range);
   };
   const pass = { job: job({ input, map() {} }), inputs: [{ origin: { input: '' } }] };
-  const { jobs } = graph(['a', 'b'].map((directory) => ({ ...pass, directory })));
-  return { program: programOf(jobs, { read }), files, seen };
+  const both = graph(['a', 'b'].map((directory) => ({ ...pass, directory })));
+  return { program: programOf(compileJobs(both), { read }), files, seen };
 }
 
 const sized = (files: readonly FileRef[], splitBytes: number) =>

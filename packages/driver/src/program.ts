@@ -3,19 +3,20 @@ import {
   assert,
   isLispingError,
   isOutputFormat,
-  outlinesOf,
+  outlineProgram,
+  passAt,
   withInput,
   type AnyJob,
   type ByteRange,
+  type CompiledProgram,
   type InputDirectory,
-  type PassOutline,
+  type ProgramOutline,
 } from '@lisping/core';
 import { firstRecords } from '@lisping/formats/first-records';
 import { requestAll, runReading, type FileRef, type FileSystem } from '@lisping/io';
 import { ReadCache } from './read-cache.ts';
 
-export interface Program {
-  readonly passes: readonly PassOutline[];
+export interface Program extends ProgramOutline {
   /** Calls the `PartitionFilter` of an input that `hasPartitionFilter`. */
   filterPartitions(request: PartitionRequest): Promise<PartitionVerdicts>;
   /** Calls the `planSplits` or `csv.scanSplits` of the format of each file, concurrently. */
@@ -69,22 +70,22 @@ export interface SplitRequest {
   readonly files: readonly { readonly file: FileRef; readonly splitBytes: number }[];
 }
 
-/** Describes jobs that are loaded on this thread. The programs of one run must share a `cache`. */
+/** Describes a program that is loaded on this thread. The programs of one run must share a `cache`. */
 export function programOf(
-  jobs: readonly AnyJob[],
+  compiled: CompiledProgram,
   files: Pick<FileSystem, 'read'>,
   cache: ReadCache = new ReadCache(files),
 ): Program {
   return {
-    passes: outlinesOf(jobs),
+    ...outlineProgram(compiled),
     async filterPartitions({ input, directories }) {
-      const rejects = jobs[0]?.partitionFilters?.get(input);
+      const rejects = compiled.partitionFilters.get(input);
       const isRejected = directories.map((directory) => rejects?.(directory) ?? false);
-      return { isRejected, parametersRead: [...new Set(jobs[0]?.links?.program?.parametersRead)] };
+      return { isRejected, parametersRead: [...new Set(compiled.facts.parametersRead)] };
     },
     planSplits: ({ pass, files: given }) =>
       requestAll(given, ({ file, splitBytes }) => {
-        const { input } = withInput(jobs[pass]!, file.input);
+        const { input } = withInput(passAt(compiled, pass), file.input);
         return runReading(
           cache,
           file,
@@ -92,14 +93,16 @@ export function programOf(
         );
       }),
     async readHeaders({ pass, files: given }) {
-      const headers = await requestAll(given, (file) => readHeader(jobs[pass]!, cache, file));
+      const headers = await requestAll(given, (file) =>
+        readHeader(passAt(compiled, pass), cache, file),
+      );
       return headers.filter((header) => header !== null);
     },
     async headerLength({ pass, input, head }) {
-      return withInput(jobs[pass]!, input).input?.headerLength?.(head) ?? null;
+      return withInput(passAt(compiled, pass), input).input?.headerLength?.(head) ?? null;
     },
     countRecords({ pass, file }) {
-      const { output } = jobs[pass]!;
+      const { output } = passAt(compiled, pass);
       const binary = isOutputFormat(output) ? (output.archived ?? output).binary : undefined;
       assert(binary !== undefined, 'the pass writes binary files');
       return runReading(files, file, binary.countRecords(file.size));

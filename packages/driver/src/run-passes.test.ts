@@ -1,5 +1,5 @@
 // The driver with an engine that only records what it is asked to do.
-import { CounterSet, graph, job, LispingError, type Pipeline } from '@lisping/core';
+import { compileJobs, CounterSet, graph, job, LispingError, type Pipeline } from '@lisping/core';
 import { FileSystems } from '@lisping/io';
 import { expect, test } from 'vitest';
 import type { PassPlan, PassResult } from './engine.ts';
@@ -17,9 +17,9 @@ const DIAMOND = graph([
   { job: named('end'), inputs: [{ origin: { pass: 2 } }], sideFiles: { left: 1 }, directory: '' },
 ]);
 
-async function run({ jobs }: Pipeline, onPass: (plan: PassPlan) => Partial<PassResult>) {
+async function run(passes: Pipeline, onPass: (plan: PassPlan) => Partial<PassResult>) {
   const files = new FileSystems(() => expect.unreachable());
-  const program = programOf(jobs, files);
+  const program = programOf(compileJobs(passes), files);
   const given = { command: 'run', inputs: [{ path: 'in', bytes: new Uint8Array(10) }] };
   const request = {
     inputs: await resolveInputs(program, given, files),

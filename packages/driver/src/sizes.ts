@@ -5,6 +5,7 @@ import {
   isDefaultInput,
   type InputOutline,
   type PassOutline,
+  type ProgramOutline,
   type SampleSize,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
@@ -35,8 +36,8 @@ const SAMPLE_KEYS_PER_PART = 100;
 const SAMPLE_KEY_LENGTH = { min: 256, max: 4096, ofAllTasks: 2 ** 19 } as const;
 
 /** @throws `LISPING_E_USAGE` if `--parts` is given for a program that is no dataset. */
-export function assertPartsApply(passes: readonly PassOutline[], parts: number | undefined): void {
-  if (parts === undefined || passes.every(({ facts }) => facts.independentOfSplits)) return;
+export function assertPartsApply({ passes }: ProgramOutline, parts: number | undefined): void {
+  if (parts === undefined || passes.every((pass) => pass.independentOfSplits)) return;
   throw new LispingError('LISPING_E_USAGE', 'Cannot use --parts: it applies only to datasets', {
     hint: 'A job() writes one part for each reduce task. Pass `--reduces` instead.',
   });

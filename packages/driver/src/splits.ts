@@ -40,7 +40,7 @@ export async function planMapTasks(
   requested: number | null,
   capacity: Capacity,
 ): Promise<Pick<PassPlan, 'files' | 'splits' | 'splitBytes'>> {
-  if (!outline.facts.independentOfSplits) {
+  if (!outline.independentOfSplits) {
     const splits = await divide(program, outline, allFiles, requested, { scans: false });
     return { files: allFiles, splits, splitBytes: requested };
   }

@@ -1,4 +1,4 @@
-import { graph, job, type InputFormat } from '@lisping/core';
+import { compileJobs, graph, job, type InputFormat } from '@lisping/core';
 import { csv, lines } from '@lisping/formats';
 import { FileSystems } from '@lisping/io';
 import { expect, test } from 'vitest';
@@ -20,10 +20,10 @@ interface Case {
 async function warningsOf(given: Case) {
   const { input = csv(), path = 't.csv', size = 1024 * MIB, parallelism, strict = false } = given;
   const pass = { job: job({ input, map() {} }), inputs: [{ origin: { input: '' } }] };
-  const { jobs } = graph(['a', 'b'].map((directory) => ({ ...pass, directory })));
+  const both = graph(['a', 'b'].map((directory) => ({ ...pass, directory })));
   const file = { path, location: `hdfs:///${path}`, size, version: '' };
   const { summary } = await runPasses(
-    programOf(jobs, new FileSystems(() => expect.unreachable())),
+    programOf(compileJobs(both), new FileSystems(() => expect.unreachable())),
     {
       inputs: { bound: new Map(), files: new Map([['', [file]]]), sideFiles: {} },
       reduces: undefined,

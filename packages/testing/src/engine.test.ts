@@ -1,5 +1,5 @@
 import { NO_WATCHERS } from '@lisping/bundle/host';
-import { job, pipeline, sum, type AnyJob } from '@lisping/core';
+import { compileJobs, job, pipeline, sum, type AnyJob } from '@lisping/core';
 import { programOf } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type { SimulationResult } from '@lisping/sim';
@@ -21,11 +21,11 @@ const counting = (name: string): AnyJob =>
   });
 
 function load(): LoadedSimulation {
-  const { jobs } = pipeline(['one', 'two', 'three'].map(counting));
+  const compiled = compileJobs(pipeline(['one', 'two', 'three'].map(counting)));
   const fileSystems = new FileSystems(() => expect.unreachable());
   return {
-    jobs,
-    program: programOf(jobs, fileSystems),
+    compiled,
+    program: programOf(compiled, fileSystems),
     fileSystems,
     inputs: [{ name: '', path: 'in', bytes: Buffer.from('a\nb\n'), isEmbedded: true }],
     share: 1,

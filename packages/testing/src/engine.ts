@@ -1,6 +1,6 @@
 // The simulator as an engine. A schedule is one run of the whole program, with its faults. The engine runs
 // all schedules of a pass before the next pass, since they share its input and the results of its tasks.
-import { assert, BLOCK_BYTES_DEFAULT, type Counters } from '@lisping/core';
+import { assert, BLOCK_BYTES_DEFAULT, passAt, type Counters } from '@lisping/core';
 import {
   LocalCopies,
   pathsOf,
@@ -162,12 +162,11 @@ class SimEngine implements Engine {
 
   /** Otherwise, the schedule to trace is known only after the last pass. */
   get #tracesAtOnce(): boolean {
-    return this.#options.shared.schedules === 1 || this.#loaded.jobs.length === 1;
+    return this.#options.shared.schedules === 1 || this.#loaded.compiled.passes.length === 1;
   }
 
   async #optionsFor(plan: PassPlan): Promise<SimulationOptions> {
-    const job = this.#loaded.jobs[plan.index];
-    assert(job !== undefined, 'a plan has a job');
+    const job = passAt(this.#loaded.compiled, plan.index);
     const sideFiles = { ...plan.sideFiles, ...this.#store.earlierOutputs };
     return {
       ...this.#options.shared,

@@ -73,14 +73,16 @@ function recordedFaults(generator: ReplayRecord['generator'], replicas: number):
 
 /** Returns the job and task numbers that a faults file may name. It applies to every pass and job. */
 function numberedIn({
-  jobs: [job, other],
+  compiled: {
+    passes: [job, other],
+  },
   program,
   inputs,
   splitBytes,
   reduces,
 }: LoadedSimulation): WorkloadSize {
   // The driver has yet to size the passes of a dataset.
-  if (job === undefined || job.facts.independentOfSplits)
+  if (job === undefined || job.independentOfSplits)
     return { jobs: 1, maps: Infinity, reduces: Infinity };
   return {
     jobs: 1,

@@ -2,16 +2,19 @@
 // names must be local, and must have the recorded content.
 import { readFileSync, statSync } from 'node:fs';
 import {
+  factsOfJobs,
   isSideFileOfPass,
+  outlinePass,
+  type CompiledPass,
+  type CompiledProgram,
   type InputAlternative,
   compressionOf,
   isUrl,
   LispingError,
-  NO_FACTS,
   withInput,
-  type AnyJob,
   type InputBytes,
   type PassOutline,
+  type ProgramOutline,
 } from '@lisping/core';
 import {
   bytesOf,
@@ -62,21 +65,26 @@ export interface LoadedInputs {
  * Cuts a pass out of its program. What it would get from earlier passes, it gets from the inputs that
  * `inputName` and `SIDE_FILE_PREFIX` name.
  */
-export function alone(pass: PassOutline): PassOutline {
-  const inputs = pass.inputs.map(({ origin, alternative, splitting }, index) => {
-    const input = inputName(pass.inputs.length > 1 ? index : undefined);
+export function alone(pass: CompiledPass): ProgramOutline {
+  const outline = outlinePass(pass);
+  const inputs = outline.inputs.map(({ origin, alternative, splitting }, index) => {
+    const input = inputName(outline.inputs.length > 1 ? index : undefined);
     return { splitting, origin: origin === null && !isOptional(alternative) ? null : { input } };
   });
-  const unlinked = {
+  // The pass keeps `independentOfSplits`, so that the driver plans the same splits as the shrinker.
+  const unlinked: PassOutline = {
+    ...outline,
+    kind: 'job',
+    index: 0,
+    role: 'main',
+    mainIndex: 0,
+    inputs,
     sideFiles: {},
     directory: '',
     loops: [],
     operators: undefined,
-    program: undefined,
   };
-  // The driver then plans the same splits as the shrinker.
-  const facts = { ...NO_FACTS, independentOfSplits: pass.facts.independentOfSplits };
-  return { ...pass, ...unlinked, inputs, facts };
+  return { kind: 'job', passes: [unlinked], facts: factsOfJobs([pass]) };
 }
 
 /** Whether a run reads an input only with some strategy of a join. Even a `source` then needs an empty file. */
@@ -98,7 +106,7 @@ function isSideFile(input: InputArgument): input is { name: string; source: Inpu
 
 export async function loadInputs(
   request: SimRequest,
-  jobs: readonly AnyJob[],
+  compiled: CompiledProgram,
   program: Program,
   fileSystems: FileSystems,
   onNotice?: OnNotice,
@@ -112,17 +120,18 @@ export async function loadInputs(
       ? program.passes
       : program.passes.map((pass) => withGivenInputs(pass, given));
   const resolved = await resolveInputs(
-    recorded === undefined ? { ...program, passes } : { passes: [] },
+    { ...program, passes: recorded === undefined ? passes : [] },
     { ...request, command: 'sim', onNotice, inputs: given },
     fileSystems,
   );
-  const isLimited = request.sample !== 'all' && program.passes.some(({ facts }) => facts.hasRows);
+  const isLimited = request.sample !== 'all' && program.kind === 'dataset';
   const { inputs, share: readShare } = await readInputs(
     resolved.files,
-    isLimited ? jobs : null,
+    isLimited ? compiled : null,
     fileSystems,
   );
-  for (const input of recorded ?? []) inputs.push(await recordedInput(input, jobs, fileSystems));
+  for (const input of recorded ?? [])
+    inputs.push(await recordedInput(input, compiled, fileSystems));
   // A shrunk failure may have no input left.
   if (replay === undefined && inputs.length === 0) assertNeedsNoFiles(resolved);
   for (const { name, source } of request.inputs.filter(isSideFile))
@@ -198,13 +207,13 @@ function wholeInputOf(resolved: ResolvedInputs, fileSystems: FileSystems): Input
   });
 }
 
-/** Reads the input files. With `jobs`, it reads no more of them than fits in memory. */
+/** Reads the input files. With `compiled`, it reads no more of them than fits in memory. */
 async function readInputs(
   resolved: ResolvedInputs['files'],
-  jobs: readonly AnyJob[] | null,
+  compiled: CompiledProgram | null,
   fileSystems: FileSystems,
 ): Promise<{ inputs: SimInput[]; share: number }> {
-  const starts = jobs && (await readWithinBudget(jobs, resolved, fileSystems));
+  const starts = compiled && (await readWithinBudget(compiled, resolved, fileSystems));
   const inputs: SimInput[] = [];
   let missingBytes = 0;
   for (const [name, files] of resolved) {
@@ -274,7 +283,7 @@ function decompressed(path: string, bytes: Uint8Array): InputBytes {
 
 async function recordedInput(
   { path, basePath, hash, content, limit, name = '' }: ReplayRecord['inputs'][number],
-  jobs: readonly AnyJob[],
+  compiled: CompiledProgram,
   fileSystems: FileSystems,
 ): Promise<SimInput> {
   if (content !== undefined) {
@@ -291,7 +300,7 @@ async function recordedInput(
   const input =
     limit === undefined
       ? readWhole(path)
-      : contentOf(path, await readStart(formatOfInput(jobs, name), file, limit, fileSystems));
+      : contentOf(path, await readStart(formatOfInput(compiled, name), file, limit, fileSystems));
   if (contentHash(input.bytes) !== hash) throw recordedFileMismatch(path, '--input PATH');
   return { ...input, basePath, name, isEmbedded: false };
 }

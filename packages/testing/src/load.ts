@@ -5,7 +5,13 @@ import { jobEnvironment } from '@lisping/bundle/environment';
 import { NO_WATCHERS, type Watchers } from '@lisping/bundle/host';
 import type { SourceLocator } from '@lisping/bundle/load';
 import { sharedStateWarnings } from '@lisping/check';
-import { LispingError, outlineOf, type AnyJob } from '@lisping/core';
+import {
+  compileJobs,
+  LispingError,
+  passAt,
+  type CompiledPass,
+  type CompiledProgram,
+} from '@lisping/core';
 import { programOf as outline, type Program } from '@lisping/driver';
 import type { FileSystems } from '@lisping/io';
 import { referenceWorkload } from '@lisping/sim';
@@ -19,7 +25,7 @@ import { programOf, replayOf, type Replay } from './subject.ts';
 
 export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
   readonly fileSystems: FileSystems;
-  /** `jobs`, as the driver sees them. */
+  /** `compiled`, as the driver sees them. */
   readonly program: Program;
   /** Null splits at block boundaries. */
   readonly splitBytes: number | null;
@@ -31,7 +37,8 @@ export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
 }
 
 export interface LoadedProgram {
-  readonly jobs: readonly AnyJob[];
+  /** The whole program, or only the pass that runs alone. */
+  readonly compiled: CompiledProgram;
   readonly jobHash: string | null;
   /** Set for Lisping's own jobs, whose properties are known to hold. */
   readonly isBuiltIn?: boolean;
@@ -41,7 +48,7 @@ export interface LoadedProgram {
   readonly fingerprint: string;
   readonly watchers: Watchers;
   /** Loads a fresh instance of the job module. It is `null` for built-in jobs. */
-  readonly loadAnew: (() => Promise<readonly AnyJob[]>) | null;
+  readonly loadAnew: (() => Promise<CompiledProgram>) | null;
 }
 
 /** Loads what a request names. The calling thread becomes the host of a job file. */
@@ -53,13 +60,13 @@ export async function loadSubject(request: SimRequest): Promise<LoadedProgram> {
 }
 
 /** Prepares job objects, which share their state and their environment with the calling thread. */
-export function loadJobObjects(request: SimRequest, passes: readonly AnyJob[]): LoadedProgram {
-  const jobs = passesOf(request, passes);
+export function loadJobObjects(request: SimRequest, whole: CompiledProgram): LoadedProgram {
+  const compiled = selectPasses(request, whole);
   return {
-    jobs,
+    compiled,
     jobHash: null,
     locator: null,
-    loadAnew: async () => jobs,
+    loadAnew: async () => compiled,
     fingerprint: protocolFingerprint(),
     watchers: NO_WATCHERS,
   };
@@ -74,17 +81,15 @@ export async function withInputs(
 ): Promise<LoadedSimulation> {
   const replay = replayOf(request.subject);
   if (replay !== undefined && !replay.anyway) assertSameProgram(replay, loaded);
-  const whole = outline(loaded.jobs, fileSystems);
+  const whole = outline(loaded.compiled, fileSystems);
   const program =
-    request.pass === undefined
-      ? whole
-      : { ...whole, passes: loaded.jobs.map(outlineOf).map(alone) };
+    request.pass === undefined ? whole : { ...whole, ...alone(passAt(loaded.compiled, 0)) };
   const reference = loaded.isBuiltIn === true ? referenceWorkload() : undefined;
   const defaults =
     request.inputs.length > 0 || replay?.record.inputs.length ? undefined : reference;
   const files = await loadInputs(
     { ...request, inputs: defaults?.inputs ?? request.inputs },
-    loaded.jobs,
+    loaded.compiled,
     program,
     fileSystems,
     (message) => onProgress?.({ kind: 'notice', message }),
@@ -113,7 +118,7 @@ async function load(request: SimRequest): Promise<Loaded> {
     case 'job':
       return await loadUserJob(request, program.path);
     case 'built-in':
-      return { ...WITHOUT_FILE, jobs: [referenceWorkload().job], isBuiltIn: true };
+      return { ...WITHOUT_FILE, compiled: compileJobs(referenceWorkload().job), isBuiltIn: true };
   }
 }
 
@@ -133,12 +138,12 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
       unexported: recordedVariables(replayOf(request.subject)),
     },
   });
-  const { jobs: passes, hash, locator, watchers, isIsolated } = loaded;
-  const warnings = [...loaded.warnings, ...(isIsolated ? [] : sharedStateWarnings(path, passes))];
-  const loadAnew = async (): Promise<readonly AnyJob[]> =>
-    isIsolated ? passes : await loaded.instantiate();
+  const { compiled, hash, locator, watchers, isIsolated } = loaded;
+  const warnings = [...loaded.warnings, ...(isIsolated ? [] : sharedStateWarnings(path, compiled))];
+  const loadAnew = async (): Promise<CompiledProgram> =>
+    isIsolated ? compiled : await loaded.instantiate();
   return {
-    jobs: passesOf(request, passes),
+    compiled: selectPasses(request, compiled),
     jobHash: hash.slice(0, 16),
     warnings,
     locator,
@@ -148,20 +153,20 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
 }
 
 /** Selects the passes to run. The replay of a shrunk schedule runs only one. */
-function passesOf({ pass, subject }: SimRequest, jobs: readonly AnyJob[]): readonly AnyJob[] {
-  if (pass === undefined) return jobs;
-  const only = jobs[pass];
-  if (only !== undefined) return [withoutAuxiliaryPasses(only)];
+function selectPasses({ pass, subject }: SimRequest, program: CompiledProgram): CompiledProgram {
+  if (pass === undefined) return program;
+  const { passes } = program;
+  const only = passes[pass];
+  if (only !== undefined) return { ...program, passes: [withoutAuxiliaryPasses(only)] };
   if (subject.kind !== 'replay') {
     throw new LispingError('LISPING_E_USAGE', `The job has no pass with the index ${pass}`, {
-      hint: `Set "pass" to at most ${jobs.length - 1}, or omit it to run every pass.`,
+      hint: `Set "pass" to at most ${passes.length - 1}, or omit it to run every pass.`,
     });
   }
-  throw jobMismatch(`The replay id is for pass ${pass + 1}, but the job has only ${jobs.length}`);
+  throw jobMismatch(`The replay id is for pass ${pass + 1}, but the job has only ${passes.length}`);
 }
 
-function withoutAuxiliaryPasses(job: AnyJob): AnyJob {
-  if (job.links === undefined) return job;
+function withoutAuxiliaryPasses(job: CompiledPass): CompiledPass {
   return {
     ...job,
     links: { ...job.links, join: undefined, finalShuffle: undefined, sample: undefined },

@@ -2,7 +2,14 @@
 import type { CheckResult, PropertyResult } from '@lisping/check';
 import type { InputArgument, PassOutput, PassSummary } from '@lisping/driver';
 import type { RunningCopy } from '@lisping/bundle';
-import type { ErrorReport, InputBytes, PassOutline, PassRef, Warning } from '@lisping/core';
+import type {
+  ErrorReport,
+  InputBytes,
+  PassOutline,
+  PassRef,
+  ProgramKind,
+  Warning,
+} from '@lisping/core';
 import type { Fault, Knobs, SimulationResult, TimelineLine, TaskProgress } from '@lisping/sim';
 import type { EncodedRun } from '@lisping/report';
 import type { SimSubject } from './subject.ts';
@@ -94,8 +101,7 @@ export type WorkerProgress =
 /** Describes the run before it starts. */
 export interface SimHeader {
   readonly job: string;
-  /** As in `PassFacts`. */
-  readonly hasRows?: true;
+  readonly kind: ProgramKind;
   readonly seed: string;
   readonly replicas: number;
   readonly failRate: number;

@@ -6,6 +6,7 @@ import {
   LispingError,
   withInput,
   type AnyJob,
+  type CompiledProgram,
   type ErrorReport,
   type InputFormat,
   type Warning,
@@ -30,7 +31,7 @@ export interface ReadFile extends FileStart {
  * keeps the matches of tables that are sorted by the key of their join.
  */
 export async function readWithinBudget(
-  jobs: readonly AnyJob[],
+  compiled: CompiledProgram,
   inputs: ResolvedInputs['files'],
   fileSystems: FileSystems,
 ): Promise<Map<FileRef, ReadFile>> {
@@ -38,7 +39,7 @@ export async function readWithinBudget(
   const read = new Map<FileRef, ReadFile>();
   let budget = INPUT_BYTES_MAX;
   for (const [at, [name, files]] of bySize.entries()) {
-    const format = formatOfInput(jobs, name);
+    const format = formatOfInput(compiled, name);
     const ratio = format.compressionRatio ?? 1;
     const share = budget / (bySize.length - at);
     let left = share;
@@ -64,9 +65,9 @@ export async function readStart(
 }
 
 /** Returns the format of the first pass that reads an input. Those of the others differ only in their columns. */
-export function formatOfInput(jobs: readonly AnyJob[], name: string): InputFormat<unknown> {
-  for (const job of jobs) {
-    const at = job.links?.origins.findIndex((origin) => origin?.input === name) ?? -1;
+export function formatOfInput(compiled: CompiledProgram, name: string): InputFormat<unknown> {
+  for (const job of compiled.passes) {
+    const at = job.links.origins.findIndex((origin) => origin.input === name);
     if (at >= 0) return inputFormatOf(withInput(job, at));
   }
   throw new LispingError('LISPING_E_REPLAY_MISMATCH', `The program has no input "${name}"`, {

@@ -1,7 +1,7 @@
 // Calls `check` for the properties that say that a program has one output, however a cluster divides
 // and repeats the work. No schedule can test them, since it is compared with a run on the same splits.
-import { checkJobs, SIM_ROW_LIMIT, type CheckResult, type PropertyName } from '@lisping/check';
-import { errorCode, isAboutProperty, mainPassesOf, type AnyJob } from '@lisping/core';
+import { checkProgram, SIM_ROW_LIMIT, type CheckResult, type PropertyName } from '@lisping/check';
+import { errorCode, isAboutProperty, mainPassesOf, type CompiledProgram } from '@lisping/core';
 import type { Check } from '@lisping/sim';
 import type { LoadedSimulation } from './load.ts';
 import type { SimReply, SimRequest } from './messages.ts';
@@ -27,14 +27,14 @@ export async function checkProperties(
   const { loadAnew, isAlone, fileSystems, locator } = loaded;
   if (loadAnew === null || isAlone || request.subject.kind === 'replay') return null;
   // `check` knows the public kinds of program, of which only datasets have passes with several inputs.
-  if (loaded.jobs.some(({ mappers, facts }) => mappers !== undefined && !facts.hasRows))
+  if (loaded.compiled.passes.some(({ mappers, kind }) => mappers !== undefined && kind === 'job'))
     return null;
   const { seed, sample, reduces, parameters, optimize, env, files } = request;
   onProgress();
   const settings = { seed, sample, reduces, parameters, optimize, env, files };
   const scope = { limit: { rows: SIM_ROW_LIMIT }, only: PROPERTIES, allowsSideEffects: true };
   try {
-    return await checkJobs(
+    return await checkProgram(
       await loadAnew(),
       { ...settings, ...scope, inputs: loaded.wholeInput },
       { fileSystems, locate: (error) => locator?.find(error), progress: onProgress },
@@ -50,7 +50,7 @@ export async function checkProperties(
 export function withProperties(
   reply: SimReply,
   checked: CheckResult,
-  jobs: readonly AnyJob[],
+  program: CompiledProgram,
 ): SimReply {
   // The schedules have tested `runs` too. It only warns of an error that a sample may have caused.
   const stopped = checked.properties.find(
@@ -60,7 +60,7 @@ export function withProperties(
     ({ name, status }) => name !== 'runs' || status === 'failed',
   );
   const checks = combineChecks(
-    mainPassesOf(jobs).map((job, index) => [
+    mainPassesOf(program).map((job, index) => [
       job,
       properties
         .filter(({ pass, status }) => pass === index && status !== 'skipped')

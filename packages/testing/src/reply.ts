@@ -1,7 +1,7 @@
 // Builds the header and the reply of a simulation.
 import { createHash } from 'node:crypto';
-import type { ErrorReport, LispingError } from '@lisping/core';
-import { nameOf, reducesOf } from '@lisping/driver';
+import { passAt, type ErrorReport, type LispingError } from '@lisping/core';
+import { reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from './faults.ts';
 import type { LoadedProgram, LoadedSimulation } from './load.ts';
@@ -15,18 +15,18 @@ import { sumResults } from './totals.ts';
 
 export function titleOf(
   request: SimRequest,
-  { jobs, program, reduces }: LoadedSimulation,
+  { compiled, program, reduces }: LoadedSimulation,
   faults: SimFaults,
 ): SimHeader {
   return {
-    job: nameOf(program.passes),
-    ...(program.passes.some(({ facts }) => facts.hasRows) && { hasRows: true }),
+    job: program.facts.name,
+    kind: program.kind,
     seed: request.seed,
     replicas: request.replicas,
     failRate: request.failRate,
     faults: titleFaults(faults),
     passes: reducesOf(program.passes, reduces).map((count, pass) => ({
-      job: jobs[pass]!.name,
+      job: passAt(compiled, pass).name,
       reduces: count,
     })),
   };
@@ -90,7 +90,8 @@ export function replyOf(
     properties: [],
     inputShare: loaded.share,
     warnings: summary.warnings.filter((warning) => !(isPartial && needsWholeInput(warning))),
-    isSplittable: loaded.inputs.length > 0 && (loaded.jobs[0]?.input?.splittable ?? true),
+    isSplittable:
+      loaded.inputs.length > 0 && (passAt(loaded.compiled, 0).input?.splittable ?? true),
   };
 }
 

@@ -90,7 +90,7 @@ function replyOf(shrunk: ShrinkResult, { run, record }: ShrinkRun): ShrunkReply 
   return {
     faults: faults.length,
     events,
-    replay: encodeReplayId(recordOf(shrunk, record, options)),
+    replay: encodeReplayId(recordOf(shrunk, record, run.last)),
     schedule: faults,
     knobs,
     minimal,
@@ -111,11 +111,12 @@ function replyOf(shrunk: ShrinkResult, { run, record }: ShrinkRun): ShrunkReply 
 function recordOf(
   shrunk: ShrinkResult,
   record: ReplayRecord,
-  options: SimulationOptions,
+  { plan, options }: PassesResult['last'],
 ): ReplayRecord {
   // The driver chooses the splits of a pass that is independent of them, so a replay must name its pass.
-  const { links, facts } = options.job;
-  const readsOwnInput = (links?.index ?? 0) === 0 && !facts.independentOfSplits;
+  const pass = record.pass ?? plan.index;
+  const readsOwnInput = pass === 0 && !plan.independentOfSplits;
+  const isWholeProgram = readsOwnInput && plan.pass === undefined && plan.inputs.length === 1;
   return {
     ...record,
     // The failure needs no rows but those that remain.
@@ -126,7 +127,7 @@ function recordOf(
         : inputsAlone(options, shrunk.inputs).map((input) =>
             inputRecord({ ...input, isEmbedded: !staysInFile(input) }),
           ),
-    ...(links && { pass: links.index }),
+    ...(!isWholeProgram && { pass }),
     replicas: shrunk.replicas,
     reduces: shrunk.reduces,
     splitBytes: shrunk.splitBytes,

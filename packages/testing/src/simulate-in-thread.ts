@@ -1,5 +1,5 @@
 // Simulates job objects, which cannot be sent to a worker.
-import type { AnyJob } from '@lisping/core';
+import type { CompiledProgram } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
 import { loadJobObjects } from './load.ts';
 import type { SimProgress, SimReply, SimRequest } from './messages.ts';
@@ -7,12 +7,12 @@ import { simulateLoaded } from './simulate-loaded.ts';
 
 /** Runs on the calling thread. An exception in `onProgress` ends the simulation. */
 export async function simulateInThread(
-  jobs: readonly AnyJob[],
+  compiled: CompiledProgram,
   request: SimRequest,
   fileSystems: FileSystems,
   onProgress: (progress: SimProgress) => void,
 ): Promise<SimReply> {
-  return await simulateLoaded(request, loadJobObjects(request, jobs), {
+  return await simulateLoaded(request, loadJobObjects(request, compiled), {
     fileSystems,
     ports: [],
     progress: (event) =>

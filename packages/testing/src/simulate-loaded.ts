@@ -119,7 +119,7 @@ async function runSimulation(
   // `check` would stop at the same error of the job.
   const hasJobFailed = reply.verdict !== 'passed' && reply.error !== null;
   const checked = hasJobFailed ? null : await checkProperties(request, loaded, onProperties);
-  if (checked !== null) reply = withProperties(reply, checked, loaded.jobs);
+  if (checked !== null) reply = withProperties(reply, checked, loaded.compiled);
   // A failed property has already repeated its own runs.
   if (checked?.verdict !== 'failed') reply = await withDeterminism(reply, request, run, progress);
   const isDeterministic = reply.divergence === undefined;

@@ -40,7 +40,7 @@ export function combineHashes(hashes: readonly string[]): string {
  * so each check is listed once, with its worst result.
  */
 export function combineChecks(passes: readonly (readonly [AnyJob, readonly Check[]])[]): Check[] {
-  if (!passes.some(([job]) => job.facts.hasRows)) {
+  if (!passes.some(([job]) => job.kind === 'dataset')) {
     return passes.flatMap(([job, checks]) =>
       passes.length === 1
         ? checks

@@ -17,6 +17,8 @@ import { loadJob } from '@lisping/bundle';
 import { programOf } from '@lisping/driver';
 import { localFile, localFileSystem } from '@lisping/io';
 import {
+  compileJobs,
+  passAt,
   passWarnings,
   planSplits,
   slicesOf,
@@ -135,7 +137,7 @@ export class CaseRunner {
     const reduces = job.reduce === null ? 0 : testCase.reduces;
     const { combineBytes } = testCase;
     const inputs = filesIn(input).map((path) => ({ path, size: statSync(path).size }));
-    const program = programOf([job], localFileSystem);
+    const program = programOf(compileJobs(job), localFileSystem);
     const outline = program.passes[0]!;
     const plan = planStreaming({
       outline,
@@ -277,8 +279,8 @@ function runSimulated(job: AnyJob, testCase: Case, input: string): Outcome {
 /** Loads a job from `jobs`. */
 export async function loadCase(name: string): Promise<{ job: AnyJob; file: string }> {
   const file = join(JOBS, `${name}.ts`);
-  const { jobs } = await loadJob(file, RUNNING, { parameters: {}, host: null });
-  return { job: jobs[0]!, file };
+  const { compiled } = await loadJob(file, RUNNING, { parameters: {}, host: null });
+  return { job: passAt(compiled, 0), file };
 }
 
 async function prepare(name: string): Promise<ReadyJob> {

@@ -1,26 +1,34 @@
 // Finds the program that `lisping head` shows: an export of the job file, or a member of its `outputs()`.
-import { isInOutput, isLispingError, isProgram, LispingError, type AnyJob } from '@lisping/core';
+import {
+  isInOutput,
+  isLispingError,
+  isProgram,
+  LispingError,
+  type CompiledProgram,
+} from '@lisping/core';
 import { displayPath } from './display-path.ts';
 import { unwrapTranspiled } from './evaluate.ts';
 
-/** Returns the passes of an export, or only those that one member of its `outputs()` needs. */
-type Compile = (exported: unknown, member?: string) => Promise<readonly AnyJob[]>;
+/** Compiles an export, or only the passes that one member of its `outputs()` needs. */
+type Compile = (exported: unknown, member?: string) => Promise<CompiledProgram>;
 
 /** @throws `LISPING_E_USAGE` if no program has this name. */
-export async function compileExport(
+export async function compileNamedExport(
   { file, exports }: { readonly file: string; readonly exports: unknown },
   name: string,
   compile: Compile,
-): Promise<readonly AnyJob[]> {
+): Promise<CompiledProgram> {
   const all = membersOf(exports);
   const exported = unwrapTranspiled(all.get(name));
   // An invalid default export gets the same error as from any other command.
   if (isProgram(exported) || (name === 'default' && all.has(name))) return await compile(exported);
 
   // The members of `outputs()` are known only from the passes of the default export.
-  const jobs = all.has('default') ? await compile(unwrapTranspiled(all.get('default')), name) : [];
-  const members = jobs.flatMap(({ links }) => links?.directory || []);
-  if (members.some((directory) => isInOutput(directory, name))) return jobs;
+  const main = all.has('default')
+    ? await compile(unwrapTranspiled(all.get('default')), name)
+    : null;
+  const members = main?.passes.flatMap(({ links }) => links.directory || []) ?? [];
+  if (main !== null && members.some((directory) => isInOutput(directory, name))) return main;
 
   // A function comes after the members, since it may be a step that has the name of its result.
   const path = displayPath(file);
@@ -50,7 +58,7 @@ async function compileFunction(
   call: (context: unknown) => unknown,
   { name, path }: { readonly name: string; readonly path: string },
   compile: Compile,
-): Promise<readonly AnyJob[]> {
+): Promise<CompiledProgram> {
   const hint = `If "${name}" is a step, export its result, as in \`export const shown = ${name}(rows)\`, and pass that.`;
   try {
     return await compile((context: unknown) => {

@@ -5,10 +5,10 @@ import {
   isLispingError,
   LispingError,
   notAJobError,
-  type AnyJob,
+  type CompiledProgram,
 } from '@lisping/core';
 import type { Watchers } from '../host.ts';
-import { loadPasses } from '../load-passes.ts';
+import { compileExport } from '../compile-export.ts';
 import { describeNativeCode, NATIVE_CODE_HINT } from '../native-code.ts';
 import { watchCallbacks } from '../pending-work.ts';
 import type { RunningCopy } from './bundle.ts';
@@ -109,16 +109,16 @@ function missingExport(reason: string, running: Partial<RunningCopy>): string | 
   return `Module "${known?.[0] ?? url}" has no export named "${name}"`;
 }
 
-/** Returns the passes of a job file's default export. */
-export function jobsOf(
+/** Compiles a job file's default export. */
+export function compileDefaultExport(
   exported: unknown,
   options: ImportOptions,
   parameters: JobParameters,
-  optimizer: Parameters<typeof loadPasses>[2],
-): readonly AnyJob[] {
+  optimizer: Parameters<typeof compileExport>[2],
+): CompiledProgram {
   try {
-    const jobs = loadPasses(exported, parameters, optimizer, basename(options.file));
-    if (jobs !== null) return jobs;
+    const program = compileExport(exported, parameters, optimizer, basename(options.file));
+    if (program !== null) return program;
   } catch (error) {
     throw loadError(error, options);
   }

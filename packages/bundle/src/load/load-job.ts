@@ -1,20 +1,19 @@
 // Compiles and loads a job file on one thread, for `sim` and `check`. They start their tasks
 // synchronously, so they cannot wait for `JobFactory.instantiate`.
-import type { AnyJob } from '@lisping/core';
+import { passAt, type CompiledProgram } from '@lisping/core';
 import { loadAnalyzer, type PlanningOptions } from '../load-analyzer.ts';
-import { withOwnDeclarations } from '../load-passes.ts';
+import { withOwnDeclarations } from '../compile-export.ts';
 import type { RunningCopy } from './bundle.ts';
-import { importDefault, jobsOf, loadError, unwrapTranspiled } from './evaluate.ts';
+import { importDefault, compileDefaultExport, loadError, unwrapTranspiled } from './evaluate.ts';
 import { withJobDirectory } from './job-directory.ts';
 import { compileJobModule, writeSynchronousModule, type JobModule } from './job-module.ts';
 import { loadProgram, type JobFactory, type LoadOptions } from './load-program.ts';
 import { createSourceLocator } from './source-locator.ts';
 
 export interface LoadedJob extends JobFactory, Pick<JobModule, 'hash' | 'warnings'> {
-  /** The passes, in order. */
-  readonly jobs: readonly AnyJob[];
+  readonly compiled: CompiledProgram;
   /**
-   * Each job has an `instantiate` function, which gives a task its own module-level state. That function
+   * The program and each pass have an `instantiate` function, which gives a task its own module-level state. That function
    * is synchronous, so a job file that uses top-level `await` is not isolated.
    */
   readonly isIsolated: boolean;
@@ -37,17 +36,22 @@ export function loadJob(
       loadAnalyzer: (exported) => loadAnalyzer(exported, options),
     });
     const { file, hash, warnings } = module;
-    const loaded = { ...factory, hash, warnings, jobs: await factory.instantiate() };
+    const loaded = { ...factory, hash, warnings, compiled: await factory.instantiate() };
     const url = await writeSynchronousModule(module, directory());
     const evaluate = await importSynchronous(url);
     if (evaluate === null) return { ...loaded, isIsolated: false };
 
     const locator = createSourceLocator(module, url);
     const context = { file, locator, running, watchers: factory.watchers };
-    const instances = (): readonly AnyJob[] => {
+    const instantiate = (): CompiledProgram => {
       try {
         return withOwnDeclarations(() =>
-          jobsOf(unwrapTranspiled(evaluate()), context, options.parameters, optimizer()),
+          compileDefaultExport(
+            unwrapTranspiled(evaluate()),
+            context,
+            options.parameters,
+            optimizer(),
+          ),
         );
       } catch (error) {
         throw loadError(error, context);
@@ -56,11 +60,21 @@ export function loadJob(
     return {
       ...loaded,
       isIsolated: true,
-      jobs: instances().map((job, pass) => ({ ...job, instantiate: () => instances()[pass]! })),
+      compiled: withInstances(instantiate),
       // Top-level code has run in the first instance too, so that is where it first read something.
       locator: { find: (error) => locator.find(error) ?? factory.locator.find(error) },
     };
   });
+}
+
+/** Returns an instance of a program that can create further instances, of itself and of each pass. */
+function withInstances(instantiate: () => CompiledProgram): CompiledProgram {
+  const program = instantiate();
+  const passes = program.passes.map((pass, index) => ({
+    ...pass,
+    instantiate: () => passAt(instantiate(), index),
+  }));
+  return { ...program, passes, instantiate };
 }
 
 /** Returns null if the job file uses top-level `await`. */

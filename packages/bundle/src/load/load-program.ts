@@ -1,14 +1,14 @@
 // The one way to load a program: it prepares the host, and then evaluates the job file as often as
 // the host asks (ADR 59). It ships with the job, so it must not import esbuild.
-import type { AnyJob, FunctionAnalyzer } from '@lisping/core';
+import type { CompiledProgram, FunctionAnalyzer } from '@lisping/core';
 import { NO_WATCHERS, prepareHost, type HostOptions, type Watchers } from '../host.ts';
-import { withOwnDeclarations, type Optimizer } from '../load-passes.ts';
+import { withOwnDeclarations, type Optimizer } from '../compile-export.ts';
 import { findPortableSourceLocation } from '../source-map.ts';
-import { compileExport } from './choose-export.ts';
+import { compileNamedExport } from './choose-export.ts';
 import {
   evaluateJobFile,
   importDefault,
-  jobsOf,
+  compileDefaultExport,
   trackGlobals,
   type ImportOptions,
   type JobParameters,
@@ -33,16 +33,16 @@ export interface LoadOptions {
   readonly loadAnalyzer?: (exported: unknown) => Promise<FunctionAnalyzer | undefined>;
 }
 
-/** Creates the jobs of a run, and explains their errors. */
+/** Creates instances of a program, and explains their errors. */
 export interface JobFactory {
   /**
-   * Returns the passes. For a job file, their module state is fresh. All instances of a dataset program
+   * Returns the program. For a job file, its module state is fresh. All instances of a dataset program
    * share one analysis: that of the first instance, unless a task gives the one of its plan.
    *
    * @throws `LISPING_E_JOB_COMPILE`, `LISPING_E_JOB_LOAD`, `LISPING_E_JOB_SHAPE`, or an error from
    * `job()`, with the source location if it is known.
    */
-  readonly instantiate: (analysis?: string) => Promise<readonly AnyJob[]>;
+  readonly instantiate: (analysis?: string) => Promise<CompiledProgram>;
   readonly locator: SourceLocator;
   readonly watchers: Watchers;
 }
@@ -77,25 +77,25 @@ export function loadProgram(
       return withOwnDeclarations(async () => {
         const exported = await evaluateJobFile(evaluate, options);
         let analyzer: FunctionAnalyzer | undefined;
-        const compile = async (program: unknown, member?: string): Promise<readonly AnyJob[]> => {
+        const compile = async (program: unknown, member?: string): Promise<CompiledProgram> => {
           analyzer = analysis === undefined ? await loadAnalyzer?.(program) : undefined;
           const shown = { member, isPreview: !isPortable && module.exportName !== undefined };
-          return jobsOf(program, options, parameters, {
+          return compileDefaultExport(program, options, parameters, {
             ...optimizer,
             analysis,
             analyzer,
             ...shown,
           });
         };
-        const jobs = await (isPortable || module.exportName === undefined
+        const compiled = await (isPortable || module.exportName === undefined
           ? compile(exported)
-          : compileExport({ file, exports: exported }, module.exportName, compile));
+          : compileNamedExport({ file, exports: exported }, module.exportName, compile));
         optimizer = {
           analyzer,
           ...optimizer,
-          analysis: jobs[0]?.links?.program?.analysis ?? undefined,
+          analysis: compiled.facts.analysis ?? undefined,
         };
-        return jobs;
+        return compiled;
       });
     },
   };

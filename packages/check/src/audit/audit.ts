@@ -4,7 +4,8 @@ import {
   createWarning,
   LispingError,
   withSite,
-  type Recompiled,
+  type AuditedProgram,
+  type CompiledProgram,
   type RecompileOptions,
   type Warning,
 } from '@lisping/core';
@@ -36,12 +37,11 @@ export function auditDataset(check: Check): Promise<CheckResult> {
 }
 
 function createContext(check: Check): AuditContext {
-  const [first] = check.jobs;
+  const { compiled } = check;
   const monitor = new Monitor(check.budget.meter, check.settings);
-  const instantiate = (options: RecompileOptions): Recompiled => {
-    const instance = monitor.runAs(monitor.usesOfLoad, () => first?.instantiate?.() ?? first);
-    assert(instance?.recompile !== undefined, 'the program is a dataset');
-    return instance.recompile(options);
+  const instantiate = (options: RecompileOptions): AuditedProgram => {
+    const instance = monitor.runAs(monitor.usesOfLoad, () => compiled.instantiate?.() ?? compiled);
+    return recompile(instance, options);
   };
   return {
     check,
@@ -52,6 +52,11 @@ function createContext(check: Check): AuditContext {
     findings: new Findings(check.settings),
     rowCounts: new RowCounts(),
   };
+}
+
+function recompile(program: CompiledProgram, options: RecompileOptions): AuditedProgram {
+  assert(program.kind === 'dataset', 'only a dataset is audited');
+  return program.recompile(options);
 }
 
 class Audit {
@@ -150,7 +155,7 @@ class Audit {
   #resultOf(summary: RunSummary, isComplete: boolean): CheckResult {
     const check = this.#check;
     const { monitor, findings, rowCounts } = this.#context;
-    const all = check.jobs[0]?.recompile?.({ auditor: monitor }).functions ?? [];
+    const all = recompile(check.compiled, { auditor: monitor }).functions;
     const functions = checkedFunctions(check, all, rowCounts);
     const hasCalls = functions.some(({ rows }) => rows > 0);
     const properties =
@@ -164,7 +169,7 @@ class Audit {
     const rounds = this.#rounds;
     return {
       job: summary.job,
-      hasRows: true,
+      kind: 'dataset',
       seed: check.settings.seed,
       verdict: verdictOf(properties, error),
       sample: { ...shareOfInput(check, this.#engine.inputs), isWhole, ...(rounds && { rounds }) },

@@ -3,17 +3,17 @@
 // depend on the clock.
 import { readFileSync } from 'node:fs';
 import {
-  assert,
   compareStrings,
   errorAt,
   isLispingError,
   isOptimized,
+  passAt,
   plural,
   type AnyJob,
   type Invocation,
   type LispingError,
   type PassOutline,
-  type Recompiled,
+  type AuditedProgram,
   type UserFunction,
 } from '@lisping/core';
 import { programOf, runPasses, type PassOutput } from '@lisping/driver';
@@ -46,7 +46,7 @@ interface Variant {
   readonly change?: Change;
   readonly adapt?: (job: AnyJob) => AnyJob;
   /** Returns the instance for a task. [default: a fresh one] */
-  readonly instanceOf?: () => Recompiled;
+  readonly instanceOf?: () => AuditedProgram;
 }
 
 /** A run that has no output to compare. */
@@ -125,9 +125,9 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
         run({ change: { now: monitor.usual.now + NEXT_YEAR_MS, random: 1e-9, locale: 'da' } }),
     });
   }
-  if (check.jobs[0]?.instantiate !== undefined) {
-    let shared: Recompiled | undefined;
-    const instanceOf = (): Recompiled => (shared ??= instantiate({ auditor: monitor }));
+  if (check.compiled.instantiate !== undefined) {
+    let shared: AuditedProgram | undefined;
+    const instanceOf = (): AuditedProgram => (shared ??= instantiate({ auditor: monitor }));
     comparisons.push({
       name: 'state',
       labels: STATE_LABELS,
@@ -159,7 +159,7 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
       }),
     });
   }
-  if (check.program.passes.some(isOptimized)) {
+  if (isOptimized(check.program)) {
     comparisons.push({
       name: 'optimizer',
       labels: ['optimized', 'with --no-optimize'],
@@ -186,7 +186,7 @@ function withReversedFold(job: AnyJob): AnyJob {
 /** Finds a call that gives another result in an instance whose variables the whole program has filled. */
 async function findReader(
   { check, monitor, instantiate }: Context,
-  shared: Recompiled,
+  shared: AuditedProgram,
   run: Run,
 ): Promise<Partial<Finding>> {
   let found: Partial<Finding> | undefined;
@@ -210,7 +210,7 @@ async function findReader(
       ...(where && { where }),
     };
   };
-  const instanceOf = (): Recompiled => {
+  const instanceOf = (): AuditedProgram => {
     const instance = instantiate({
       auditor: {
         watch: (id, invocation, call) =>
@@ -235,7 +235,8 @@ async function runOnHead(
   headRows: number,
   budget: Budget,
 ): Promise<RunResult> {
-  const compile = (): Recompiled => instanceOf?.() ?? instantiate({ auditor: monitor, isPlain });
+  const compile = (): AuditedProgram =>
+    instanceOf?.() ?? instantiate({ auditor: monitor, isPlain });
   const engine = new BudgetedEngine(check, {
     monitor,
     budget,
@@ -243,14 +244,13 @@ async function runOnHead(
     headRows,
     observe: ({ index }) => ({
       createJob() {
-        const job = compile().jobs[index];
-        assert(job !== undefined, 'every instance has the same passes');
+        const job = passAt(compile(), index);
         return unarchived(adapt?.(job) ?? job);
       },
     }),
   });
   try {
-    const program = isPlain ? programOf(compile().jobs, check.fileSystems) : check.program;
+    const program = isPlain ? programOf(compile(), check.fileSystems) : check.program;
     const endsLoop = ({ round, isLast }: { round: number; isLast: boolean }): boolean =>
       isLast || round >= ROUNDS_MAX;
     const { outputs } = await runPasses(program, { ...check.request, endsLoop }, engine);

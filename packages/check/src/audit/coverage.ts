@@ -1,5 +1,5 @@
 // Says what an audit has tested: the share of the input, and the rows of each pass and function.
-import { compareStrings, errorAt, shorten, type UserFunction } from '@lisping/core';
+import { compareStrings, doesMainWork, errorAt, shorten, type UserFunction } from '@lisping/core';
 import type { PassSummary, RunSummary } from '@lisping/driver';
 import { totalBytes, type Check } from '../request.ts';
 import type { CheckedFunction, CheckedPass, CheckResult } from '../result.ts';
@@ -87,9 +87,7 @@ export function checkedPasses(
   { passes: steps, joins }: Pick<RunSummary, 'passes' | 'joins'>,
   cutShort: ReadonlySet<number>,
 ): CheckedPass[] {
-  const main = steps.filter(
-    ({ trial, isSample, isFinalShuffle }) => !(trial || isSample || isFinalShuffle),
-  );
+  const main = steps.filter(doesMainWork);
   return program.passes.flatMap(({ index, name, operators }): CheckedPass[] => {
     const rounds = main.filter((step) => step.index === index).map(recordsOf);
     const records = rounds.find(({ recordsIn }) => recordsIn > 0) ?? rounds[0];

@@ -164,7 +164,7 @@ export class BudgetedEngine implements Engine {
 
   #budgetOf(plan: PassPlan, phase: Task['kind']): Budget {
     const { passes } = this.#check.program;
-    const later = passes.slice((plan.auxiliaryOf ?? plan.index) + 1);
+    const later = passes.slice(plan.mainIndex + 1);
     const isLast =
       later.length === 0 && plan.directory !== null && (phase === 'reduce' || plan.reduces === 0);
     const readsInput = ({ inputs }: PassOutline): boolean =>
@@ -226,7 +226,7 @@ export class BudgetedEngine implements Engine {
       }
     }
     this.#isPartial ||= !isWhole;
-    if (!isWhole) this.cutShort.add(plan.auxiliaryOf ?? plan.index);
+    if (!isWhole) this.cutShort.add(plan.mainIndex);
     return { rows, share: isWhole ? 1 : bytesRead / Math.max(1, total), isWhole };
   }
 

@@ -5,9 +5,11 @@ import {
   errorAt,
   LispingError,
   mainPassesOf,
+  passAt,
   type AnyJob,
   type Auditor,
-  type Recompiled,
+  type AuditedProgram,
+  type CompiledPass,
   type RecompileOptions,
 } from '@lisping/core';
 import type { PassPlan } from '@lisping/driver';
@@ -31,7 +33,7 @@ export interface AuditContext {
   readonly shadows: ShadowInstances;
   readonly budget: Budget;
   /** Compiles a fresh instance of the program. */
-  readonly instantiate: (options: RecompileOptions) => Recompiled;
+  readonly instantiate: (options: RecompileOptions) => AuditedProgram;
   readonly findings: Findings;
   readonly rowCounts: RowCounts;
 }
@@ -42,14 +44,13 @@ export class PassAudit implements PassObserver {
   readonly skew: SkewCounter = new SkewCounter();
   readonly #context: AuditContext;
   readonly #plan: PassPlan;
-  readonly #job: AnyJob;
+  readonly #job: CompiledPass;
   readonly #rules: RuleContext;
   readonly #groups: GroupSample;
 
   constructor(context: AuditContext, plan: PassPlan) {
     const { check, monitor, shadows, findings } = context;
-    const job = check.jobs[plan.index];
-    assert(job !== undefined, 'a plan has a job');
+    const job = passAt(check.compiled, plan.index);
     this.#context = context;
     this.#plan = plan;
     this.#job = job;
@@ -72,10 +73,9 @@ export class PassAudit implements PassObserver {
       outside: (work) => monitor.outside(work),
       onGrouped: (key, row) => this.#groups.add(key, row),
     };
-    const { jobs, functions } = instantiate({ auditor });
-    const audits = functions.map((each, id) => new FunctionAudit(id, each, this.#rules));
-    const job = jobs[this.#plan.index];
-    assert(job !== undefined, 'every instance has the same passes');
+    const instance = instantiate({ auditor });
+    const audits = instance.functions.map((each, id) => new FunctionAudit(id, each, this.#rules));
+    const job = passAt(instance, this.#plan.index);
     return this.#withHooks(this.skew.observe(job, monitor.meter), audits);
   }
 
@@ -106,15 +106,15 @@ export class PassAudit implements PassObserver {
   finish(files: Readonly<Record<string, string>>): boolean {
     if (this.#groups.isEmpty) return true;
     const { check, monitor, budget, instantiate, findings } = this.#context;
-    const { jobs, settings, locate, progress, onLate } = check;
+    const { compiled, settings, locate, progress, onLate } = check;
     const plan = this.#plan;
-    const pass = plan.auxiliaryOf ?? plan.index;
+    const pass = plan.mainIndex;
     const testsFold = hasCustomFold(this.#job) && isWanted(settings, 'fold');
     const { links } = this.#job;
     const options = {
       ...settings,
-      job: { ...instantiate({ auditor: monitor }).groupingOf(plan.index), ...(links && { links }) },
-      later: mainPassesOf(jobs).slice(pass + 1),
+      job: { ...instantiate({ auditor: monitor }).groupingOf(plan.index), links },
+      later: mainPassesOf(compiled).slice(pass + 1),
       pass,
       reduces: 1,
       parameters: plan.parameters,

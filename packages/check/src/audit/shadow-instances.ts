@@ -3,7 +3,7 @@
 import {
   isLispingError,
   type Invocation,
-  type Recompiled,
+  type AuditedProgram,
   type SourceRef,
   type UserFunction,
 } from '@lisping/core';
@@ -48,14 +48,14 @@ const UNCHANGED = { change: {}, labels: ['first attempt', 'retry'] } as const;
 export class ShadowInstances {
   readonly #check: Check;
   readonly #monitor: Monitor;
-  readonly #instantiate: () => Recompiled;
+  readonly #instantiate: () => AuditedProgram;
   /** The list is empty if the job file does not load under it. */
   readonly #instances = new Map<string, readonly UserFunction[]>();
   readonly #bySource = new Map<Source, readonly Variation[]>();
   readonly #byVariable = new Map<string, readonly Variation[]>();
   readonly #uses = new Uses('function');
 
-  constructor(check: Check, monitor: Monitor, instantiate: () => Recompiled) {
+  constructor(check: Check, monitor: Monitor, instantiate: () => AuditedProgram) {
     this.#check = check;
     this.#monitor = monitor;
     this.#instantiate = instantiate;

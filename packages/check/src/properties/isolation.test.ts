@@ -5,9 +5,9 @@ import fs, { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } fro
 import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { encodeUtf8, job, type AnyJob } from '@lisping/core';
+import { compileJobs, encodeUtf8, job, type AnyJob } from '@lisping/core';
 import { afterAll, expect, test } from 'vitest';
-import { checkJobs } from '../check-jobs.ts';
+import { checkProgram } from '../check-program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'lisping-isolation-'));
 const target = join(directory, 'written');
@@ -19,7 +19,7 @@ const mapping = (compute: (line: string) => unknown): AnyJob =>
 
 /** Returns the first property that does not hold, as "name: message". */
 async function problemOf(subject: AnyJob, env = {}): Promise<string | undefined> {
-  const { properties } = await checkJobs([subject], { inputs, seed: 'a', env });
+  const { properties } = await checkProgram(compileJobs(subject), { inputs, seed: 'a', env });
   const found = properties.find(({ status }) => status === 'failed' || status === 'warning');
   return found && `${found.name}: ${found.message}`;
 }

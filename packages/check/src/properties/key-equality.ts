@@ -120,9 +120,10 @@ export function mergedByReduce(subject: Subject): Finding | null {
     subject.run(watchingReduce(plan, ({ keyBytes }) => some.includes(keyBytes)));
   const finalLines = (some: readonly string[]): number =>
     finalOutcome(subject, outputOf(some)).lines.length;
-  const isMergedLater = job.facts.hasRows
-    ? later.some(({ facts }) => facts.groupsByKey)
-    : later.length > 0 && finalLines(keys) === 1;
+  const isMergedLater =
+    job.kind === 'dataset'
+      ? later.some(({ links }) => links?.operators?.groupsByKey)
+      : later.length > 0 && finalLines(keys) === 1;
   if (isMergedLater) return null;
   const [a, b, both] = [...texts, spelling].map((text) => JSON.stringify(text));
   const causes = keys.flatMap(
@@ -132,7 +133,7 @@ export function mergedByReduce(subject: Subject): Finding | null {
   return {
     status: 'warning',
     message: `The keys ${a} and ${b} differ only in case or whitespace. They are reduced separately, but both are written as ${both}`,
-    hint: `Keys are grouped by their bytes, so the output has that key twice. Normalize the key ${job.facts.hasRows ? 'before groupBy() or distinct()' : 'in map(), not in reduce()'}, as with toLowerCase() or trim().`,
+    hint: `Keys are grouped by their bytes, so the output has that key twice. Normalize the key ${job.kind === 'dataset' ? 'before groupBy() or distinct()' : 'in map(), not in reduce()'}, as with toLowerCase() or trim().`,
     counterexample: { records: describeRecords([...new Set(causes)]), outputs: [] },
   };
 }

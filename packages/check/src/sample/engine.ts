@@ -2,11 +2,11 @@
 // and tests each property on the sample.
 import { setImmediate } from 'node:timers/promises';
 import {
-  assert,
   createWarning,
   describePass,
   emptyOutputWarning,
   LispingError,
+  passAt,
   type AnyJob,
   type Warning,
 } from '@lisping/core';
@@ -80,7 +80,8 @@ class SamplingEngine implements Engine {
   }
 
   async runPass(plan: PassPlan): Promise<PassResult> {
-    const { jobs, copies, watchers, locate, fileSystems } = this.#check;
+    const { compiled, copies, watchers, locate, fileSystems } = this.#check;
+    const jobs = compiled.passes;
     const files = pathsOf(await copies.ofSideFiles(plan.sideFiles));
     const budget = this.#check.budget.part(1 / (jobs.length - plan.index));
     const sample = this.#sample(plan, files, budget);
@@ -112,15 +113,13 @@ class SamplingEngine implements Engine {
   }
 
   #sample(plan: PassPlan, files: Readonly<Record<string, string>>, budget: Budget): Sample {
-    const { jobs, settings, locate, progress, onLate, fileSystems } = this.#check;
+    const { compiled, settings, locate, progress, onLate, fileSystems } = this.#check;
     const { index: pass, reduces, parameters } = plan;
-    const job = jobs[pass];
-    assert(job !== undefined, 'a plan has a job');
     const options = {
       ...settings,
       pass,
-      job,
-      later: jobs.slice(pass + 1),
+      job: passAt(compiled, pass),
+      later: compiled.passes.slice(pass + 1),
       reduces,
       parameters,
       files,
@@ -208,7 +207,8 @@ class SamplingEngine implements Engine {
   #resultOf({ job, warnings }: RunSummary): CheckResult {
     const { settings, request } = this.#check;
     const isWhole = this.#selectsAll;
-    const [bytes, inputBytes] = [bytesOf(this.#selected), totalBytes(request.inputs)];
+    const bytes = bytesOf(this.#selected);
+    const inputBytes = totalBytes(request.inputs);
     // Parsed records can be larger than their files.
     const share = isWhole ? 1 : Math.min(1, bytes / inputBytes);
     const untested = this.#passes
@@ -217,6 +217,7 @@ class SamplingEngine implements Engine {
     const error = this.#failure ?? this.#stop;
     return {
       job,
+      kind: 'job',
       seed: settings.seed,
       verdict: verdictOf(this.#properties, error),
       sample: { records: this.#selected.length, bytes, inputBytes, share, isWhole },

@@ -67,8 +67,8 @@ async function checkJob(path: string | undefined, options: PlannerOptions): Prom
   enterTimeZone(options.env);
   const planner = new Planner();
   try {
-    const { passes, bundle } = await prepareJob(planner, path, options);
-    const names = passes.map((pass) => pass.name).join(' + ');
+    const { outline, bundle } = await prepareJob(planner, path, options);
+    const names = outline.passes.map((pass) => pass.name).join(' + ');
     return { name, state: 'ok', message: `${names} (${formatBytes(bundle.code.length)} bundled)` };
   } catch (error) {
     if (!isLispingError(error)) throw error;

@@ -6,10 +6,10 @@ import {
   isLispingError,
   type OperatorRef,
   type PassOutline,
+  type ProgramOutline,
 } from '@lisping/core';
 import {
   countPartitions,
-  nameOf,
   assertPartsApply,
   OutputSizer,
   reducesOf,
@@ -43,17 +43,21 @@ export async function explainJob(
   io: CommandIO,
 ): Promise<Outcome> {
   enterTimeZone(options.env);
-  const { passes, locator, warnings, inputs } = await loadOutline(path, options, io);
-  const reduces = explainReduces(passes, inputs, options);
+  const { outline, locator, warnings, inputs } = await loadOutline(path, options, io);
+  const { passes } = outline;
+  const reduces = explainReduces(outline, inputs, options);
   const explanation: Explanation = {
-    job: nameOf(passes),
+    job: outline.facts.name,
     inputs: [...(inputs?.files ?? [])].map(([name, files]) => ({
       name,
       files: files.length,
       bytes: files.reduce((sum, { size }) => sum + size, 0),
       partitions: countPartitions(name, files, inputs?.skipped),
     })),
-    passes: passes.map((pass) => explainPass(visiblePass(pass), reduces[pass.index]!, locator)),
+    passes: passes.map((pass) => ({
+      ...explainPass(visiblePass(pass), reduces[pass.index]!, locator),
+      mayBroadcast: mayBroadcast(outline, pass),
+    })),
     loops: passes.flatMap(({ index: last, loops = [] }) =>
       loops.map(({ site, ...loop }) => ({ ...loop, last, where: locator.find(errorAt(site)) })),
     ),
@@ -87,26 +91,34 @@ async function findInputs(
 
 /** Returns the reduce tasks of each pass that writes an output, or -1 if only a run can tell. */
 function explainReduces(
-  passes: readonly PassOutline[],
+  program: ProgramOutline,
   inputs: ResolvedInputs | null,
   { reduces, parts }: ExplainOptions,
 ): number[] {
-  assertPartsApply(passes, parts);
+  assertPartsApply(program, parts);
   const sizer = new OutputSizer({ inputs: inputs ?? { files: new Map() }, reduces, parts });
-  const fixed = reducesOf(passes, reduces, -1);
-  return passes.map((pass) => {
+  const fixed = reducesOf(program.passes, reduces, -1);
+  return program.passes.map((pass) => {
     if (pass.directory === null) sizer.notePass(pass, undefined);
-    const isSized = pass.reduces === null && pass.facts.independentOfSplits;
+    const isSized = pass.reduces === null && pass.independentOfSplits;
     if (parts !== undefined && (isSized || !pass.hasReduce)) return parts;
     // After a broadcast, the splits decide the parts.
-    if (pass.join !== undefined && isOptimized(pass)) return -1;
+    if (mayBroadcast(program, pass)) return -1;
     if (!isSized || inputs === null) return fixed[pass.index] ?? -1;
     const estimate = sizer.partsOf(pass);
     return estimate === 1 || reduces !== undefined ? estimate : -1;
   });
 }
 
-function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator): ExplainedPass {
+function mayBroadcast(program: ProgramOutline, { join }: PassOutline): boolean {
+  return join !== undefined && isOptimized(program);
+}
+
+function explainPass(
+  pass: PassOutline,
+  reduces: number,
+  locator: SourceLocator,
+): Omit<ExplainedPass, 'mayBroadcast'> {
   const { index, name, inputs, directory, operators, sideFiles } = pass;
   const located = ({ text, side, site, needsAllColumns: cause }: OperatorRef) => ({
     text,
@@ -125,7 +137,6 @@ function explainPass(pass: PassOutline, reduces: number, locator: SourceLocator)
     })),
     sideInputs: Object.values(sideFiles),
     reduce: operators?.reduce.map(located) ?? reducing,
-    mayBroadcast: pass.join !== undefined && isOptimized(pass),
     maySample: pass.sample !== undefined,
     output:
       directory === null

@@ -25,13 +25,11 @@ export async function headProgram(
     onNotice: io.progress.note,
   };
   const outcome = inSession(options, async () => {
-    const { outputs, hasRows, warnings } = await preview(job, request, observed, {
+    const { outputs, warnings } = await preview(job, request, observed, {
       running: RUNNING_COPY,
       connector: (onWait) => connector(settingsOf(options), onWait),
     });
-    const tables = new Map(
-      [...outputs].map(([name, results]) => [name, tableOf(results, hasRows)]),
-    );
+    const tables = new Map([...outputs].map(([name, records]) => [name, tableOf(records)]));
     const title = request.exportName === 'default' ? [job] : [job, request.exportName];
     const text = formatProgramHead({ title, tables, warnings }, io.stdout);
     const only = tables.get('') ?? tables.get(request.exportName);
@@ -45,15 +43,8 @@ export async function headProgram(
   return await outcome;
 }
 
-/** The pairs of a job have the columns `key` and `value`. Rows that are not objects have only `value`. */
-function tableOf(results: readonly (readonly [unknown, unknown])[], hasRows: boolean): Table {
-  const keys = results.map(([key]) => key);
-  const rows = hasRows
-    ? asObjects(keys)
-    : results.map(([key, value]) => (value === undefined ? { key } : { key, value }));
+/** Records that are not objects have only the column `value`. */
+function tableOf(records: readonly unknown[]): Table {
+  const rows = records.every(isRow) ? records : records.map((value) => ({ value }));
   return { columns: [...new Set(rows.flatMap(Object.keys))], rows };
-}
-
-function asObjects(rows: readonly unknown[]): Table['rows'] {
-  return rows.every(isRow) ? rows : rows.map((value) => ({ value }));
 }

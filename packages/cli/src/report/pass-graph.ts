@@ -43,7 +43,7 @@ export function passGraph(
     const isBroadcast =
       outline.join !== undefined &&
       index < (stopped ?? Infinity) &&
-      own.every(({ trial }) => trial);
+      own.every(({ role }) => role === 'trial');
     if (isBroadcast)
       return { ...node, facts: ['broadcast', time], status: own.length > 0 ? 'ran' : 'skipped' };
     if (own.length === 0) return { ...node, facts: ['not run'], status: 'skipped' };

@@ -1,9 +1,9 @@
 // The audit of dataset programs. A limit in rows stands in for the time limit, so that no test depends on speed.
 import { appendFileSync } from 'node:fs';
 import { createAnalyzer } from '@lisping/bundle/analysis';
-import { loadPasses } from '@lisping/bundle/load-passes';
-import { checkJobs, type CheckResult } from '@lisping/check';
-import { NOTHING, type AnyJob, type FunctionAnalyzer } from '@lisping/core';
+import { compileExport } from '@lisping/bundle/compile-export';
+import { checkProgram, type CheckResult } from '@lisping/check';
+import { NOTHING, type CompiledProgram, type FunctionAnalyzer } from '@lisping/core';
 import { fromRows, outputs, read, type Dataset } from '@lisping/dataset';
 import { csv } from '@lisping/formats';
 import { describe, expect, test, vi } from 'vitest';
@@ -22,14 +22,17 @@ interface Options {
 
 /** `program` stands for a job file: each call has fresh variables. */
 function audit(program: () => unknown, options: Options = {}): Promise<CheckResult> {
-  const load = (): readonly AnyJob[] =>
-    loadPasses(program(), {}, { analyzer: options.analyzer ?? analyzer }) ?? [];
-  const jobs = load().map((job, pass) => ({ ...job, instantiate: () => load()[pass] ?? job }));
+  const instantiate = (): CompiledProgram =>
+    compileExport(program(), {}, { analyzer: options.analyzer ?? analyzer }) ??
+    expect.unreachable();
   const inputs = (options.inputs ?? ['t']).map((name) => ({
     name,
     source: { path: `${name}.csv`, bytes: Buffer.from(`id,group\n${text}`) },
   }));
-  return checkJobs(jobs, { inputs, seed: 's', limit: { rows: options.rows ?? 1e9 } });
+  return checkProgram(
+    { ...instantiate(), instantiate },
+    { inputs, seed: 's', limit: { rows: options.rows ?? 1e9 } },
+  );
 }
 
 function failureOf({ properties }: CheckResult): string | undefined {

@@ -2,7 +2,7 @@
 // listings, and the engine only reports sizes. docs/deploy/hadoop.md shows these figures.
 // @module-tag long
 import { createAnalyzer } from '@lisping/bundle/analysis';
-import { passesOf } from '@lisping/core';
+import { compileProgram } from '@lisping/core';
 import { read } from '@lisping/dataset';
 import {
   programOf,
@@ -54,10 +54,10 @@ function remoteWith({ directories, filesPerDirectory, fileBytes }: Table) {
 }
 
 /** A pass that aggregates writes 4 rows, and one that samples writes 1. Any other writes what it reads. */
-function resultOf({ files, splits, reduces, hasCombine, facts }: PassPlan): PassResult {
+function resultOf({ files, splits, reduces, hasCombine, role }: PassPlan): PassResult {
   const bytesRead = files.reduce((sum, { size }) => sum + size, 0);
-  const groups = facts.isSample ? 1 : 4;
-  const rows = hasCombine || facts.isSample ? groups : Math.ceil(bytesRead / 100);
+  const groups = role === 'sample' ? 1 : 4;
+  const rows = hasCombine || role === 'sample' ? groups : Math.ceil(bytesRead / 100);
   const tasks = reduces === 0 ? splits.length : reduces;
   const parts = Array.from({ length: tasks }, (_, task) => {
     const size = 100 * Math.max(0, Math.ceil((rows - task) / tasks));
@@ -69,7 +69,7 @@ function resultOf({ files, splits, reduces, hasCombine, facts }: PassPlan): Pass
 
 async function plan(exported: unknown, table: Table, parts?: number) {
   const { files, requests } = remoteWith(table);
-  const jobs = passesOf(exported, {
+  const compiled = compileProgram(exported, {
     parametersRead: [],
     readLines: () => expect.unreachable(),
     readBytes: () => expect.unreachable(),
@@ -77,7 +77,7 @@ async function plan(exported: unknown, table: Table, parts?: number) {
     memoryBytes: TASK_MEMORY_BYTES,
     analyzer: createAnalyzer(),
   });
-  const program = programOf(jobs, files);
+  const program = programOf(compiled, files);
   const names = new Set(
     program.passes.flatMap(({ inputs }) => inputs.flatMap(({ origin }) => origin?.input ?? [])),
   );

@@ -18,7 +18,6 @@ import { TASK_MEMORY_BYTES, checkJobLimits, type JobId } from '@lisping/protocol
 import {
   allFilesOf,
   isSource,
-  jobNameOf,
   type PassPlan,
   type PassResult,
   type ResolvedInputs,
@@ -193,7 +192,7 @@ class Session implements ClusterSession {
   ): Promise<PassResult> {
     const { connection, signal } = context;
     const { index, step, reduces, parameters, splitBytes } = plan;
-    const name = jobNameOf(plan);
+    const name = plan.jobName;
     const { on, attach } = this.#options;
     const job = this.#ids[step]!;
     // Later passes are submitted even when attaching. The primary runs each id only once.

@@ -6,10 +6,10 @@ import { loadProgram, type JobFactory } from '@lisping/bundle/load';
 import {
   causesOf,
   compressionOf,
+  type CompiledProgram,
   type LispingError,
   toLispingError,
   withInput,
-  type AnyJob,
   type RecordRef,
   type SegmentInfo,
 } from '@lisping/core';
@@ -60,12 +60,16 @@ async function runAttempt(
   const reportProgress = (): void => {
     send({ kind: 'progress', bytes: Math.max(bytes, bytesMapped(order, host.where())) });
   };
-  const instantiate = async (analysis?: string): Promise<readonly AnyJob[]> => {
-    const jobs = await factory.instantiate(analysis);
+  const instantiate = async (analysis?: string): Promise<CompiledProgram> => {
+    const program = await factory.instantiate(analysis);
     const pacer = new Pacer(reportProgress);
     const trace = order.isTraced ? traceRecords(RECORD_FD, () => host.where()) : null;
     const input = request.kind === 'map' ? request.slices[0].file.input : 0;
-    return jobs.map((job) => instrument(withInput(job, input), pacer, trace));
+    const passes = program.passes.map((pass) => ({
+      ...instrument(withInput(pass, input), pacer, trace),
+      links: pass.links,
+    }));
+    return { ...program, passes };
   };
   const host: TaskHost = new TaskHost({ ...factory, instantiate }, openInput);
   const onExit = (code: number): void => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { count } from '../fold/count.ts';
 import { sum } from '../fold/sum.ts';
 import { isJob } from './any-job.ts';
-import { isPipeline } from './graph.ts';
+import { isPipeline } from '../plan/graph.ts';
 import { job } from './job.ts';
 import { pipeline } from './pipeline.ts';
 

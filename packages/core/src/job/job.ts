@@ -4,7 +4,7 @@ import { RowCodec } from '../rows/row-codec.ts';
 import { TYPED_KEYS } from '../rows/typed-keys.ts';
 import { text } from '../codec/text.ts';
 import { isFold } from '../fold/fold.ts';
-import { asJob, NO_FACTS, type AnyCombine, type AnyJob } from './any-job.ts';
+import { asJob, type AnyCombine, type AnyJob } from './any-job.ts';
 import { archivedIfBinary } from './archive.ts';
 import type { InputFormat } from '../input/format.ts';
 import type { FoldJob, MapOnlyJob, ReduceJob, ReduceOnlyJob, SortedTextJob } from './definition.ts';
@@ -133,7 +133,8 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
     source: valid.source ?? null,
     final: valid.final ?? null,
     sortValues,
-    facts: NO_FACTS,
+    kind: 'job',
+    independentOfSplits: false,
   });
 }
 

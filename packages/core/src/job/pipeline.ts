@@ -3,9 +3,9 @@ import { unescapeBytes, unescapeText } from '../codec/escape.ts';
 import { codecName } from '../codec/wire.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
+import { graph, type Pipeline } from '../plan/graph.ts';
 import { RowCodec } from '../rows/row-codec.ts';
 import { asJob, isJob, type AnyJob, type Result } from './any-job.ts';
-import { graph, type Pipeline } from './graph.ts';
 import type { Job } from './job.ts';
 import { isOutputFormat, type OutputFormat } from './output-format.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { runMap, runRecords } from '../../test/support/run-records.ts';
 import type { MapContext } from '../job/context.ts';
-import { graph } from '../job/graph.ts';
+import { graph } from '../plan/graph.ts';
 import { job } from '../job/job.ts';
 import { createRandom } from './random.ts';
 

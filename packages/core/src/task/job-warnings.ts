@@ -7,9 +7,9 @@ import {
   type Warning,
   type WarningKind,
 } from '../errors/warnings.ts';
-import { QUOTA_PARAMETER, STOPPED_TASKS, TABLE_BYTES } from '../job/adaptive-join.ts';
+import { QUOTA_PARAMETER, STOPPED_TASKS, TABLE_BYTES } from '../plan/adaptive-join.ts';
 import { ANALYSIS_PARAMETER, INPUT_RECORDS } from '../job/any-job.ts';
-import { SAMPLE_PARAMETER } from '../job/output-parts.ts';
+import { SAMPLE_PARAMETER } from '../plan/output-parts.ts';
 import { compareStrings } from '../strings.ts';
 import { splitWarnings, type Counters, type CounterSet } from './counters.ts';
 

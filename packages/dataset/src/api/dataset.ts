@@ -9,8 +9,8 @@ import {
   isOutputFormat,
   PROGRAM,
   withSite,
+  type DatasetProgram,
   type InputFormat,
-  type Pipeline,
   type ProgramHost,
 } from '@lisping/core';
 import { jsonLines, withRowFiles } from '@lisping/formats';
@@ -154,7 +154,7 @@ class Outputs implements Output<never> {
     this.plan = plan;
   }
 
-  [PROGRAM](host: ProgramHost): Pipeline {
+  [PROGRAM](host: ProgramHost): DatasetProgram {
     const { inputs = [], sideFiles = [] } = declarations() ?? {};
     const chosen = this.plan.filter(({ directory }) => isInOutput(directory, host.member));
     return compile(chosen.length > 0 ? chosen : this.plan, host, {
@@ -347,7 +347,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Outputs([{ kind: 'write', call, parent, format, partitionBy: [], directory: '' }]);
   }
 
-  [PROGRAM](host: ProgramHost): Pipeline {
+  [PROGRAM](host: ProgramHost): DatasetProgram {
     return this.asOutput()[PROGRAM](host);
   }
 

@@ -1,6 +1,6 @@
 // The physical plan. A pass reads branches, may shuffle them, and writes rows. Like the logical plan, it
 // is only data.
-import type { FinalShuffle, JoinSide } from '@lisping/core';
+import type { FinalShuffle, JoinSide, PassRole } from '@lisping/core';
 import type {
   JoinNode,
   LoopNode,
@@ -39,11 +39,11 @@ export interface ShufflePass extends BasePass {
   /** For a total sort: the pass with the keys from which it takes the ranges of its parts. It is in no block. */
   readonly sample: Pass | null;
   /** For a join that the driver may replace by a broadcast. These passes are in no block. */
-  readonly auxiliary: AuxiliaryPasses | null;
+  readonly join: JoinPasses | null;
 }
 
 /** As in `AdaptiveJoin`. */
-export interface AuxiliaryPasses {
+export interface JoinPasses {
   readonly trial: ShufflePass;
   readonly standIn: MapOnlyPass | null;
   readonly orderingStandIn: ShufflePass | null;
@@ -87,7 +87,7 @@ export function mapOnlyPass(branches: readonly Branch[]): MapOnlyPass {
 }
 
 export function shufflePass(shuffle: ShuffleNode, inputs: ShufflePass['inputs']): ShufflePass {
-  const absent = { sample: null, auxiliary: null, output: null };
+  const absent = { sample: null, join: null, output: null };
   return { kind: 'shuffle', shuffle, inputs, steps: [], ...absent };
 }
 
@@ -122,13 +122,27 @@ export function visibleSteps(steps: readonly FusedStep[]): FusedStep[] {
   return steps.filter(({ node }) => node.kind !== 'copy');
 }
 
-export function auxiliaryPassesOf(pass: Pass): Pass[] {
-  const { trial, standIn, orderingStandIn } = (pass.kind === 'shuffle' && pass.auxiliary) || {};
-  const { store, write } = pass.finalShuffle ?? {};
-  const sample = pass.kind === 'shuffle' ? pass.sample : null;
-  return [sample, trial, standIn, orderingStandIn, store, write].filter(
-    (each) => each !== undefined && each !== null,
-  );
+/** A pass that is in no block, with the pass of a block that it serves. */
+export interface AuxiliaryPass {
+  readonly pass: Pass;
+  readonly role: PassRole;
+  readonly main: Pass;
+}
+
+export function auxiliaryPassesOf(main: Pass): AuxiliaryPass[] {
+  const { sample, join } = main.kind === 'shuffle' ? main : {};
+  const { store, write } = main.finalShuffle ?? {};
+  const withRole = (role: PassRole, pass: Pass | null | undefined): AuxiliaryPass[] =>
+    pass ? [{ pass, role, main }] : [];
+  return [
+    ...withRole('sample', sample),
+    ...withRole('trial', join?.trial),
+    ...withRole('stand-in', join?.standIn),
+    ...withRole('stand-in', join?.orderingStandIn),
+    ...withRole('store', store),
+    // Without a pass that stores the rows, the map tasks of `write` do the work of the main pass.
+    ...withRole(store ? 'final-shuffle' : 'stand-in', write),
+  ];
 }
 
 /** Lists the passes of a block in order, with those of its loops. */

@@ -34,7 +34,7 @@ import {
   repeated,
   shufflePass,
   withSteps,
-  type AuxiliaryPasses,
+  type JoinPasses,
   type Block,
   type Branch,
   type FusedStep,
@@ -57,7 +57,7 @@ interface ReduceChain {
 }
 
 interface AdaptivePlan {
-  readonly pass: ShufflePass & { readonly auxiliary: AuxiliaryPasses };
+  readonly pass: ShufflePass & { readonly join: JoinPasses };
   readonly broadcast: readonly Branch[];
 }
 
@@ -153,9 +153,9 @@ class Planner {
     const isExact = fixedShare !== undefined;
     const { trial, shuffled, broadcast } = planAlternatives(join, { left, other }, { isExact });
     const fused = steps.map((step) => this.#fuse(step));
-    const auxiliary = { trial, standIn: null, orderingStandIn: null, fixedShare };
+    const passes = { trial, standIn: null, orderingStandIn: null, fixedShare };
     return {
-      pass: { ...shufflePass(join, shuffled), steps: fused, auxiliary },
+      pass: { ...shufflePass(join, shuffled), steps: fused, join: passes },
       broadcast: broadcast.map((branch) => withSteps(branch, fused)),
     };
   }
@@ -164,7 +164,7 @@ class Planner {
   #storingJoin(node: Node, join: JoinNode, steps: readonly StepNode[]): ShufflePass {
     const { pass, broadcast } = this.#planAdaptive(join, steps);
     const standIn = mapOnlyPass(broadcast.map((branch) => withSteps(branch, pruning(node))));
-    return { ...withPruning(pass, node), auxiliary: { ...pass.auxiliary, standIn } };
+    return { ...withPruning(pass, node), join: { ...pass.join, standIn } };
   }
 
   /** Returns a pass that writes the rows of a join after some steps, with no other shuffle if it can. */
@@ -172,7 +172,7 @@ class Planner {
     const { pass, broadcast } = this.#planAdaptive(join, steps);
     const standIn = { ...mapOnlyPass(broadcast), output };
     const orderingStandIn = orderingPass(output, broadcast);
-    return { ...pass, output, auxiliary: { ...pass.auxiliary, standIn, orderingStandIn } };
+    return { ...pass, output, join: { ...pass.join, standIn, orderingStandIn } };
   }
 
   /** Returns the branches for a join whose rows are stored only if it is a shuffle. */

@@ -3,7 +3,8 @@ import { crc32 } from 'node:zlib';
 import { createAnalyzer } from '@lisping/bundle/analysis';
 import {
   ANALYSIS_PARAMETER,
-  passesOf,
+  compileProgram,
+  passAt,
   runBoundedMapTask,
   slicesOf,
   runBoundedReduceTask,
@@ -118,12 +119,12 @@ export async function runInMemory(
     createSpillFile,
     memoryBytes: options.hostMemoryBytes ?? Infinity,
   };
-  const planned = passesOf(exported, {
+  const planned = compileProgram(exported, {
     ...loader,
     analyzer: options.optimize ? analyzer : undefined,
   });
   /** As on other engines, tasks load the program again, without an analyzer. */
-  let jobs: typeof planned | undefined;
+  let loaded: typeof planned | undefined;
   /** The directories whose parts were written by map tasks. */
   const mapOnly: string[] = [];
   /** The number of map tasks of each pass. */
@@ -132,8 +133,8 @@ export async function runInMemory(
   const runPass = async (plan: PassPlan): Promise<PassResult> => {
     const { parameters } = plan;
     tasks.push(plan.splits.length);
-    jobs ??= passesOf(exported, { ...loader, analysis: parameters[ANALYSIS_PARAMETER] });
-    const job = jobs[plan.index]!;
+    loaded ??= compileProgram(exported, { ...loader, analysis: parameters[ANALYSIS_PARAMETER] });
+    const job = passAt(loaded, plan.index);
     const reduces = plan.directory === null ? (job.reduces ?? parallelism) : plan.reduces;
     if (plan.directory !== null && reduces === 0) mapOnly.push(plan.directory);
     const sides = Object.entries(plan.sideFiles).map(
@@ -211,6 +212,6 @@ export async function runInMemory(
   });
   committed.sort(([a], [b]) => (a < b ? -1 : 1));
   /** The directories that a join writes at once. */
-  const joined = planned.flatMap(({ links }) => (links?.join ? (links.directory ?? []) : []));
+  const joined = planned.passes.flatMap(({ links }) => (links.join ? (links.directory ?? []) : []));
   return { parts: Object.fromEntries(committed), mapOnly, joined, tasks, summary, spilledRows };
 }

@@ -1,5 +1,5 @@
 // Runs a program whose input `t` is a tree of directories in memory, and notes those that it skips.
-import { compareStrings, passesOf } from '@lisping/core';
+import { compareStrings, compileProgram } from '@lisping/core';
 import { programOf, resolveInputs } from '@lisping/driver';
 import { FileSystems, localFileSystem, readAll } from '@lisping/io';
 import { vi } from 'vitest';
@@ -30,12 +30,12 @@ export async function runOnTable(
     });
   }
   const list = vi.spyOn(fileSystems, 'list');
-  const jobs = passesOf(program, {
+  const compiled = compileProgram(program, {
     ...HOST_WITHOUT_FILES,
     analyzer: optimizes ? analyzer : undefined,
   });
   const request = { command: 'run', inputs: [`t=${ROOT}${input}`], recursive };
-  const resolved = await resolveInputs(programOf(jobs, fileSystems), request, fileSystems);
+  const resolved = await resolveInputs(programOf(compiled, fileSystems), request, fileSystems);
   const files = await Promise.all(
     (resolved.files.get('t') ?? []).map(async (file) => ({
       ...file,

@@ -2,7 +2,7 @@
 // nodes have both the Streaming jar and Node.
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import { outlineOf } from '@lisping/core';
+import { compileJobs, outlineProgram } from '@lisping/core';
 import { programOf } from '@lisping/driver';
 import type { Hdfs } from '@lisping/hdfs';
 import { bundleForHadoop } from '../streaming/bundle.ts';
@@ -41,10 +41,11 @@ export async function startTrial(
 ): Promise<Trial> {
   // Tests run this module from src/, everything else from dist/.
   const file = fileURLToPath(new URL(`trial-job.${EXTENSION}`, import.meta.url));
+  const compiled = compileJobs(trialJob);
   const submission = submit({
     ...settings,
-    passes: [outlineOf(trialJob, 0)],
-    connect: (files) => programOf([trialJob], files),
+    outline: outlineProgram(compiled),
+    connect: (files) => programOf(compiled, files),
     bundle: await bundleForHadoop({ file, jobApi: import.meta.url }), // unused: the job does not import 'lisping'
     inputs: [],
     output: `${directory}/trial-${randomBytes(4).toString('hex')}`,

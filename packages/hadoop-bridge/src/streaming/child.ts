@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { findPortableSourceLocation } from '@lisping/bundle/source-map';
 import { NODE_MAJOR } from '@lisping/bundle/environment';
 import { NO_WATCHERS, prepareHost } from '@lisping/bundle/host';
-import { loadPasses } from '@lisping/bundle/load-passes';
+import { compileExport } from '@lisping/bundle/compile-export';
 import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import {
   ANALYSIS_PARAMETER,
@@ -166,7 +166,7 @@ function run(
 
 function jobOf(exported: unknown, { pass, parameters }: ChildSettings): AnyJob {
   const optimizer = { analysis: parameters[ANALYSIS_PARAMETER], isRebundled: true };
-  const job = loadPasses(exported, parameters, optimizer)?.[pass];
+  const job = compileExport(exported, parameters, optimizer)?.passes[pass];
   if (job !== undefined) return job;
   throw notAJobError('The default export of the job file is not a job');
 }

@@ -26,11 +26,11 @@ interface ClientOptions {
 
 /** The first pass runs on YARN, so that a run on a small sample still tests the cluster. */
 export function belongsOnClient(
-  { step, facts, files, sideFiles }: PassPlan,
+  { step, kind, files, sideFiles }: PassPlan,
   localBytes: number,
 ): boolean {
   const bytes = [...files, ...Object.values(sideFiles)].reduce((sum, { size }) => sum + size, 0);
-  return step > 0 && facts.hasRows && localBytes > 0 && bytes <= localBytes;
+  return step > 0 && kind === 'dataset' && localBytes > 0 && bytes <= localBytes;
 }
 
 export class ClientPasses implements ClientRunner {

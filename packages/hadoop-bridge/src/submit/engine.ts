@@ -15,7 +15,7 @@ import {
   type FileSystems,
 } from '@lisping/io';
 import type { PortableBundle } from '@lisping/bundle';
-import { isSource, jobNameOf, type OnProgress, type PassPlan, type Program } from '@lisping/driver';
+import { isSource, type OnProgress, type PassPlan, type Program } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
 import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';
@@ -208,7 +208,7 @@ export class HadoopEngine implements YarnRunner {
     const marksSuccess = directory === null || this.#options.marksSuccess;
     return {
       ...streaming,
-      name: jobNameOf(plan),
+      name: plan.jobName,
       properties: {
         ...this.#options.properties,
         ...memory.properties,
@@ -255,7 +255,7 @@ export class HadoopEngine implements YarnRunner {
       splits,
       splitBytes,
       // The directory of an earlier pass may have empty parts, which a dataset does not read.
-      paths: plan.facts.independentOfSplits && readsParts ? null : paths,
+      paths: plan.independentOfSplits && readsParts ? null : paths,
       recursive,
       manifest: null,
     };
@@ -300,7 +300,7 @@ function aliasesOf(plan: PassPlan, onHadoop: readonly InputFile[]): ChildSetting
   const aliases = plan.files.flatMap(({ path, basePath, input }, at) => {
     const hadoopPath = onHadoop[at]?.path ?? path;
     // A job may have very many files, and uses the base path only for `column=value` directories.
-    const usesBase = basePath !== undefined && (plan.facts.hasRows || basePath.includes('='));
+    const usesBase = basePath !== undefined && (plan.kind === 'dataset' || basePath.includes('='));
     if (path === hadoopPath && !usesBase && input === 0) return [];
     return [[hadoopPath, { path, ...(usesBase && { basePath }), input }] as const];
   });

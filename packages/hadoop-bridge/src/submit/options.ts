@@ -1,6 +1,6 @@
 // The options of a submission, and the events that it reports.
 import type { PortableBundle } from '@lisping/bundle';
-import type { PassOutline, PassRef } from '@lisping/core';
+import type { PassRef, ProgramOutline } from '@lisping/core';
 import type { Engine, InputArgument, Program, RunProgress } from '@lisping/driver';
 import type { HdfsOptions } from '@lisping/hdfs';
 import type { FileSystems, OverwriteOptions } from '@lisping/io';
@@ -9,9 +9,8 @@ import type { PassPlace } from './submission-engine.ts';
 
 /** Options of `submit()`. */
 export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, OverwriteOptions {
-  /** The job, or the passes of a pipeline. */
-  readonly passes: readonly PassOutline[];
-  /** Returns the program of these passes, which reads from `files`. */
+  readonly outline: ProgramOutline;
+  /** Returns the program of `outline`, which reads from `files`. */
   readonly connect: (files: FileSystems) => Program;
   /** Absent to run every pass on YARN. */
   readonly local?: LocalPasses | undefined;

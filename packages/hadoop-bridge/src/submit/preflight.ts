@@ -38,7 +38,7 @@ interface OutputCheck {
 export function checkOptions(options: SubmitOptions): void {
   assertNotReserved(options.properties);
   assertRouteServesS3(options.via, options);
-  validateInputs(options.passes, { command: 'submit', inputs: options.inputs });
+  validateInputs(options.outline, { command: 'submit', inputs: options.inputs });
 }
 
 /** Tries out the directory of `--fetch`, so that it does not fail after the job has run. */

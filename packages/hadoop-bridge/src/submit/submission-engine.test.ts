@@ -10,7 +10,15 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { graph, job, LispingError, partName, type Counters } from '@lisping/core';
+import {
+  compileJobs,
+  graph,
+  job,
+  LispingError,
+  partName,
+  type Counters,
+  type ProgramKind,
+} from '@lisping/core';
 import { programOf, resolveInputs, runPasses, type Engine, type PassPlan } from '@lisping/driver';
 import { DEFAULT_NAMING, directoryStaging, FileSystems, localFile } from '@lisping/io';
 import { beforeEach, describe, expect, test } from 'vitest';
@@ -25,7 +33,7 @@ import { SubmissionEngine } from './submission-engine.ts';
 const named = (name: string) => job({ name, reduces: 1, map() {}, reduce() {} });
 
 /** Six steps. The rounds are steps 2 to 4. */
-const { jobs } = graph([
+const LOOP = graph([
   { job: named('initial'), inputs: [{ origin: { input: '' } }] },
   { job: named('invariant'), inputs: [{ origin: { input: '' } }] },
   {
@@ -80,9 +88,11 @@ interface Submission extends Partial<Pick<OpenRequest, 'resume' | 'isShared' | '
 
 async function submit(submission: Submission = {}) {
   const { localBytes, splitBytes = null, stop = new AbortController().signal } = submission;
-  const hasRows = localBytes !== undefined;
+  // Only the passes of a dataset run on the client.
+  const kind: ProgramKind = localBytes === undefined ? 'job' : 'dataset';
+  const compiled = compileJobs(LOOP);
   const program = programOf(
-    jobs.map((each) => ({ ...each, facts: { ...each.facts, hasRows } })),
+    { ...compiled, passes: compiled.passes.map((pass) => ({ ...pass, kind })) },
     files,
   );
   const inputs = await resolveInputs(

@@ -164,9 +164,9 @@ export class SubmissionEngine implements Engine {
 }
 
 /** The driver sizes the output of a dataset by the rows that its earlier passes have counted. */
-function noCountersWarning({ facts, directory }: PassPlan): Warning {
+function noCountersWarning({ independentOfSplits, directory }: PassPlan): Warning {
   const warning = createWarning('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE);
-  if (!facts.independentOfSplits || directory !== null) return warning;
+  if (!independentOfSplits || directory !== null) return warning;
   const remedy = 'Without `--parts`, the rows may be in other parts than on another host.';
   return { ...warning, hint: `${warning.hint} ${remedy}` };
 }

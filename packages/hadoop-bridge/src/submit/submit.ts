@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { jobEnvironment } from '@lisping/bundle/environment';
-import { dataBytesOf } from '@lisping/bundle/load-passes';
+import { dataBytesOf } from '@lisping/bundle/compile-export';
 import {
   createWarning,
   isLispingError,
@@ -379,7 +379,7 @@ class Submitter {
       '--parts': parts,
       '--split-bytes': splitBytes,
       '--compress': compress,
-      '--no-optimize': !program.passes.some(isOptimized),
+      '--no-optimize': !isOptimized(program),
       '--overwrite-partitions': isShared && String(this.#options.overwritePartitions),
     };
     const variables = environment.passed;

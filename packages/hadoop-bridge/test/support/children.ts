@@ -4,7 +4,7 @@ import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { outlineOf, type AnyJob } from '@lisping/core';
+import { asOnlyPass, outlinePass, type AnyJob } from '@lisping/core';
 import { bundleForHadoop } from '../../src/streaming/bundle.ts';
 import { planStreaming, PROGRAM_NAME, type StreamingOptions } from '../../src/streaming/plan.ts';
 import { buildProgram } from '../../src/streaming/program.ts';
@@ -40,7 +40,7 @@ export async function prepareJob(
   writeFileSync(file, source);
   const { code } = await bundleForHadoop({ file, jobApi });
   const plan = planStreaming({
-    outline: outlineOf(shape, 0),
+    outline: outlinePass(asOnlyPass(shape)),
     reduces: shape.reduce === null ? 0 : 1,
     ...options,
   });

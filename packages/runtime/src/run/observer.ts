@@ -1,5 +1,5 @@
 // What an engine tells the report of a run about its attempts.
-import type { Counters, Split, PassOutline } from '@lisping/core';
+import type { Counters, ProgramOutline, Split } from '@lisping/core';
 import type { PassPlan } from '@lisping/driver';
 import type { AttemptRequest, TaskResult } from '../task/messages.ts';
 
@@ -36,7 +36,7 @@ export type AttemptEvent = AttemptStarted | AttemptEnded | (NodeEvent & { readon
 
 export interface RunObserver {
   /** Called before each pass, with all passes of the program. An exception fails the run. */
-  onPass(plan: PassPlan, passes: readonly PassOutline[]): void;
+  onPass(plan: PassPlan, program: ProgramOutline): void;
   onAttempt(event: AttemptEvent): void;
   /** Called if events of the current pass may be missing, with the reason. */
   onGap(reason: string): void;

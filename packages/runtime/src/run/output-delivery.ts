@@ -2,7 +2,14 @@
 import { createReadStream } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errorCode, isUrl, LispingError, type PassOutline, type Result } from '@lisping/core';
+import {
+  errorCode,
+  isUrl,
+  LispingError,
+  type PassOutline,
+  type ProgramOutline,
+  type Result,
+} from '@lisping/core';
 import { commitOutputs, type CallerWatch } from '@lisping/driver';
 import {
   createWorkspace,
@@ -40,7 +47,7 @@ interface RunDirectories {
 
 /** The output of a run whose passes have ended. It is ready to be staged. */
 export interface PendingOutput extends RunDirectories {
-  readonly passes: readonly PassOutline[];
+  readonly program: ProgramOutline;
   readonly outputs: Parameters<typeof commitOutputs>[0];
 }
 
@@ -117,7 +124,11 @@ export class OutputDelivery {
   }
 
   async deliver(pending: PendingOutput): Promise<DeliveredOutput> {
-    const { passes, outputs, staging } = pending;
+    const {
+      program: { passes },
+      outputs,
+      staging,
+    } = pending;
     const { options, files, watch } = this.#context;
     const { output, compress } = options;
     const committer = this.#committer;
@@ -141,9 +152,9 @@ export class OutputDelivery {
 
   /** Members of `outputs()` are read at once, so that the files can be removed whichever of them the caller uses. */
   #resultsOf(pending: PendingOutput): Results {
-    const { passes, outputs, workspace } = pending;
+    const { program, outputs, workspace } = pending;
     const discard = (): void => this.#temporary?.remove();
-    const hasRows = passes.some(({ facts }) => facts.hasRows);
+    const hasRows = program.kind === 'dataset';
     if (hasRows && outputs.some(({ directory }) => directory !== '')) {
       const byName = rowsByName(collectResults(pending));
       discard();
@@ -206,7 +217,7 @@ async function printParts(
 }
 
 /** Reads the captured pairs of each output into memory, by its directory. */
-export function collectResults({ outputs, workspace }: PendingOutput): Map<string, Result[]> {
+function collectResults({ outputs, workspace }: PendingOutput): Map<string, Result[]> {
   return new Map(
     outputs.map(({ directory, step, parts }) => [
       directory,
@@ -236,6 +247,15 @@ function refuseIteration(outputs: NamedRows): never {
   throw new LispingError('LISPING_E_USAGE', 'Cannot iterate over the results of outputs()', {
     hint: `The property \`outputs\` of the result has the rows of each member: ${Object.keys(outputs).join(', ')}.`,
   });
+}
+
+/** Returns the records of each output as rows. A dataset emits its rows as keys, and a job's pairs become objects. */
+export function previewRows(pending: PendingOutput): Map<string, unknown[]> {
+  const toRow = ([key, value]: Result): unknown => {
+    if (pending.program.kind === 'dataset') return key;
+    return value === undefined ? { key } : { key, value };
+  };
+  return new Map([...collectResults(pending)].map(([name, pairs]) => [name, pairs.map(toRow)]));
 }
 
 /** The files are removed when the iteration ends, or else by a run after this process has ended. */

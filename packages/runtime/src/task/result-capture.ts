@@ -53,7 +53,7 @@ export function resultsPath(directory: string, task: number): string {
 /** Prints rows in their internal encoding. They go only to the caller of `run()`, and JSON would refuse NaN and bytes. */
 export function withEncodedOutput(job: AnyJob): AnyJob {
   const isPlainOutput = isOutputFormat(job.output) && job.output.archived === undefined;
-  if (!job.facts.hasRows || !isPlainOutput) return job;
+  if (job.kind === 'job' || !isPlainOutput) return job;
   const codec = createRowCodec(job.rowColumns);
   const format = (row: unknown): string => `${codec.toText(row)}\n`;
   return { ...job, output: { openOutput: () => ({ header: '', format }) } };

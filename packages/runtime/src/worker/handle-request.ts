@@ -1,4 +1,5 @@
 // Answers the requests to a worker, on a worker thread or on the calling thread.
+import { outlineProgram } from '@lisping/core';
 import { programOf, ReadCache, type Program } from '@lisping/driver';
 import type { FileSystem } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
@@ -11,11 +12,11 @@ type HandleRequest = (
 
 export function createRequestHandler(host: TaskHost, files: FileSystem): HandleRequest {
   const cache = new ReadCache(files);
-  const program = async (): Promise<Program> => programOf(await host.jobs(), files, cache);
+  const program = async (): Promise<Program> => programOf(await host.program(), files, cache);
   return async (request, onEvent) => {
     switch (request.kind) {
       case 'outline':
-        return (await program()).passes;
+        return outlineProgram(await host.program());
       case 'filter-partitions':
         return await (await program()).filterPartitions(request);
       case 'plan-splits':

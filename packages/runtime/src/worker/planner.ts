@@ -9,7 +9,7 @@ import {
   withJobDirectory,
   type SourceLocator,
 } from '@lisping/bundle/load';
-import { assert, type PassOutline } from '@lisping/core';
+import { assert, type ProgramOutline } from '@lisping/core';
 import type { Engine, Program } from '@lisping/driver';
 import { FileSystems, removeQuietly, type FileSystem } from '@lisping/io';
 import { clientEngine, type ClientEngineOptions } from '../run/client-engine.ts';
@@ -28,7 +28,7 @@ export interface PlannerOptions {
 
 /** A job file that a planner has loaded. */
 export interface PlannedJob extends Pick<JobModule, 'file' | 'warnings'> {
-  readonly passes: readonly PassOutline[];
+  readonly outline: ProgramOutline;
   readonly locator: SourceLocator;
   /** Returns the program, which reads remote files from `files` until the planner is closed. */
   readonly connect: (files: FileSystem) => Program;
@@ -62,7 +62,7 @@ export class Planner {
       });
       this.#worker = worker;
       const queued = this.#queue(worker);
-      const [module, passes] = await Promise.all([
+      const [module, outline] = await Promise.all([
         compiling,
         queued.call({ kind: 'outline' }),
       ]).catch(async (error: unknown) => {
@@ -73,11 +73,11 @@ export class Planner {
       return {
         file: module.file,
         warnings: module.warnings,
-        passes,
+        outline,
         locator: createSourceLocator(module, module.url),
         connect(remote) {
           connected = remote;
-          return programIn(queued, passes);
+          return programIn(queued, outline);
         },
         localEngine: (engineOptions) =>
           clientEngine({
@@ -116,12 +116,9 @@ export class Planner {
 }
 
 /** Describes a program that `worker` has loaded. */
-export function programIn(
-  worker: Pick<TaskWorker, 'call'>,
-  passes: readonly PassOutline[],
-): Program {
+export function programIn(worker: Pick<TaskWorker, 'call'>, outline: ProgramOutline): Program {
   return {
-    passes,
+    ...outline,
     filterPartitions: (request) => worker.call({ kind: 'filter-partitions', ...request }),
     planSplits: (request) => worker.call({ kind: 'plan-splits', ...request }),
     readHeaders: (request) => worker.call({ kind: 'read-headers', ...request }),

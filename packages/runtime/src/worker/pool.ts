@@ -4,11 +4,11 @@ import { setImmediate } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
 import type { JobModule } from '@lisping/bundle';
 import { NO_WATCHERS } from '@lisping/bundle/host';
-import type { AnyJob } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createSharedRecord, describeSharedRecord } from '@lisping/bundle/current-record';
+import type { CompiledProgram } from '@lisping/core';
 import { createRequestHandler } from './handle-request.ts';
 import type { JobSettings, ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
 import { supervise } from './supervise.ts';
@@ -140,10 +140,10 @@ export function startThread(
 }
 
 /** Runs job objects on the calling thread. Their tasks share whatever state they close over. */
-export function inCallingThread(jobs: Promise<readonly AnyJob[]>, files: FileSystems): TaskWorker {
-  jobs.catch(() => undefined); // the first request reports it
+export function inCallingThread(program: Promise<CompiledProgram>, files: FileSystems): TaskWorker {
+  program.catch(() => undefined); // the first request reports it
   const factory = {
-    instantiate: () => jobs,
+    instantiate: () => program,
     locator: { find: () => undefined },
     watchers: NO_WATCHERS,
   };

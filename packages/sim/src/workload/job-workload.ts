@@ -96,7 +96,7 @@ export function splitsOf(
   const plan = (): Split[] => {
     const ranges = planSplits(files, splitBytes, splitting);
     const packing = { taskBytes: splitBytes, keepsOrder: job.reduce === null };
-    return job.facts.independentOfSplits ? packSplits(ranges, files, packing) : ranges;
+    return job.independentOfSplits ? packSplits(ranges, files, packing) : ranges;
   };
   const decompressed = ({ file, start, length }: FileRange): FileRange => {
     const input = inputs[file];

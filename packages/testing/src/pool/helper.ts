@@ -11,7 +11,7 @@ import type { HelperReply, HelperTask } from './pool.ts';
 function runnerFor(task: HelperTask, loaded: LoadedProgram): RunAhead {
   const { options, pass, isSwarm, jobHash } = task;
   const swarm = isSwarm ? { faults: swarmFaults, knobs: swarmKnobs } : {};
-  const job = loaded.jobs[pass];
+  const job = loaded.compiled.passes[pass];
   if (job === undefined || loaded.jobHash !== jobHash) throw new Error('The job file has changed');
   return runAhead({ ...options, ...swarm, job });
 }

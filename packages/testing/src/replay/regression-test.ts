@@ -1,8 +1,7 @@
 // Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the verdict
 // and not a trace hash, so it stays meaningful after the protocol or the job changes.
-import { nameOf, reducesOf } from '@lisping/driver';
+import { reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
-import { mainPassesOf } from '@lisping/core';
 import { inputsAlone, staysInFile } from '../inputs.ts';
 import type { LoadedSimulation } from '../load.ts';
 import type { SimRequest } from '../messages.ts';
@@ -13,18 +12,15 @@ import type { JobTest } from './test-file.ts';
 export function regressionTest(
   request: SimRequest,
   loaded: LoadedSimulation,
-  { last: { options: last, result } }: PassesResult,
+  { last: { plan, options: last, result } }: PassesResult,
   isNondeterministic: boolean,
 ): JobTest {
   const program = programOf(request.subject);
   const { faults, knobs } = result.resolved;
   // Faults belong to one pass. Without any, the test runs every pass that the replay did.
   const hasFaults = !isNondeterministic && faults.length + Object.keys(knobs).length > 0;
-  const only =
-    hasFaults && (mainPassesOf(loaded.jobs).length > 1 || last.job !== loaded.jobs[0])
-      ? last
-      : undefined;
-  const pass = only && loaded.jobs.indexOf(only.job);
+  const only = hasFaults && (loaded.program.passes.length > 1 || plan.index > 0) ? last : undefined;
+  const pass = only && plan.index;
   const hasOwnInput =
     request.inputs.length + (replayOf(request.subject)?.record.inputs.length ?? 0) > 0;
   const reduces = only?.reduces ?? request.reduces ?? undefined;
@@ -34,7 +30,7 @@ export function regressionTest(
     reducesOf(loaded.program.passes, undefined)
       .filter((_, index) => index === (pass ?? index))
       .every((own) => own === reduces);
-  const name = only?.job.name ?? nameOf(loaded.program.passes);
+  const name = only?.job.name ?? loaded.program.facts.name;
   return {
     title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(result)}`,
     matcher: 'toSurviveFaults',
@@ -53,7 +49,7 @@ export function regressionTest(
       optimize: request.optimize === false ? false : undefined,
       reduces: isOwnReduces ? undefined : reduces,
       parts: only ? undefined : loaded.parts,
-      splitBytes: only?.job.facts.hasRows ? only.splitBytes : (loaded.splitBytes ?? undefined),
+      splitBytes: only?.job.kind === 'dataset' ? only.splitBytes : (loaded.splitBytes ?? undefined),
       replicas: request.replicas,
       faults: hasFaults ? faults : [],
       allowFatalFaults: (hasFaults && typeof last.faults === 'function') || undefined,

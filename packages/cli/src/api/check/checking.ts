@@ -1,9 +1,9 @@
 // Implements `check()`, and through it `lisping check`.
 import { basename } from 'node:path';
-import { loadOptimizedPasses } from '@lisping/bundle/load-analyzer';
+import { compileInThread } from '@lisping/bundle/load-analyzer';
 import {
   checkInWorker,
-  checkJobs,
+  checkProgram,
   checkTypes,
   propertyError,
   propertyWarnings,
@@ -53,8 +53,8 @@ export async function checkJob(
   const result = await withFileSystems(options, (fileSystems) =>
     untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
       isInThread
-        ? loadOptimizedPasses(job, options).then((jobs) =>
-            checkJobs(jobs, settings, { progress, fileSystems }),
+        ? compileInThread(job, options).then((compiled) =>
+            checkProgram(compiled, settings, { progress, fileSystems }),
           )
         : checkInWorker(
             { ...settings, job, running: RUNNING_COPY },

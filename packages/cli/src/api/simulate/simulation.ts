@@ -2,8 +2,8 @@
 // `lisping sim` and `lisping replay`.
 import { availableParallelism } from 'node:os';
 import { sha256Of } from '@lisping/bundle';
-import { loadOptimizedPasses } from '@lisping/bundle/load-analyzer';
-import type { AnyJob, Warning } from '@lisping/core';
+import { compileInThread } from '@lisping/bundle/load-analyzer';
+import type { CompiledProgram, Warning } from '@lisping/core';
 import { commitOutputs } from '@lisping/driver';
 import {
   committing,
@@ -44,7 +44,7 @@ export interface SubjectOptions
 /** Job objects, which run on the calling thread. */
 interface JobObjects {
   readonly kind: 'objects';
-  readonly jobs: readonly AnyJob[];
+  readonly compiled: CompiledProgram;
 }
 
 /** Implements `simulate()`. It also returns the reply, from which the matchers render a failure. */
@@ -64,7 +64,7 @@ export async function simulateJob(
   let subject: SimSubject | JobObjects;
   if (isBuiltIn(given)) subject = { kind: 'built-in' };
   else if (typeof job === 'string') subject = { kind: 'job', path: job };
-  else subject = { kind: 'objects', jobs: await loadOptimizedPasses(job, options) };
+  else subject = { kind: 'objects', compiled: await compileInThread(job, options) };
   const reply = await simulateSubject(subject, { ...options, onProgress });
   const wallMilliseconds = Math.round(performance.now() - began);
   return { result: simResult(reply, simError(reply), wallMilliseconds), reply };
@@ -83,7 +83,9 @@ export async function simulateSubject(
 ): Promise<SimReply & { readonly parts?: readonly Part[] }> {
   const { output, jobOutput = process.stdout } = options;
   const isInThread = subject.kind === 'objects';
-  const warnings = processWarnings(isInThread ? subject.jobs : 'job file', { env: options.env });
+  const warnings = processWarnings(isInThread ? subject.compiled : 'job file', {
+    env: options.env,
+  });
   // The replay id of job objects names a placeholder for their file.
   const request = requestOf(
     isInThread ? { kind: 'job', path: 'job.ts' } : subject,
@@ -101,7 +103,7 @@ export async function simulateSubject(
         isInThread,
         (onProgress) =>
           isInThread
-            ? simulateInThread(subject.jobs, request, files, onProgress)
+            ? simulateInThread(subject.compiled, request, files, onProgress)
             : simulateInWorker(request, { onProgress, jobOutput, files }),
       );
       if (committer === undefined || outputs === undefined) return reply;

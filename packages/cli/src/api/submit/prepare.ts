@@ -62,7 +62,10 @@ export async function prepareJob(
   options: PlannerOptions & Pick<SubmitOptions, 'reduces'>,
 ): Promise<PreparedJob> {
   const planned = await planner.load(path, RUNNING_COPY, options);
-  const { file, passes } = planned;
+  const {
+    file,
+    outline: { passes },
+  } = planned;
   reducesOf(passes, options.reduces); // throws if the flag does not fit the job
   const withFinal = passes.find(({ hasFinal }) => hasFinal);
   if (withFinal !== undefined) {

@@ -69,13 +69,13 @@ export class JobSubmission {
     const options = this.#options;
     const cluster = clusterOptions(options, this.#environment);
     const prepared = await prepareJob(this.#planner, this.#job, { ...options, jobOutput });
-    const { file, passes, connect, locator, bundle } = prepared;
+    const { file, outline, connect, locator, bundle } = prepared;
     watch.stopped.throwIfAborted();
     const report = watch.guard(reportSubmitEvents(options));
     this.#submission = submit({
       ...cluster,
       environment: this.#environment,
-      passes,
+      outline,
       connect,
       local: localPasses(prepared, options),
       resume: options.resume,

@@ -46,7 +46,7 @@ export function formatCheckSummary(
     shown.filter((property) => property.status === status),
   );
   return `${sections([
-    ...(result.hasRows ? datasetSections : jobSections)(result, shown, output),
+    ...(result.kind === 'dataset' ? datasetSections : jobSections)(result, shown, output),
     totals,
     warningLines(otherWarnings(warnings), output),
     ...findings.map((property) => [formatFinding(property, result, output)]),
@@ -112,20 +112,21 @@ function propertyLines(
 
 function skewOf(
   { index }: CheckedPass,
-  { skew, sample, hasRows }: CheckResult,
+  { skew, sample, kind }: CheckResult,
   output: Output,
 ): string[] {
   return skew
     .filter(({ pass }) => pass === index)
-    .flatMap((entry) => skewLines(entry, sample.isWhole, hasRows === true, output));
+    .flatMap((entry) => skewLines(entry, sample.isWhole, kind === 'dataset', output));
 }
 
 /** Says how much of the input was tested. */
-function sampleRows({ sample, hasRows, passes, verdict }: CheckResult, output: Output): string[] {
-  if (passes.length === 0 || (hasRows && verdict === 'failed' && !sample.isWhole)) return [];
+function sampleRows({ sample, kind, passes, verdict }: CheckResult, output: Output): string[] {
+  if (passes.length === 0 || (kind === 'dataset' && verdict === 'failed' && !sample.isWhole))
+    return [];
   const { records, isWhole, rounds } = sample;
   const ofLoop = rounds === undefined ? [] : [`the first ${plural(rounds, 'round')} of a loop`];
-  const size = isWhole ? ['the whole input'] : describePart(sample, hasRows === true);
+  const size = isWhole ? ['the whole input'] : describePart(sample, kind === 'dataset');
   return [row('Sample', [plural(records, 'record'), ...size, ...ofLoop], output)];
 }
 
@@ -181,7 +182,7 @@ function untestedLines(result: CheckResult, output: Output): string[] {
 }
 
 function verdictRows(
-  { verdict, warnings, sample, hasRows }: CheckResult,
+  { verdict, warnings, sample, kind }: CheckResult,
   rerunCommand: string,
   output: Output,
 ): string[] {
@@ -189,7 +190,7 @@ function verdictRows(
   if (verdict !== 'passed') return [rerun];
   const badge = successBadge('PASSED', warnings, output);
   if (sample.isWhole) return [`${badge} Rerun with: ${rerunCommand}`];
-  const remedy = hasRows ? 'raise --time-limit' : 'add --sample all';
+  const remedy = kind === 'dataset' ? 'raise --time-limit' : 'add --sample all';
   return [`${badge} On a sample only. To test every record, ${remedy}.`, rerun];
 }
 

@@ -1,5 +1,5 @@
 // Sums the rounds of one pass, for the summary of a run and for its report.
-import { formatCount, plural, sumCounters, type Counters } from '@lisping/core';
+import { doesMainWork, formatCount, plural, sumCounters, type Counters } from '@lisping/core';
 import type { PassSummary } from '@lisping/driver';
 import { formatDuration } from '../terminal/numbers.ts';
 
@@ -11,10 +11,7 @@ export function passTotals(steps: readonly PassSummary[]): {
   counters: Counters;
 } {
   const counters = sumCounters(steps.map((step) => step.counters));
-  // A trial only prepares a join. A sample and a final shuffle repeat the rows.
-  const main = steps.filter(
-    ({ trial, isSample, isFinalShuffle }) => !(trial || isSample || isFinalShuffle),
-  );
+  const main = steps.filter(doesMainWork);
   const read = sumCounters(main.map((step) => step.counters))['lisping.map_input_records'];
   const written = main.reduce((sum, step) => sum + recordsWritten(step.counters), 0);
   const rounds = new Set(steps.flatMap(({ round }) => round ?? [])).size;

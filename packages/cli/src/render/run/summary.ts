@@ -90,7 +90,7 @@ function keptShare({ bytesBefore, bytesAfter }: ReplacedDirectory): number {
 function passRow(index: number, result: JobResult, output: Output): string {
   const steps = result.passes.filter((pass) => pass.index === index);
   const joins = result.joins.filter(({ pass }) => pass === index);
-  const name = steps.find(({ isSample }) => !isSample)?.name ?? joins[0]?.name ?? '';
+  const name = steps.find(({ role }) => role !== 'sample')?.name ?? joins[0]?.name ?? '';
   const { rounds, records, duration, counters } = passTotals(steps);
   const time = steps.length === 0 ? [] : [duration];
   const facts = [

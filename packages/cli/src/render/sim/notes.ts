@@ -52,7 +52,7 @@ function propertyNotes({ checked }: SimReply): string[] {
 function weakFaultNotes({ title, passes, isSplittable, endedAttempts }: SimReply): string[] {
   const notes: string[] = [];
   // The driver has already made the splits of a dataset as small as it can.
-  if (isSplittable && !title.hasRows && passes[0]?.maps === 1) {
+  if (isSplittable && title.kind === 'job' && passes[0]?.maps === 1) {
     notes.push(
       'The input is a single split, so faults can hit only one map task. Try a smaller --split-bytes.',
     );
@@ -60,7 +60,7 @@ function weakFaultNotes({ title, passes, isSplittable, endedAttempts }: SimReply
   if (title.failRate === 0 && (title.faults ?? 0) === 0) {
     notes.push('No faults were injected. Try --faults swarm.');
   } else if (title.failRate > 0 && endedAttempts === 0) {
-    const hasOneTask = title.hasRows && passes.length === 1 && passes[0]?.maps === 1;
+    const hasOneTask = title.kind === 'dataset' && passes.length === 1 && passes[0]?.maps === 1;
     const remedy = hasOneTask
       ? 'a smaller --split-bytes'
       : 'more --schedules, or a higher --fail-rate';

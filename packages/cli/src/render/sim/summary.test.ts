@@ -8,6 +8,7 @@ import { formatSimSummary, type SummaryOptions } from './summary.ts';
 const TERMINAL: Output = { ...PLAIN, isTerminal: true };
 
 const PASS = {
+  role: 'main' as const,
   index: 0,
   name: 'word-count',
   counters: {},
@@ -16,6 +17,7 @@ const PASS = {
 };
 const PASSED: SimReply = {
   title: {
+    kind: 'job',
     job: 'word-count',
     seed: 's',
     replicas: 50,

@@ -77,7 +77,7 @@ function dataflowLines({ title, passes }: SimReply, { style, width }: Output): s
     if (pass === undefined) return titled('broadcast');
     const { round } = pass;
     const [map, reduce] = [formatCount(pass.maps), formatCount(pass.reduces)];
-    if (title.hasRows) {
+    if (title.kind === 'dataset') {
       const counts = [plural(pass.maps, 'map'), plural(pass.reduces, 'reduce')];
       if (round !== undefined) counts.push(plural(round, 'round'));
       return titled(counts.join(', '));

@@ -7,7 +7,7 @@ import {
   type LispingError,
   type PassOutline,
 } from '@lisping/core';
-import { isSource, nameOf } from '@lisping/driver';
+import { isSource } from '@lisping/driver';
 import {
   encodeRealRun,
   renderReport,
@@ -40,6 +40,8 @@ interface Recording {
   readonly passes: PassLog[];
   /** The size of each file of the program's input that a pass has read. */
   readonly sizes: Map<string, number>;
+  /** The name of the program. */
+  job: string;
   /** All passes of the program, including those that did not run. */
   outlines: readonly PassOutline[];
 }
@@ -61,20 +63,23 @@ export async function withReport<Result extends Finished>(
     began: new Date(),
     passes,
     sizes: new Map(),
+    job: '',
     outlines: [],
   };
   const observer: RunObserver = {
-    onPass({ index, name, pass = { index, name }, inputs, files: all, splits }, program) {
+    onPass({ index, name, role, pass = { index, name }, inputs, files: all, splits }, program) {
       const files = all.filter((file) => !isSource(file));
       // A glob may match the report of an earlier run.
       const input = files.map((file) => file.path);
       if (passes.length === 0) validateTraceFiles({ trace: undefined, report: path, input });
-      recording.outlines = program;
+      recording.job = program.facts.name;
+      recording.outlines = program.passes;
       for (const file of files)
         if (inputs[file.input]?.origin?.pass === undefined)
           recording.sizes.set(file.path, file.size);
       passes.push({
         pass,
+        role,
         files,
         splits,
         start: performance.now(),
@@ -136,6 +141,7 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
   const steps = isLispingError(outcome)
     ? runs.map(({ counters, end }, step) => ({
         ...passes[step]!.pass,
+        role: passes[step]!.role,
         counters,
         wallMilliseconds: end / 1000,
       }))
@@ -145,7 +151,7 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
   const gaps = new Set(passes.flatMap((log) => log.gaps.map(({ reason }) => reason)));
   return {
     version: lispingVersion(),
-    job: nameOf(outlines),
+    job: recording.job,
     verdict,
     command: jobFile === null ? '' : commandOf(jobFile, options),
     facts: [

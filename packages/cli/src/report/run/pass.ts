@@ -7,6 +7,7 @@ import {
   sumCounters,
   type Counters,
   type PassRef,
+  type PassRole,
   type Split,
 } from '@lisping/core';
 import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/report';
@@ -18,6 +19,7 @@ import { withoutCredentials } from './command-line.ts';
 /** What has been observed of a pass. Times are readings of `performance.now()`. */
 export interface PassLog {
   readonly pass: PassRef;
+  readonly role: PassRole;
   readonly files: readonly FileRef[];
   readonly splits: readonly Split[];
   readonly start: number;

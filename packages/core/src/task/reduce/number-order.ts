@@ -12,7 +12,8 @@ export function watchNumberOrder(
   counters: CounterSet,
 ): ((text: string, isFirst: boolean) => void) | null {
   const codec = codecName(job.value);
-  if (!job.sortValues || job.facts.hasRows || !['json', 'int', 'text'].includes(codec)) return null;
+  if (!job.sortValues || job.kind === 'dataset' || !['json', 'int', 'text'].includes(codec))
+    return null;
   let previous = '';
   return (text, isFirst) => {
     const before = previous;

@@ -3,12 +3,20 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join as joinPath } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { job, pipeline, type AnyJob, type Emit, type InputBytes } from '@lisping/core';
+import {
+  compileJobs,
+  job,
+  pipeline,
+  type AnyJob,
+  type Emit,
+  type InputBytes,
+  type Pipeline,
+} from '@lisping/core';
 import { csv, keyValue, parquet } from '@lisping/formats';
 import { MemoryFileSystem, type FileRef } from '@lisping/io';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { checkJobs } from './check-jobs.ts';
+import { checkProgram } from './check-program.ts';
 import { createSubject } from './harness.ts';
 import { runs } from './properties/runs.ts';
 import { readRecords } from './sample/read.ts';
@@ -38,8 +46,8 @@ function fileOf(path: string, count: number, line: (index: number) => string): I
 
 const lines = job({ map: (line: string, emit) => emit(line) });
 const three = fileOf('in', 3, (i) => ['a', 'bad', 'a'][i]!);
-const check = (jobs: readonly AnyJob[], ...inputs: InputBytes[]) =>
-  checkJobs(jobs, { inputs, seed: 'a' });
+const check = (program: AnyJob | Pipeline, ...inputs: InputBytes[]) =>
+  checkProgram(compileJobs(program), { inputs, seed: 'a' });
 
 describe('reading', () => {
   const budget = { files: 2, records: 1000, bytes: 100_000 };
@@ -152,7 +160,7 @@ describe('a job that does not run', () => {
         return;
       }
     });
-    const { error } = await check([exits], three);
+    const { error } = await check(exits, three);
     expect(error).toMatchObject({ code: 'LISPING_E_TASK_DIED', record });
   });
 
@@ -182,9 +190,9 @@ describe('a job that does not run', () => {
 
   it('rejects a missing parameter, missing input and input without records', async () => {
     const asks = job({ map: (_line, emit, context) => emit(context.parameter('x')) });
-    await expect(check([asks], three)).rejects.toMatchObject({ code: 'LISPING_E_PARAMETER' });
-    await expect(check([lines])).rejects.toThrow('Missing required flag --input');
-    await expect(check([lines], fileOf('in', 0, String))).rejects.toThrow('Nothing was tested');
+    await expect(check(asks, three)).rejects.toMatchObject({ code: 'LISPING_E_PARAMETER' });
+    await expect(check(lines)).rejects.toThrow('Missing required flag --input');
+    await expect(check(lines, fileOf('in', 0, String))).rejects.toThrow('Nothing was tested');
   });
 });
 
@@ -193,7 +201,7 @@ it('does not claim to have tested the order of single values', async () => {
     map: (line: string, emit) => emit(line, line),
     reduce: (key, [value], emit) => emit(key, value),
   });
-  const { properties } = await check([first], fileOf('in', 3, String));
+  const { properties } = await check(first, fileOf('in', 3, String));
   expect(properties.find(({ name }) => name === 'value-order')?.status).toBe('skipped');
 });
 
@@ -207,7 +215,7 @@ it.each([
     reduceCleanup: cleanup,
     reduces: 3,
   });
-  const { properties } = await check([counts], fileOf('in', 9, String));
+  const { properties } = await check(counts, fileOf('in', 9, String));
   expect(properties.find(({ name }) => name === 'partition')?.status).toBe(status);
 });
 
@@ -225,7 +233,7 @@ describe('a pipeline', () => {
       map: (line: string, emit) => emit(line, 1),
       reduce: (key, counts, emit) => emit(key, [...counts].length),
     });
-    const { properties, error } = await check(pipeline([first, second]).jobs, three);
+    const { properties, error } = await check(pipeline([first, second]), three);
     expect(properties.at(-1)).toMatchObject({ name: 'runs', pass: 1, status: 'failed' });
     expect(error?.record).toEqual({ input: 'pass-1/part-00000', offset: 0, text: '["a","2"]' });
   });
@@ -248,7 +256,7 @@ describe('a pipeline', () => {
   });
 
   it('says that later passes were not tested', async () => {
-    const { warnings } = await check(pipeline([job({ map: () => {} }), second]).jobs, three);
+    const { warnings } = await check(pipeline([job({ map: () => {} }), second]), three);
     expect(warnings[0]?.message).toBe('map() emitted nothing, so later jobs were not tested');
   });
 });

@@ -3,7 +3,7 @@
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { NO_WATCHERS } from '@lisping/bundle/host';
 import { withJobDirectory } from '@lisping/bundle/load';
-import { isLispingError, type AnyJob } from '@lisping/core';
+import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
   LocalCopies,
   programOf,
@@ -22,13 +22,13 @@ import { checkSamples } from './sample/engine.ts';
 const SHARE_MIN = 1 / 4;
 
 /**
- * Checks the passes of a program. It yields to the event loop between tasks and properties.
+ * Checks a program. It yields to the event loop between tasks and properties.
  *
  * @throws `LISPING_E_USAGE` if there is no input or it has no records, the errors of reading it,
  * and `LISPING_E_PARAMETER` or `LISPING_E_SIDE_FILE` if the job asks for one that was not passed.
  */
-export async function checkJobs(
-  jobs: readonly AnyJob[],
+export async function checkProgram(
+  compiled: CompiledProgram,
   settings: CheckSettings,
   given: Partial<CheckHost> = {},
 ): Promise<CheckResult> {
@@ -41,9 +41,8 @@ export async function checkJobs(
   };
   try {
     return await withJobDirectory(async (directory) => {
-      const check = await prepare(jobs, settings, host, directory);
-      const isDataset = jobs[0]?.recompile !== undefined;
-      return isDataset ? await auditDataset(check) : await checkSamples(check);
+      const check = await prepare(compiled, settings, host, directory);
+      return compiled.kind === 'dataset' ? await auditDataset(check) : await checkSamples(check);
     });
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: host.locate(error) }) : error;
@@ -51,13 +50,13 @@ export async function checkJobs(
 }
 
 async function prepare(
-  jobs: readonly AnyJob[],
+  compiled: CompiledProgram,
   settings: CheckSettings,
   host: CheckHost,
   directory: () => string,
 ): Promise<Check> {
   const { startedAt = Date.now(), parameters = {}, warnings = [] } = settings;
-  const program = programOf(jobs, host.fileSystems);
+  const program = programOf(compiled, host.fileSystems);
   const copies = new LocalCopies(host.fileSystems, directory);
   const request = {
     inputs: await copies.ofInputs(await findInputs(program, settings, host)),
@@ -69,7 +68,7 @@ async function prepare(
     warnings,
   };
   const budget = new Budget(createMeter(settings, Date.now() - startedAt));
-  return { ...host, jobs, program, settings, request, budget, copies, directory };
+  return { ...host, compiled, program, settings, request, budget, copies, directory };
 }
 
 async function findInputs(
@@ -83,7 +82,7 @@ async function findInputs(
   const skipsAll = resolved.skipped?.length && [...resolved.files.values()].flat().length === 0;
   // If every partition is skipped, their rows can still test the filters.
   return skipsAll
-    ? await resolveInputs({ passes: program.passes }, request, fileSystems)
+    ? await resolveInputs({ ...program, filterPartitions: undefined }, request, fileSystems)
     : resolved;
 }
 

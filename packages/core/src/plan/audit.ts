@@ -24,7 +24,7 @@ export interface UserFunction {
   readonly probe: (invocation: Invocation, onResult: (result: unknown) => void) => void;
 }
 
-/** A function is identified by its index in `Recompiled.functions`, which is the same in every instance of a program. */
+/** A function is identified by its index in `AuditedProgram.functions`, which is the same in every instance of a program. */
 export interface Auditor {
   /** Returns the result of `call`, which is the run's own call of a function. */
   watch<T>(id: number, invocation: Invocation, call: () => T): T;

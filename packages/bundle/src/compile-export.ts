@@ -1,15 +1,15 @@
-// Turns the default export of a job file into passes. It gives a dataset program what it cannot get
+// Compiles what a job file exports. It gives a dataset program what it cannot get
 // by itself: the parameters, the analysis of its functions, and files.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import {
-  asJob,
+  compileProgram,
   DECLARATION_SCOPE,
   isProgram,
-  passesOf,
   readParameter,
-  type AnyJob,
+  type CompiledPass,
+  type CompiledProgram,
   type Context,
   type Declarations,
   type LispingError,
@@ -23,15 +23,15 @@ import { createSpillFile, readLines } from './task-files.ts';
 export type Optimizer = Pick<ProgramHost, 'analyzer' | 'analysis' | 'isRebundled'>;
 
 /**
- * Returns the passes of a job, a pipeline, a dataset or a function that returns one of these, and null
- * for anything else. `name` is that of the job file.
+ * Compiles a job, a pipeline, a dataset or a function that returns one of these. Returns null for
+ * anything else. `name` is that of the job file.
  */
-export function loadPasses(
+export function compileExport(
   exported: unknown,
   parameters: Readonly<Record<string, string>> = {},
   optimizer: Optimizer & Pick<ProgramHost, 'member' | 'isPreview'> = {},
   name?: string,
-): readonly AnyJob[] | null {
+): CompiledProgram | null {
   const parametersRead: string[] = [];
   let task: Context | undefined;
   const parameter = (name: string, fallback?: string): string => {
@@ -40,12 +40,12 @@ export function loadPasses(
     else task.parameter(name, '');
     return readParameter(parameters, name, fallback);
   };
-  const program =
+  const source =
     typeof exported === 'function'
       ? (exported as (context: object) => unknown)({ parameter })
       : exported;
-  if (!isProgram(program)) return null;
-  const passes = passesOf(program, {
+  if (!isProgram(source)) return null;
+  const program = compileProgram(source, {
     ...optimizer,
     name,
     parametersRead,
@@ -59,7 +59,8 @@ export function loadPasses(
       return dataBytesOf(getHeapStatistics().heap_size_limit);
     },
   });
-  return passes.map(withSynchronousSetup);
+  if (program.kind === 'dataset') return program;
+  return { ...program, passes: program.passes.map(withSynchronousSetup) };
 }
 
 /** Returns the budget for the data of a task whose engine limits only its heap. */
@@ -68,7 +69,7 @@ export function dataBytesOf(heapBytes: number): number {
 }
 
 /**
- * Calls `load`, which evaluates one job file and gets its passes. Those then know the inputs and side files that this
+ * Calls `load`, which evaluates one job file and compiles it. The program then knows the inputs and side files that this
  * file has declared, and none of any other program in the process.
  */
 export function withOwnDeclarations<T>(load: () => T): T {
@@ -79,9 +80,9 @@ export function withOwnDeclarations<T>(load: () => T): T {
 }
 
 /** Makes a setup function throw if it leaves a callback behind, which would run after the task. */
-function withSynchronousSetup(job: AnyJob): AnyJob {
-  const { mapSetup, reduceSetup, facts } = job;
-  if (facts.isPure || (mapSetup ?? reduceSetup) === null) return job;
+function withSynchronousSetup(job: CompiledPass): CompiledPass {
+  const { mapSetup, reduceSetup } = job;
+  if ((mapSetup ?? reduceSetup) === null) return job;
   const checked = <C>(name: string, setup: ((context: C) => unknown) | null) =>
     setup &&
     ((context: C): undefined => {
@@ -96,7 +97,7 @@ function withSynchronousSetup(job: AnyJob): AnyJob {
       if (pending !== undefined) throw pending;
       return result as undefined; // the engine rejects a promise
     });
-  return asJob({
+  return Object.freeze({
     ...job,
     mapSetup: checked('mapSetup', mapSetup),
     reduceSetup: checked('reduceSetup', reduceSetup),

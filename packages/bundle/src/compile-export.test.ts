@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { declarations } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { withOwnDeclarations } from './load-passes.ts';
+import { withOwnDeclarations } from './compile-export.ts';
 
 test('loads that overlap each collect their own inputs', async () => {
   const load = (name: string) =>

@@ -1,0 +1,77 @@
+// Links jobs into a graph of passes. Each pass may read inputs of the run and the output of earlier passes.
+// `pipeline()` builds a chain, and a single job is a graph of one pass.
+import { assert } from '../errors/assert.ts';
+import type { AnyJob, Mapper } from '../job/any-job.ts';
+import type { CompiledPass, Origin, PassLinks } from './pass.ts';
+
+/** A job at its place in a program. */
+export interface CompiledPass extends AnyJob {
+  readonly links: PassLinks;
+}
+
+const PIPELINE: unique symbol = Symbol.for('lisping.pipeline') as never; // cast to unique
+
+/** The jobs of a program with several passes, as `pipeline()` returns them. */
+export interface Pipeline {
+  readonly [PIPELINE]: true;
+  readonly jobs: readonly CompiledPass[];
+}
+
+/** A pass, and its place in a graph. */
+export interface PassDefinition extends Partial<Omit<PassLinks, 'index' | 'origins'>> {
+  readonly job: AnyJob;
+  /** `mapper` parses and maps one input in place of `job`. */
+  readonly inputs: readonly { readonly origin: Origin; readonly mapper?: Mapper }[];
+}
+
+/**
+ * Connects passes, which run in the given order. A pass without a `directory` is intermediate.
+ *
+ * @example
+ * graph([
+ *   { job: count, inputs: [{ origin: { input: 'books' } }] },
+ *   { job: rank, inputs: [{ origin: { pass: 0 } }], directory: '' },
+ * ]);
+ */
+export function graph(definitions: readonly PassDefinition[]): Pipeline {
+  return Object.freeze({ [PIPELINE]: true, jobs: linkPasses(definitions) } as const);
+}
+
+/** Returns the passes of `graph()`. */
+export function linkPasses(definitions: readonly PassDefinition[]): CompiledPass[] {
+  const passes = definitions.map(linkPass);
+  for (const { links } of passes) {
+    const read = [
+      ...links.origins.flatMap(({ pass }) => pass ?? []),
+      ...Object.values(links.sideFiles),
+    ];
+    const isStored = (index: number): boolean => {
+      const writer = passes[index]?.links;
+      return writer?.directory === null && (index < links.index || writer.role !== 'main');
+    };
+    assert(read.every(isStored), 'a pass reads only earlier, intermediate passes');
+  }
+  return passes;
+}
+
+/** Returns a single job as the only pass of its program. */
+export function asOnlyPass(job: AnyJob): CompiledPass {
+  return linkPass({ job, inputs: [{ origin: { input: '' } }], directory: '' }, 0);
+}
+
+function linkPass({ job, inputs, ...given }: PassDefinition, index: number): CompiledPass {
+  const { role = 'main', mainIndex = index, sideFiles = {}, directory = null } = given;
+  const origins = inputs.map(({ origin }) => origin);
+  const links = { ...given, index, role, mainIndex, origins, sideFiles, directory };
+  const mappers = inputs.map(({ mapper = job }) => mapperOf(mapper));
+  return Object.freeze({ ...job, ...mappers[0], links, ...(inputs.length > 1 && { mappers }) });
+}
+
+function mapperOf({ input, readsRows, source, map, mapSetup, mapCleanup }: Mapper): Mapper {
+  return { input, readsRows, source, map, mapSetup, mapCleanup };
+}
+
+/** Returns whether `value` was created by `pipeline()`, even by another copy of Lisping. */
+export function isPipeline(value: unknown): value is Pipeline {
+  return typeof value === 'object' && value !== null && PIPELINE in value;
+}

@@ -1,0 +1,169 @@
+// A compiled program as plain data, which the driver can receive from another thread.
+import { codecName } from '../codec/wire.ts';
+import type { SplitObstacle } from '../input/format.ts';
+import { withInput, type AnyJob } from '../job/any-job.ts';
+import { isOutputFormat, type FileSchema } from '../job/output-format.ts';
+import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
+import type { CompiledPass } from './graph.ts';
+import type { FinalShuffle } from './output-parts.ts';
+import type { Origin, PassLinks } from './pass.ts';
+import { mainPassesOf, passAt, type CompiledProgram } from './program.ts';
+
+/** What the driver needs to know about a program. */
+export interface ProgramOutline extends Pick<CompiledProgram, 'kind' | 'facts'> {
+  /** The main passes, in order. An auxiliary pass is a member of the pass that it serves. */
+  readonly passes: readonly PassOutline[];
+}
+
+/** What the driver needs to know about a pass, as plain data. */
+export interface PassOutline
+  extends
+    Omit<PassLinks, 'origins' | 'alternatives' | 'join' | 'finalShuffle' | 'sample'>,
+    Pick<AnyJob, 'name' | 'reduces' | 'kind' | 'independentOfSplits'> {
+  readonly inputs: readonly InputOutline[];
+  readonly join?: AdaptiveJoin<PassOutline> | undefined;
+  readonly finalShuffle?: FinalShuffle<PassOutline> | undefined;
+  readonly sample?: PassOutline | undefined;
+  readonly hasCombine: boolean;
+  /** How the pairs are partitioned and sorted. `keyCodec` is the name of the codec. */
+  readonly shuffle: {
+    readonly keyCodec: string;
+    readonly hasPartitioner: boolean;
+    readonly sortsValues: boolean;
+  };
+  /** The format of the files that the pass writes, also of those in an archive. */
+  readonly fileFormat: FileFormatOutline;
+  readonly fileSchema: FileSchema;
+  readonly hasReduce: boolean;
+  readonly hasFinal: boolean;
+  /** Each part is an archive of several files. */
+  readonly writesArchives: boolean;
+  /** The text with which each part starts, unless it is empty or an archive. */
+  readonly header: string;
+}
+
+/** Describes an output file. `header` and `quote` are as in `PartFormatter`, the rest as in `OutputFormat`. */
+export type FileFormatOutline =
+  | { readonly kind: 'text'; readonly header: string; readonly quote: string | undefined }
+  | { readonly kind: 'binary'; readonly suffix: string; readonly emptyFile: Uint8Array };
+
+export interface InputOutline {
+  /** Null reads the mapper's `source`. */
+  readonly origin: Origin | null;
+  readonly alternative?: InputAlternative | undefined;
+  /** `format` and `scan` stand for the input format's `planSplits` and `csv.scanSplits`. */
+  readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
+  /** Present for `csv()`: its `splitObstacles`. */
+  readonly csvObstacles?: readonly SplitObstacle[] | undefined;
+  /** As in `InputFormat`. */
+  readonly compressionRatio?: number | undefined;
+  /** Directories called `column=value` are read too. */
+  readonly hasPartitions?: boolean;
+  /** The program has a `PartitionFilter` for this input. */
+  readonly hasPartitionFilter?: boolean;
+  /** The format can parse lines that another reader has divided. */
+  readonly acceptsLines?: boolean;
+  /** The format is CSV or JSON Lines, so it reads text as columns. */
+  readonly parsesColumns?: boolean;
+  /** The format has a `headerLength` function. */
+  readonly hasHeader?: boolean;
+}
+
+export function outlineProgram(program: CompiledProgram): ProgramOutline {
+  const passes = mainPassesOf(program).map((pass) => ({
+    ...outlinePass(pass, program.partitionFilters),
+    ...outlineAuxiliaryPasses(program, pass.links),
+  }));
+  return { kind: program.kind, facts: program.facts, passes };
+}
+
+function outlineAuxiliaryPasses(
+  program: CompiledProgram,
+  { join, finalShuffle, sample }: PassLinks,
+): Pick<PassOutline, 'join' | 'finalShuffle' | 'sample'> {
+  const outlineAt = (index: number): PassOutline =>
+    outlinePass(passAt(program, index), program.partitionFilters);
+  const optional = (index: number | null): PassOutline | null =>
+    index === null ? null : outlineAt(index);
+  return {
+    join: join && {
+      ...join,
+      trial: outlineAt(join.trial),
+      standIn: optional(join.standIn),
+      orderingStandIn: optional(join.orderingStandIn),
+    },
+    sample: sample === undefined ? undefined : outlineAt(sample),
+    finalShuffle: finalShuffle && {
+      store: optional(finalShuffle.store),
+      write: outlineAt(finalShuffle.write),
+    },
+  };
+}
+
+/** Whether a pass reads an input if no join becomes a broadcast. */
+export function isDefaultInput({ alternative }: InputOutline): boolean {
+  return (alternative?.choices ?? []).every(({ small }) => small === null);
+}
+
+/** Describes a pass without its auxiliary passes. */
+export function outlinePass(
+  job: CompiledPass,
+  partitionFilters: CompiledProgram['partitionFilters'] = new Map(),
+): PassOutline {
+  const { name, reduces, kind, independentOfSplits, output } = job;
+  const { origins, alternatives, join: _, finalShuffle: __, sample: ___, ...links } = job.links;
+  const inputs = origins.map((origin, at): InputOutline => {
+    const { source, input } = withInput(job, at);
+    const splitting = input?.planSplits === undefined ? 'bytes' : 'format';
+    const alternative = alternatives?.[at];
+    if (source !== null) return { origin: null, alternative, splitting: 'none' };
+    const whole = input?.csv?.scanSplits ? 'scan' : 'none';
+    return {
+      origin,
+      alternative,
+      splitting: input?.splittable === false ? whole : splitting,
+      csvObstacles: input?.csv?.splitObstacles,
+      compressionRatio: input?.compressionRatio,
+      hasPartitions: kind === 'dataset' || Boolean(input?.table?.select),
+      hasPartitionFilter: origin.input !== undefined && partitionFilters.has(origin.input),
+      acceptsLines: input === null || input.openNumbered !== undefined, // the default formats do
+      hasHeader: input?.headerLength !== undefined,
+      parsesColumns: input?.name === 'csv' || input?.name === 'jsonLines',
+    };
+  });
+  return {
+    ...links,
+    name,
+    reduces,
+    kind,
+    independentOfSplits,
+    inputs,
+    hasCombine: job.combine.kind !== 'none',
+    shuffle: {
+      keyCodec: codecName(job.key),
+      hasPartitioner: job.partition !== null,
+      sortsValues: job.sortValues,
+    },
+    fileFormat: outlineFileFormat(output),
+    fileSchema: fileSchemaOf(output),
+    hasReduce: job.reduce !== null,
+    hasFinal: job.final !== null,
+    writesArchives: isOutputFormat(output) && output.archived !== undefined,
+    header: isOutputFormat(output) && !output.archived ? output.openOutput().header : '',
+  };
+}
+
+function fileSchemaOf(output: AnyJob['output']): FileSchema {
+  const format = isOutputFormat(output) ? (output.archived ?? output) : undefined;
+  return format?.fileSchema ?? { format: 'text' };
+}
+
+function outlineFileFormat(output: AnyJob['output']): FileFormatOutline {
+  if (!isOutputFormat(output)) return { kind: 'text', header: '', quote: undefined };
+  const format = output.archived ?? output;
+  const { binary } = format;
+  if (binary !== undefined)
+    return { kind: 'binary', suffix: binary.suffix, emptyFile: binary.emptyFile() };
+  const { header, quote } = format.openOutput();
+  return { kind: 'text', header, quote };
+}

@@ -1,0 +1,143 @@
+// A compiled program: the passes of a job, a pipeline or a dataset, and what is known about them as a whole.
+import { assert } from '../errors/assert.ts';
+import type { Warning } from '../errors/warnings.ts';
+import type { InputDirectory } from '../input/format.ts';
+import { isJob, type AnyJob } from '../job/any-job.ts';
+import type { RecompileOptions, UserFunction } from './audit.ts';
+import { asOnlyPass, isPipeline, type CompiledPass, type Pipeline } from './graph.ts';
+import type { ProgramHost } from './program-host.ts';
+
+/** What loading a job file returns. `ProgramOutline` describes it as plain data. */
+export type CompiledProgram = JobProgram | DatasetProgram;
+
+interface BaseProgram {
+  /** The main passes in the order in which they run, and then the auxiliary passes. */
+  readonly passes: readonly CompiledPass[];
+  readonly facts: ProgramFacts;
+  /** The filters that skip partitions, by the name of their input. They exist only where a run is planned. */
+  readonly partitionFilters: ReadonlyMap<string, PartitionFilter>;
+  /** Evaluates the job file again, so that its module state is fresh. Absent if that cannot be done synchronously. */
+  readonly instantiate?: () => CompiledProgram;
+}
+
+/** A `job()` or a `pipeline()`. */
+export interface JobProgram extends BaseProgram {
+  readonly kind: 'job';
+}
+
+/** A dataset, or the output of one. */
+export interface DatasetProgram extends BaseProgram {
+  readonly kind: 'dataset';
+  /** Compiles this instance of the program again, for an audit. */
+  readonly recompile: (options: RecompileOptions) => AuditedProgram;
+}
+
+/** A dataset program whose operators report to an auditor. */
+export interface AuditedProgram extends DatasetProgram {
+  /** The functions that any of the passes may call. */
+  readonly functions: readonly UserFunction[];
+  /** Returns a pass that groups rows, without the steps before its shuffle. Its records are the rows of `onGrouped`. */
+  readonly groupingOf: (pass: number) => AnyJob;
+}
+
+/** What is known about a whole program, as plain data. */
+export interface ProgramFacts {
+  /** The name under which it is reported. */
+  readonly name: string;
+  readonly warnings: readonly Warning[];
+  /** The parameters that it has read to describe its passes. */
+  readonly parametersRead: readonly string[];
+  /** The names of all inputs that its job file has declared, including unused ones. */
+  readonly declaredInputs: readonly string[];
+  /** The names of the side files that its job file has declared. */
+  readonly declaredSideFiles: readonly string[];
+  /**
+   * What the optimizer has found out about its functions, or null if the optimizer is off. The driver sends it
+   * to the tasks, so that all of them drop the same columns.
+   */
+  readonly analysis: string | null;
+  readonly joins: readonly JoinRef[];
+}
+
+/** A join of a program. */
+export interface JoinRef {
+  /** For people, such as `join on id`. */
+  readonly name: string;
+  /** The first pass in which it runs, unless the driver chooses otherwise. */
+  readonly pass: number;
+  /** `auto` leaves the choice to the driver. */
+  readonly strategy: 'auto' | 'broadcast' | 'shuffle';
+}
+
+/** Returns true only if no row below a `column=value` directory can affect the program's output or counters. */
+export type PartitionFilter = (directory: InputDirectory) => boolean;
+
+/** Returns true for a dataset program for which the optimizer is on. */
+export function isOptimized({ facts }: { readonly facts: ProgramFacts }): boolean {
+  return facts.analysis !== null;
+}
+
+/** The method with which a dataset compiles itself. */
+export const PROGRAM: unique symbol = Symbol.for('lisping.program') as never; // cast to unique
+
+/** What a job file may export. */
+type ProgramSource = AnyJob | Pipeline | { [PROGRAM](host: ProgramHost): DatasetProgram };
+
+/** Returns whether `value` is a job, a pipeline, a dataset or the output of one. */
+export function isProgram(value: unknown): value is ProgramSource {
+  return (
+    isJob(value) ||
+    isPipeline(value) ||
+    (typeof value === 'object' && value !== null && PROGRAM in value)
+  );
+}
+
+/**
+ * Compiles a value that `isProgram`.
+ *
+ * @throws `LISPING_E_JOB_SHAPE` if the first job has no `map`, and the errors of a dataset's planner.
+ */
+export function compileProgram(source: unknown, host: ProgramHost): CompiledProgram {
+  assert(isProgram(source), 'only a program is compiled');
+  return PROGRAM in source ? source[PROGRAM](host) : compileJobs(source, host.parametersRead);
+}
+
+/**
+ * Compiles a job or a pipeline, which needs no host.
+ *
+ * @throws `LISPING_E_JOB_SHAPE` if the first job has no `map`.
+ */
+export function compileJobs(
+  source: AnyJob | Pipeline,
+  parametersRead: readonly string[] = [],
+): JobProgram {
+  if (isJob(source) && source.missingMap) throw source.missingMap;
+  const passes = isJob(source) ? [asOnlyPass(source)] : source.jobs;
+  const facts = { ...factsOfJobs(passes), parametersRead };
+  return { kind: 'job', passes, facts, partitionFilters: new Map() };
+}
+
+/** Returns the facts of a program whose passes were written by hand. Only their names are known. */
+export function factsOfJobs(jobs: readonly AnyJob[]): ProgramFacts {
+  return {
+    name: jobs.map(({ name }) => name).join(' + '),
+    warnings: [],
+    parametersRead: [],
+    declaredInputs: [],
+    declaredSideFiles: [],
+    analysis: null,
+    joins: [],
+  };
+}
+
+/** Returns the passes that have a number of their own. */
+export function mainPassesOf({ passes }: CompiledProgram): CompiledPass[] {
+  return passes.filter(({ links }) => links.role === 'main');
+}
+
+/** Returns the pass with this index. Every instance of a program has the same passes. */
+export function passAt({ passes }: CompiledProgram, index: number): CompiledPass {
+  const pass = passes[index];
+  assert(pass !== undefined, 'every instance of a program has the same passes');
+  return pass;
+}

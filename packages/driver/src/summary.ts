@@ -1,0 +1,196 @@
+// Builds the summary of a run from the results of its passes: their counters, warnings and joins.
+import {
+  createWarning,
+  emptyOutputWarning,
+  INPUT_RECORDS,
+  isAboutWholeRun,
+  passWarnings,
+  sumCounters,
+  unusedWarnings,
+  type Counters,
+  type PassRef,
+  type PassRole,
+  type ProgramOutline,
+  type Warning,
+} from '@lisping/core';
+import type { PassPlan, PassResult } from './engine.ts';
+import { reconcileHeaderWarnings } from './headers.ts';
+import type { JoinSummary } from './join-chooser.ts';
+import { recordsOut } from './pass-cursor.ts';
+import type { PlanRequest } from './plan.ts';
+import type { Header } from './program.ts';
+
+/** One pass of a finished run. */
+export interface PassSummary extends PassRef {
+  /** What it was for. A pass whose role is not `main` has the `index` of the pass that it has served. */
+  readonly role: PassRole;
+  /** Counter totals over its tasks. */
+  readonly counters: Counters;
+  /** How long it took, including the planning. */
+  readonly wallMilliseconds: number;
+  /** The outcome of a `trial`. The counters of an abandoned trial are empty, since its rows are read again. */
+  readonly trial?: 'collected' | 'abandoned';
+}
+
+/** What the results of `run()` and `submit()` have in common. */
+export interface RunSummary {
+  /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, the name of its file. */
+  readonly job: string;
+  /** The number of input files. */
+  readonly inputFiles: number;
+  /** The number of `column=value` directories that were not read, since the filters reject all their rows. */
+  readonly skippedPartitions: number;
+  /** The number of records that were read from the input. An input that is read twice counts once. */
+  readonly inputRecords: number;
+  /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
+  readonly passes: readonly PassSummary[];
+  /** How each join of a dataset has run. */
+  readonly joins: readonly JoinSummary[];
+  /** Counter totals over all tasks and passes. */
+  readonly counters: Counters;
+  /** Problems that may have made the output wrong or the run slow, one per code and pass. */
+  readonly warnings: readonly Warning[];
+}
+
+/** A pass that an engine has run. */
+export interface FinishedPass extends Pick<PassSummary, 'trial' | 'wallMilliseconds'> {
+  readonly plan: PassPlan;
+  readonly result: PassResult;
+  /** The headers of a sample of its files. */
+  readonly headers: readonly Header[];
+}
+
+/** What has happened in a run. */
+export interface RunHistory {
+  /** In the order in which they ran. */
+  readonly finished: readonly FinishedPass[];
+  /** The joins whose strategy the driver has chosen. */
+  readonly joins: readonly JoinSummary[];
+  /** The warnings that come from no task. */
+  readonly warnings: readonly Warning[];
+}
+
+export function summarize(
+  program: ProgramOutline,
+  request: PlanRequest,
+  history: RunHistory,
+): RunSummary {
+  const { finished } = history;
+  const { files, skipped = [] } = request.inputs;
+  const passes = finished.map(summarizePass);
+  const forcedJoins = program.facts.joins.flatMap(({ strategy, ...join }) =>
+    strategy === 'auto' ? [] : [{ ...join, strategy }],
+  );
+  return {
+    job: program.facts.name,
+    inputFiles: [...files.values()].flat().length,
+    skippedPartitions: skipped.reduce((sum, { locations }) => sum + locations.length, 0),
+    inputRecords: finished.reduce((sum, pass) => sum + countInputRecords(pass), 0),
+    passes,
+    joins: [...forcedJoins, ...history.joins].sort((a, b) => a.pass - b.pass),
+    counters: sumCounters(passes.map(({ counters }) => counters)),
+    warnings: collectWarnings(program, request, history),
+  };
+}
+
+function summarizePass({ plan, result, wallMilliseconds, trial }: FinishedPass): PassSummary {
+  return {
+    index: plan.mainIndex,
+    name: plan.name,
+    ...plan.pass,
+    role: plan.role,
+    counters: passWarnings(sumCounters([result.counters])).counters,
+    wallMilliseconds,
+    ...(trial && { trial }),
+  };
+}
+
+function countInputRecords({ plan, result: { counters } }: FinishedPass): number {
+  if (plan.kind === 'dataset') return counters[INPUT_RECORDS] ?? 0;
+  const readsInput = plan.inputs.some(({ origin }) => origin?.pass === undefined);
+  return readsInput ? (counters['lisping.map_input_records'] ?? 0) : 0;
+}
+
+function collectWarnings(
+  program: ProgramOutline,
+  request: PlanRequest,
+  { finished, warnings: earlier }: RunHistory,
+): Warning[] {
+  const warnings = [...earlier];
+  for (const pass of finished) {
+    const found = [...ignoredReducesWarnings(program, request, pass.plan), ...taskWarnings(pass)];
+    for (const warning of found) {
+      if (!isRepeated(warning, warnings)) warnings.push(inPass(warning, pass.plan));
+    }
+  }
+  // Only a complete run shows that an option is unused, or that the output is empty.
+  const isComplete = finished.every(({ result }) => result.parts !== null && !result.isPartial);
+  if (!isComplete) return warnings;
+  return [
+    ...warnings,
+    ...unusedOptionWarnings(program, request, finished),
+    ...emptyOutputWarnings(program, finished),
+  ];
+}
+
+/** Every pass loads the same job file on the same hosts, so each reports the warnings about the whole run. */
+function isRepeated({ code, message }: Warning, earlier: readonly Warning[]): boolean {
+  return (
+    isAboutWholeRun(code) && earlier.some((each) => each.code === code && each.message === message)
+  );
+}
+
+function inPass(warning: Warning, { pass }: PassPlan): Warning {
+  return pass === undefined ? warning : { ...warning, pass };
+}
+
+function taskWarnings({ result, headers }: FinishedPass): Warning[] {
+  const { warnings } = passWarnings(sumCounters([result.counters]));
+  // The counters of a pass that ended early do not show whether it is a join.
+  const compared = result.parts === null ? [] : headers;
+  return [
+    ...reconcileHeaderWarnings(warnings, compared, result.counters),
+    ...(result.warnings ?? []),
+  ];
+}
+
+/** Warns if `--reduces` has no effect. In a pipeline, it has one as long as any job does not set `reduces`. */
+function ignoredReducesWarnings(
+  { passes }: ProgramOutline,
+  { reduces: wanted }: PlanRequest,
+  { name, hasReduce, reduces }: PassPlan,
+): Warning[] {
+  if (wanted === undefined || !hasReduce || reduces === wanted) return [];
+  if (passes.some((pass) => pass.reduces === null || pass.independentOfSplits)) return [];
+  const message = `--reduces ${wanted} was ignored: job "${name}" sets \`reduces: ${reduces}\``;
+  return [createWarning('LISPING_W_REDUCES_IGNORED', message)];
+}
+
+function unusedOptionWarnings(
+  { facts }: ProgramOutline,
+  { parameters, inputs }: PlanRequest,
+  finished: readonly FinishedPass[],
+): Warning[] {
+  const totals = sumCounters(finished.map(({ result }) => result.counters));
+  const readByFilters = (inputs.skipped ?? []).flatMap(({ parametersRead }) => parametersRead);
+  return [
+    ...unusedWarnings('param', parameters, totals, [...facts.parametersRead, ...readByFilters]),
+    ...unusedWarnings('file', inputs.sideFiles, totals),
+  ];
+}
+
+/** Warns if no output has a record. For a job, the warning names the first pass that has written none. */
+function emptyOutputWarnings(
+  { kind }: ProgramOutline,
+  finished: readonly FinishedPass[],
+): Warning[] {
+  const isEmpty = ({ plan, result }: FinishedPass): boolean =>
+    recordsOut(result, plan.reduces > 0) === 0;
+  const firstEmpty = finished.find(isEmpty);
+  const outputs = finished.filter(({ plan }) => plan.directory !== null);
+  if (firstEmpty === undefined || !outputs.every(isEmpty)) return [];
+  if (kind === 'job')
+    return [inPass(emptyOutputWarning(firstEmpty.result.counters), firstEmpty.plan)];
+  const hint = 'Check the --input paths, and the rows into and out of each pass.';
+  return [createWarning('LISPING_W_EMPTY_OUTPUT', 'The output has no rows', hint)];
+}
