@@ -26,6 +26,7 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   readonly limit?: number | undefined;
   /** The memory that a map task needs for the tables that the driver has chosen to broadcast, if it is known. */
   readonly tableBytes?: number | undefined;
+  /** The user's parameters, and the `TaskInstructions`. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly environment: JobEnvironment;
   readonly sideFiles: Readonly<Record<string, FileRef>>;

@@ -1,11 +1,10 @@
 // Compares the headers of the CSV files of each input, which no single task can do (ADR 54).
 import {
   createWarning,
-  passWarnings,
-  READS_FILE_NAME,
   shorten,
-  sumCounters,
+  statisticsOf,
   warningKindOf,
+  warningsIn,
   type Counters,
   type Warning,
 } from '@lisping/core';
@@ -27,16 +26,13 @@ export async function sampleHeaders(program: Program, plan: PassPlan): Promise<r
 }
 
 /**
- * Adds a warning about differing headers to those of a pass's tasks. A job that reads `context.input`
+ * Returns the warnings of a pass's tasks, and one more if the headers of its files differ. A job that reads `context.input`
  * may join several tables, so its files are compared only if they share most of their columns. If it
  * does join tables, the warnings about unknown columns are removed.
  */
-export function reconcileHeaderWarnings(
-  taskWarnings: readonly Warning[],
-  headers: readonly Header[],
-  counters: Counters,
-): readonly Warning[] {
-  const mayJoin = READS_FILE_NAME in counters;
+export function warningsWithHeaders(counters: Counters, headers: readonly Header[]): Warning[] {
+  const taskWarnings = warningsIn(counters);
+  const mayJoin = statisticsOf(counters).tasksReadingFileName !== undefined;
   const tables: Header[] = [];
   for (const header of headers) {
     const first = tables.find(
@@ -53,7 +49,7 @@ export function reconcileHeaderWarnings(
   const others = Object.entries(counters).filter(
     ([name]) => warningKindOf(name) !== 'LISPING_W_MISSING_COLUMN.read',
   );
-  return passWarnings(sumCounters([Object.fromEntries(others)])).warnings;
+  return warningsIn(Object.fromEntries(others));
 }
 
 function areAlike(a: Header, b: Header): boolean {

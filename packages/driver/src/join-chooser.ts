@@ -3,7 +3,7 @@
 // the memory of this host. If the output shows the choice, the limit and all figures are the same on every host.
 import {
   BLOCK_BYTES_DEFAULT,
-  STOPPED_TASKS,
+  statisticsOf,
   type AdaptiveJoin,
   type InputOutline,
   type JoinSide,
@@ -275,9 +275,9 @@ export class JoinChooser {
       Math.floor(limitBytes * Math.min(1, QUOTA_SKEW / tasks)),
     );
     if (result.parts === null) return 'ended';
-    const table = storedOutput(trial, step, result);
+    const table = storedOutput(step, result);
     // A task that has stopped has dropped rows, even if the total is within the limit.
-    const isComplete = !(STOPPED_TASKS in result.counters);
+    const isComplete = statisticsOf(result.counters).stoppedTasks === undefined;
     if (isComplete && table.tableBytes !== undefined && table.tableBytes <= limitBytes)
       return { side: side.name, table };
     if (result.isPartial === true) this.#hasCounters = false;
@@ -300,7 +300,7 @@ export class JoinChooser {
     this.#cursor.choose(side);
     const result = await runTrial(trial, () => Math.floor(limitBytes));
     if (result.parts === null) return 'ended';
-    const table = storedOutput(trial, step, result);
+    const table = storedOutput(step, result);
     if (bytesOf(table.files) > 0) return { side, table };
     await result.discard?.();
     return 'too large';

@@ -5,7 +5,8 @@ import {
   partName,
   passName,
   plural,
-  TABLE_BYTES,
+  recordsWritten,
+  statisticsOf,
   withSite,
   type InputOutline,
   type JoinSide,
@@ -26,20 +27,15 @@ export interface Stored extends Pick<PassResult, 'discard'> {
   readonly tableBytes: number | undefined;
 }
 
-/** Returns the number of records that a pass has written. */
-export function recordsOut({ counters }: PassResult, hasReduces: boolean): number {
-  return counters[`lisping.${hasReduces ? 'reduce' : 'map'}_output_records`] ?? 0;
-}
-
 /** Describes the output of an intermediate pass that has run after `step` others. */
-export function storedOutput(outline: PassOutline, step: number, result: PassResult): Stored {
+export function storedOutput(step: number, result: PassResult): Stored {
   const { parts, counters, isPartial = false, discard } = result;
   // Every engine shows the same path, and splits the parts alike whatever its block size.
   const files = (parts ?? []).map(({ file: { location, size, version } }, task) => {
     return { path: `${passName(step)}/${partName(task)}`, location, size, version };
   });
-  const records = recordsOut(result, outline.hasReduce);
-  const measured = files.every(({ size }) => size === 0) ? 0 : counters[TABLE_BYTES];
+  const records = recordsWritten(counters);
+  const measured = files.every(({ size }) => size === 0) ? 0 : statisticsOf(counters).tableBytes;
   return {
     step,
     files,

@@ -1,11 +1,10 @@
 // Plans a pass: its input files, its splits and its number of reduce tasks.
 import {
-  SAMPLE_PARAMETER,
-  ANALYSIS_PARAMETER,
   assert,
   LispingError,
   sideFileOfPart,
   SOURCE_FILE,
+  withInstructions,
   type InputOutline,
   type PassOutline,
 } from '@lisping/core';
@@ -115,24 +114,12 @@ export async function planPass(
     pass: cursor.pass,
     ...(limit !== undefined && { limit }),
     reduces: reducesOfPass(outline, program.passes, wanted, sized),
-    parameters: { ...request.parameters, ...ownParametersOf(program, outline, sizer) },
+    parameters: withInstructions(request.parameters, {
+      analysis: program.facts.analysis ?? undefined,
+      sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
+    }),
     environment,
     sideFiles: { ...inputs.sideFiles, ...broadcastFilesOf(outline, cursor) },
-  };
-}
-
-/** Returns the parameters by which the driver instructs the tasks of a dataset. */
-function ownParametersOf(
-  { facts }: Program,
-  outline: PassOutline,
-  sizer: OutputSizer,
-): Record<string, string> {
-  const { analysis } = facts;
-  return {
-    ...(analysis && { [ANALYSIS_PARAMETER]: analysis }),
-    ...(outline.role === 'sample' && {
-      [SAMPLE_PARAMETER]: JSON.stringify(sizer.sampleSizeOf(outline)),
-    }),
   };
 }
 

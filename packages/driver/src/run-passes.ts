@@ -3,9 +3,11 @@
 import {
   isOptimized,
   isLispingError,
+  isReservedName,
   LispingError,
-  QUOTA_PARAMETER,
   rejectWarnings,
+  RESERVED_PREFIX,
+  withInstructions,
   type PassOutline,
   type Warning,
 } from '@lisping/core';
@@ -63,6 +65,7 @@ export async function runPasses(
   if (request.strict) rejectWarnings(before);
   assertPartsApply(program, request.parts);
   assertSideFilesBound(program, request);
+  assertNotReserved(request.parameters);
   const run = new Run(program, request, engine);
   const isComplete = await run.runAll();
   const { finished, joins, planWarnings } = run;
@@ -81,6 +84,13 @@ function assertSideFilesBound({ facts }: Program, { inputs }: RunRequest): void 
   const flags = unbound.map((name) => `--file ${name}=PATH`).join(' ');
   const message = `The program declares the side file "${unbound[0]}", but it is not bound`;
   throw new LispingError('LISPING_E_SIDE_FILE', message, { hint: `Pass \`${flags}\`.` });
+}
+
+function assertNotReserved(parameters: RunRequest['parameters']): void {
+  const name = Object.keys(parameters).find(isReservedName);
+  if (name === undefined) return;
+  const message = `The parameter "${name}" uses the reserved prefix "${RESERVED_PREFIX}"`;
+  throw new LispingError('LISPING_E_USAGE', message, { hint: 'Choose another name.' });
 }
 
 class Run {
@@ -142,7 +152,7 @@ class Run {
       this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
       return undefined;
     }
-    const stored = storedOutput(outline, step, result);
+    const stored = storedOutput(step, result);
     const main = this.#cursor.outline;
     const isStandIn = outline.role === 'stand-in';
     if (!isStandIn) this.#cursor.store(index, stored);
@@ -230,8 +240,8 @@ class Run {
 }
 
 function withQuota(plan: PassPlan, quota: Quota): PassPlan {
-  const bytes = String(quota(plan.splits.length));
-  return { ...plan, parameters: { ...plan.parameters, [QUOTA_PARAMETER]: bytes } };
+  const quotaBytes = quota(plan.splits.length);
+  return { ...plan, parameters: withInstructions(plan.parameters, { quotaBytes }) };
 }
 
 /** A later pass reads the same rows again, and has their counters and warnings. */

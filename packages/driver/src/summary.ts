@@ -2,9 +2,10 @@
 import {
   createWarning,
   emptyOutputWarning,
-  INPUT_RECORDS,
   isAboutWholeRun,
-  passWarnings,
+  publicCounters,
+  recordsWritten,
+  statisticsOf,
   sumCounters,
   unusedWarnings,
   type Counters,
@@ -14,9 +15,8 @@ import {
   type Warning,
 } from '@lisping/core';
 import type { PassPlan, PassResult } from './engine.ts';
-import { reconcileHeaderWarnings } from './headers.ts';
+import { warningsWithHeaders } from './headers.ts';
 import type { JoinSummary } from './join-chooser.ts';
-import { recordsOut } from './pass-cursor.ts';
 import type { PlanRequest } from './plan.ts';
 import type { Header } from './program.ts';
 
@@ -99,16 +99,17 @@ function summarizePass({ plan, result, wallMilliseconds, trial }: FinishedPass):
     name: plan.name,
     ...plan.pass,
     role: plan.role,
-    counters: passWarnings(sumCounters([result.counters])).counters,
+    counters: publicCounters(sumCounters([result.counters])),
     wallMilliseconds,
     ...(trial && { trial }),
   };
 }
 
 function countInputRecords({ plan, result: { counters } }: FinishedPass): number {
-  if (plan.kind === 'dataset') return counters[INPUT_RECORDS] ?? 0;
+  const { inputRecords = 0, mapInputRecords = 0 } = statisticsOf(counters);
+  if (plan.kind === 'dataset') return inputRecords;
   const readsInput = plan.inputs.some(({ origin }) => origin?.pass === undefined);
-  return readsInput ? (counters['lisping.map_input_records'] ?? 0) : 0;
+  return readsInput ? mapInputRecords : 0;
 }
 
 function collectWarnings(
@@ -145,11 +146,10 @@ function inPass(warning: Warning, { pass }: PassPlan): Warning {
 }
 
 function taskWarnings({ result, headers }: FinishedPass): Warning[] {
-  const { warnings } = passWarnings(sumCounters([result.counters]));
   // The counters of a pass that ended early do not show whether it is a join.
   const compared = result.parts === null ? [] : headers;
   return [
-    ...reconcileHeaderWarnings(warnings, compared, result.counters),
+    ...warningsWithHeaders(sumCounters([result.counters]), compared),
     ...(result.warnings ?? []),
   ];
 }
@@ -174,8 +174,11 @@ function unusedOptionWarnings(
   const totals = sumCounters(finished.map(({ result }) => result.counters));
   const readByFilters = (inputs.skipped ?? []).flatMap(({ parametersRead }) => parametersRead);
   return [
-    ...unusedWarnings('param', parameters, totals, [...facts.parametersRead, ...readByFilters]),
-    ...unusedWarnings('file', inputs.sideFiles, totals),
+    ...unusedWarnings('parameters', parameters, totals, [
+      ...facts.parametersRead,
+      ...readByFilters,
+    ]),
+    ...unusedWarnings('files', inputs.sideFiles, totals),
   ];
 }
 
@@ -184,8 +187,7 @@ function emptyOutputWarnings(
   { kind }: ProgramOutline,
   finished: readonly FinishedPass[],
 ): Warning[] {
-  const isEmpty = ({ plan, result }: FinishedPass): boolean =>
-    recordsOut(result, plan.reduces > 0) === 0;
+  const isEmpty = ({ result }: FinishedPass): boolean => recordsWritten(result.counters) === 0;
   const firstEmpty = finished.find(isEmpty);
   const outputs = finished.filter(({ plan }) => plan.directory !== null);
   if (firstEmpty === undefined || !outputs.every(isEmpty)) return [];

@@ -1,5 +1,5 @@
 // The `malformed` option, shared by the formats whose records can fail to parse.
-import { type FormatContext, LispingError } from '@lisping/core';
+import { counterOf, type FormatContext, LispingError } from '@lisping/core';
 import { assertChoice } from './options.ts';
 
 const SAMPLE_LENGTH = 100;
@@ -48,7 +48,7 @@ export function createMalformedHandler(skips: boolean, context: FormatContext): 
         "To skip and count such records, set `malformed: 'skip'`. To keep them, use tryRead().";
       throw malformedError({ ...malformed, hint: `${hint} ${remedy}` });
     }
-    context.count('lisping.malformed_records', 1);
+    context.count(counterOf('malformedRecords'), 1);
     context.warn('LISPING_W_MALFORMED_RECORD', () => {
       const { text } = record;
       const sample = text.length > SAMPLE_LENGTH ? `${text.slice(0, SAMPLE_LENGTH)}…` : text;

@@ -5,7 +5,7 @@ import {
   job,
   pipeline,
   runMapTask,
-  splitWarnings,
+  warningsIn,
   type AnyJob,
   type OutputFormat,
 } from '@lisping/core';
@@ -31,7 +31,7 @@ function run(one: AnyJob, input?: Uint8Array) {
           next: () => chunks.shift() ?? null,
         },
   );
-  return { part: Buffer.from(part!), warnings: splitWarnings(counters).warnings };
+  return { part: Buffer.from(part!), warnings: warningsIn(counters) };
 }
 
 const emitting = (source: readonly Pair[], output?: OutputFormat): AnyJob =>

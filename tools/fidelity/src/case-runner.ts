@@ -19,9 +19,10 @@ import { localFile, localFileSystem } from '@lisping/io';
 import {
   compileJobs,
   passAt,
-  passWarnings,
   planSplits,
+  publicCounters,
   slicesOf,
+  warningsIn,
   type AnyJob,
   type Counters,
   type PassOutline,
@@ -230,7 +231,7 @@ export async function runLocally(
 
 /** Replaces the counters that carry warnings, as a host does before it reports them. */
 function comparable(totals: Counters): Counters {
-  return withWarnings(passWarnings(totals));
+  return withWarnings({ counters: publicCounters(totals), warnings: warningsIn(totals) });
 }
 
 /** Adds the count of each warning that tasks report, under its code. */

@@ -1,5 +1,13 @@
 // Says what an audit has tested: the share of the input, and the rows of each pass and function.
-import { compareStrings, doesMainWork, errorAt, shorten, type UserFunction } from '@lisping/core';
+import {
+  compareStrings,
+  doesMainWork,
+  errorAt,
+  recordsWritten,
+  shorten,
+  statisticsOf,
+  type UserFunction,
+} from '@lisping/core';
 import type { PassSummary, RunSummary } from '@lisping/driver';
 import { totalBytes, type Check } from '../request.ts';
 import type { CheckedFunction, CheckedPass, CheckResult } from '../result.ts';
@@ -111,8 +119,7 @@ export function checkedPasses(
 
 function recordsOf({ counters }: PassSummary): Pick<CheckedPass, 'recordsIn' | 'recordsOut'> {
   return {
-    recordsIn: counters['lisping.map_input_records'] ?? 0,
-    recordsOut:
-      counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0,
+    recordsIn: statisticsOf(counters).mapInputRecords ?? 0,
+    recordsOut: recordsWritten(counters),
   };
 }

@@ -2,6 +2,7 @@
 // their input, and keep their output in temporary files.
 import { join } from 'node:path';
 import {
+  counterOf,
   partName,
   sumCounters,
   withInput,
@@ -133,7 +134,7 @@ export class TaskRunner {
   }
 
   #keep(task: Task, result: TaskResult, { taken }: Pacer, path: string): void {
-    const ofInput = task.kind === 'map' && { 'lisping.map_input_records': taken };
+    const ofInput = task.kind === 'map' && { [counterOf('mapInputRecords')]: taken };
     this.#counters.push({ ...result.counters, ...ofInput });
     if (result.kind === 'mapped') {
       this.#maps++;

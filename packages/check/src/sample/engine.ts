@@ -7,6 +7,7 @@ import {
   emptyOutputWarning,
   LispingError,
   passAt,
+  statisticsOf,
   type AnyJob,
   type Warning,
 } from '@lisping/core';
@@ -139,8 +140,9 @@ class SamplingEngine implements Engine {
     if (index === 0) this.#selected = selected.records;
     this.#isOutputWhole = sample.isWhole;
     this.#selectsAll &&= selectsAll(sample);
-    const recordsOut =
-      outcome.counters[`lisping.${reduces === 0 ? 'map' : 'reduce'}_output_records`];
+    const recordsOut = statisticsOf(outcome.counters)[
+      reduces === 0 ? 'mapOutputRecords' : 'reduceOutputRecords'
+    ];
     this.#passes.push({
       index,
       name,
@@ -246,13 +248,13 @@ const NEED_PAIRS: readonly PropertyName[] = [
 /** Returns the properties that any job would pass on these records, with the reason. */
 function untestedOn({ job, records, run }: Subject): Partial<Record<PropertyName, string>> {
   const { counters } = run({ splits: [records] });
-  const pairs = counters['lisping.map_output_records'];
+  const { mapOutputRecords: pairs, reduceInputGroups } = statisticsOf(counters);
   if (pairs === 0)
     return Object.fromEntries(
       NEED_PAIRS.map((name) => [name, 'Not tested: map() emitted nothing']),
     );
   // A cleanup function emits more values when there are more splits.
-  if (pairs !== counters['lisping.reduce_input_groups'] || job.mapCleanup !== null) return {};
+  if (pairs !== reduceInputGroups || job.mapCleanup !== null) return {};
   const message = 'Not tested: no key in the sample has more than one value';
   return { 'value-order': message, combiner: message };
 }

@@ -38,10 +38,3 @@ export interface AdaptiveJoin<Pass = number> {
   /** A small left side replaces the shuffle. Otherwise its keys only filter the rows of the other side. */
   readonly isSymmetric: boolean;
 }
-
-/** A parameter of a trial: a task stops before its rows exceed this many bytes in memory. */
-export const QUOTA_PARAMETER = 'lisping.quota';
-/** Counts the bytes that the rows of a pass would take in the table of a broadcast. */
-export const TABLE_BYTES = 'lisping.table_bytes';
-/** Counts the tasks of a trial that have stopped at their quota. */
-export const STOPPED_TASKS = 'lisping.stopped_tasks';

@@ -2,7 +2,7 @@
 // `pipeline()` builds a chain, and a single job is a graph of one pass.
 import { assert } from '../errors/assert.ts';
 import type { AnyJob, Mapper } from '../job/any-job.ts';
-import type { CompiledPass, Origin, PassLinks } from './pass.ts';
+import type { Origin, PassLinks } from './pass.ts';
 
 /** A job at its place in a program. */
 export interface CompiledPass extends AnyJob {

@@ -15,6 +15,3 @@ export interface SampleSize {
   /** The number of characters that it keeps of each key. */
   readonly keyLength: number;
 }
-
-/** The parameter of a sample that has its `SampleSize`, as JSON. */
-export const SAMPLE_PARAMETER = 'lisping.sample';

@@ -4,10 +4,10 @@ import { LispingError } from '../errors/lisping-error.ts';
 import { surplusContextError } from '../errors/surplus-arguments.ts';
 import { isSideFileOfPass } from '../input/side-files.ts';
 import type { Context, InputPosition, MapContext } from '../job/context.ts';
+import { isReservedName, RESERVED_PREFIX, trackReads } from '../plan/exchange.ts';
 import type { FailureTracker } from './failure-tracker.ts';
 import type { CounterSet } from './counters.ts';
 import { createRandom } from './random.ts';
-import { trackReads } from './job-warnings.ts';
 import type { TaskConfig } from './config.ts';
 
 /** Creates the context of a reduce task. */
@@ -32,8 +32,8 @@ function commonContext(
   failures: FailureTracker,
 ): Omit<Context, 'attempt'> {
   const { job, task, parameters, files = {}, onStatus } = config;
-  const markParameterRead = trackReads('param', parameters, counters);
-  const markFileRead = trackReads('file', givenFiles(config), counters);
+  const markParameterRead = trackReads('parameters', Object.keys(parameters), counters);
+  const markFileRead = trackReads('files', givenFiles(config), counters);
   const rejectSurplus = (signature: string, surplus: unknown): void => {
     if (surplus !== undefined) throw failures.record(surplusContextError(signature, surplus));
   };
@@ -94,9 +94,9 @@ export function readParameter(
   throw new LispingError('LISPING_E_PARAMETER', `Missing job parameter "${name}"`, { hint });
 }
 
-/** Leaves out the side files that are the output of earlier passes. */
-function givenFiles({ job, files = {} }: TaskConfig): Record<string, string> {
-  return Object.fromEntries(Object.entries(files).filter(([name]) => !isSideFileOfPass(job, name)));
+/** Lists the names of the side files, without those that are the output of earlier passes. */
+function givenFiles({ job, files = {} }: TaskConfig): string[] {
+  return Object.keys(files).filter((name) => !isSideFileOfPass(job, name));
 }
 
 /** Creates the context of a map task. `position` returns the location of the current record. */
@@ -132,8 +132,8 @@ function counterProblem(name: unknown, n: unknown): string | null {
   if (typeof name !== 'string' || name === '' || /[,\r\n\p{Surrogate}]/u.test(name)) {
     return `Invalid counter name ${describeValue(name)}`;
   }
-  if (name.startsWith('lisping.'))
-    return `Counter name "${name}" uses the reserved prefix "lisping."`;
+  if (isReservedName(name))
+    return `Counter name "${name}" uses the reserved prefix "${RESERVED_PREFIX}"`;
   if (Number.isSafeInteger(n)) return null;
   return `Counter "${name}" must be incremented by an integer, got ${describeValue(n)}`;
 }

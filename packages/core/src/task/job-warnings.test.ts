@@ -1,18 +1,13 @@
 import { expect, test } from 'vitest';
-import { CounterSet, sumCounters, type Counters } from './counters.ts';
-import {
-  createWarning,
-  passWarnings,
-  rejectWarnings,
-  trackReads,
-  unusedWarnings,
-} from './job-warnings.ts';
+import { publicCounters, trackReads, warningsIn, type Counters } from '../plan/exchange.ts';
+import { CounterSet, sumCounters } from './counters.ts';
+import { createWarning, rejectWarnings, unusedWarnings } from './job-warnings.ts';
 
 const parameters = { c: '', a: '', b: '', d: '' };
 
 function task(reads: readonly string[], messages: readonly string[]): Counters {
   const counters = new CounterSet();
-  reads.forEach(trackReads('param', parameters, counters));
+  reads.forEach(trackReads('parameters', Object.keys(parameters), counters));
   for (const message of messages) counters.warn('LISPING_W_LOCALE', () => ({ message }));
   counters.add('own', 1);
   return counters.snapshot();
@@ -20,7 +15,7 @@ function task(reads: readonly string[], messages: readonly string[]): Counters {
 
 test('counts all occurrences, and describes the first in task order', () => {
   const totals = sumCounters([task([], []), task([], ['z', 'y']), task([], ['a'])]);
-  expect(passWarnings(totals)).toMatchObject({
+  expect({ counters: publicCounters(totals), warnings: warningsIn(totals) }).toMatchObject({
     warnings: [{ code: 'LISPING_W_LOCALE', message: 'z', count: 3 }],
   });
 });
@@ -31,7 +26,7 @@ test('reports two kinds of problem that share a code separately', () => {
     counters.warn(`LISPING_W_UNBUNDLED.${variant}`, () => ({ message: variant }));
     return counters.snapshot();
   });
-  expect(passWarnings(sumCounters(tasks)).warnings).toMatchObject([
+  expect(warningsIn(sumCounters(tasks))).toMatchObject([
     { code: 'LISPING_W_UNBUNDLED', message: 'file', hint: expect.stringContaining('--file') },
     { code: 'LISPING_W_UNBUNDLED', message: 'module', hint: expect.stringContaining('require()') },
   ]);
@@ -39,8 +34,8 @@ test('reports two kinds of problem that share a code separately', () => {
 
 test('a parameter is unused only if no task has read it', () => {
   const totals = sumCounters([task(['c', 'other', 'c'], []), task(['c', 'a'], [])]);
-  expect(passWarnings(totals).counters).toEqual({ own: 2 });
-  expect(unusedWarnings('param', parameters, totals)).toMatchObject([
+  expect(publicCounters(totals)).toEqual({ own: 2 });
+  expect(unusedWarnings('parameters', parameters, totals)).toMatchObject([
     { message: 'The job never read --param b, --param d', count: 2 },
   ]);
 });
@@ -48,10 +43,10 @@ test('a parameter is unused only if no task has read it', () => {
 test('a side file is tracked apart from a parameter of the same name', () => {
   const files = { a: 'a.txt', b: 'b.txt' };
   const counters = new CounterSet();
-  trackReads('param', { a: '' }, counters)('a');
-  trackReads('file', files, counters)('b');
-  expect(unusedWarnings('param', { a: '' }, counters.snapshot())).toEqual([]);
-  expect(unusedWarnings('file', files, counters.snapshot())).toMatchObject([
+  trackReads('parameters', ['a'], counters)('a');
+  trackReads('files', Object.keys(files), counters)('b');
+  expect(unusedWarnings('parameters', { a: '' }, counters.snapshot())).toEqual([]);
+  expect(unusedWarnings('files', files, counters.snapshot())).toMatchObject([
     { message: 'The job never read --file a' },
   ]);
 });

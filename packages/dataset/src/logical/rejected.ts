@@ -1,8 +1,7 @@
 // The rows that `tryRead` and `tryMap` reject, and the two formats with which `tryRead` reads an input.
 import {
   adaptParsers,
-  INPUT_RECORDS,
-  REJECTED_RECORDS,
+  counterOf,
   withOverrides,
   type InputFormat,
   type OnRecord,
@@ -80,10 +79,12 @@ function separating<R>(
 ): InputFormat<R> {
   const adapted = adaptParsers(format, ({ emit, context }, path) => {
     // The task counts only the records that it receives.
-    const { onRow, onRejected } = receiversOf(emit, () => context.count(INPUT_RECORDS, 1));
+    const { onRow, onRejected } = receiversOf(emit, () =>
+      context.count(counterOf('inputRecords'), 1),
+    );
     const file = relativePathOf(path, context.basePath);
     const reject: typeof context.reject = ({ offset, text, reason }) => {
-      context.count(REJECTED_RECORDS, 1);
+      context.count(counterOf('rejectedRecords'), 1);
       context.reject?.({ offset, text, reason }); // see `warningOfRejected`
       onRejected({ file, offset, text, reason: wellFormed(reason) });
     };

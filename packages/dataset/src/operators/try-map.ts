@@ -1,6 +1,6 @@
 // The two steps of `tryMap`. The first gives an outcome for each row, which is stored. The second takes
 // one kind of outcome.
-import { describeThrown, InvalidValueError, isLispingError, REJECTED_RECORDS } from '@lisping/core';
+import { describeThrown, InvalidValueError, isLispingError } from '@lisping/core';
 import { wellFormed, type RejectedRow } from '../logical/rejected.ts';
 import type { OutcomeNode, TryMapNode } from '../logical/nodes.ts';
 import type { Call, Operator } from './operator.ts';
@@ -29,7 +29,7 @@ export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
     return (row) => {
       const tried = call(row, task.context) as Attempt; // `call` only watches `attempt`
       if ('result' in tried) return operator.pass(tried.result, pushResult);
-      task.count(REJECTED_RECORDS, 1);
+      task.report('rejectedRecords', 1);
       if (warns)
         task.warn?.('LISPING_W_REJECTED_UNUSED', `tryMap() dropped a row: ${tried.reason}`);
       push({ ...task.place(), row, reason: tried.reason } satisfies Outcome);

@@ -2,8 +2,8 @@
 import { crc32 } from 'node:zlib';
 import { createAnalyzer } from '@lisping/bundle/analysis';
 import {
-  ANALYSIS_PARAMETER,
   compileProgram,
+  instructionsIn,
   passAt,
   runBoundedMapTask,
   slicesOf,
@@ -133,7 +133,10 @@ export async function runInMemory(
   const runPass = async (plan: PassPlan): Promise<PassResult> => {
     const { parameters } = plan;
     tasks.push(plan.splits.length);
-    loaded ??= compileProgram(exported, { ...loader, analysis: parameters[ANALYSIS_PARAMETER] });
+    loaded ??= compileProgram(exported, {
+      ...loader,
+      analysis: instructionsIn(parameters).analysis,
+    });
     const job = passAt(loaded, plan.index);
     const reduces = plan.directory === null ? (job.reduces ?? parallelism) : plan.reduces;
     if (plan.directory !== null && reduces === 0) mapOnly.push(plan.directory);

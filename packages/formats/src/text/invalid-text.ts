@@ -1,5 +1,5 @@
 // Reports bytes that are invalid in the input's encoding, and were replaced by U+FFFD.
-import { type FormatContext, isValidUtf8 } from '@lisping/core';
+import { counterOf, type FormatContext, isValidUtf8 } from '@lisping/core';
 
 /** Given bytes that decoded to a U+FFFD, returns whether it is a replacement rather than data. */
 export function isInvalid(
@@ -18,7 +18,7 @@ export function reportInvalidText(
   file: string,
   offset: number,
 ): void {
-  context.count(`lisping.invalid_utf8_${unit}`, 1);
+  context.count(counterOf(unit === 'lines' ? 'invalidTextLines' : 'invalidTextFiles'), 1);
   context.warn('LISPING_W_ENCODING', () => ({
     message: `Invalid ${context.encoding ?? 'UTF-8'} in ${file} at byte ${offset} was replaced by U+FFFD`,
     ...(context.encoding !== undefined && {

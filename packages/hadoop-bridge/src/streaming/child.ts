@@ -9,8 +9,8 @@ import { NO_WATCHERS, prepareHost } from '@lisping/bundle/host';
 import { compileExport } from '@lisping/bundle/compile-export';
 import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import {
-  ANALYSIS_PARAMETER,
   CounterSet,
+  instructionsIn,
   isLispingError,
   isOutputFormat,
   LispingError,
@@ -165,7 +165,7 @@ function run(
 }
 
 function jobOf(exported: unknown, { pass, parameters }: ChildSettings): AnyJob {
-  const optimizer = { analysis: parameters[ANALYSIS_PARAMETER], isRebundled: true };
+  const optimizer = { analysis: instructionsIn(parameters).analysis, isRebundled: true };
   const job = compileExport(exported, parameters, optimizer)?.passes[pass];
   if (job !== undefined) return job;
   throw notAJobError('The default export of the job file is not a job');

@@ -1,7 +1,7 @@
 // Writes a child's status, counters and error reports to standard error. Hadoop interprets lines
 // that start with the reporter prefix. All other lines go to the task log, which outlives a
 // failure.
-import { LispingError, type Counters, type ErrorReport, splitWarnings } from '@lisping/core';
+import { LispingError, warningsIn, type Counters, type ErrorReport } from '@lisping/core';
 import { packWarnings } from './warning-counters.ts';
 import { writeFully } from './standard-output.ts';
 
@@ -103,7 +103,7 @@ export function reportCounters(
     ([, n], at) => `${REPORTER_PREFIX}counter:${names[at]!.join(',')},${n}`,
   );
   lines.push(`${REPORTER_PREFIX}counter:${CHECK_GROUP},records_read,${recordsRead}`);
-  for (const { code, message, hint } of splitWarnings(counters).warnings)
+  for (const { code, message, hint } of warningsIn(counters))
     lines.push(`${WARNING_PREFIX} ${code}: ${oneLine(`${message}. ${hint}`)}`);
   writeFreshLine(lines.join('\n'), fd);
 }

@@ -1,6 +1,6 @@
 // A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
 import { jobEnvironment, NODE_MAJOR } from '@lisping/bundle/environment';
-import { job, splitWarnings } from '@lisping/core';
+import { job, warningKindOf, warningsIn } from '@lisping/core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { jobCounters } from '../../src/submit/output/counters.ts';
 import { prepareJob, type PreparedJob } from '../support/children.ts';
@@ -32,10 +32,12 @@ test('passes variables, and reports the first description and the total count', 
       return group === undefined ? [] : [{ group, name, total: Number(n) }];
     });
   });
-  expect(splitWarnings(jobCounters([...second, ...first])).warnings).toMatchObject([
-    { hint: 'Pass --env NEEDLE="$NEEDLE".', count: 2 },
+  const totals = jobCounters([...second, ...first]);
+  expect(warningsIn(totals)).toMatchObject([{ hint: 'Pass --env NEEDLE="$NEEDLE".' }]);
+  expect(Object.entries(totals).flatMap(([name, n]) => (warningKindOf(name) ? n : []))).toEqual([
+    2,
   ]);
-  expect(splitWarnings(jobCounters(second)).warnings).toMatchObject([
+  expect(warningsIn(jobCounters(second))).toMatchObject([
     { message: 'The job read an environment variable that was not passed', count: 1 },
   ]);
 });

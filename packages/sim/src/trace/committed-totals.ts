@@ -1,5 +1,5 @@
 /** Sums the counters and the partition sizes of a job's committed tasks, for the HTML report. */
-import { sumCounters } from '@lisping/core';
+import { statisticsOf, sumCounters } from '@lisping/core';
 import type { Epoch, JobId, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
 import type { Observer } from '../cluster/protocol.ts';
 
@@ -48,7 +48,7 @@ export class CommitCollector implements Observer {
         const counters = this.parts.get(partition)?.counters;
         return {
           bytes: maps.reduce((sum, { lengths }) => sum + (lengths[partition] ?? 0), 0),
-          records: counters === undefined ? null : (counters['lisping.reduce_input_records'] ?? 0),
+          records: counters === undefined ? null : (statisticsOf(counters).reduceInputRecords ?? 0),
         };
       }),
     };

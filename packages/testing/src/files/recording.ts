@@ -1,5 +1,5 @@
 // Collects the runs that the page of `--report` draws.
-import { describePass, passWarnings, plural, type PassOutline } from '@lisping/core';
+import { describePass, plural, publicCounters, type PassOutline } from '@lisping/core';
 import { encodeRun, type ReportRun } from '@lisping/report';
 import {
   simulate,
@@ -139,7 +139,7 @@ function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 
   const { counters = {}, partitions = [] } = resolved.committed ?? {};
   // Some counters only carry warnings.
   return {
-    counters: passWarnings(counters).counters,
+    counters: publicCounters(counters),
     partitions,
   };
 }

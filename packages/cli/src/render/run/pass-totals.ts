@@ -1,5 +1,13 @@
 // Sums the rounds of one pass, for the summary of a run and for its report.
-import { doesMainWork, formatCount, plural, sumCounters, type Counters } from '@lisping/core';
+import {
+  doesMainWork,
+  formatCount,
+  plural,
+  recordsWritten,
+  statisticsOf,
+  sumCounters,
+  type Counters,
+} from '@lisping/core';
 import type { PassSummary } from '@lisping/driver';
 import { formatDuration } from '../terminal/numbers.ts';
 
@@ -12,7 +20,7 @@ export function passTotals(steps: readonly PassSummary[]): {
 } {
   const counters = sumCounters(steps.map((step) => step.counters));
   const main = steps.filter(doesMainWork);
-  const read = sumCounters(main.map((step) => step.counters))['lisping.map_input_records'];
+  const read = statisticsOf(sumCounters(main.map((step) => step.counters))).mapInputRecords;
   const written = main.reduce((sum, step) => sum + recordsWritten(step.counters), 0);
   const rounds = new Set(steps.flatMap(({ round }) => round ?? [])).size;
   return {
@@ -21,8 +29,4 @@ export function passTotals(steps: readonly PassSummary[]): {
     duration: formatDuration(steps.reduce((sum, step) => sum + step.wallMilliseconds, 0)),
     counters,
   };
-}
-
-function recordsWritten(counters: Counters): number {
-  return counters['lisping.reduce_output_records'] ?? counters['lisping.map_output_records'] ?? 0;
 }

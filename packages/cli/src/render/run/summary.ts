@@ -1,5 +1,12 @@
 // Formats the summary that `lisping run` and `lisping submit` print after a successful job.
-import { describePass, formatCount, plural, REJECTED_RECORDS, type Counters } from '@lisping/core';
+import {
+  counterOf,
+  describePass,
+  formatCount,
+  isReservedName,
+  plural,
+  type Counters,
+} from '@lisping/core';
 import type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
 import type { PartitionChanges, ReplacedDirectory } from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
@@ -142,11 +149,11 @@ function abridged(items: readonly string[]): readonly string[] {
 }
 
 /** The built-in counters that say something about the user's data. */
-const SHOWN_COUNTERS = ['lisping.invalid_utf8_lines', REJECTED_RECORDS];
+const SHOWN_COUNTERS = [counterOf('invalidTextLines'), counterOf('rejectedRecords')];
 
 function shownCounters(counters: Counters): string[] {
   return Object.entries(counters)
-    .filter(([name]) => !name.startsWith('lisping.') || SHOWN_COUNTERS.includes(name))
+    .filter(([name]) => !isReservedName(name) || SHOWN_COUNTERS.includes(name))
     .map(([name, value]) => `${escapeControls(name)} ${formatCount(value)}`);
 }
 

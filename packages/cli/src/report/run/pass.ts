@@ -1,14 +1,15 @@
 // Turns the events of one pass of a run into the bars, details and totals of its report.
 import {
   formatCount,
-  passWarnings,
   plural,
+  publicCounters,
   splitLength,
+  statisticsOf,
   sumCounters,
-  type Counters,
   type PassRef,
   type PassRole,
   type Split,
+  type Statistic,
 } from '@lisping/core';
 import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/report';
 import type { FileRef } from '@lisping/io';
@@ -91,7 +92,9 @@ export function realRunOf(log: PassLog, end: number): Omit<RealRun, 'title' | 'p
     attempts,
     events: notes,
     end: timeOf(last),
-    counters: shown(sumCounters([...committed.values()].map(({ counters = {} }) => counters))),
+    counters: publicCounters(
+      sumCounters([...committed.values()].map(({ counters = {} }) => counters)),
+    ),
     partitions,
   };
 }
@@ -122,13 +125,8 @@ function partitionsOf(committed: ReadonlyMap<string, AttemptEnded>): RealRun['pa
   }
   return sizes.map((bytes, partition) => {
     const counters = committed.get(`reduce-${partition}`)?.counters;
-    return { bytes, records: counters ? (counters['lisping.reduce_input_records'] ?? 0) : null };
+    return { bytes, records: counters ? (statisticsOf(counters).reduceInputRecords ?? 0) : null };
   });
-}
-
-/** Leaves out the counters that carry warnings and other bookkeeping. */
-function shown(counters: Counters): Counters {
-  return passWarnings(counters).counters;
 }
 
 function detailsOf(
@@ -140,8 +138,8 @@ function detailsOf(
   const { split, isSpeculative = false } = started;
   const { counters, output, spills } = ending ?? {};
   const [kind, task] = taskOf(started).split('-');
-  const count = (name: string, noun = 'record'): string[] =>
-    counters === undefined ? [] : [plural(counters[`lisping.${kind}_${name}`] ?? 0, noun)];
+  const count = (statistic: Statistic, noun = 'record'): string[] =>
+    counters === undefined ? [] : [plural(statisticsOf(counters)[statistic] ?? 0, noun)];
   const size = (bytes: number | undefined): string[] =>
     bytes === undefined ? [] : [formatBytes(bytes)];
   const path = split === null ? undefined : files[split.file]?.path;
@@ -158,14 +156,14 @@ function detailsOf(
     [
       'input',
       kind === 'map'
-        ? [...count('input_records'), ...size(split && path ? splitLength(split) : undefined)]
+        ? [...count('mapInputRecords'), ...size(split && path ? splitLength(split) : undefined)]
         : [
-            ...count('input_records'),
-            ...count('input_groups', 'key'),
+            ...count('reduceInputRecords'),
+            ...count('reduceInputGroups', 'key'),
             ...size(partitions[Number(task)]?.bytes),
           ],
     ],
-    ['emitted', count('output_records')],
+    ['emitted', count(kind === 'map' ? 'mapOutputRecords' : 'reduceOutputRecords')],
     ['wrote', size(typeof output === 'object' ? output.reduce((a, b) => a + b, 0) : output)],
     ['spills', spills === undefined ? [] : [formatCount(spills)]],
   ];

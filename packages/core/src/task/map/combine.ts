@@ -51,8 +51,8 @@ export function combineGroups(
     position.offset++;
   }
   Object.assign(position, { input, offset, text }); // the task may still be mapping
-  config.counters.add('lisping.combine_input_records', store.count);
-  config.counters.add('lisping.combine_output_records', pairs.store.count);
+  config.counters.report('combineInputRecords', store.count);
+  config.counters.report('combineOutputRecords', pairs.store.count);
 }
 
 /** Disables `random()`. Hosts run the combiner at different points, so its numbers would differ. */

@@ -6,11 +6,10 @@ import type { FormatContext, OnRecord } from '../../input/format.ts';
 import type { InputPosition } from '../../job/context.ts';
 import { isValidRange, invalidRangeError, attachRangeEmitter } from '../../job/emit-range.ts';
 import { FailureTracker } from '../failure-tracker.ts';
-import { CounterSet, type Counters } from '../counters.ts';
+import { CounterSet } from '../counters.ts';
 import { createSortingCollector } from './sorting-collector.ts';
 import { createStreamingCollector } from './streaming-collector.ts';
 import type { StreamingOutput } from './streaming-output.ts';
-import { READS_FILE_NAME } from '../job-warnings.ts';
 import { recordAt, type Position } from '../position.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { MapConfig } from '../config.ts';
@@ -18,6 +17,7 @@ import type { EmitRange, CollectorContext, Collector } from './collector.ts';
 import { createMapContext } from '../context.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
 import { surplusEmitError } from '../../errors/surplus-arguments.ts';
+import type { Counters } from '../../plan/exchange.ts';
 
 /** The result of a map attempt. */
 export interface MapOutput {
@@ -162,9 +162,9 @@ export function beginMapTask(
         }
       }
       const output = collector.finish();
-      if (readsFileName && job.input?.csv?.columns) counters.add(READS_FILE_NAME, 1);
-      counters.add('lisping.map_input_records', inputRecords);
-      counters.add('lisping.map_output_records', outputRecords);
+      if (readsFileName && job.input?.csv?.columns) counters.report('tasksReadingFileName', 1);
+      counters.report('mapInputRecords', inputRecords);
+      counters.report('mapOutputRecords', outputRecords);
       return { ...output, counters: counters.snapshot(), records: outputRecords };
     },
   };

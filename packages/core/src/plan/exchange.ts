@@ -1,0 +1,238 @@
+// What the driver and a task exchange, and how it travels (ADR 80). The driver's instructions travel among the
+// parameters of a pass. A task answers in counters, because on Hadoop only counters are committed exactly once.
+// All of these names start with `lisping.`, which the user's parameters and counters must not.
+import {
+  isAboutWholeRun,
+  isWarningKind,
+  warningEntry,
+  type Warning,
+  type WarningKind,
+} from '../errors/warnings.ts';
+import { compareStrings } from '../strings.ts';
+import type { SampleSize } from './output-parts.ts';
+
+/** Counter totals, sorted by name. The built-in counters start with `lisping.`. */
+export type Counters = Readonly<Record<string, number>>;
+
+type Parameters = Readonly<Record<string, string>>;
+
+export const RESERVED_PREFIX = 'lisping.';
+
+/** Returns true if the name of a parameter or a counter belongs to Lisping. */
+export function isReservedName(name: string): boolean {
+  return name.startsWith(RESERVED_PREFIX);
+}
+
+// From the driver to a task
+
+/** What the driver tells the tasks of a dataset's pass. */
+export interface TaskInstructions {
+  /** The `analysis` of the program as it was planned. Absent if the optimizer is off. */
+  readonly analysis?: string | undefined;
+  /** In a trial: a task stops before its rows exceed this many bytes in memory. */
+  readonly quotaBytes?: number | undefined;
+  /** In the sample for a sort. */
+  readonly sampleSize?: SampleSize | undefined;
+}
+
+const ANALYSIS = 'lisping.analysis';
+const QUOTA = 'lisping.quota';
+const SAMPLE = 'lisping.sample';
+
+/** Adds instructions to the parameters of a pass. */
+export function withInstructions(
+  parameters: Parameters,
+  { analysis, quotaBytes, sampleSize }: TaskInstructions,
+): Parameters {
+  return {
+    ...parameters,
+    ...(analysis !== undefined && { [ANALYSIS]: analysis }),
+    ...(sampleSize !== undefined && { [SAMPLE]: JSON.stringify(sampleSize) }),
+    ...(quotaBytes !== undefined && { [QUOTA]: String(quotaBytes) }),
+  };
+}
+
+/** Returns the instructions among the parameters of a pass. */
+export function instructionsIn(parameters: Parameters): TaskInstructions {
+  return instructionsOf({ parameter: (name, fallback) => parameters[name] ?? fallback });
+}
+
+/** Returns the instructions of a running task, given its context. */
+export function instructionsOf(context: {
+  parameter(name: string, fallback: string): string;
+}): TaskInstructions {
+  const decode = <T>(name: string, parse: (text: string) => T): T | undefined => {
+    const text = context.parameter(name, '');
+    return text === '' ? undefined : parse(text);
+  };
+  return {
+    analysis: decode(ANALYSIS, String),
+    quotaBytes: decode(QUOTA, Number),
+    sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize), // written by `withInstructions`
+  };
+}
+
+// From a task to the driver: statistics
+
+/** The built-in counters that users see among their own. */
+const PUBLIC_COUNTERS = {
+  mapInputRecords: 'lisping.map_input_records',
+  mapOutputRecords: 'lisping.map_output_records',
+  combineInputRecords: 'lisping.combine_input_records',
+  combineOutputRecords: 'lisping.combine_output_records',
+  reduceInputGroups: 'lisping.reduce_input_groups',
+  reduceInputRecords: 'lisping.reduce_input_records',
+  reduceOutputRecords: 'lisping.reduce_output_records',
+  /** The records and rows that `tryRead` and `tryMap` have rejected. */
+  rejectedRecords: 'lisping.rejected_records',
+  /** The records that `malformed: 'skip'` has skipped. */
+  malformedRecords: 'lisping.malformed_records',
+  invalidTextLines: 'lisping.invalid_utf8_lines',
+  invalidTextFiles: 'lisping.invalid_utf8_files',
+} as const;
+
+/** The built-in counters that only the driver reads. */
+const PRIVATE_COUNTERS = {
+  /** The records that a dataset has read from the run's input. An input that it reads several times counts once. */
+  inputRecords: 'lisping.input_records',
+  /** The memory that the rows of the pass would take in the table of a broadcast. */
+  tableBytes: 'lisping.table_bytes',
+  /** The tasks of a trial that have stopped at their quota. */
+  stoppedTasks: 'lisping.stopped_tasks',
+  /** The map tasks that have read `context.input` on files that name their own columns. */
+  tasksReadingFileName: 'lisping.reads_file_name',
+} as const;
+
+export type Statistic = keyof typeof PUBLIC_COUNTERS | keyof typeof PRIVATE_COUNTERS;
+
+const COUNTERS: Record<Statistic, string> = { ...PUBLIC_COUNTERS, ...PRIVATE_COUNTERS };
+
+/** What the tasks of a pass have counted. A statistic is absent if no task has reported it. */
+export type PassStatistics = { readonly [Name in Statistic]?: number };
+
+/** Returns the name of the counter in which a task reports a statistic. */
+export function counterOf(statistic: Statistic): string {
+  return COUNTERS[statistic];
+}
+
+/** Returns the statistics among the counters of a task or a pass. */
+export function statisticsOf(counters: Counters): PassStatistics {
+  const reported = Object.entries(COUNTERS).filter(([, name]) => name in counters);
+  return Object.fromEntries(reported.map(([statistic, name]) => [statistic, counters[name]]));
+}
+
+/** Returns the number of records that a pass has written. Only a pass with reduce tasks reports theirs. */
+export function recordsWritten(counters: Counters): number {
+  const { reduceOutputRecords, mapOutputRecords } = statisticsOf(counters);
+  return reduceOutputRecords ?? mapOutputRecords ?? 0;
+}
+
+// From a task to the driver: the parameters and side files that it has read
+
+/** The name of such a counter ends in a hexadecimal mask over the sorted names, so a task needs only one of each. */
+const MASK_PREFIXES = {
+  parameters: 'lisping.parameters_read.',
+  files: 'lisping.files_read.',
+} as const;
+
+export type TrackedNames = keyof typeof MASK_PREFIXES;
+
+/** The mask of this many names fits the name of a Hadoop counter. */
+const MASK_BITS = 128;
+
+function maskedNames(given: readonly string[]): string[] {
+  const names = given.filter((name) => !isReservedName(name));
+  return names.sort(compareStrings).slice(0, MASK_BITS);
+}
+
+/** Returns a function that records in `counters` that a task has read one of the `given` names. */
+export function trackReads(
+  kind: TrackedNames,
+  given: readonly string[],
+  counters: { add(name: string, n: number): void; delete(name: string): void },
+): (name: string) => void {
+  const prefix = MASK_PREFIXES[kind];
+  const unread = new Map(maskedNames(given).map((name, bit) => [name, bit]));
+  let mask = 0n;
+  return (name) => {
+    const bit = unread.get(name);
+    if (bit === undefined) return;
+    unread.delete(name);
+    counters.delete(prefix + mask.toString(16));
+    mask |= 1n << BigInt(bit);
+    counters.add(prefix + mask.toString(16), 1);
+  };
+}
+
+/** Returns the `given` names that no task has read. */
+export function unreadNames(
+  kind: TrackedNames,
+  given: readonly string[],
+  counters: Counters,
+): string[] {
+  let mask = 0n;
+  for (const name of Object.keys(counters)) {
+    if (name.startsWith(MASK_PREFIXES[kind]))
+      mask |= BigInt(`0x${/[0-9a-f]+$/.exec(name)?.[0] ?? 0}`);
+  }
+  return maskedNames(given).filter((_, bit) => ((mask >> BigInt(bit)) & 1n) === 0n);
+}
+
+// From a task to the driver: warnings
+
+/** The name of such a counter continues with the kind, a space, and the first occurrence as JSON. */
+const WARNING_PREFIX = 'lisping.warning.';
+const WARNING_LENGTH_MAX = 1_000;
+
+/** Returns the name of the counter that carries a warning. */
+export function encodeWarning(
+  kind: WarningKind,
+  { message, hint }: { readonly message: string; readonly hint?: string | undefined },
+): string {
+  const texts = hint === undefined ? [message] : [message, hint];
+  const sample = JSON.stringify(texts.map((text) => text.slice(0, WARNING_LENGTH_MAX)));
+  return `${WARNING_PREFIX}${kind} ${sample}`;
+}
+
+/** Returns the kind of the warning that a counter carries, or null for another counter. */
+export function warningKindOf(name: string): WarningKind | null {
+  if (!name.startsWith(WARNING_PREFIX)) return null;
+  const [kind = ''] = name.slice(WARNING_PREFIX.length).split(' ', 1);
+  return isWarningKind(kind) ? kind : null;
+}
+
+/** Returns the warnings that counters carry. */
+export function warningsIn(counters: Counters): Warning[] {
+  return Object.entries(counters).flatMap(([name, total]) => {
+    const kind = warningKindOf(name);
+    if (kind === null) return [];
+    const { code, summary, hint: usualHint } = warningEntry(kind);
+    const sample = name.slice(WARNING_PREFIX.length + kind.length + 1);
+    const [message = summary, hint = usualHint] = parseSample(sample);
+    // Each task repeats a warning about the whole run, and the number of tasks means nothing to the user.
+    const count = isAboutWholeRun(code) ? 1 : total;
+    return [{ code, message, hint, count }];
+  });
+}
+
+/** Returns no texts if the description was lost on the way, or comes from a faulty peer. */
+function parseSample(sample: string): string[] {
+  try {
+    return (JSON.parse(sample) as unknown[]).map(String);
+  } catch {
+    return [];
+  }
+}
+
+/** Returns the counters that users see: their own and the public built-in ones. */
+export function publicCounters(counters: Counters): Counters {
+  return Object.fromEntries(Object.entries(counters).filter(([name]) => !isPrivate(name)));
+}
+
+function isPrivate(name: string): boolean {
+  return (
+    Object.values(PRIVATE_COUNTERS).some((own) => name === own) ||
+    Object.values(MASK_PREFIXES).some((prefix) => name.startsWith(prefix)) ||
+    warningKindOf(name) !== null
+  );
+}
