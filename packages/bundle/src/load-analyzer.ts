@@ -8,17 +8,16 @@ import {
 } from '@lisping/core';
 import { compileExport } from './compile-export.ts';
 
-/** What determines the passes of a program, apart from its code. */
+/** The settings of a run that determine the passes of its program. */
 export interface PlanningOptions {
-  readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** [default: true] */
-  readonly optimize?: boolean | undefined;
+  readonly parameters: Readonly<Record<string, string>>;
+  readonly optimize: boolean;
 }
 
 /** Returns undefined if `exported`, the default export of a job file, has no use for an analyzer. */
 export async function loadAnalyzer(
   exported: unknown,
-  { optimize = true }: PlanningOptions,
+  { optimize }: PlanningOptions,
 ): Promise<FunctionAnalyzer | undefined> {
   if (!optimize || isJob(exported) || isPipeline(exported)) return undefined;
   return (await import('./analysis/index.ts')).createAnalyzer();

@@ -12,6 +12,7 @@ import {
   type InputBytes,
   type Pipeline,
 } from '@lisping/core';
+import { resolveSettings } from '@lisping/driver';
 import { csv, keyValue, parquet } from '@lisping/formats';
 import { MemoryFileSystem, type FileRef } from '@lisping/io';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -47,7 +48,7 @@ function fileOf(path: string, count: number, line: (index: number) => string): I
 const lines = job({ map: (line: string, emit) => emit(line) });
 const three = fileOf('in', 3, (i) => ['a', 'bad', 'a'][i]!);
 const check = (program: AnyJob | Pipeline, ...inputs: InputBytes[]) =>
-  checkProgram(compileJobs(program), { inputs, seed: 'a' });
+  checkProgram(compileJobs(program), { inputs, seed: 'a', run: resolveSettings() });
 
 describe('reading', () => {
   const budget = { files: 2, records: 1000, bytes: 100_000 };

@@ -55,16 +55,14 @@ async function prepare(
   host: CheckHost,
   directory: () => string,
 ): Promise<Check> {
-  const { startedAt = Date.now(), parameters = {}, warnings = [] } = settings;
+  const { startedAt = Date.now(), run, warnings = [] } = settings;
   const program = programOf(compiled, host.fileSystems);
   const copies = new LocalCopies(host.fileSystems, directory);
   const request = {
     inputs: await copies.ofInputs(await findInputs(program, settings, host)),
-    reduces: settings.reduces ?? undefined,
-    splitBytes: null,
-    parameters,
-    environment: jobEnvironment(settings.env, {}),
-    strict: false,
+    // A check chooses its own splits and parts, and its caller applies `strict` to the whole result.
+    settings: { ...run, parts: null, splitBytes: null, strict: false },
+    environment: jobEnvironment(run.env, {}),
     warnings,
   };
   const budget = new Budget(createMeter(settings, Date.now() - startedAt));
@@ -77,7 +75,7 @@ async function findInputs(
   { fileSystems, progress }: CheckHost,
 ): Promise<ResolvedInputs> {
   const onNotice = (message: string): void => progress({ kind: 'notice', message });
-  const request = { ...settings, command: 'check', onNotice };
+  const request = { inputs: settings.inputs, settings: settings.run, command: 'check', onNotice };
   const resolved = await resolveInputs(program, request, fileSystems);
   const skipsAll = resolved.skipped?.length && [...resolved.files.values()].flat().length === 0;
   // If every partition is skipped, their rows can still test the filters.

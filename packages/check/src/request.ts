@@ -7,6 +7,7 @@ import type {
   Program,
   ResolvedInputs,
   RunRequest,
+  RunSettings,
 } from '@lisping/driver';
 import type { FileSystems } from '@lisping/io';
 import type { Budget, Limit } from './budget.ts';
@@ -17,7 +18,7 @@ import type { PropertyName } from './result.ts';
 export interface CheckSettings {
   /** Paths and globs, as for `lisping run`, and files in memory. */
   readonly inputs: readonly InputArgument[];
-  readonly recursive?: boolean | undefined;
+  readonly run: RunSettings;
   readonly seed: string;
   /** With `rows`, the seed fixes the result. [default: none] */
   readonly limit?: Limit | undefined;
@@ -29,16 +30,8 @@ export interface CheckSettings {
   readonly only?: readonly PropertyName[] | undefined;
   /** Lets the job write files and open sockets, as it may in a simulation. */
   readonly allowsSideEffects?: boolean | undefined;
-  readonly reduces?: number | null | undefined;
-  readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** [default: true] */
-  readonly optimize?: boolean | undefined;
-  /** The variables of `--env`. */
-  readonly env?: Readonly<Record<string, string>> | undefined;
   /** The warnings from before the check, such as those about the job file. */
   readonly warnings?: readonly Warning[] | undefined;
-  /** The paths of the side files, by name. */
-  readonly files?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The thread on which a check runs. An exception from `progress` stops the check. */

@@ -10,6 +10,7 @@ import {
   type Emit,
   type Pipeline,
 } from '@lisping/core';
+import { resolveSettings } from '@lisping/driver';
 import { keyValue } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { checkProgram } from './check-program.ts';
@@ -22,7 +23,7 @@ function check(program: AnyJob | Pipeline, ...files: string[][]) {
     path: `in${i}`,
     bytes: Buffer.from(lines.join('\n')),
   }));
-  return checkProgram(compileJobs(program), { inputs, seed: 'a' });
+  return checkProgram(compileJobs(program), { inputs, seed: 'a', run: resolveSettings() });
 }
 
 async function problemsOf(program: AnyJob | Pipeline, ...files: string[][]): Promise<string[]> {

@@ -10,9 +10,11 @@ import { sharedStateWarnings } from './shared-state.ts';
 
 await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progress, side) => {
   const loaded = await loadJob(request.job, request.running, {
-    parameters: request.parameters ?? {},
-    optimize: request.optimize,
-    host: { environment: jobEnvironment(request.env, process.env), patch: interceptSideEffects },
+    ...request.run,
+    host: {
+      environment: jobEnvironment(request.run.env, process.env),
+      patch: interceptSideEffects,
+    },
   });
   const { compiled, locator, watchers } = loaded;
   const sharedState = loaded.isIsolated ? [] : sharedStateWarnings(request.job, compiled);

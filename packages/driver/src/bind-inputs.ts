@@ -20,7 +20,7 @@ interface PathLookup {
 /** Checks what needs no file system. @throws `LISPING_E_USAGE` if there is input, but no use for it, or the reverse. */
 export function validateInputs(
   { kind, passes }: ProgramOutline,
-  { command, inputs }: InputRequest,
+  { command, inputs }: Pick<InputRequest, 'command' | 'inputs'>,
 ): void {
   const names = inputNamesOf(passes);
   if (names.length === 0 && inputs.length > 0) {

@@ -1,4 +1,17 @@
 // The exports of @lisping/driver, in the order in which a run uses them.
+export {
+  changedSettings,
+  identifyingChanges,
+  type IdentifyingSettings,
+  identityOfSettings,
+  resolveSettings,
+  type RunSettings,
+  type SettingFlag,
+  type SettingOptions,
+  settingsAsFlags,
+  withSettings,
+  type WithSettings,
+} from './settings.ts';
 export { CallerWatch } from './caller-watch.ts';
 export {
   type CountRequest,

@@ -1,5 +1,6 @@
 // The inputs of a run as the user gives them.
 import type { FileRef, LockOptions, OverwriteOptions } from '@lisping/io';
+import type { RunSettings } from './settings.ts';
 
 /** A path, glob or list, a file that needs no resolving, or the content of a file. */
 export type InputSource = string | FileRef | { readonly path: string; readonly bytes: Uint8Array };
@@ -18,12 +19,10 @@ export interface InputRequest extends LockOptions, Pick<OverwriteOptions, 'overw
   /** The command, for hints. */
   readonly command: string;
   readonly inputs: readonly InputArgument[];
-  readonly recursive?: boolean | undefined;
+  readonly settings: RunSettings;
   /** The output directory, if there is one, and its location unless that is the same. */
   readonly output?: string | undefined;
   readonly outputLocation?: string;
-  /** The path or URL of each side file, by name. */
-  readonly files?: Readonly<Record<string, string>> | undefined;
   /** Converts a path to the location that it stands for. [default: a plain path is local] */
   readonly locate?: (path: string) => string;
 }

@@ -68,7 +68,7 @@ export async function resolveInputs(
   const search = new InputSearch(request, fileSystems);
   const { bound, files, skipped, paths, warnings } = await search.run(program);
   const sideFiles: Record<string, FileRef> = {};
-  const named = Object.entries(request.files ?? {}).sort(([a], [b]) => compareStrings(a, b));
+  const named = Object.entries(request.settings.files).sort(([a], [b]) => compareStrings(a, b));
   for (const [name, path] of named)
     sideFiles[name] = await findSideFile(
       fileSystems,
@@ -152,7 +152,7 @@ class InputSearch {
         inputs.filter(({ origin }) => origin?.input === name),
       );
       const hasPartitions = readers.some((reader) => reader.hasPartitions);
-      const recursive = this.#request.recursive === true || (hasPartitions && 'partitions');
+      const recursive = this.#request.settings.recursive || (hasPartitions && 'partitions');
       await finder.prefetch(this.#locationsOf(sources));
       const find = (skipper?: PartitionSkipper): Promise<FileRef[]> =>
         this.#findFiles(finder, sources, { recursive, skipper });

@@ -144,7 +144,7 @@ export class JoinChooser {
   /** Only some hosts can split a large CSV file whose fields may hold line breaks. Otherwise one task would read it all. */
   #needsScanToSplit(input: InputOutline): boolean {
     if (input.splitting !== 'scan') return false;
-    const splitBytes = this.#request.splitBytes ?? BLOCK_BYTES_DEFAULT;
+    const splitBytes = this.#request.settings.splitBytes ?? BLOCK_BYTES_DEFAULT;
     const files = filesOf(input, this.#cursor, this.#request.inputs);
     return files.some(({ size }) => size > splitBytes);
   }
@@ -230,7 +230,10 @@ export class JoinChooser {
     const files = inputs.flatMap((each, input) =>
       filesOf(each, cursor, this.#request.inputs).map((file) => ({ ...file, input })),
     );
-    const tasks = estimateTasks(withoutEmptyParts(files, inputs), this.#request.splitBytes);
+    const tasks = estimateTasks(
+      withoutEmptyParts(files, inputs),
+      this.#request.settings.splitBytes,
+    );
     const [{ origin, alternative } = {}, another] = inputs;
     const isCopy = another === undefined && alternative?.steps === 'none';
     const stored = isCopy && origin?.pass !== undefined ? cursor.outputOf(origin) : undefined;

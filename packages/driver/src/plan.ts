@@ -13,12 +13,13 @@ import type { PassPlan } from './engine.ts';
 import type { ResolvedInputs } from './inputs.ts';
 import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
-import { reducesFor, type OutputSizer, type SizeRequest } from './sizes.ts';
+import type { RunSettings } from './settings.ts';
+import { reducesFor, type OutputSizer } from './sizes.ts';
 import { bytesOf, planMapTasks, planWholeFiles, usefulSlots, type Capacity } from './splits.ts';
 
 /** What the user asked for. It is the same for all passes. */
-export interface PlanRequest
-  extends SizeRequest, Pick<PassPlan, 'splitBytes' | 'parameters' | 'environment' | 'limit'> {
+export interface PlanRequest extends Pick<PassPlan, 'environment' | 'limit'> {
+  readonly settings: RunSettings;
   readonly inputs: ResolvedInputs;
 }
 
@@ -39,7 +40,7 @@ export function isSource({ location }: FileRef): boolean {
  */
 export function reducesOf(
   passes: readonly PassOutline[],
-  wanted: number | undefined,
+  wanted: number | null,
   sized = 1,
 ): number[] {
   return passes.map((pass) => reducesOfPass(pass, passes, wanted, sized));
@@ -48,7 +49,7 @@ export function reducesOf(
 function reducesOfPass(
   { name, reduces, hasReduce, independentOfSplits }: PassOutline,
   passes: readonly PassOutline[],
-  wanted: number | undefined,
+  wanted: number | null,
   sized: number,
 ): number {
   if ((passes.length > 1 || independentOfSplits || hasReduce) && reduces !== null) return reduces;
@@ -59,7 +60,7 @@ function reducesOfPass(
       { hint: 'Remove `--reduces`.' },
     );
   if (hasReduce) return wanted ?? (independentOfSplits ? sized : 1);
-  if (wanted === undefined || wanted === 0) return 0;
+  if (wanted === null || wanted === 0) return 0;
   const message = `Cannot use --reduces ${wanted}: job "${name}" has no reduce() function`;
   const hint = 'Remove `--reduces`, or add a reduce() function to the job.';
   throw new LispingError('LISPING_E_USAGE', message, { hint });
@@ -88,7 +89,7 @@ export async function planPass(
   request: PlanRequest,
   capacity: Capacity,
 ): Promise<PassPlan> {
-  const { inputs, environment } = request;
+  const { settings, inputs, environment } = request;
   const allFiles = outline.inputs.flatMap((each, input) =>
     filesOf(each, cursor, inputs).map((file) => ({ ...file, input })),
   );
@@ -97,9 +98,9 @@ export async function planPass(
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
   const maps = readsOnlyStart
     ? planWholeFiles(outline, allFiles)
-    : await planMapTasks(program, outline, allFiles, request.splitBytes, capacity);
+    : await planMapTasks(program, outline, allFiles, settings.splitBytes, capacity);
 
-  const wanted = isOutput ? (request.parts ?? request.reduces) : request.reduces;
+  const wanted = isOutput ? (settings.parts ?? settings.reduces) : settings.reduces;
   // A stand-in gets as many parts as the shuffle of its join would.
   const estimated = outline === cursor.outline.join?.orderingStandIn ? cursor.outline : outline;
   const sized = isOutput
@@ -114,7 +115,7 @@ export async function planPass(
     pass: cursor.pass,
     ...(limit !== undefined && { limit }),
     reduces: reducesOfPass(outline, program.passes, wanted, sized),
-    parameters: withInstructions(request.parameters, {
+    parameters: withInstructions(settings.parameters, {
       analysis: program.facts.analysis ?? undefined,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
     }),

@@ -6,6 +6,7 @@ import type { PassPlan, PassResult } from './engine.ts';
 import { resolveInputs } from './inputs.ts';
 import { programOf } from './program.ts';
 import { runPasses } from './run-passes.ts';
+import { resolveSettings } from './settings.ts';
 
 const named = (name: string, reduces?: number) =>
   job({ name, ...(reduces !== undefined && { reduces }), map() {}, reduce() {} });
@@ -20,14 +21,15 @@ const DIAMOND = graph([
 async function run(passes: Pipeline, onPass: (plan: PassPlan) => Partial<PassResult>) {
   const files = new FileSystems(() => expect.unreachable());
   const program = programOf(compileJobs(passes), files);
-  const given = { command: 'run', inputs: [{ path: 'in', bytes: new Uint8Array(10) }] };
+  const given = {
+    command: 'run',
+    settings: resolveSettings(),
+    inputs: [{ path: 'in', bytes: new Uint8Array(10) }],
+  };
   const request = {
     inputs: await resolveInputs(program, given, files),
-    reduces: 3,
-    splitBytes: null,
-    parameters: {},
+    settings: resolveSettings({ reduces: 3 }),
     environment: { passed: { TZ: 'UTC' }, unpassed: [] },
-    strict: false,
     warnings: [],
   };
   const part = { file: files.memory.add('', new Uint8Array(1)) };

@@ -3,10 +3,8 @@
 import {
   isOptimized,
   isLispingError,
-  isReservedName,
   LispingError,
   rejectWarnings,
-  RESERVED_PREFIX,
   withInstructions,
   type PassOutline,
   type Warning,
@@ -25,8 +23,6 @@ import { undividedCsvWarning } from './undivided-csv.ts';
 export interface RunRequest extends PlanRequest {
   /** The limit for the tables of joins that are written at once. Only tests set it, since it affects the output. */
   readonly fixedTableBytes?: number | undefined;
-  /** Makes a warning an error if it says that the output may be wrong. */
-  readonly strict: boolean;
   /** The warnings from before the first pass, such as those about the job file. */
   readonly warnings: readonly Warning[];
   readonly endsLoop?: EndsLoop | undefined;
@@ -62,10 +58,9 @@ export async function runPasses(
     ...(request.inputs.warnings ?? []),
     ...program.facts.warnings,
   ];
-  if (request.strict) rejectWarnings(before);
-  assertPartsApply(program, request.parts);
+  if (request.settings.strict) rejectWarnings(before);
+  assertPartsApply(program, request.settings);
   assertSideFilesBound(program, request);
-  assertNotReserved(request.parameters);
   const run = new Run(program, request, engine);
   const isComplete = await run.runAll();
   const { finished, joins, planWarnings } = run;
@@ -74,7 +69,7 @@ export async function runPasses(
     joins,
     warnings: [...before, ...planWarnings],
   });
-  if (isComplete && request.strict) rejectWarnings(summary.warnings);
+  if (isComplete && request.settings.strict) rejectWarnings(summary.warnings);
   return { summary, outputs: isComplete ? run.outputs : null };
 }
 
@@ -84,13 +79,6 @@ function assertSideFilesBound({ facts }: Program, { inputs }: RunRequest): void 
   const flags = unbound.map((name) => `--file ${name}=PATH`).join(' ');
   const message = `The program declares the side file "${unbound[0]}", but it is not bound`;
   throw new LispingError('LISPING_E_SIDE_FILE', message, { hint: `Pass \`${flags}\`.` });
-}
-
-function assertNotReserved(parameters: RunRequest['parameters']): void {
-  const name = Object.keys(parameters).find(isReservedName);
-  if (name === undefined) return;
-  const message = `The parameter "${name}" uses the reserved prefix "${RESERVED_PREFIX}"`;
-  throw new LispingError('LISPING_E_USAGE', message, { hint: 'Choose another name.' });
 }
 
 class Run {
@@ -232,7 +220,7 @@ class Run {
   #warnOfPlan(plan: PassPlan): void {
     // An engine that runs one task at a time would gain nothing from more tasks.
     if (this.#engine.parallelism === 1 || this.planWarnings.length > 0) return;
-    const warning = undividedCsvWarning(plan, this.#request.splitBytes);
+    const warning = undividedCsvWarning(plan, this.#request.settings.splitBytes);
     if (warning === null) return;
     this.planWarnings.push(warning);
     this.#request.onWarning?.(warning);

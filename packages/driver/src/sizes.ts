@@ -10,14 +10,12 @@ import {
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { ResolvedInputs } from './inputs.ts';
+import type { RunSettings } from './settings.ts';
 
 /** What the user asked for. */
-export interface SizeRequest {
+interface SizeRequest {
   readonly inputs: Pick<ResolvedInputs, 'files'>;
-  /** The value of `--reduces`. */
-  readonly reduces: number | undefined;
-  /** The value of `--parts`. */
-  readonly parts?: number | undefined;
+  readonly settings: RunSettings;
 }
 
 /** A pass of a dataset gets a reduce task for each of these. */
@@ -36,8 +34,8 @@ const SAMPLE_KEYS_PER_PART = 100;
 const SAMPLE_KEY_LENGTH = { min: 256, max: 4096, ofAllTasks: 2 ** 19 } as const;
 
 /** @throws `LISPING_E_USAGE` if `--parts` is given for a program that is no dataset. */
-export function assertPartsApply({ passes }: ProgramOutline, parts: number | undefined): void {
-  if (parts === undefined || passes.every((pass) => pass.independentOfSplits)) return;
+export function assertPartsApply({ passes }: ProgramOutline, { parts }: RunSettings): void {
+  if (parts === null || passes.every((pass) => pass.independentOfSplits)) return;
   throw new LispingError('LISPING_E_USAGE', 'Cannot use --parts: it applies only to datasets', {
     hint: 'A job() writes one part for each reduce task. Pass `--reduces` instead.',
   });
@@ -101,15 +99,15 @@ export class OutputSizer {
 
   /** Returns the number of parts of an output, given its pass or the sample for that. */
   partsOf(outline: PassOutline): number {
-    const { parts, reduces } = this.#request;
+    const { parts, reduces } = this.#request.settings;
     return parts ?? reduces ?? partsFor(this.#estimate(outline).bytes);
   }
 
   /** Whether an output gets the right number of parts only from one more shuffle. */
   needsFinalShuffle(outline: PassOutline): boolean {
-    const { parts, reduces } = this.#request;
-    if (!outline.hasReduce) return parts !== undefined;
-    return (parts ?? reduces) === undefined && this.partsOf(outline) > UNCOUNTED_PARTS_MAX;
+    const { parts, reduces } = this.#request.settings;
+    if (!outline.hasReduce) return parts !== null;
+    return (parts ?? reduces) === null && this.partsOf(outline) > UNCOUNTED_PARTS_MAX;
   }
 
   sampleSizeOf(sample: PassOutline): SampleSize {

@@ -157,10 +157,10 @@ function taskWarnings({ result, headers }: FinishedPass): Warning[] {
 /** Warns if `--reduces` has no effect. In a pipeline, it has one as long as any job does not set `reduces`. */
 function ignoredReducesWarnings(
   { passes }: ProgramOutline,
-  { reduces: wanted }: PlanRequest,
+  { settings: { reduces: wanted } }: PlanRequest,
   { name, hasReduce, reduces }: PassPlan,
 ): Warning[] {
-  if (wanted === undefined || !hasReduce || reduces === wanted) return [];
+  if (wanted === null || !hasReduce || reduces === wanted) return [];
   if (passes.some((pass) => pass.reduces === null || pass.independentOfSplits)) return [];
   const message = `--reduces ${wanted} was ignored: job "${name}" sets \`reduces: ${reduces}\``;
   return [createWarning('LISPING_W_REDUCES_IGNORED', message)];
@@ -168,7 +168,7 @@ function ignoredReducesWarnings(
 
 function unusedOptionWarnings(
   { facts }: ProgramOutline,
-  { parameters, inputs }: PlanRequest,
+  { settings: { parameters }, inputs }: PlanRequest,
   finished: readonly FinishedPass[],
 ): Warning[] {
   const totals = sumCounters(finished.map(({ result }) => result.counters));

@@ -4,6 +4,7 @@ import { FileSystems } from '@lisping/io';
 import { expect, test } from 'vitest';
 import { programOf } from './program.ts';
 import { runPasses } from './run-passes.ts';
+import { resolveSettings } from './settings.ts';
 
 const MIB = 1024 * 1024;
 
@@ -26,11 +27,8 @@ async function warningsOf(given: Case) {
     programOf(compileJobs(both), new FileSystems(() => expect.unreachable())),
     {
       inputs: { bound: new Map(), files: new Map([['', [file]]]), sideFiles: {} },
-      reduces: undefined,
-      splitBytes: given.splitBytes ?? null,
-      parameters: {},
+      settings: resolveSettings({ splitBytes: given.splitBytes, strict }),
       environment: { passed: { TZ: 'UTC' }, unpassed: [] },
-      strict,
       warnings: [],
     },
     {

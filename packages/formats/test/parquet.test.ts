@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { job, pipeline, type InputFormat } from '@lisping/core';
+import { withSettings } from '@lisping/driver';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/rotation';
@@ -75,7 +76,7 @@ test(
       n,
       text: String(n).padEnd(100_000),
     }));
-    await run(rows.write(table, { partitionBy: ['p'] }), { output });
+    await run(rows.write(table, { partitionBy: ['p'] }), withSettings({ output }));
     const all = `'${output}/*/*.parquet'`;
     const isRight = 'p = n % 8 AND trim(text)::INT = n';
     expect(await duckdb(`SELECT count(DISTINCT n)::INT AS n FROM ${all} WHERE ${isRight}`)).toEqual(
@@ -285,7 +286,10 @@ describe('output', () => {
   const ROW = { s: 'é😀', i: 1 - 2 ** 53, n: -0, b: 2n ** 63n - 1n, t: true, d: new Date(-1) };
   const write = async (rows: object[], more = {}): Promise<string> => {
     const output = join(root, `out-${files++}`);
-    await run(fromRows(rows as (typeof ROW)[]).write(parquet({ schema })), { output, ...more });
+    await run(
+      fromRows(rows as (typeof ROW)[]).write(parquet({ schema })),
+      withSettings({ output, ...more }),
+    );
     return output;
   };
 
@@ -341,11 +345,14 @@ describe('output', () => {
     const table = parquet({ schema: { id: 'int', shop: 'string?' } });
     const query = "SELECT range AS id, ['a/b: é%', NULL, 'c'][id % 3 + 1] AS shop FROM range(6)";
     const [input, output] = [await written(query), join(root, 'partitioned')];
-    await run(read('sales', table).write(table, { partitionBy: ['shop'] }), {
-      input,
-      output,
-      reduces: 2,
-    });
+    await run(
+      read('sales', table).write(table, { partitionBy: ['shop'] }),
+      withSettings({
+        input,
+        output,
+        reduces: 2,
+      }),
+    );
     const expected = await duckdb(query);
     expect(await duckdb(`SELECT id, shop FROM '${output}/*/*.parquet' ORDER BY id`)).toEqual(
       expected,

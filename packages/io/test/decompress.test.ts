@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { compressionOf, job } from '@lisping/core';
+import { withSettings } from '@lisping/driver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../../runtime/src/index.ts';
 import {
@@ -32,7 +33,10 @@ async function linesOf(name: string, bytes: Uint8Array): Promise<string> {
   writeFileSync(input, bytes);
   rmSync(output, { recursive: true, force: true });
   // The tiny split size checks that a compressed file is not divided.
-  const { parts } = await run(lineAndOffset, { input: [input], output, splitBytes: 4 });
+  const { parts } = await run(
+    lineAndOffset,
+    withSettings({ input: [input], output, splitBytes: 4 }),
+  );
   return parts.map(({ name: part }) => readFileSync(join(output, part), 'utf8')).join('');
 }
 

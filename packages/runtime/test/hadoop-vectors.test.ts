@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { job, json, text, type Emit, type Job } from '@lisping/core';
+import { withSettings } from '@lisping/driver';
 import { bytes, csv, jsonLines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { run } from '../src/run/run.ts';
@@ -123,7 +124,7 @@ describe('matches Hadoop 3.4.2', () => {
       const [data, output] = [join(directory, 'data'), join(directory, 'out')];
       writeFiles(data, files);
       const input = (inputs ?? ['$/in']).map((given) => given.replaceAll('$/', `${data}/`));
-      const result = run(jobs[name]!, { reduces, splitBytes, input, output });
+      const result = run(jobs[name]!, withSettings({ reduces, splitBytes, input, output }));
       if (error !== undefined) {
         await expect(result).rejects.toMatchObject({ code: error });
         expect(readdirSync(directory)).toEqual(['data']);

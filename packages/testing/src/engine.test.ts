@@ -1,6 +1,6 @@
 import { NO_WATCHERS } from '@lisping/bundle/host';
 import { compileJobs, job, pipeline, sum, type AnyJob } from '@lisping/core';
-import { programOf } from '@lisping/driver';
+import { programOf, resolveSettings } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type { SimulationResult } from '@lisping/sim';
 import { assert, beforeAll, expect, test } from 'vitest';
@@ -32,8 +32,7 @@ function load(): LoadedSimulation {
     wholeInput: [],
     isAlone: false,
     jobHash: null,
-    splitBytes: null,
-    reduces: 1,
+    settings: resolveSettings({ reduces: 1 }),
     locator: null,
     fingerprint: '',
     loadAnew: null,
@@ -44,8 +43,6 @@ function load(): LoadedSimulation {
 
 function simulateSwarm(seed: string, schedules: number): Promise<PassesResult> {
   return simulatePasses(load(), {
-    environment: { passed: { TZ: 'UTC' }, unpassed: [] },
-    strict: false,
     warnings: [],
     directory: () => expect.unreachable(),
     faults: { kind: 'swarm' },
@@ -55,7 +52,6 @@ function simulateSwarm(seed: string, schedules: number): Promise<PassesResult> {
       seed,
       schedules,
       keepGoing: false,
-      parameters: {},
       memo: true,
       taskTimeoutMs: Infinity,
     },

@@ -1,5 +1,6 @@
 // The simulator as an engine. A schedule is one run of the whole program, with its faults. The engine runs
 // all schedules of a pass before the next pass, since they share its input and the results of its tasks.
+import { jobEnvironment } from '@lisping/bundle/environment';
 import { assert, BLOCK_BYTES_DEFAULT, passAt, type Counters } from '@lisping/core';
 import {
   LocalCopies,
@@ -25,7 +26,7 @@ const TASK_BYTES_MIN = 64;
 /** The events of a shuffle grow with the square of its tasks. */
 const PARALLELISM_MAX = 200;
 
-export interface EngineOptions extends Pick<RunRequest, 'environment' | 'strict' | 'warnings'> {
+export interface EngineOptions extends Pick<RunRequest, 'warnings'> {
   /** The simulator's options that all passes share. */
   readonly shared: Pick<
     SimulationOptions,
@@ -34,7 +35,6 @@ export interface EngineOptions extends Pick<RunRequest, 'environment' | 'strict'
     | 'seed'
     | 'schedules'
     | 'keepGoing'
-    | 'parameters'
     | 'memo'
     | 'taskTimeoutMs'
     | 'onLate'
@@ -79,23 +79,17 @@ export async function simulatePasses(
   loaded: LoadedSimulation,
   options: EngineOptions,
 ): Promise<PassesResult> {
-  const { program, reduces, parts, splitBytes } = loaded;
-  const { environment, strict, warnings, shared } = options;
   const store = new FileStore(loaded);
   const engine = new SimEngine(loaded, options, store);
-  const sizes = { reduces, parts, splitBytes };
-  const { summary, outputs } = await runPasses(
-    program,
-    {
-      environment,
-      strict,
-      warnings,
-      inputs: store.inputs,
-      parameters: shared.parameters,
-      ...sizes,
-    },
-    engine,
-  );
+  const { program, settings, share } = loaded;
+  const request = {
+    // The reply drops the warnings that a part of the input has caused.
+    settings: { ...settings, strict: settings.strict && share === 1 },
+    environment: jobEnvironment(settings.env, {}),
+    inputs: store.inputs,
+    warnings: options.warnings,
+  };
+  const { summary, outputs } = await runPasses(program, request, engine);
   return { ...engine.reportSchedule(), summary, outputs };
 }
 

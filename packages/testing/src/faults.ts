@@ -78,8 +78,7 @@ function numberedIn({
   },
   program,
   inputs,
-  splitBytes,
-  reduces,
+  settings: { splitBytes, reduces },
 }: LoadedSimulation): WorkloadSize {
   // The driver has yet to size the passes of a dataset.
   if (job === undefined || job.independentOfSplits)

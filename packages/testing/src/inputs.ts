@@ -144,7 +144,10 @@ export async function loadInputs(
 }
 
 /** Refuses an input that the id already has, and a remote side file that only the id names. */
-function assertReplayable({ inputs, files = {}, subject }: SimRequest, replay: Replay): void {
+function assertReplayable(
+  { inputs, settings: { files }, subject }: SimRequest,
+  replay: Replay,
+): void {
   if (inputs.length > 0 && embedsInput(subject) && !replay.anyway) {
     const message = 'The replay id already contains its minimized input';
     throw new LispingError('LISPING_E_USAGE', message, { hint: 'Omit --input.' });
@@ -184,7 +187,7 @@ async function hashSideFiles(
   const sideFiles: Record<string, HashedFile & { file: FileRef }> = {};
   for (const [name, file] of Object.entries(resolved.sideFiles)) {
     const hash = contentHash(await readAll(fileSystems, file));
-    sideFiles[name] = { path: request.files![name]!, hash, file };
+    sideFiles[name] = { path: request.settings.files[name]!, hash, file };
     if (replay !== undefined) assertSameSideFile(replay, name, sideFiles[name]);
   }
   return sideFiles;

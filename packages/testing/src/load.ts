@@ -12,7 +12,7 @@ import {
   type CompiledPass,
   type CompiledProgram,
 } from '@lisping/core';
-import { programOf as outline, type Program } from '@lisping/driver';
+import { programOf as outline, type Program, type RunSettings } from '@lisping/driver';
 import type { FileSystems } from '@lisping/io';
 import { referenceWorkload } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';
@@ -27,11 +27,8 @@ export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
   readonly fileSystems: FileSystems;
   /** `compiled`, as the driver sees them. */
   readonly program: Program;
-  /** Null splits at block boundaries. */
-  readonly splitBytes: number | null;
-  /** The number of reduces that was requested. */
-  readonly reduces: number | undefined;
-  readonly parts?: number | undefined;
+  /** Those of the request, with the sizes of the built-in job. */
+  readonly settings: RunSettings;
   /** Whether one pass runs without the rest of its program. */
   readonly isAlone: boolean;
 }
@@ -96,18 +93,16 @@ export async function withInputs(
   );
   if (replay !== undefined && !replay.anyway && defaults === undefined)
     assertSameInputs(request, replay, files);
-  const splitBytes = request.splitBytes ?? defaults?.splitBytes ?? null;
-  return {
-    ...loaded,
-    ...files,
-    fileSystems,
-    program,
-    splitBytes,
-    reduces: request.reduces ?? reference?.reduces,
-    isAlone: request.pass !== undefined,
+  const { splitBytes, reduces, parts } = request.settings;
+  const isAlone = request.pass !== undefined;
+  const settings = {
+    ...request.settings,
+    splitBytes: splitBytes ?? defaults?.splitBytes ?? null,
+    reduces: reduces ?? reference?.reduces ?? null,
     // A pass that runs alone has its number of parts in `reduces`.
-    parts: request.pass === undefined ? request.parts : undefined,
+    parts: isAlone ? null : parts,
   };
+  return { ...loaded, ...files, fileSystems, program, settings, isAlone };
 }
 
 type Loaded = Omit<LoadedProgram, 'fingerprint'>;
@@ -131,10 +126,9 @@ const WITHOUT_FILE = {
 
 async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const loaded = await loadJob(path, request.running, {
-    parameters: request.parameters ?? {},
-    optimize: request.optimize,
+    ...request.settings,
     host: {
-      environment: jobEnvironment(request.env, process.env),
+      environment: jobEnvironment(request.settings.env, process.env),
       unexported: recordedVariables(replayOf(request.subject)),
     },
   });

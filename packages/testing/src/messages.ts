@@ -1,6 +1,6 @@
 // The messages between the main thread and the simulation worker.
 import type { CheckResult, PropertyResult } from '@lisping/check';
-import type { InputArgument, PassOutput, PassSummary } from '@lisping/driver';
+import type { InputArgument, PassOutput, PassSummary, RunSettings } from '@lisping/driver';
 import type { RunningCopy } from '@lisping/bundle';
 import type {
   ErrorReport,
@@ -22,24 +22,10 @@ export interface SimRequest {
   readonly inputs: readonly InputArgument[];
   /** The only pass of a pipeline to run, counted from 0. `inputs` are then the input of that pass. */
   readonly pass?: number | undefined;
-  /** Reads the subdirectories of `inputs`. */
-  readonly recursive: boolean;
+  /** The caller sets the process's time zone to that of `env`. */
+  readonly settings: RunSettings;
   readonly replicas: number;
   readonly failRate: number;
-  /** `null` uses the job's own setting, or else 1. */
-  readonly reduces: number | null;
-  readonly parts?: number | undefined;
-  /** `null` uses the default split size. */
-  readonly splitBytes: number | null;
-  readonly parameters: Readonly<Record<string, string>>;
-  /** [default: true] */
-  readonly optimize?: boolean | undefined;
-  /** The path of each side file as the user gave it, by name. */
-  readonly files?: Readonly<Record<string, string>>;
-  /** The environment variables that the user passed. The caller sets the process's time zone. */
-  readonly env: Readonly<Record<string, string>>;
-  /** Whether warnings are an error. */
-  readonly strict: boolean;
   /** The warnings from before the simulation. */
   readonly warnings: readonly Warning[];
   readonly seed: string;

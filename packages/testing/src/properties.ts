@@ -29,14 +29,13 @@ export async function checkProperties(
   // `check` knows the public kinds of program, of which only datasets have passes with several inputs.
   if (loaded.compiled.passes.some(({ mappers, kind }) => mappers !== undefined && kind === 'job'))
     return null;
-  const { seed, sample, reduces, parameters, optimize, env, files } = request;
+  const { seed, sample, settings } = request;
   onProgress();
-  const settings = { seed, sample, reduces, parameters, optimize, env, files };
   const scope = { limit: { rows: SIM_ROW_LIMIT }, only: PROPERTIES, allowsSideEffects: true };
   try {
     return await checkProgram(
       await loadAnew(),
-      { ...settings, ...scope, inputs: loaded.wholeInput },
+      { ...scope, seed, sample, run: settings, inputs: loaded.wholeInput },
       { fileSystems, locate: (error) => locator?.find(error), progress: onProgress },
     );
   } catch (error) {

@@ -15,7 +15,7 @@ import { sumResults } from './totals.ts';
 
 export function titleOf(
   request: SimRequest,
-  { compiled, program, reduces }: LoadedSimulation,
+  { compiled, program, settings }: LoadedSimulation,
   faults: SimFaults,
 ): SimHeader {
   return {
@@ -25,7 +25,7 @@ export function titleOf(
     replicas: request.replicas,
     failRate: request.failRate,
     faults: titleFaults(faults),
-    passes: reducesOf(program.passes, reduces).map((count, pass) => ({
+    passes: reducesOf(program.passes, settings.reduces).map((count, pass) => ({
       job: passAt(compiled, pass).name,
       reduces: count,
     })),

@@ -2,7 +2,6 @@
 // for a job file, and on the calling thread for a job object.
 import { withJobDirectory } from '@lisping/bundle/load';
 import type { MessagePort } from 'node:worker_threads';
-import { jobEnvironment } from '@lisping/bundle/environment';
 import { errorCode, isLispingError, rejectWarnings, type LispingError } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
 import { processExitError, watchForAsyncWork } from '@lisping/runtime';
@@ -77,7 +76,7 @@ async function runSimulation(
   directory: () => string,
 ): Promise<SimReply> {
   const began = performance.now();
-  const { replicas, seed, schedules, keepGoing, parameters, memo, taskTimeoutMs } = request;
+  const { replicas, seed, schedules, keepGoing, memo, taskTimeoutMs } = request;
   const asTest = replayOf(request.subject)?.asTest;
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
@@ -89,7 +88,6 @@ async function runSimulation(
       seed,
       schedules,
       keepGoing,
-      parameters,
       memo,
       ...(taskTimeoutMs !== undefined && { taskTimeoutMs }),
       onLate: late.onLate,
@@ -103,9 +101,6 @@ async function runSimulation(
     }),
     onSchedule,
     nextTrace: recorder.nextTrace,
-    environment: jobEnvironment(request.env, {}),
-    // The reply drops the warnings that a part of the input has caused.
-    strict: request.strict && loaded.share === 1,
     warnings: [...request.warnings, ...(loaded.warnings ?? []), ...(loaded.inputWarnings ?? [])],
     directory,
   });
@@ -128,7 +123,7 @@ async function runSimulation(
     if (isDeterministic) assertSameTrace(request, run);
     writeTest(asTest, regressionTest(request, loaded, run, !isDeterministic));
   }
-  if (request.strict && reply.verdict === 'passed' && run.outputs !== null)
+  if (request.settings.strict && reply.verdict === 'passed' && run.outputs !== null)
     rejectWarnings(reply.warnings);
 
   const finished = (last: SimReply): SimReply =>

@@ -14,7 +14,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { loadJob } from '@lisping/bundle';
-import { programOf } from '@lisping/driver';
+import { programOf, resolveSettings, withSettings } from '@lisping/driver';
 import { localFile, localFileSystem } from '@lisping/io';
 import {
   compileJobs,
@@ -219,13 +219,16 @@ export async function runLocally(
   input: string,
   output: string,
 ): Promise<Outcome> {
-  const { counters, warnings } = await run(job, {
-    input: job.source === null ? filesIn(input) : [],
-    output,
-    splitBytes: testCase.splitBytes,
-    parameters: PARAMETERS,
-    ...(job.reduce === null ? {} : { reduces: testCase.reduces }),
-  });
+  const { counters, warnings } = await run(
+    job,
+    withSettings({
+      input: job.source === null ? filesIn(input) : [],
+      output,
+      splitBytes: testCase.splitBytes,
+      parameters: PARAMETERS,
+      ...(job.reduce === null ? {} : { reduces: testCase.reduces }),
+    }),
+  );
   return { ...partsIn(output), counters: withWarnings({ counters, warnings }) };
 }
 
@@ -280,7 +283,7 @@ function runSimulated(job: AnyJob, testCase: Case, input: string): Outcome {
 /** Loads a job from `jobs`. */
 export async function loadCase(name: string): Promise<{ job: AnyJob; file: string }> {
   const file = join(JOBS, `${name}.ts`);
-  const { compiled } = await loadJob(file, RUNNING, { parameters: {}, host: null });
+  const { compiled } = await loadJob(file, RUNNING, { ...resolveSettings(), host: null });
   return { job: passAt(compiled, 0), file };
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { loadJob } from './load-job.ts';
 
-const IN_THIS_THREAD = { parameters: {}, host: null };
+const IN_THIS_THREAD = { optimize: true, parameters: {}, host: null };
 
 test('a compile error keeps the hint from the bundler', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-load-'));

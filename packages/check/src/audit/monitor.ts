@@ -66,7 +66,7 @@ export class Monitor implements Auditor {
     this.running?.add(source);
   });
 
-  constructor(meter: Meter, { env = {}, allowsSideEffects = false }: CheckSettings) {
+  constructor(meter: Meter, { run: { env }, allowsSideEffects = false }: CheckSettings) {
     this.meter = meter;
     this.#allowsSideEffects = allowsSideEffects;
     const isWatched = (name: string): boolean =>

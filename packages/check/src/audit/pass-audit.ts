@@ -112,7 +112,9 @@ export class PassAudit implements PassObserver {
     const testsFold = hasCustomFold(this.#job) && isWanted(settings, 'fold');
     const { links } = this.#job;
     const options = {
-      ...settings,
+      seed: settings.seed,
+      allowsSideEffects: settings.allowsSideEffects,
+      env: settings.run.env,
       job: { ...instantiate({ auditor: monitor }).groupingOf(plan.index), links },
       later: mainPassesOf(compiled).slice(pass + 1),
       pass,

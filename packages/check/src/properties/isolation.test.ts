@@ -6,6 +6,7 @@ import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compileJobs, encodeUtf8, job, type AnyJob } from '@lisping/core';
+import { resolveSettings } from '@lisping/driver';
 import { afterAll, expect, test } from 'vitest';
 import { checkProgram } from '../check-program.ts';
 
@@ -19,7 +20,11 @@ const mapping = (compute: (line: string) => unknown): AnyJob =>
 
 /** Returns the first property that does not hold, as "name: message". */
 async function problemOf(subject: AnyJob, env = {}): Promise<string | undefined> {
-  const { properties } = await checkProgram(compileJobs(subject), { inputs, seed: 'a', env });
+  const { properties } = await checkProgram(compileJobs(subject), {
+    inputs,
+    seed: 'a',
+    run: resolveSettings({ env }),
+  });
   const found = properties.find(({ status }) => status === 'failed' || status === 'warning');
   return found && `${found.name}: ${found.message}`;
 }

@@ -117,7 +117,9 @@ class SamplingEngine implements Engine {
     const { compiled, settings, locate, progress, onLate, fileSystems } = this.#check;
     const { index: pass, reduces, parameters } = plan;
     const options = {
-      ...settings,
+      seed: settings.seed,
+      allowsSideEffects: settings.allowsSideEffects,
+      env: settings.run.env,
       pass,
       job: passAt(compiled, pass),
       later: compiled.passes.slice(pass + 1),

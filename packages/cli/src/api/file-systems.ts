@@ -1,10 +1,11 @@
 // Connects the public functions and the replicas to remote file systems, by URL scheme. A client is
 // loaded only when a URL needs it.
 import { LispingError } from '@lisping/core';
+import type { RunSettings } from '@lisping/driver';
 import type { Connect, FileSystemSettings } from '@lisping/io';
 
 /** Returns the settings that the options of a call imply. They also go to the replicas of a cluster. */
-export function settingsOf({
+export function fileSystemSettings({
   nameNode = process.env['LISPING_NAMENODE'],
 }: {
   readonly nameNode?: string | undefined;
@@ -45,12 +46,12 @@ export function connector(
 
 /** Gives a call whose options name a URL outside S3 its own Kerberos session. */
 export async function inSession<T>(
-  options: { readonly input?: unknown; readonly output?: unknown; readonly files?: unknown },
+  options: { readonly input?: unknown; readonly output?: unknown; readonly settings?: RunSettings },
   call: () => Promise<T>,
 ): Promise<T> {
   const hasUrl = (value: unknown): boolean =>
     typeof value === 'string' ? /(?<!\bs3):\/\//.test(value) : partsOf(value).some(hasUrl);
-  if (![options.input, options.output, options.files].some(hasUrl)) return await call();
+  if (![options.input, options.output, options.settings?.files].some(hasUrl)) return await call();
   const environment = { ...process.env };
   const { withKerberosSession } = await import('@lisping/hdfs');
   return await withKerberosSession(environment, call);

@@ -1,15 +1,8 @@
 // `lisping doctor`: checks that a Hadoop cluster can run a job.
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
-import {
-  clusterFlags,
-  inputFlag,
-  JOB_DESCRIPTION,
-  jobFlags,
-  recursiveFlag,
-  toClusterOptions,
-  toTaskOptions,
-} from '../flags/common.ts';
+import { clusterFlags, inputFlag, JOB_DESCRIPTION, toClusterOptions } from '../flags/common.ts';
+import { settingFlags, toSettingOptions } from '../flags/settings.ts';
 import { nonEmptyFlag, stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -38,13 +31,13 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
 
   static override flags = {
     input: inputFlag('Check that this input exists in HDFS'),
-    recursive: recursiveFlag,
+    recursive: settingFlags.recursive,
     output: nonEmptyFlag({
       helpValue: 'PATH',
       summary: 'Check that this output directory can be created in HDFS',
     }),
-    param: jobFlags.param,
-    env: jobFlags.env,
+    param: settingFlags.param,
+    env: settingFlags.env,
     'no-trial': Flags.boolean({ summary: 'Do not submit the trial job' }),
     ...clusterFlags,
   };
@@ -60,6 +53,6 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
       output: flags.output ?? null,
       trial: !flags['no-trial'],
     };
-    return await runDoctor(args.job, toTaskOptions(flags), options, io);
+    return await runDoctor(args.job, toSettingOptions(flags), options, io);
   }
 }

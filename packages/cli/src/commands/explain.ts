@@ -1,7 +1,8 @@
 // `lisping explain`: prints the passes of a program without running them.
 import { BaseCommand } from '../base-command.ts';
 import { checkFlags } from '../flags/check.ts';
-import { jobArg, jobFlags, toTaskOptions } from '../flags/common.ts';
+import { jobArg } from '../flags/common.ts';
+import { settingFlags, toSettingOptions } from '../flags/settings.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
@@ -25,23 +26,18 @@ Exit codes: 0 success, 2 invalid usage, job file or path.`;
   static override flags = {
     input: checkFlags.input,
     namenode: checkFlags.namenode,
-    recursive: checkFlags.recursive,
-    reduces: jobFlags.reduces,
-    parts: jobFlags.parts,
-    param: jobFlags.param,
-    env: jobFlags.env,
-    'no-optimize': jobFlags['no-optimize'],
+    recursive: settingFlags.recursive,
+    reduces: settingFlags.reduces,
+    parts: settingFlags.parts,
+    param: settingFlags.param,
+    env: settingFlags.env,
+    'no-optimize': settingFlags['no-optimize'],
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(ExplainCommand);
     const { explainJob } = await import('../handlers/explain.ts');
-    const { input = [], namenode: nameNode, recursive, reduces, parts } = flags;
-    const { parameters, env, optimize } = toTaskOptions(flags);
-    return await explainJob(
-      args.job,
-      { input, nameNode, recursive, reduces, parts, parameters, env, optimize },
-      io,
-    );
+    const { input = [], namenode: nameNode } = flags;
+    return await explainJob(args.job, { input, nameNode, ...toSettingOptions(flags) }, io);
   }
 }

@@ -1,12 +1,7 @@
 // `lisping head`: shows the first rows of a data file and the call that reads it, or the first rows of a program.
 import { BaseCommand } from '../base-command.ts';
-import {
-  inputFlag,
-  jobFlags,
-  namenodeFlag,
-  recursiveFlag,
-  toTaskOptions,
-} from '../flags/common.ts';
+import { inputFlag, namenodeFlag } from '../flags/common.ts';
+import { settingFlags, toSettingOptions } from '../flags/settings.ts';
 import { integerFlag, nonEmptyFlag, stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -51,15 +46,15 @@ Exit codes: 0 success, 1 a value cannot be read or the job failed, 2 invalid usa
       summary: 'Number of rows to show [default: 10]',
     }),
     namenode: namenodeFlag,
-    recursive: recursiveFlag,
+    recursive: settingFlags.recursive,
     input: inputFlag('Input of the program, as for "lisping run"'),
     export: nonEmptyFlag({
       helpValue: 'NAME',
       summary: 'Named export, or member of outputs(), to show [default: the default export]',
     }),
-    param: jobFlags.param,
-    file: jobFlags.file,
-    env: jobFlags.env,
+    param: settingFlags.param,
+    file: settingFlags.file,
+    env: settingFlags.env,
   };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
@@ -70,7 +65,7 @@ Exit codes: 0 success, 1 a value cannot be read or the job failed, 2 invalid usa
     if (hasJobExtension(args.path) || programFlags.some((flag) => flag !== undefined)) {
       const { headProgram } = await import('../handlers/head-program.ts');
       const request = { exportName: flags.export ?? 'default', limit: rows };
-      const options = { input: flags.input, recursive, nameNode, ...toTaskOptions(flags) };
+      const options = { input: flags.input, nameNode, ...toSettingOptions(flags) };
       return await headProgram(args.path, request, options, io);
     }
     const { head } = await import('../handlers/head.ts');

@@ -5,14 +5,12 @@ import {
   compressFlag,
   inputFlag,
   jobArg,
-  jobFlags,
   namenodeFlag,
   overwriteFlags,
-  recursiveFlag,
   toOverwriteOptions,
-  toTaskOptions,
   CLUSTER,
 } from '../flags/common.ts';
+import { settingFlags, toSettingOptions } from '../flags/settings.ts';
 import { integerFlag, memoryFlag, nonEmptyFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -62,7 +60,6 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     input: inputFlag(
       'Input file, directory, glob or comma-separated list; local, hdfs://, webhdfs:// or s3://; - for stdin',
     ),
-    recursive: recursiveFlag,
     output: nonEmptyFlag({
       required: true,
       helpValue: 'DIR',
@@ -71,7 +68,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     }),
     ...overwriteFlags,
     compress: compressFlag(),
-    ...jobFlags,
+    ...settingFlags,
     workers: integerFlag({
       min: 1,
       max: 1024,
@@ -110,17 +107,12 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
     const { runJob } = await import('../handlers/run.ts');
     const options = {
       input: flags.input,
-      recursive: flags.recursive,
       output: flags.output,
       compress: flags.compress,
       ...toOverwriteOptions(flags),
-      reduces: flags.reduces,
-      parts: flags.parts,
-      splitBytes: flags['split-bytes'],
       workers: flags.workers,
       maxMemory: flags['max-memory'],
-      ...toTaskOptions(flags),
-      strict: flags.strict,
+      ...toSettingOptions(flags),
       nameNode: flags.namenode,
       report: flags.report,
       on: flags.on,

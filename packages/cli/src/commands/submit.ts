@@ -7,13 +7,11 @@ import {
   compressFlag,
   inputFlag,
   jobArg,
-  jobFlags,
   overwriteFlags,
-  recursiveFlag,
   toClusterOptions,
   toOverwriteOptions,
-  toTaskOptions,
 } from '../flags/common.ts';
+import { settingFlags, toSettingOptions } from '../flags/settings.ts';
 import { nonEmptyFlag, sizeOrZeroFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
@@ -48,7 +46,6 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
 
   static override flags = {
     input: inputFlag('Input file, directory, glob or comma-separated list in HDFS or s3://'),
-    recursive: recursiveFlag,
     output: nonEmptyFlag({
       required: true,
       helpValue: 'PATH',
@@ -67,7 +64,7 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       summary:
         'Run a pass of a dataset on this machine if it reads at most this much, and is not the first. 0 runs all on YARN [default: 32 MiB]',
     }),
-    ...jobFlags,
+    ...settingFlags,
     ...clusterFlags,
   };
 
@@ -76,15 +73,10 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
     const { submitJob } = await import('../handlers/submit.ts');
     const options = {
       input: flags.input,
-      recursive: flags.recursive,
       output: flags.output,
       ...toOverwriteOptions(flags),
       compress: flags.compress,
-      reduces: flags.reduces,
-      parts: flags.parts,
-      splitBytes: flags['split-bytes'],
-      ...toTaskOptions(flags),
-      strict: flags.strict,
+      ...toSettingOptions(flags),
       fetch: flags.fetch,
       resume: flags.resume,
       localBytes: flags['local-bytes'],

@@ -1,17 +1,16 @@
 // The flags of `lisping check`.
 import { Flags, type Interfaces } from '@oclif/core';
-import { inputFlag, jobFlags, namenodeFlag, recursiveFlag, sampleFlag } from './common.ts';
+import { inputFlag, namenodeFlag, sampleFlag } from './common.ts';
+import { settingFlags } from './settings.ts';
 import { durationFlag, nonEmptyFlag } from './types.ts';
+
+// A check chooses its own splits and parts.
+const { parts: _, 'split-bytes': __, ...checkSettingFlags } = settingFlags;
 
 export const checkFlags = {
   input: inputFlag('Input file, directory, glob or comma-separated list; local, hdfs:// or s3://'),
   namenode: namenodeFlag,
-  recursive: recursiveFlag,
-  reduces: jobFlags.reduces,
-  param: jobFlags.param,
-  file: jobFlags.file,
-  env: jobFlags.env,
-  'no-optimize': jobFlags['no-optimize'],
+  ...checkSettingFlags,
   'time-limit': durationFlag({
     summary: 'End within about this time, by reading less of the input [default: 30s]',
   }),

@@ -1,20 +1,16 @@
 // Flags, arguments and help text that several commands share.
-import { MAX_PARTS } from '@lisping/core';
 import type { OverwriteOptions } from '@lisping/io';
 import { Flags, type Interfaces } from '@oclif/core';
 import type { ClusterOptions } from '../api/submit/options.ts';
 import { usageError } from '../usage-error.ts';
 import {
-  integerFlag,
   nameValueFlag,
   nonEmptyFlag,
   parser,
   REPEATABLE,
   serverUrlsFlag,
-  sizeFlag,
   stringArg,
   toRecord,
-  type NameValue,
 } from './types.ts';
 
 export const JOB_DESCRIPTION = 'Job file (.ts, .mts, .js or .mjs), or a directory with a job.ts';
@@ -24,10 +20,6 @@ export const jobArg = stringArg({ description: JOB_DESCRIPTION, required: true }
 export function inputFlag(summary: string) {
   return nonEmptyFlag({ ...REPEATABLE, helpValue: 'PATH', summary });
 }
-
-export const recursiveFlag = Flags.boolean({
-  summary: 'Also read the subdirectories of input directories, to any depth',
-});
 
 export const compressFlag = Flags.option({
   options: ['gzip'] as const,
@@ -85,45 +77,6 @@ export const sampleFlag = Flags.option({
   helpValue: 'all',
   summary: "Test the job's properties on the whole input, in memory [default: a sample by key]",
 });
-
-/** The flags that configure a job, wherever it runs. */
-export const jobFlags = {
-  reduces: integerFlag({
-    min: 0,
-    max: MAX_PARTS,
-    helpValue: 'R',
-    summary:
-      'Number of reduce tasks in each pass, and so of parts, unless the job sets its own [default: 1, or for a dataset one per 256 MiB that the pass reads, and more for a small output]',
-  }),
-  parts: integerFlag({
-    min: 1,
-    max: MAX_PARTS,
-    helpValue: 'N',
-    summary:
-      "Number of parts of a dataset's output, whatever its other passes have [default: about one per 64 MiB of rows up to 16, or one per 256 MiB if that is more]",
-  }),
-  'split-bytes': sizeFlag({
-    summary:
-      'Input split size, in bytes or with a unit: KB, MB, GB and TB are powers of 1,024, like KiB and MiB [default: 128 MiB; for a job() in HDFS, the block size; a dataset may choose less if its output stays the same]',
-  }),
-  param: nameValueFlag({ ...REPEATABLE, summary: 'Set a value for context.parameter(NAME)' }),
-  file: nameValueFlag({
-    ...REPEATABLE,
-    helpValue: 'NAME=PATH',
-    summary: 'Ship a side file to every task, for context.file(NAME)',
-  }),
-  env: nameValueFlag({
-    ...REPEATABLE,
-    summary: 'Set an environment variable for the tasks [default: TZ=UTC]',
-  }),
-  'no-optimize': Flags.boolean({
-    summary:
-      'Read all columns and partitions of a dataset, and broadcast only where the program asks for it',
-  }),
-  strict: Flags.boolean({
-    summary: 'Fail, and write no output, if a warning says that the output may be wrong',
-  }),
-};
 
 const NAMENODE = {
   helpValue: 'URL',
@@ -202,19 +155,4 @@ export function hdfsDescription(intro: string): string {
 ${HDFS_HELP}
 
 Exit codes: 0 success, 2 invalid usage or local path, 4 HDFS or network error, 130 interrupted.`;
-}
-
-/** Converts `--param`, `--file`, `--env` and `--no-optimize` to the options of the public functions. */
-export function toTaskOptions(flags: {
-  readonly param?: readonly NameValue[] | undefined;
-  readonly file?: readonly NameValue[] | undefined;
-  readonly env?: readonly NameValue[] | undefined;
-  readonly 'no-optimize'?: boolean | undefined;
-}): Record<'parameters' | 'files' | 'env', Record<string, string>> & { readonly optimize?: false } {
-  return {
-    ...(flags['no-optimize'] === true && { optimize: false }),
-    parameters: toRecord('param', flags.param),
-    files: toRecord('file', flags.file),
-    env: toRecord('env', flags.env),
-  };
 }

@@ -1,14 +1,7 @@
 // The flags of `lisping sim` and `lisping replay`.
 import { Flags, type Interfaces } from '@oclif/core';
-import {
-  compressFlag,
-  inputFlag,
-  namenodeFlag,
-  jobFlags,
-  recursiveFlag,
-  reportFlags,
-  sampleFlag,
-} from './common.ts';
+import { compressFlag, inputFlag, namenodeFlag, reportFlags, sampleFlag } from './common.ts';
+import { settingFlags } from './settings.ts';
 import { integerFlag, nonEmptyFlag, probabilityFlag } from './types.ts';
 
 const SIMULATION = { helpGroup: 'SIMULATION' } as const;
@@ -16,8 +9,7 @@ const SIMULATION = { helpGroup: 'SIMULATION' } as const;
 export const simFlags = {
   input: inputFlag('Input file, directory, glob or comma-separated list; local, hdfs:// or s3://'),
   namenode: namenodeFlag,
-  recursive: recursiveFlag,
-  ...jobFlags,
+  ...settingFlags,
 
   replicas: integerFlag({
     ...SIMULATION,
@@ -90,9 +82,9 @@ export type SimFlags = Interfaces.InferredFlags<typeof simFlags>;
 export const replayFlags = {
   input: inputFlag('New location of the input, if it has moved'),
   namenode: namenodeFlag,
-  recursive: recursiveFlag,
-  file: jobFlags.file,
-  env: jobFlags.env,
+  recursive: settingFlags.recursive,
+  file: settingFlags.file,
+  env: settingFlags.env,
   anyway: Flags.boolean({
     summary: 'Replay even if Lisping, the job, or a file given with --input or --file has changed',
   }),

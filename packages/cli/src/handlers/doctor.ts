@@ -1,6 +1,7 @@
 // Implements `lisping doctor`: runs the local checks, then the bridge's cluster checks, and prints
 // each result as it arrives.
 import { isLispingError, LispingError, plural } from '@lisping/core';
+import { resolveSettings, type SettingOptions } from '@lisping/driver';
 import { checkCluster, type Check, type DoctorOptions } from '@lisping/hadoop-bridge';
 import { Planner, type PlannerOptions } from '@lisping/runtime';
 import { prepareJob, reportSubmitEvents } from '../api/submit/prepare.ts';
@@ -15,7 +16,7 @@ const MIN_NODE = { major: 20, minor: 20 };
 
 export async function runDoctor(
   jobPath: string | undefined,
-  settings: Pick<PlannerOptions, 'parameters' | 'env'>,
+  settings: SettingOptions,
   options: Omit<DoctorOptions, 'onCheck' | 'onEvent'>,
   io: CommandIO,
 ): Promise<Outcome> {
@@ -26,7 +27,9 @@ export async function runDoctor(
     if (!io.json) io.stdout.write(formatDoctorCheck(check, io.stdout));
   };
   onCheck(checkNodeVersion());
-  onCheck(await checkJob(jobPath, { ...settings, jobOutput: io.jobOutput }));
+  onCheck(
+    await checkJob(jobPath, { settings: resolveSettings(settings), jobOutput: io.jobOutput }),
+  );
   const report = reportSubmitEvents(showSubmission(io.progress));
   const doctor = checkCluster({
     ...options,
@@ -64,7 +67,7 @@ function checkNodeVersion(): Check {
 async function checkJob(path: string | undefined, options: PlannerOptions): Promise<Check> {
   const name = 'job';
   if (path === undefined) return { name, state: 'skipped', message: 'No JOB argument given' };
-  enterTimeZone(options.env);
+  enterTimeZone(options.settings.env);
   const planner = new Planner();
   try {
     const { outline, bundle } = await prepareJob(planner, path, options);

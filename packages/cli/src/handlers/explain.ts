@@ -14,11 +14,14 @@ import {
   OutputSizer,
   reducesOf,
   resolveInputs,
+  withSettings,
   type ResolvedInputs,
+  type SettingOptions,
+  type WithSettings,
 } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import { Planner, type PlannedJob } from '@lisping/runtime';
-import { connector, inSession, settingsOf } from '../api/file-systems.ts';
+import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { formatExplanation, type ExplainedPass, type Explanation } from '../render/explain.ts';
@@ -26,23 +29,20 @@ import { visiblePass } from '../render/visible-pass.ts';
 import { RUNNING_COPY } from '../running-copy.ts';
 import { enterTimeZone } from './time-zone.ts';
 
-interface ExplainOptions {
+interface ExplainOptions extends SettingOptions {
   readonly input: readonly string[];
   readonly nameNode: string | undefined;
-  readonly recursive: boolean;
-  readonly reduces: number | undefined;
-  readonly parts: number | undefined;
-  readonly parameters: Readonly<Record<string, string>>;
-  readonly env: Readonly<Record<string, string>>;
-  readonly optimize: boolean | undefined;
 }
+
+type Explain = WithSettings<ExplainOptions>;
 
 export async function explainJob(
   path: string,
-  options: ExplainOptions,
+  given: ExplainOptions,
   io: CommandIO,
 ): Promise<Outcome> {
-  enterTimeZone(options.env);
+  const options = withSettings(given);
+  enterTimeZone(options.settings.env);
   const { outline, locator, warnings, inputs } = await loadOutline(path, options, io);
   const { passes } = outline;
   const reduces = explainReduces(outline, inputs, options);
@@ -68,10 +68,10 @@ export async function explainJob(
 
 async function findInputs(
   { connect, locator }: PlannedJob,
-  options: ExplainOptions,
+  options: Explain,
   io: CommandIO,
 ): Promise<ResolvedInputs> {
-  const fileSystems = new FileSystems(connector(settingsOf(options), io.progress.note));
+  const fileSystems = new FileSystems(connector(fileSystemSettings(options), io.progress.note));
   const request = {
     ...options,
     command: 'explain',
@@ -93,20 +93,21 @@ async function findInputs(
 function explainReduces(
   program: ProgramOutline,
   inputs: ResolvedInputs | null,
-  { reduces, parts }: ExplainOptions,
+  { settings }: Explain,
 ): number[] {
-  assertPartsApply(program, parts);
-  const sizer = new OutputSizer({ inputs: inputs ?? { files: new Map() }, reduces, parts });
+  const { reduces, parts } = settings;
+  assertPartsApply(program, settings);
+  const sizer = new OutputSizer({ inputs: inputs ?? { files: new Map() }, settings });
   const fixed = reducesOf(program.passes, reduces, -1);
   return program.passes.map((pass) => {
     if (pass.directory === null) sizer.notePass(pass, undefined);
     const isSized = pass.reduces === null && pass.independentOfSplits;
-    if (parts !== undefined && (isSized || !pass.hasReduce)) return parts;
+    if (parts !== null && (isSized || !pass.hasReduce)) return parts;
     // After a broadcast, the splits decide the parts.
     if (mayBroadcast(program, pass)) return -1;
     if (!isSized || inputs === null) return fixed[pass.index] ?? -1;
     const estimate = sizer.partsOf(pass);
-    return estimate === 1 || reduces !== undefined ? estimate : -1;
+    return estimate === 1 || reduces !== null ? estimate : -1;
   });
 }
 
@@ -147,7 +148,7 @@ function explainPass(
 
 async function loadOutline(
   path: string,
-  options: ExplainOptions,
+  options: Explain,
   io: CommandIO,
 ): Promise<PlannedJob & { readonly inputs: ResolvedInputs | null }> {
   const planner = new Planner();

@@ -1,7 +1,8 @@
 // Implements `lisping head` for a job file.
+import { withSettings } from '@lisping/driver';
 import { isRow } from '@lisping/formats';
 import { preview, type PreviewRequest, type RunOptions } from '@lisping/runtime';
-import { connector, inSession, settingsOf } from '../api/file-systems.ts';
+import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { formatProgramHead, toJson, type Table } from '../render/head.ts';
@@ -12,10 +13,11 @@ import { enterTimeZone } from './time-zone.ts';
 export async function headProgram(
   job: string,
   request: PreviewRequest,
-  options: RunOptions,
+  given: RunOptions,
   io: CommandIO,
 ): Promise<Outcome> {
-  enterTimeZone(options.env);
+  const options = withSettings(given);
+  enterTimeZone(options.settings.env);
   const interrupt = new AbortController();
   const observed = {
     ...options,
@@ -27,7 +29,7 @@ export async function headProgram(
   const outcome = inSession(options, async () => {
     const { outputs, warnings } = await preview(job, request, observed, {
       running: RUNNING_COPY,
-      connector: (onWait) => connector(settingsOf(options), onWait),
+      connector: (onWait) => connector(fileSystemSettings(options), onWait),
     });
     const tables = new Map([...outputs].map(([name, records]) => [name, tableOf(records)]));
     const title = request.exportName === 'default' ? [job] : [job, request.exportName];

@@ -8,7 +8,7 @@ import {
 } from '@lisping/core';
 import { preview } from '@lisping/formats/preview';
 import { FileSystems, findFiles, runReading } from '@lisping/io';
-import { connector, inSession, settingsOf } from '../api/file-systems.ts';
+import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { formatCall, formatHead, toJson } from '../render/head.ts';
@@ -21,7 +21,7 @@ interface HeadOptions {
 }
 
 export async function head(options: HeadOptions, io: CommandIO): Promise<Outcome> {
-  const fileSystems = new FileSystems(connector(settingsOf(options), io.progress.note));
+  const fileSystems = new FileSystems(connector(fileSystemSettings(options), io.progress.note));
   try {
     return await inSession(options, () => show(options, fileSystems, io));
   } finally {

@@ -1,6 +1,6 @@
 // Implements `lisping repair`.
 import { FileSystems, repairTable, type RepairOptions } from '@lisping/io';
-import { connector, inSession, settingsOf } from '../api/file-systems.ts';
+import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { formatRepair } from '../render/repair.ts';
@@ -11,7 +11,7 @@ export async function repair(
   io: CommandIO,
 ): Promise<Outcome> {
   const onNotice = io.progress.note;
-  const files = new FileSystems(connector(settingsOf(flags), onNotice));
+  const files = new FileSystems(connector(fileSystemSettings(flags), onNotice));
   try {
     const result = await inSession({ output: location }, () =>
       repairTable(files, location, { ...flags, onNotice }),

@@ -5,6 +5,7 @@ import { compileExport } from '@lisping/bundle/compile-export';
 import { checkProgram, type CheckResult } from '@lisping/check';
 import { NOTHING, type CompiledProgram, type FunctionAnalyzer } from '@lisping/core';
 import { fromRows, outputs, read, type Dataset } from '@lisping/dataset';
+import { resolveSettings } from '@lisping/driver';
 import { csv } from '@lisping/formats';
 import { describe, expect, test, vi } from 'vitest';
 
@@ -31,7 +32,7 @@ function audit(program: () => unknown, options: Options = {}): Promise<CheckResu
   }));
   return checkProgram(
     { ...instantiate(), instantiate },
-    { inputs, seed: 's', limit: { rows: options.rows ?? 1e9 } },
+    { inputs, seed: 's', run: resolveSettings(), limit: { rows: options.rows ?? 1e9 } },
   );
 }
 

@@ -7,6 +7,7 @@ import { read } from '@lisping/dataset';
 import {
   programOf,
   resolveInputs,
+  resolveSettings,
   runPasses,
   type PassPlan,
   type PassResult,
@@ -82,18 +83,18 @@ async function plan(exported: unknown, table: Table, parts?: number) {
     program.passes.flatMap(({ inputs }) => inputs.flatMap(({ origin }) => origin?.input ?? [])),
   );
   const paths = [...names].map((name) => `${name}=${ORIGIN}/${name}`);
-  const inputs = await resolveInputs(program, { command: 'submit', inputs: paths }, files);
+  const inputs = await resolveInputs(
+    program,
+    { command: 'submit', settings: resolveSettings(), inputs: paths },
+    files,
+  );
   const plans: PassPlan[] = [];
   const { outputs } = await runPasses(
     program,
     {
       inputs,
-      reduces: undefined,
-      parts,
-      splitBytes: null,
-      parameters: {},
+      settings: resolveSettings({ parts }),
       environment: { passed: { TZ: 'UTC' }, unpassed: [] },
-      strict: false,
       warnings: [],
     },
     {

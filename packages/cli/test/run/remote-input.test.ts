@@ -2,6 +2,7 @@
 // @module-tag long
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { withSettings } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type * as Runtime from '@lisping/runtime';
 import { afterAll, expect, test } from 'vitest';
@@ -32,7 +33,7 @@ test('gives the same parts as a local file', async () => {
   const host = { running, connector: () => async () => memory };
   const partsOf = async (input: string, output: string): Promise<unknown> => {
     const options = { input, output: sandbox.file(output), workers: 2 };
-    return (await run(sandbox.file('job.ts'), options, host)).parts;
+    return (await run(sandbox.file('job.ts'), withSettings(options), host)).parts;
   };
   expect(await partsOf('hdfs:///in.txt', 'a')).toEqual(await partsOf(sandbox.file('in.txt'), 'b'));
   expect(offsets.toSorted((a, b) => a - b)).toEqual([0, 10_000, 20_000]);

@@ -6,7 +6,6 @@ import { sha256Of } from '@lisping/bundle';
 import { NODE_MAJOR } from '@lisping/bundle/environment';
 import {
   assert,
-  compareStrings,
   isLispingError,
   LispingError,
   nodeVersionWarnings,
@@ -17,6 +16,7 @@ import {
 import { TASK_MEMORY_BYTES, checkJobLimits, type JobId } from '@lisping/protocol';
 import {
   allFilesOf,
+  identityOfSettings,
   isSource,
   type PassPlan,
   type PassResult,
@@ -28,7 +28,7 @@ import {
   passDirectory,
   type ClusterSession,
   type EngineContext,
-  type RunOptions,
+  type ResolvedRunOptions,
 } from '@lisping/runtime';
 import { checkTaskCounts, encodeManifest, type FileSource, type Manifest } from '../manifest.ts';
 import { bundleForCluster } from '../task/bundle.ts';
@@ -65,7 +65,7 @@ const RESUMABLE: readonly ErrorCode[] = [
 ];
 
 export interface SessionOptions
-  extends ConnectionOptions, Pick<RunOptions, 'attach' | 'reduces' | 'parts'> {
+  extends ConnectionOptions, Pick<ResolvedRunOptions, 'attach' | 'settings'> {
   readonly fileSystems: FileSystemSettings;
   /** The file URL of `lisping/job`. */
   readonly jobApi: string;
@@ -118,7 +118,7 @@ class Session implements ClusterSession {
         const transfer = { ...context, connection, jobFile, onProgress };
         checkJobLimits(plan);
         checkTaskCounts(plan.splits.length, plan.reduces);
-        if (plan.step === 0) await this.#begin(transfer, plan, { code, inputs, passes });
+        if (plan.step === 0) await this.#begin(transfer, { code, inputs, passes });
         return await this.#runPass(transfer, code, plan);
       },
     });
@@ -162,10 +162,9 @@ class Session implements ClusterSession {
   /** Uploads the files of all passes, and chooses the ids of their jobs. */
   async #begin(
     context: TransferContext,
-    { splitBytes, parameters, environment }: PassPlan,
     { code, inputs, passes }: { code: Uint8Array; inputs: ResolvedInputs; passes: number },
   ): Promise<void> {
-    const { attach, reduces, parts } = this.#options;
+    const { attach, settings } = this.#options;
     this.#sources = await uploadInput(context, allFilesOf(inputs), attach !== undefined);
     const identify = ({ path, basePath, blockSize, location }: FileRef): unknown => [
       path,
@@ -178,11 +177,14 @@ class Session implements ClusterSession {
       name,
       this.#sources.get(location),
     ]);
-    const sorted = [parameters, environment.passed].map((values) =>
-      Object.entries(values).sort(([a], [b]) => compareStrings(a, b)),
-    );
-    const settings = [splitBytes, reduces, parts, sorted, context.returnsPairs];
-    this.#ids = passIds([sha256Of(code), files, sideFiles, settings], passes, attach);
+    const identity = [
+      sha256Of(code),
+      files,
+      sideFiles,
+      identityOfSettings(settings),
+      context.returnsPairs,
+    ];
+    this.#ids = passIds(identity, passes, attach);
   }
 
   async #runPass(

@@ -18,6 +18,7 @@ import {
 import {
   commitOutputs,
   programOf,
+  resolveSettings,
   runPasses,
   type PassPlan,
   type PassResult,
@@ -185,13 +186,13 @@ export async function runInMemory(
   const given = Object.entries(inputs).map(([name, texts]) => [name, texts.map(add)] as const);
   const request = {
     inputs: { bound: new Map(), files: new Map(given), sideFiles: {} },
-    reduces: options.reduces,
-    parts: options.parts,
+    settings: resolveSettings({
+      reduces: options.reduces,
+      parts: options.parts,
+      splitBytes: splitBytes ?? undefined,
+    }),
     fixedTableBytes: options.fixedTableBytes,
-    splitBytes,
-    parameters: {},
     environment: { passed: { TZ: 'UTC' }, unpassed: [] },
-    strict: false,
     warnings: [],
   };
   const { summary, outputs } = await runPasses(programOf(planned, files), request, {

@@ -1,6 +1,6 @@
 // Runs a program whose input `t` is a tree of directories in memory, and notes those that it skips.
 import { compareStrings, compileProgram } from '@lisping/core';
-import { programOf, resolveInputs } from '@lisping/driver';
+import { programOf, resolveInputs, resolveSettings } from '@lisping/driver';
 import { FileSystems, localFileSystem, readAll } from '@lisping/io';
 import { vi } from 'vitest';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './run-in-memory.ts';
@@ -34,7 +34,11 @@ export async function runOnTable(
     ...HOST_WITHOUT_FILES,
     analyzer: optimizes ? analyzer : undefined,
   });
-  const request = { command: 'run', inputs: [`t=${ROOT}${input}`], recursive };
+  const request = {
+    command: 'run',
+    inputs: [`t=${ROOT}${input}`],
+    settings: resolveSettings({ recursive }),
+  };
   const resolved = await resolveInputs(programOf(compiled, fileSystems), request, fileSystems);
   const files = await Promise.all(
     (resolved.files.get('t') ?? []).map(async (file) => ({

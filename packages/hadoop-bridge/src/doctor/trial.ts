@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { compileJobs, outlineProgram } from '@lisping/core';
-import { programOf } from '@lisping/driver';
+import { programOf, resolveSettings } from '@lisping/driver';
 import type { Hdfs } from '@lisping/hdfs';
 import { bundleForHadoop } from '../streaming/bundle.ts';
 import type { SubmitOptions } from '../submit/options.ts';
@@ -49,8 +49,7 @@ export async function startTrial(
     bundle: await bundleForHadoop({ file, jobApi: import.meta.url }), // unused: the job does not import 'lisping'
     inputs: [],
     output: `${directory}/trial-${randomBytes(4).toString('hex')}`,
-    splitBytes: 1,
-    parameters: {},
+    settings: resolveSettings({ splitBytes: 1 }),
     fetch: null,
   });
   return { message: readTrialOutput(hdfs, submission), kill: () => submission.kill() };

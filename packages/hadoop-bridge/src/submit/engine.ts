@@ -15,7 +15,13 @@ import {
   type FileSystems,
 } from '@lisping/io';
 import type { PortableBundle } from '@lisping/bundle';
-import { isSource, type OnProgress, type PassPlan, type Program } from '@lisping/driver';
+import {
+  isSource,
+  type OnProgress,
+  type PassPlan,
+  type Program,
+  type RunSettings,
+} from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
 import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';
@@ -53,7 +59,7 @@ export interface EngineOptions {
   readonly fileSystems: FileSystems;
   /** The absolute paths and patterns of each input of the program. */
   readonly patterns: ReadonlyMap<string, readonly string[]>;
-  readonly recursive: boolean;
+  readonly settings: RunSettings;
   /** The output directory, if it is in S3. The target of a pass then gets the pending upload of each file. */
   readonly s3Output: string | undefined;
   /** Hadoop writes `_SUCCESS` in the output. */
@@ -245,7 +251,7 @@ export class HadoopEngine implements YarnRunner {
       return origin === null || part === undefined ? [] : [escapeName(parentOf(part.path))];
     });
     const recursive =
-      this.#options.recursive ||
+      this.#options.settings.recursive ||
       plan.inputs.some(({ origin, hasPartitions }) => hasPartitions && origin?.input !== undefined);
     const readsParts = plan.inputs.some(
       ({ origin, isActive }) => isActive && origin?.pass !== undefined,

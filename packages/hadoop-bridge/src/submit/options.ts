@@ -1,7 +1,7 @@
 // The options of a submission, and the events that it reports.
 import type { PortableBundle } from '@lisping/bundle';
 import type { PassRef, ProgramOutline } from '@lisping/core';
-import type { Engine, InputArgument, Program, RunProgress } from '@lisping/driver';
+import type { Engine, InputArgument, Program, RunProgress, RunSettings } from '@lisping/driver';
 import type { HdfsOptions } from '@lisping/hdfs';
 import type { FileSystems, OverwriteOptions } from '@lisping/io';
 import type { RouteOptions, Via } from './route.ts';
@@ -18,28 +18,14 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, Overwr
   readonly resume?: boolean | undefined;
   /** The command line that does so, for hints. */
   readonly resumeCommand?: string | undefined;
-  /** The value of `--reduces`. */
-  readonly reduces?: number | undefined;
-  /** The value of `--parts`. */
-  readonly parts?: number | undefined;
+  readonly settings: RunSettings;
   /** The bundle that contains all passes. */
   readonly bundle: PortableBundle;
   /** Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a `source`. */
   readonly inputs: readonly InputArgument[];
-  /** Reads the subdirectories of input directories, to any depth. Default: false. */
-  readonly recursive?: boolean;
   readonly output: string;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
-  /** Null to split at the block boundaries of the input files. */
-  readonly splitBytes: number | null;
-  readonly parameters: Readonly<Record<string, string>>;
-  /** The side files by name: local paths, or URLs in the cluster's HDFS or in S3. */
-  readonly files?: Readonly<Record<string, string>>;
-  /** Environment variables for the tasks. */
-  readonly env?: Readonly<Record<string, string>>;
-  /** Fails, and removes the output, if a warning says that the output may be wrong. */
-  readonly strict?: boolean;
   /** Further options of the HDFS client. */
   readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;
   /** The YARN queue, or null to let the cluster choose. */

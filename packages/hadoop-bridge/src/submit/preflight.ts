@@ -60,7 +60,8 @@ export async function checkCluster(
   waiting: Pick<LockOptions, 'onNotice' | 'signal'>,
 ): Promise<ResolvedInputs> {
   const { user, nameNodes } = route;
-  const reduces = options.parts ?? Math.max(...reducesOf(program.passes, options.reduces));
+  const { settings } = options;
+  const reduces = settings.parts ?? Math.max(...reducesOf(program.passes, settings.reduces));
   const staging = `${route.cluster.staging}/${user}`;
   const locate = (list: string): string =>
     splitPathList(list)

@@ -1,6 +1,6 @@
 // S3 in a submission. Tasks read and upload its objects themselves, so the cluster needs no S3 library.
 import { LispingError } from '@lisping/core';
-import type { InputArgument } from '@lisping/driver';
+import type { InputArgument, RunSettings } from '@lisping/driver';
 import { isS3 } from '@lisping/io';
 import type { S3FileSystem } from '@lisping/s3';
 import type { Via } from './route.ts';
@@ -8,16 +8,16 @@ import type { Via } from './route.ts';
 interface Paths {
   readonly inputs: readonly InputArgument[];
   readonly output: string;
-  readonly files?: Readonly<Record<string, string>>;
+  readonly settings: RunSettings;
 }
 
 /** @throws LISPING_E_USAGE if the route is the `hadoop` command, and a path is in S3. */
-export function assertRouteServesS3(via: Via | null, { inputs, output, files = {} }: Paths): void {
+export function assertRouteServesS3(via: Via | null, { inputs, output, settings }: Paths): void {
   const lists = inputs.map((each) =>
     typeof each === 'object' && 'source' in each ? each.source : each,
   );
   const usesS3 =
-    [output, ...Object.values(files)].some(isS3) ||
+    [output, ...Object.values(settings.files)].some(isS3) ||
     lists.some((list) => typeof list === 'string' && /(^|[,=])s3:\/\//.test(list));
   if (via !== 'cli' || !usesS3) return;
   const message =

@@ -19,7 +19,14 @@ import {
   type Counters,
   type ProgramKind,
 } from '@lisping/core';
-import { programOf, resolveInputs, runPasses, type Engine, type PassPlan } from '@lisping/driver';
+import {
+  programOf,
+  resolveInputs,
+  resolveSettings,
+  runPasses,
+  type Engine,
+  type PassPlan,
+} from '@lisping/driver';
 import { DEFAULT_NAMING, directoryStaging, FileSystems, localFile } from '@lisping/io';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ClientPasses } from './client-passes.ts';
@@ -86,6 +93,8 @@ interface Submission extends Partial<Pick<OpenRequest, 'resume' | 'isShared' | '
   readonly afterTasks?: (step: number, succeed: () => void) => unknown;
 }
 
+const onDay = (day: string) => resolveSettings({ parameters: { day } });
+
 async function submit(submission: Submission = {}) {
   const { localBytes, splitBytes = null, stop = new AbortController().signal } = submission;
   // Only the passes of a dataset run on the client.
@@ -97,11 +106,11 @@ async function submit(submission: Submission = {}) {
   );
   const inputs = await resolveInputs(
     program,
-    { command: 'submit', inputs: [join(root, 'in')] },
+    { command: 'submit', settings: resolveSettings(), inputs: [join(root, 'in')] },
     files,
   );
   const notes: string[] = [];
-  const described = { program: 'a', flags: {}, parameters: { day: '1' }, variables: {}, inputs };
+  const described = { program: 'a', flags: {}, settings: onDay('1'), inputs };
   const request: OpenRequest = {
     files,
     createWorkspace: async (_near, name) => join(root, name),
@@ -157,11 +166,8 @@ async function submit(submission: Submission = {}) {
     program,
     {
       inputs,
-      reduces: undefined,
-      splitBytes,
-      parameters: {},
+      settings: resolveSettings({ splitBytes }),
       environment,
-      strict: false,
       warnings: [],
     },
     engine,
@@ -221,8 +227,11 @@ describe('resume', () => {
 
   test.each<[string, Submission]>([
     ['the program has changed', { run: { program: 'b' } }],
-    ['--param day has changed', { run: { parameters: { day: '2' } } }],
-    ['--param day is missing, --env A is new', { run: { parameters: {}, variables: { A: '' } } }],
+    ['--param day has changed', { run: { settings: onDay('2') } }],
+    [
+      '--param day is missing, --env A is new',
+      { run: { settings: resolveSettings({ env: { A: '' } }) } },
+    ],
     ['the tasks of "round" differ', { splitBytes: 5 }],
   ])('refuses if %s, and keeps the run', async (message, changed) => {
     await failAt(3);
@@ -278,13 +287,13 @@ describe('a fresh run into the same output', () => {
   });
 
   test('may add other partitions to a table, and each run resumes its own passes', async () => {
-    const otherDay = { isShared: true, run: { parameters: { day: '2' } } };
+    const otherDay = { isShared: true, run: { settings: onDay('2') } };
     await failAt(3, { isShared: true });
     await expect(submit({ isShared: true })).rejects.toThrow('has not finished');
     const { notes, started } = await submit(otherDay);
     expect(started).toEqual(STEPS);
     expect(notes.join()).toMatch(/--resume.*lisping hdfs rm/s);
-    const thirdDay = { isShared: true, run: { parameters: { day: '3' } } };
+    const thirdDay = { isShared: true, run: { settings: onDay('3') } };
     await expect(submit({ ...thirdDay, resume: true })).rejects.toMatchObject({
       hint: expect.stringContaining('remove `--resume`') as unknown,
     });

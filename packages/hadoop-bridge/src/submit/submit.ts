@@ -7,7 +7,6 @@ import { dataBytesOf } from '@lisping/bundle/compile-export';
 import {
   createWarning,
   isLispingError,
-  isOptimized,
   lacksDescription,
   LispingError,
   splitPathList,
@@ -140,7 +139,7 @@ type SubmissionState = 'pending' | 'running' | 'succeeded' | 'ended';
  * diagnostics, or with LISPING_E_HADOOP_JOB.
  *
  * @example
- * const { parts } = await submit({ passes, connect, reduces: 4, bundle, inputs: ['/in'], output: '/out', ... }).result;
+ * const { parts } = await submit({ outline, connect, settings, bundle, inputs: ['/in'], output: '/out', ... }).result;
  */
 export function submit(options: SubmitOptions): Submission {
   const submitter = new Submitter(options);
@@ -319,9 +318,9 @@ class Submitter {
     inputs: ResolvedInputs,
   ): Promise<Finished> {
     const { route, launcher, hdfs, fileSystems, program } = context;
-    const { reduces, splitBytes, parameters, compress, strict = false, onEvent } = this.#options;
+    const { settings, compress, onEvent } = this.#options;
     const { environment: variables = process.env } = this.#options;
-    const environment = jobEnvironment(this.#options.env, variables);
+    const environment = jobEnvironment(settings.env, variables);
     const node = this.#options.shipNode
       ? await shipNode(hdfs, route.user, this.#stop.signal)
       : null;
@@ -329,12 +328,8 @@ class Submitter {
     const onProgress = (progress: RunProgress): void => onEvent({ kind: 'progress', progress });
     const request = {
       inputs,
-      reduces,
-      parts: this.#options.parts,
-      splitBytes,
-      parameters,
+      settings,
       environment,
-      strict,
       warnings: this.#warnings,
       onWarning: ({ message, hint }: Warning) => this.#onNote(`${message}. ${hint}`),
       onProgress,
@@ -368,28 +363,23 @@ class Submitter {
   async #setUpOutput(
     context: Context,
     opened: OpenOutput,
-    { inputs, reduces, parts, splitBytes, parameters, environment }: RunRequest,
+    { inputs, settings }: RunRequest,
     memory: TaskMemory,
   ): Promise<JobOutput> {
     const { route, fileSystems, program, output, bucket } = context;
     const { bundle, compress, resume = false, resumeCommand } = this.#options;
     const isShared = keepsPartitions(overwriteRulesOf(this.#options).mode);
     const flags = {
-      '--reduces': reduces,
-      '--parts': parts,
-      '--split-bytes': splitBytes,
       '--compress': compress,
-      '--no-optimize': !isOptimized(program),
       '--overwrite-partitions': isShared && String(this.#options.overwritePartitions),
     };
-    const variables = environment.passed;
     const request = {
       files: fileSystems,
       createWorkspace: context.createWorkspace,
       output: bucket === null ? CLUSTER + output : this.#options.output,
       near: opened.runsNear,
       isShared,
-      identity: identityOf({ program: bundle.hash, flags, parameters, variables, inputs }),
+      identity: identityOf({ program: bundle.hash, settings, flags, inputs }),
       taskMemoryBytes: dataBytesOfTask(memory),
       resume,
       resumeCommand,
@@ -408,7 +398,7 @@ class Submitter {
 
   #createEngine(context: Context, { output, inputs, memory, node }: EngineSetup): SubmissionEngine {
     const { route, launcher, hdfs, fileSystems, home, program } = context;
-    const { compress, onEvent, environment = process.env, recursive = false } = this.#options;
+    const { compress, onEvent, environment = process.env } = this.#options;
     this.#engine = new HadoopEngine({
       ...this.#options,
       program,
@@ -416,7 +406,6 @@ class Submitter {
       hdfs,
       fileSystems,
       patterns: patternsOf(inputs, home),
-      recursive,
       s3Output: output.s3Output,
       marksSuccess: output.isInPlace,
       work: output.work,

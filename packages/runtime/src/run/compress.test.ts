@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { job } from '@lisping/core';
+import { withSettings } from '@lisping/driver';
 import { afterAll, expect, it } from 'vitest';
 import { run } from '../run/run.ts';
 
@@ -19,9 +20,9 @@ const count = job({
 });
 
 it('writes a gzip file for every part, even an empty one, and describes the stored files', async () => {
-  await run(count, { input, output, compress: 'gzip' });
+  await run(count, withSettings({ input, output, compress: 'gzip' }));
   const options = { input, output, reduces: 5, overwrite: true };
-  const { parts } = await run(count, { ...options, compress: 'gzip' });
+  const { parts } = await run(count, withSettings({ ...options, compress: 'gzip' }));
   const names = [0, 1, 2, 3, 4].map((n) => `part-0000${n}.gz`);
   expect(readdirSync(output).sort()).toEqual(['_SUCCESS', ...names]);
   const files = names.map((name) => readFileSync(join(output, name)));

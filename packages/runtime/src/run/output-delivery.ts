@@ -26,13 +26,13 @@ import {
 } from '@lisping/io';
 import { readResults } from '../task/result-capture.ts';
 import { resultsOf } from './context.ts';
-import type { RunOptions } from './run-options.ts';
+import type { ResolvedRunOptions } from './run-options.ts';
 import { STANDARD_STREAM } from './stdin.ts';
 
 const MIB = 1024 * 1024;
 
 interface DeliveryContext {
-  readonly options: RunOptions;
+  readonly options: ResolvedRunOptions;
   readonly files: FileSystems;
   readonly watch: CallerWatch;
   readonly onNotice: (message: string) => void;

@@ -1,12 +1,11 @@
 // Warns about the settings that local tasks inherit from the calling process and cannot change.
 import { hasStandardLocale, jobEnvironment } from '@lisping/bundle/environment';
 import { createWarning, type Warning } from '@lisping/core';
-import type { RunOptions } from './run-options.ts';
+import type { RunSettings } from '@lisping/driver';
 
 /** Compares the process's time zone and locale with those that a cluster would use. */
-export function processWarnings(job: unknown, options: RunOptions): Warning[] {
-  const { TZ } = jobEnvironment(options.env, {}).passed;
-  if (options.on !== undefined) return [];
+export function processWarnings(job: unknown, { env }: RunSettings): Warning[] {
+  const { TZ } = jobEnvironment(env, {}).passed;
   const warnings: Warning[] = [];
   const zone = otherTimeZone(TZ);
   if (zone !== null) {

@@ -1,16 +1,14 @@
 // The options of `run()`.
-import type { Input, RunProgress } from '@lisping/driver';
+import type { Input, RunProgress, SettingOptions, WithSettings } from '@lisping/driver';
 import type { OverwriteOptions } from '@lisping/io';
 
 /** The options of `run()`. */
-export interface RunOptions extends OverwriteOptions {
+export interface RunOptions extends SettingOptions, OverwriteOptions {
   /**
    * Paths, rows, or a file in memory. `-` reads stdin. For a program with named inputs, an object gives the
    * data of each, as in `{ orders: [{ id: 1 }], users: 'users.csv' }`. Omit it for a job with a `source`.
    */
   readonly input?: Input | undefined;
-  /** Reads the subdirectories of input directories, to any depth. [default: false] */
-  readonly recursive?: boolean | undefined;
   /**
    * The output directory, local, in HDFS or in S3. It must not exist, unless `overwrite` or `overwritePartitions` is set. `-` writes the output to
    * stdout. Omit it to iterate over the results instead.
@@ -18,25 +16,6 @@ export interface RunOptions extends OverwriteOptions {
   readonly output?: string | undefined;
   /** Writes the parts as `part-00000.gz` and so on. It requires an output directory. */
   readonly compress?: 'gzip' | undefined;
-  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB that a pass reads] */
-  readonly reduces?: number | undefined;
-  /** The number of parts of each output of a dataset. Other passes keep their size. [default: about one per 256 MiB of rows] */
-  readonly parts?: number | undefined;
-  /** The size of an input split in bytes. [default: the HDFS block size, or 128 MiB] */
-  readonly splitBytes?: number | undefined;
-  /** The values for `context.parameter()`. */
-  readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** Lets a dataset program skip unused columns and partitions, and choose broadcasts. [default: true] */
-  readonly optimize?: boolean | undefined;
-  /** The side files for `context.file()`: a local path or a URL for each name. */
-  readonly files?: Readonly<Record<string, string>> | undefined;
-  /**
-   * Environment variables for the tasks of a job file. On this machine, `TZ` must be the zone of
-   * the calling process. [default: `{ TZ: 'UTC' }`]
-   */
-  readonly env?: Readonly<Record<string, string>> | undefined;
-  /** Fails with `LISPING_E_STRICT`, and leaves no output, if a warning says that the output may be wrong. [default: false] */
-  readonly strict?: boolean | undefined;
   /** The number of threads for a job file. [default: the available cores] */
   readonly workers?: number | undefined;
   /** The limit for the buffers of all workers together, in MiB. [default: 512] */
@@ -68,3 +47,6 @@ export interface RunOptions extends OverwriteOptions {
   /** Receives what a job file prints. [default: stdout, or stderr if `output` is `-`] */
   readonly jobOutput?: NodeJS.WritableStream | undefined;
 }
+
+/** The options of `run()`, with their settings resolved. */
+export type ResolvedRunOptions = WithSettings<RunOptions>;

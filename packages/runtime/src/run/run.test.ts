@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { job, sum, type Emit } from '@lisping/core';
+import { withSettings } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import { afterAll, expect, test } from 'vitest';
 import { contentOf, treeOf } from '../../../io/test/support/contract.ts';
@@ -27,7 +28,7 @@ test('does not retry a map over a source, whose records it may have mutated', as
       emit(name, sum(counts));
     },
   });
-  await expect(run(emptying, { output })).rejects.toMatchObject({
+  await expect(run(emptying, withSettings({ output }))).rejects.toMatchObject({
     code: 'LISPING_E_JOB_THREW',
     record: { text: '["bob","4"]' },
   });
@@ -44,7 +45,7 @@ test('passes source records by identity', async () => {
       emit(node.id, ranks.get(node) ?? -1);
     },
   });
-  await run(ranked, { output });
+  await run(ranked, withSettings({ output }));
   expect(readFileSync(join(output, 'part-00000'), 'utf8')).toBe('a\t0\nb\t1\nc\t2\n');
 });
 
@@ -57,7 +58,7 @@ test('retries a map over a source if it reads context.attempt', async () => {
       emit(text, attempt);
     },
   });
-  await run(asking, { output });
+  await run(asking, withSettings({ output }));
   expect(readFileSync(join(output, 'part-00000'), 'utf8')).toBe('a\t2\n');
 });
 
@@ -66,7 +67,7 @@ test('downloads remote input for a job object, and commits remote output', async
   await memory.create('hdfs:///logs/a', contentOf('a\nb\n'));
   const host = { running: { lisping: '', 'lisping/job': '' }, connector: () => async () => memory };
   const copy = job({ map: (line, emit) => emit(line, 1) });
-  await run(copy, { input: 'hdfs:///logs', output: 'hdfs:///out' }, host);
+  await run(copy, withSettings({ input: 'hdfs:///logs', output: 'hdfs:///out' }), host);
   expect(await treeOf(memory, 'hdfs:///out')).toEqual({
     _SUCCESS: '',
     'part-00000': 'a\t1\nb\t1\n',

@@ -2,7 +2,6 @@
 // `doctor`. The worker is that of a local run, so the job sees its tasks' environment, and `submit` can
 // run small passes in it.
 import { compileJobModule, type JobModule, type RunningCopy } from '@lisping/bundle';
-import { jobEnvironment } from '@lisping/bundle/environment';
 import {
   createSourceLocator,
   makeJobDirectory,
@@ -10,18 +9,14 @@ import {
   type SourceLocator,
 } from '@lisping/bundle/load';
 import { assert, type ProgramOutline } from '@lisping/core';
-import type { Engine, Program } from '@lisping/driver';
+import type { Engine, Program, RunSettings } from '@lisping/driver';
 import { FileSystems, removeQuietly, type FileSystem } from '@lisping/io';
 import { clientEngine, type ClientEngineOptions } from '../run/client-engine.ts';
 import type { OnTaskEvent, WorkerRequest } from '../task/messages.ts';
 import { Pool, startThread, type TaskWorker } from './pool.ts';
 
 export interface PlannerOptions {
-  readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** [default: true] */
-  readonly optimize?: boolean | undefined;
-  /** The variables of `--env`. */
-  readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly settings: RunSettings;
   /** Receives what the job file prints. */
   readonly jobOutput: NodeJS.WritableStream;
 }
@@ -46,20 +41,15 @@ export class Planner {
 
   /** Call it once. Throws the errors of `compileJobModule` and `JobFactory.instantiate`. */
   load(path: string, running: RunningCopy, options: PlannerOptions): Promise<PlannedJob> {
-    const { parameters = {}, optimize, env, jobOutput } = options;
+    const { settings, jobOutput } = options;
     let connected: FileSystem | undefined;
     const files = new FileSystems(async () => {
       assert(connected !== undefined, 'only a connected program reads files');
       return connected;
     });
     return withJobDirectory(async (directory) => {
-      const environment = jobEnvironment(env, process.env);
       const compiling = compileJobModule(path, running, directory());
-      const worker = startThread(compiling, files, jobOutput, {
-        environment,
-        parameters,
-        optimize,
-      });
+      const worker = startThread(compiling, files, jobOutput, settings);
       this.#worker = worker;
       const queued = this.#queue(worker);
       const [module, outline] = await Promise.all([

@@ -8,9 +8,11 @@ import type { FileSystems } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createSharedRecord, describeSharedRecord } from '@lisping/bundle/current-record';
+import { jobEnvironment } from '@lisping/bundle/environment';
 import type { CompiledProgram } from '@lisping/core';
+import type { RunSettings } from '@lisping/driver';
 import { createRequestHandler } from './handle-request.ts';
-import type { JobSettings, ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
+import type { ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
 import { supervise } from './supervise.ts';
 
 /** Runs one request at a time. After a failure, only `stop` may be called. */
@@ -88,11 +90,12 @@ export function startThread(
   module: Promise<JobModule>,
   files: FileSystems,
   jobOutput: NodeJS.WritableStream,
-  settings: JobSettings,
+  settings: RunSettings,
 ): TaskWorker {
   const { port1: port, port2: workerPort } = new MessageChannel();
   const sharedRecord = createSharedRecord();
-  const data: WorkerData = { ...settings, requests: workerPort, sharedRecord };
+  const environment = jobEnvironment(settings.env, process.env);
+  const data: WorkerData = { settings, environment, requests: workerPort, sharedRecord };
   let listener: (event: WorkerEvent) => void = () => undefined;
   let task: string | null = null; // the one that is running
   const thread = supervise<WorkerEvent, null>(new URL('run-worker.js', import.meta.url), data, {

@@ -9,19 +9,15 @@ import { assert } from '@lisping/core';
 import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import { createRecordWriter, type SharedRecord } from '@lisping/bundle/current-record';
+import type { RunSettings } from '@lisping/driver';
 import { createRequestHandler } from './handle-request.ts';
 import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';
 import { workerMain } from './worker-main.ts';
 
-/** What determines the passes of a job file, apart from its code. */
-export interface JobSettings {
+export interface WorkerData {
+  readonly settings: RunSettings;
   readonly environment: JobEnvironment;
-  readonly parameters: Readonly<Record<string, string>>;
-  readonly optimize: boolean | undefined;
-}
-
-export interface WorkerData extends JobSettings {
   /** Carries `ToWorker` messages. Each is sent only after the response to the previous one. */
   readonly requests: MessagePort;
   readonly sharedRecord: SharedRecord;
@@ -44,11 +40,11 @@ async function receive({ requests }: WorkerData): Promise<ToWorker> {
 await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
   let next = await receive(data);
   assert(next.module !== undefined, 'the first request names the job');
-  const { environment, parameters } = data;
+  const { environment, settings } = data;
   const factory = loadProgram(next.module, {
-    parameters,
+    parameters: settings.parameters,
     host: { environment },
-    loadAnalyzer: (exported) => loadAnalyzer(exported, data),
+    loadAnalyzer: (exported) => loadAnalyzer(exported, settings),
   });
   const files = context.fileSystems;
   const host = new TaskHost(factory, files.open, createRecordWriter(data.sharedRecord));

@@ -1,5 +1,6 @@
 // Builds the `lisping replay` commands that Lisping prints.
 import { shellQuote } from '@lisping/core';
+import { changedSettings } from '@lisping/driver';
 import type { SimRequest } from '../messages.ts';
 import { programOf, replayOf } from '../subject.ts';
 
@@ -9,10 +10,11 @@ import { programOf, replayOf } from '../subject.ts';
  */
 export function replayCommand(
   id: string,
-  { subject, env }: Pick<SimRequest, 'subject' | 'env'>,
+  { subject, settings }: Pick<SimRequest, 'subject' | 'settings'>,
 ): string {
   const program = programOf(subject);
   const words = program.kind === 'built-in' ? [] : [pathArgument(program.path)];
+  const { env = {} } = changedSettings(settings);
   for (const [name, value] of Object.entries(replayOf(subject)?.env ?? env))
     words.push('--env', `${name}=${value}`);
   return ['lisping replay', id, ...words.map(shellQuote)].join(' ');

@@ -1,5 +1,6 @@
 // Records a finished simulation for its replay id, and compares a replay with its record.
 import { LispingError } from '@lisping/core';
+import { identifyingChanges } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from '../faults.ts';
 import { contentHash } from '../files/content-hash.ts';
@@ -32,17 +33,12 @@ export function recordOf(
         : loaded.inputs.map(inputRecord),
     ...(request.pass === undefined ? {} : { pass: request.pass }),
     replicas: request.replicas,
-    reduces: request.reduces,
-    ...(request.parts !== undefined && { parts: request.parts }),
-    splitBytes: request.splitBytes,
-    parameters: { ...request.parameters },
-    ...(request.optimize === false && { optimize: false }),
+    ...identifyingChanges(request.settings),
     ...(Object.keys(loaded.sideFiles).length > 0 && {
       files: Object.fromEntries(
         Object.entries(loaded.sideFiles).map(([name, { path, hash }]) => [name, { path, hash }]),
       ),
     }),
-    ...(Object.keys(request.env).length === 0 ? {} : { env: request.env }),
     memo: request.memo,
     sample: request.sample,
     ...(loaded.share < 1 && { share: loaded.share }),

@@ -23,11 +23,11 @@ export function regressionTest(
   const pass = only && plan.index;
   const hasOwnInput =
     request.inputs.length + (replayOf(request.subject)?.record.inputs.length ?? 0) > 0;
-  const reduces = only?.reduces ?? request.reduces ?? undefined;
+  const reduces = only?.reduces ?? request.settings.reduces;
   // A number that the job chose itself is left out, because changing it may be the fix.
   const isOwnReduces =
     program.kind === 'job' &&
-    reducesOf(loaded.program.passes, undefined)
+    reducesOf(loaded.program.passes, null)
       .filter((_, index) => index === (pass ?? index))
       .every((own) => own === reduces);
   const name = only?.job.name ?? loaded.program.facts.name;
@@ -41,15 +41,16 @@ export function regressionTest(
         source: input.limit !== undefined || staysInFile(input) ? input.path : input,
       }),
     ),
-    files: request.files ?? {},
-    env: request.env,
+    settings: {
+      ...loaded.settings,
+      // The test names each of its files.
+      recursive: false,
+      reduces: isOwnReduces ? null : reduces,
+      parts: only ? null : loaded.settings.parts,
+      splitBytes: only?.job.kind === 'dataset' ? only.splitBytes : loaded.settings.splitBytes,
+    },
     options: {
       pass: pass ?? request.pass,
-      parameters: request.parameters,
-      optimize: request.optimize === false ? false : undefined,
-      reduces: isOwnReduces ? undefined : reduces,
-      parts: only ? undefined : loaded.parts,
-      splitBytes: only?.job.kind === 'dataset' ? only.splitBytes : (loaded.splitBytes ?? undefined),
       replicas: request.replicas,
       faults: hasFaults ? faults : [],
       allowFatalFaults: (hasFaults && typeof last.faults === 'function') || undefined,

@@ -3,6 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } fro
 import { dirname, relative, resolve } from 'node:path';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { isUrl, LispingError, type InputBytes } from '@lisping/core';
+import { changedSettings, type RunSettings } from '@lisping/driver';
 import { withFileErrors } from '@lisping/io';
 
 /** A test of a job. Paths are relative to the current directory. */
@@ -12,8 +13,7 @@ export interface JobTest {
   readonly job: string | { readonly builtIn: 'word-count' };
   /** The name of a job's only input is ''. */
   readonly inputs: readonly { readonly name: string; readonly source: string | InputBytes }[];
-  readonly files: Readonly<Record<string, string>>;
-  readonly env: Readonly<Record<string, string>>;
+  readonly settings: RunSettings;
   /** The other options of the matcher. Undefined values and empty objects are left out. */
   readonly options: Readonly<Record<string, unknown>>;
 }
@@ -48,7 +48,7 @@ export function writeTest(file: string, test: JobTest): void {
 const TEST_TIMEOUT_MS = 300_000;
 
 function sourceOf(file: string, test: JobTest): string {
-  const { title, matcher, job, inputs, files, env } = test;
+  const { title, matcher, job, inputs, settings } = test;
   const at = (path: string): Code | string =>
     isUrl(path) ? path : new Code(`path(${quoted(relativeTo(file, path))})`);
   const filesOf = (name: string): unknown => {
@@ -62,8 +62,10 @@ function sourceOf(file: string, test: JobTest): string {
     input: hasNames
       ? Object.fromEntries(inputs.map(({ name }) => [name, filesOf(name)]))
       : filesOf(''),
-    files: Object.fromEntries(Object.entries(files).map(([name, path]) => [name, at(path)])),
-    env,
+    ...changedSettings(settings),
+    files: Object.fromEntries(
+      Object.entries(settings.files).map(([name, path]) => [name, at(path)]),
+    ),
     ...test.options,
   }).filter(([, value]) => value !== undefined && literal(value) !== '{}');
   const subject = literal(typeof job === 'string' ? at(job) : job);
@@ -76,7 +78,7 @@ ${hasPaths ? "import { join } from 'node:path';\n" : ''}import { expect, test, v
 import 'lisping/vitest';
 ${hasPaths ? `\nconst path = (${parameter}) => join(import.meta.dirname, name);\n` : ''}
 test(${quoted(title)}, { timeout: ${TEST_TIMEOUT_MS} }, async () => {
-  vi.stubEnv('TZ', ${quoted(jobEnvironment(env, {}).passed.TZ)});
+  vi.stubEnv('TZ', ${quoted(jobEnvironment(settings.env, {}).passed.TZ)});
   ${call}
 });
 `;

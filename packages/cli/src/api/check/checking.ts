@@ -12,6 +12,7 @@ import {
   type PropertyResult,
 } from '@lisping/check';
 import { rejectWarnings } from '@lisping/core';
+import { withSettings, type WithSettings } from '@lisping/driver';
 import { processWarnings } from '@lisping/runtime';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
@@ -25,35 +26,30 @@ const TYPES_SHARE = 1 / 2;
 
 export async function checkJob(
   given: Program | string | URL,
-  options: CheckOptions,
+  unresolved: CheckOptions,
 ): Promise<CheckResult> {
   const startedAt = Date.now();
   const job = toJobPath(given);
-  validateCheck(job, options);
+  validateCheck(job, unresolved);
+  const options = withSettings(unresolved);
   const { seed = randomSeed(), timeLimit = TIME_LIMIT_DEFAULT } = options;
   const types = await typesOf(job, { ...options, timeLimit });
   if (types?.status === 'failed' && typeof job === 'string') return typesFailure(job, seed, types);
   const ofTypes = types === null ? [] : [types];
-  const { recursive, reduces, parameters, optimize, files, env, sample } = options;
   const settings = {
-    recursive,
-    reduces,
-    parameters,
-    optimize,
-    files,
-    env,
-    sample,
+    run: options.settings,
+    sample: options.sample,
     seed,
     startedAt,
     inputs: testInputsOf(options.input),
     limit: { seconds: timeLimit },
-    warnings: [...processWarnings(job, { env }), ...propertyWarnings(ofTypes)],
+    warnings: [...processWarnings(job, options.settings), ...propertyWarnings(ofTypes)],
   };
   const isInThread = typeof job !== 'string';
   const result = await withFileSystems(options, (fileSystems) =>
     untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
       isInThread
-        ? compileInThread(job, options).then((compiled) =>
+        ? compileInThread(job, options.settings).then((compiled) =>
             checkProgram(compiled, settings, { progress, fileSystems }),
           )
         : checkInWorker(
@@ -66,14 +62,14 @@ export async function checkJob(
           ),
     ),
   );
-  if (options.strict && result.verdict === 'passed') rejectWarnings(result.warnings);
+  if (options.settings.strict && result.verdict === 'passed') rejectWarnings(result.warnings);
   return { ...result, properties: [...ofTypes, ...result.properties] };
 }
 
 /** Returns null if there is no TypeScript file to check. */
 async function typesOf(
   job: Program | string,
-  options: CheckOptions & { readonly timeLimit: number },
+  options: WithSettings<CheckOptions> & { readonly timeLimit: number },
 ): Promise<PropertyResult | null> {
   const { types = true, sample, timeLimit, signal } = options;
   if (!types || typeof job !== 'string') return null;

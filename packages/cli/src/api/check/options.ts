@@ -1,9 +1,11 @@
 // The options of `check()`.
 import type { CheckProgress } from '@lisping/check';
+import type { SettingOptions } from '@lisping/driver';
 import type { TestOptions } from '../test-options.ts';
 
 /** The options of `check()`. They have the defaults of `lisping check`. */
-export interface CheckOptions extends TestOptions<CheckProgress> {
+export interface CheckOptions
+  extends Omit<SettingOptions, 'parts' | 'splitBytes'>, TestOptions<CheckProgress> {
   /** The seconds that the check may take. To stay within them, it reads less of the input. [default: 30] */
   readonly timeLimit?: number | undefined;
   /** Runs the compiler on a TypeScript job file first. [default: true] */

@@ -1,6 +1,6 @@
 // The options and the result of `simulate()`.
 import type { ErrorReport } from '@lisping/core';
-import type { PassSummary } from '@lisping/driver';
+import type { PassSummary, SettingOptions } from '@lisping/driver';
 import type { Fault, Knobs } from '@lisping/sim';
 import type { SimReply } from '@lisping/testing';
 import type { TestOptions } from '../test-options.ts';
@@ -12,7 +12,7 @@ export interface BuiltInJob {
 }
 
 /** The options of `simulate()`. They have the defaults of `lisping sim`. */
-export interface SimulateOptions extends TestOptions<SimulateProgress> {
+export interface SimulateOptions extends SettingOptions, TestOptions<SimulateProgress> {
   /** The number of replicas (worker nodes). [default: 50] */
   readonly replicas?: number | undefined;
   /** The probability, from 0 to 1, that a replica crashes during the job. [default: 0] */
@@ -28,10 +28,6 @@ export interface SimulateOptions extends TestOptions<SimulateProgress> {
   readonly knobs?: Knobs | undefined;
   /** The number of schedules. Each runs the whole program with different faults. [default: 1] */
   readonly schedules?: number | undefined;
-  /** The size of an input split in bytes. [default: 128 MiB, or for a dataset enough splits for the replicas] */
-  readonly splitBytes?: number | undefined;
-  /** The number of parts of each output of a dataset. Other passes keep their size. [default: about one per 64 MiB of rows up to 16, or one per 256 MiB if that is more] */
-  readonly parts?: number | undefined;
   /** Runs only the job with this index in a pipeline, with `input` as its input, and tests no properties. [default: all] */
   readonly pass?: number | undefined;
   /** The maximum number of threads for a job file. [default: the available cores] */

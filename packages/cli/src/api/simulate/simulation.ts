@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { sha256Of } from '@lisping/bundle';
 import { compileInThread } from '@lisping/bundle/load-analyzer';
 import type { CompiledProgram, Warning } from '@lisping/core';
-import { commitOutputs } from '@lisping/driver';
+import { commitOutputs, withSettings, type WithSettings } from '@lisping/driver';
 import {
   committing,
   discardTemporary,
@@ -31,7 +31,7 @@ import { simError, simResult } from './result.ts';
 /** The options of `simulate()`, and those that only the commands have. */
 export interface SubjectOptions
   extends
-    Omit<SimulateOptions, 'onProgress'>,
+    WithSettings<Omit<SimulateOptions, 'onProgress'>>,
     Partial<Pick<SimRequest, 'trace' | 'withRecording'>> {
   /** The directory to write the output to. */
   readonly output?: string | undefined;
@@ -55,6 +55,7 @@ export async function simulateJob(
   const began = performance.now();
   const job = isBuiltIn(given) ? given.builtIn : toJobPath(given);
   validateSimulate(job, options);
+  const resolved = withSettings(options);
   const { onProgress: report, schedules = 1 } = options;
   const onProgress = (event: SimProgress): void => {
     if (event.kind === 'shrinking') return report?.({ phase: 'shrinking', fraction: event.share });
@@ -64,8 +65,8 @@ export async function simulateJob(
   let subject: SimSubject | JobObjects;
   if (isBuiltIn(given)) subject = { kind: 'built-in' };
   else if (typeof job === 'string') subject = { kind: 'job', path: job };
-  else subject = { kind: 'objects', compiled: await compileInThread(job, options) };
-  const reply = await simulateSubject(subject, { ...options, onProgress });
+  else subject = { kind: 'objects', compiled: await compileInThread(job, resolved.settings) };
+  const reply = await simulateSubject(subject, { ...resolved, onProgress });
   const wallMilliseconds = Math.round(performance.now() - began);
   return { result: simResult(reply, simError(reply), wallMilliseconds), reply };
 }
@@ -83,9 +84,7 @@ export async function simulateSubject(
 ): Promise<SimReply & { readonly parts?: readonly Part[] }> {
   const { output, jobOutput = process.stdout } = options;
   const isInThread = subject.kind === 'objects';
-  const warnings = processWarnings(isInThread ? subject.compiled : 'job file', {
-    env: options.env,
-  });
+  const warnings = processWarnings(isInThread ? subject.compiled : 'job file', options.settings);
   // The replay id of job objects names a placeholder for their file.
   const request = requestOf(
     isInThread ? { kind: 'job', path: 'job.ts' } : subject,
@@ -146,19 +145,11 @@ function requestOf(
     subject,
     inputs: testInputsOf(options.input),
     pass: options.pass,
-    recursive: options.recursive ?? false,
+    settings: options.settings,
     replicas: options.replicas ?? 50,
     failRate: options.failRate ?? 0,
     faults: faultsOf(options),
     knobs: options.knobs,
-    reduces: options.reduces ?? null,
-    parts: options.parts,
-    splitBytes: options.splitBytes ?? null,
-    parameters: options.parameters ?? {},
-    optimize: options.optimize,
-    files: options.files ?? {},
-    env: options.env ?? {},
-    strict: options.strict ?? false,
     seed: options.seed ?? randomSeed(),
     schedules: options.schedules ?? 1,
     workers: options.workers ?? availableParallelism(),

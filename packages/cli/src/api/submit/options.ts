@@ -1,7 +1,6 @@
 // The options of `submit()`.
-import type { RunProgress } from '@lisping/driver';
+import type { RunProgress, SettingOptions } from '@lisping/driver';
 import type { OverwriteOptions } from '@lisping/io';
-import type { RunOptions } from '@lisping/runtime';
 
 /** The options of `submit()` that select a Hadoop cluster and the way to submit to it. */
 export interface ClusterOptions {
@@ -26,21 +25,7 @@ export interface ClusterOptions {
 }
 
 /** The options of `submit()`. Relative HDFS paths start at the user's home directory. */
-export interface SubmitOptions
-  extends
-    ClusterOptions,
-    OverwriteOptions,
-    Pick<
-      RunOptions,
-      | 'recursive'
-      | 'reduces'
-      | 'parts'
-      | 'splitBytes'
-      | 'parameters'
-      | 'files'
-      | 'strict'
-      | 'optimize'
-    > {
+export interface SubmitOptions extends SettingOptions, ClusterOptions, OverwriteOptions {
   /**
    * Files, directories, globs or comma-separated lists in HDFS or S3. Omit it for a job with a `source`. For a
    * program with named inputs, an object gives the paths of each.
@@ -63,8 +48,6 @@ export interface SubmitOptions
   readonly resume?: boolean | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
-  /** Environment variables for the tasks. [default: `{ TZ: 'UTC' }`] */
-  readonly env?: Readonly<Record<string, string>> | undefined;
   /** Kills the application and removes its files. Complete output stays, and so do finished passes, for `resume`. */
   readonly signal?: AbortSignal | undefined;
   /** Called each time Hadoop is polled. The job may end before a phase is seen to finish. */

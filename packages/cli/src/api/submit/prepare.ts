@@ -3,7 +3,7 @@
 import type { PortableBundle } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/bundle/environment';
 import { describePass, LispingError, type Warning } from '@lisping/core';
-import { reducesOf } from '@lisping/driver';
+import { reducesOf, type RunSettings, type WithSettings } from '@lisping/driver';
 import { bundleForHadoop, type LocalPasses, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
 import {
@@ -59,14 +59,14 @@ interface PreparedJob extends PlannedJob {
 export async function prepareJob(
   planner: Planner,
   path: string,
-  options: PlannerOptions & Pick<SubmitOptions, 'reduces'>,
+  options: PlannerOptions,
 ): Promise<PreparedJob> {
   const planned = await planner.load(path, RUNNING_COPY, options);
   const {
     file,
     outline: { passes },
   } = planned;
-  reducesOf(passes, options.reduces); // throws if the flag does not fit the job
+  reducesOf(passes, options.settings.reduces); // throws if the flag does not fit the job
   const withFinal = passes.find(({ hasFinal }) => hasFinal);
   if (withFinal !== undefined) {
     throw usageError(
@@ -76,12 +76,12 @@ export async function prepareJob(
   }
   // The running copy is bundled with the command line. Hadoop's tasks need the separate modules.
   const bundle = await bundleForHadoop({ file, jobApi: import.meta.resolve('lisping/job') });
-  const warnings = [...bundle.warnings, ...timeZoneWarnings(options.env)];
+  const warnings = [...bundle.warnings, ...timeZoneWarnings(options.settings)];
   return { ...planned, bundle: { ...bundle, warnings } };
 }
 
 /** The commands set their process's time zone, but `submit()` must not change that of its caller. */
-function timeZoneWarnings(env: PlannerOptions['env']): Warning[] {
+function timeZoneWarnings({ env }: RunSettings): Warning[] {
   const { TZ } = jobEnvironment(env, {}).passed;
   const zone = otherTimeZone(TZ);
   if (zone === null) return [];
@@ -92,9 +92,11 @@ function timeZoneWarnings(env: PlannerOptions['env']): Warning[] {
 /** Returns how small passes run on this machine, unless its time zone could change their output. */
 export function localPasses(
   { localEngine }: PlannedJob,
-  { localBytes = LOCAL_BYTES_DEFAULT, env }: Pick<SubmitOptions, 'localBytes' | 'env'>,
+  { localBytes = LOCAL_BYTES_DEFAULT, settings }: WithSettings<SubmitOptions>,
 ): LocalPasses | undefined {
-  return timeZoneWarnings(env).length > 0 ? undefined : { bytes: localBytes, engine: localEngine };
+  return timeZoneWarnings(settings).length > 0
+    ? undefined
+    : { bytes: localBytes, engine: localEngine };
 }
 
 type Callbacks = Pick<SubmitOptions, 'onProgress' | 'onNotice'>;

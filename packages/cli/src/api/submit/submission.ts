@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describePass, isLispingError, LispingError, type PassRef } from '@lisping/core';
-import { CallerWatch, type InputArgument } from '@lisping/driver';
+import { CallerWatch, withSettings, type InputArgument, type WithSettings } from '@lisping/driver';
 import { submit, type Submission, type SubmitResult } from '@lisping/hadoop-bridge';
 import { isS3 } from '@lisping/io';
 import { Planner } from '@lisping/runtime';
@@ -25,7 +25,7 @@ export class JobSubmission {
   /** The command line that resumes this submission, if it has one. */
   resumeCommand: string | undefined;
   readonly #job: string;
-  readonly #options: SubmitOptions;
+  readonly #options: WithSettings<SubmitOptions>;
   readonly #environment: NodeJS.ProcessEnv;
   readonly #planner = new Planner();
   #submission: Submission | null = null;
@@ -35,7 +35,7 @@ export class JobSubmission {
   constructor(job: string, options: SubmitOptions, environment: NodeJS.ProcessEnv = process.env) {
     validateSubmit(job, options);
     this.#job = job;
-    this.#options = options;
+    this.#options = withSettings(options);
     this.#environment = environment;
   }
 
@@ -80,21 +80,14 @@ export class JobSubmission {
       local: localPasses(prepared, options),
       resume: options.resume,
       resumeCommand: this.resumeCommand,
-      reduces: options.reduces,
-      parts: options.parts,
+      settings: options.settings,
       bundle,
       inputs: pathArguments(options.input),
-      recursive: options.recursive ?? false,
       output: options.output,
       overwrite: options.overwrite,
       overwritePartitions: options.overwritePartitions,
       overwriteSchema: options.overwriteSchema,
       compress: options.compress,
-      splitBytes: options.splitBytes ?? null,
-      parameters: options.parameters ?? {},
-      files: options.files ?? {},
-      env: options.env ?? {},
-      strict: options.strict ?? false,
       fetch: options.fetch ?? null,
       onEvent: (event) => {
         if (event.kind === 'pass') this.#clientPass = event.ranOn === 'client' ? event.pass : null;

@@ -4,7 +4,7 @@ import type { CheckResult, PropertyResult } from '@lisping/check';
 import { isLispingError, splitPathList, type InputBytes } from '@lisping/core';
 import type { JobTest } from '@lisping/testing';
 import { check, type CheckOptions } from '../../api/check/check.ts';
-import type { InMemoryFile } from '@lisping/driver';
+import { resolveSettings, type InMemoryFile } from '@lisping/driver';
 import { testInputsOf } from '../../api/test-options.ts';
 
 /** The test embeds the counterexample if that fails by itself, and otherwise reads the same input. */
@@ -13,7 +13,8 @@ export async function checkTest(
   result: CheckResult,
   options: CheckOptions & { readonly input: readonly string[] },
 ): Promise<JobTest> {
-  const { input, recursive, reduces, parameters, files = {}, env = {}, strict, seed } = options;
+  const { input, seed } = options;
+  const settings = resolveSettings(options);
   const failed = result.properties.find(({ status }) => status === 'failed');
   const embedded = failed === undefined ? null : await failingFiles(job, failed, options);
   // A test makes each path relative to its own location, so it cannot hold a comma-separated list.
@@ -30,18 +31,13 @@ export async function checkTest(
     matcher: 'toPassCheck',
     job,
     inputs: inMemory ?? paths,
-    files,
-    env,
+    // A few records can cause warnings that the whole input does not.
+    settings: embedded === null ? settings : { ...settings, recursive: false, strict: false },
     options: {
-      recursive: (recursive && embedded === null) || undefined,
       nameNode: options.nameNode,
-      reduces,
-      parameters,
       sample: options.sample,
       timeLimit: options.timeLimit,
       types: options.types === false ? false : undefined,
-      // A few records can cause warnings that the whole input does not.
-      strict: (strict && embedded === null) || undefined,
       seed,
     },
   };

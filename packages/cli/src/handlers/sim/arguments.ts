@@ -1,6 +1,12 @@
 // Converts the command lines of `lisping sim` and `lisping replay` to the options of a simulation.
 import { LispingError, shellQuote } from '@lisping/core';
 import {
+  resolveSettings,
+  settingsAsFlags,
+  type RunSettings,
+  type SettingFlag,
+} from '@lisping/driver';
+import {
   assertTestFileIsNew,
   decodeReplayId,
   pathArgument,
@@ -9,8 +15,9 @@ import {
 } from '@lisping/testing';
 import type { SubjectOptions } from '../../api/simulate/simulation.ts';
 import { randomSeed } from '../../api/test-options.ts';
+import { checkFlags } from '../../flags/check.ts';
+import { toSettingOptions } from '../../flags/settings.ts';
 import type { ReplayFlags, SimFlags } from '../../flags/sim.ts';
-import { toTaskOptions } from '../../flags/common.ts';
 import { usageError } from '../../usage-error.ts';
 import type { Invocation } from '../../render/sim/invocation.ts';
 import { validateTraceFiles } from '../../report/trace-files.ts';
@@ -29,24 +36,25 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   }
   const { faults = 'none', schedules, seed = randomSeed() } = flags;
   const subject = programAt(job);
-  const taskOptions = toTaskOptions(flags);
+  const settings = resolveSettings(toSettingOptions(flags));
   const { trace, report } = validateTraceFiles(flags);
-  const rerunCommand = simCommandLine(job, { ...flags, seed });
-  const checkCommand = commandLine('check', job, { ...flags, seed }, ['--no-types']);
-  const { env } = taskOptions;
+  const rerunCommand = simCommandLine(job, { ...flags, seed }, settings);
+  const checkCommand = checkCommandLine(job, { ...flags, seed }, settings);
   return {
-    invocation: { subject, env, schedules, allChecks: flags.checks, rerunCommand, checkCommand },
+    invocation: {
+      subject,
+      settings,
+      schedules,
+      allChecks: flags.checks,
+      rerunCommand,
+      checkCommand,
+    },
     options: {
       input: flags.input,
-      recursive: flags.recursive,
+      settings,
       replicas: flags.replicas,
       failRate: flags['fail-rate'],
       ...(faults !== 'none' && (faults === 'swarm' ? { faults } : { faultsFile: faults })),
-      reduces: flags.reduces,
-      parts: flags.parts,
-      splitBytes: flags['split-bytes'],
-      ...taskOptions,
-      strict: flags.strict,
       seed,
       schedules,
       workers: flags.workers,
@@ -84,30 +92,29 @@ export function replayCall(
   }
   const { anyway, 'as-test': asTest } = flags;
   if (asTest !== undefined) assertTestFileIsNew(asTest);
-  const { env, files } = toTaskOptions(flags);
+  const { env = {}, files = {}, recursive } = toSettingOptions(flags);
   const program = programAt(file);
   const subject: SimSubject = { kind: 'replay', program, record, anyway, env, files, asTest };
   const { trace, report } = validateTraceFiles(flags);
   const rerunCommand = replayCommandLine(id, file, flags);
-  const { generator, replicas, parameters, optimize, seed, memo, sample, pass } = record;
+  const { generator, replicas, seed, memo, sample, pass } = record;
   const recordedFiles = Object.entries(record.files ?? {}).map(
     ([name, { path }]) => [name, path] as const,
   );
+  const settings = resolveSettings({
+    ...record,
+    recursive: recursive ?? false,
+    files: { ...Object.fromEntries(recordedFiles), ...files },
+    env: { ...record.env, ...env },
+  });
   return {
-    invocation: { subject, env, schedules: 1, allChecks: flags.checks, rerunCommand },
+    invocation: { subject, settings, schedules: 1, allChecks: flags.checks, rerunCommand },
     options: {
       input: flags.input,
       nameNode: flags.namenode,
-      recursive: flags.recursive,
+      settings,
       replicas,
       failRate: generator.kind === 'fail-rate' ? generator.rate : 0,
-      reduces: record.reduces ?? undefined,
-      parts: record.parts,
-      splitBytes: record.splitBytes ?? undefined,
-      parameters,
-      optimize,
-      files: { ...Object.fromEntries(recordedFiles), ...files },
-      env: { ...record.env, ...env },
       seed,
       memo,
       sample,
@@ -133,26 +140,37 @@ function replayCommandLine(
   const words = ['lisping', 'replay', id];
   if (file !== undefined) words.push(pathArgument(file));
   for (const input of flags.input ?? []) words.push('--input', input);
-  if (flags.recursive) words.push('--recursive');
-  for (const flag of ['file', 'env'] as const)
-    for (const { name, value } of flags[flag] ?? []) words.push(`--${flag}`, `${name}=${value}`);
+  words.push(...settingsAsFlags(resolveSettings(toSettingOptions(flags))).flatMap(settingWords));
   if (flags.namenode !== undefined) words.push('--namenode', flags.namenode);
   if (flags.anyway) words.push('--anyway');
   return words.map(shellQuote).join(' ');
 }
 
 /** Returns the `lisping sim` command line with the flags that determine the verdict. */
-function simCommandLine(job: string | undefined, flags: Omit<SimFlags, 'json'>): string {
-  const { replicas, parts, faults, schedules } = flags;
+function simCommandLine(
+  job: string | undefined,
+  flags: Omit<SimFlags, 'json'>,
+  settings: RunSettings,
+): string {
+  const { replicas, faults, schedules } = flags;
   return commandLine('sim', job, flags, [
     ...flagWords('replicas', replicas),
     ...flagWords('fail-rate', flags['fail-rate'] === 0 ? undefined : flags['fail-rate']),
-    ...flagWords('parts', parts),
-    ...flagWords('split-bytes', flags['split-bytes']),
     ...flagWords('faults', faults === 'none' ? undefined : faults),
     ...flagWords('schedules', schedules === 1 ? undefined : schedules),
     ...(['no-memo', 'check-determinism'] as const).flatMap((flag) => flagWords(flag, flags[flag])),
+    ...settingsAsFlags(settings).flatMap(settingWords),
   ]);
+}
+
+/** Returns the `lisping check` command line that repeats the tests of the job's properties. */
+function checkCommandLine(
+  job: string | undefined,
+  flags: Omit<SimFlags, 'json'>,
+  settings: RunSettings,
+): string {
+  const accepted = settingsAsFlags(settings).filter(({ flag }) => flag in checkFlags);
+  return commandLine('check', job, flags, ['--no-types', ...accepted.flatMap(settingWords)]);
 }
 
 /** Returns a command line with the flags that `sim` and `check` share, and the command's `own` words. */
@@ -165,14 +183,13 @@ function commandLine(
   const words = ['lisping', command];
   if (job !== undefined) words.push(pathArgument(job));
   for (const input of flags.input ?? []) words.push('--input', input);
-  for (const flag of ['recursive', 'namenode'] as const)
-    words.push(...flagWords(flag, flags[flag]));
-  words.push(...own, ...flagWords('reduces', flags.reduces));
-  for (const flag of ['param', 'file', 'env'] as const)
-    for (const { name, value } of flags[flag] ?? []) words.push(`--${flag}`, `${name}=${value}`);
-  for (const flag of ['strict', 'sample', 'no-optimize', 'seed'] as const)
-    words.push(...flagWords(flag, flags[flag]));
+  words.push(...flagWords('namenode', flags.namenode), ...own);
+  for (const flag of ['sample', 'seed'] as const) words.push(...flagWords(flag, flags[flag]));
   return words.map(shellQuote).join(' ');
+}
+
+function settingWords({ flag, name, value }: SettingFlag): string[] {
+  return flagWords(flag, name === undefined ? (value ?? true) : `${name}=${value}`);
 }
 
 function flagWords(flag: string, value: string | number | boolean | undefined): string[] {

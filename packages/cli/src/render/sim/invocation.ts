@@ -1,7 +1,7 @@
 // What the summary and the report show of a `lisping sim` or `lisping replay` command line.
 import type { SimRequest } from '@lisping/testing';
 
-export interface Invocation extends Pick<SimRequest, 'subject' | 'env' | 'schedules'> {
+export interface Invocation extends Pick<SimRequest, 'subject' | 'settings' | 'schedules'> {
   /** Whether the summary lists every check. */
   readonly allChecks: boolean;
   /** The command that repeats the whole run. */

@@ -1,3 +1,4 @@
+import { resolveSettings } from '@lisping/driver';
 import type { SimReply, SimSubject } from '@lisping/testing';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
@@ -65,7 +66,7 @@ function summarize(
 ): string {
   const invocation: Invocation = {
     subject: { kind: 'built-in' },
-    env: {},
+    settings: resolveSettings(),
     schedules: 1,
     allChecks: false,
     rerunCommand: 'lisping sim --seed s',

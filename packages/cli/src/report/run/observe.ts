@@ -15,7 +15,7 @@ import {
   type Report,
   type ReportedProblem,
 } from '@lisping/report';
-import type { RunObserver, RunOptions, RunResult } from '@lisping/runtime';
+import type { RunObserver, ResolvedRunOptions, RunResult } from '@lisping/runtime';
 import { createAtomicFile, discardTemporary } from '@lisping/io';
 import { describeRecord } from '../../render/diagnostics/error.ts';
 import { formatBytes, formatDuration } from '../../render/terminal/numbers.ts';
@@ -35,7 +35,7 @@ export type ReportStatus = Pick<RunResult, 'report' | 'reportError'>;
 interface Recording {
   /** Null for a job object. */
   readonly jobFile: string | null;
-  readonly options: RunOptions;
+  readonly options: ResolvedRunOptions;
   readonly began: Date;
   readonly passes: PassLog[];
   /** The size of each file of the program's input that a pass has read. */
@@ -53,7 +53,7 @@ interface Recording {
 export async function withReport<Result extends Finished>(
   path: string,
   { jobFile, options }: Pick<Recording, 'jobFile' | 'options'>,
-  start: (options: RunOptions, observer: RunObserver) => Promise<Result>,
+  start: (options: ResolvedRunOptions, observer: RunObserver) => Promise<Result>,
 ): Promise<Result> {
   validateReportTarget(path, options);
   const passes: PassLog[] = [];

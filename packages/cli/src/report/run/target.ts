@@ -4,12 +4,15 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { LispingError, splitPathList } from '@lisping/core';
 import { isPattern, withFileErrors } from '@lisping/io';
 import { inputsOf } from '@lisping/driver';
-import type { RunOptions } from '@lisping/runtime';
+import type { ResolvedRunOptions } from '@lisping/runtime';
 import { validateTraceFiles } from '../trace-files.ts';
 
 /** @throws LISPING_E_FILE if the report cannot be written, or would be among the job's files. */
-export function validateReportTarget(report: string, options: RunOptions): void {
-  const { output, recursive = false, files = {} } = options;
+export function validateReportTarget(report: string, options: ResolvedRunOptions): void {
+  const {
+    output,
+    settings: { recursive, files },
+  } = options;
   const inputs = pathsOf(options.input).flatMap((list) => splitPathList(list));
   validateTraceFiles({ trace: undefined, report, input: [...inputs, ...Object.values(files)] });
   const refuse = (problem: string, hint: string): never => {
@@ -45,7 +48,7 @@ export function validateReportTarget(report: string, options: RunOptions): void 
   }
 }
 
-function pathsOf(input: RunOptions['input']): string[] {
+function pathsOf(input: ResolvedRunOptions['input']): string[] {
   return inputsOf(input)
     .map((each) => (typeof each === 'object' && 'source' in each ? each.source : each))
     .filter((source) => typeof source === 'string');

@@ -1,7 +1,7 @@
 // Describes everything that determines the output of a run, so that `--resume` can say what has changed.
 import { sha256Of } from '@lisping/bundle';
 import { formatCount } from '@lisping/core';
-import type { ResolvedInputs } from '@lisping/driver';
+import { identityOfSettings, type ResolvedInputs, type RunSettings } from '@lisping/driver';
 import type { FileRef } from '@lisping/io';
 
 const CHANGES_LISTED = 5;
@@ -13,10 +13,9 @@ export type RunIdentity = Readonly<Record<string, string>>;
 export interface RunDescription {
   /** The hash of the bundle, which includes the code of Lisping. */
   readonly program: string;
-  /** The values of the flags that affect the plans or the files, by flag. */
-  readonly flags: Readonly<Record<string, string | number | boolean | null | undefined>>;
-  readonly parameters: Readonly<Record<string, string>>;
-  readonly variables: Readonly<Record<string, string>>;
+  readonly settings: RunSettings;
+  /** The values of the other flags that affect the files, by flag. */
+  readonly flags: Readonly<Record<string, string | boolean | undefined>>;
   readonly inputs: Pick<ResolvedInputs, 'files' | 'sideFiles'>;
 }
 
@@ -26,12 +25,8 @@ export function digestOf(value: unknown): string {
 
 export function identityOf(run: RunDescription): RunIdentity {
   const identity: Record<string, string> = { 'the program': digestOf(run.program) };
-  const add = (prefix: string, values: object): void => {
-    for (const [name, value] of Object.entries(values)) identity[prefix + name] = digestOf(value);
-  };
-  add('', run.flags);
-  add('--param ', run.parameters);
-  add('--env ', run.variables);
+  for (const [name, value] of Object.entries({ ...identityOfSettings(run.settings), ...run.flags }))
+    identity[name] = digestOf(value);
   for (const [name, file] of Object.entries(run.inputs.sideFiles))
     identity[`--file ${name}`] = digestOfFile(file);
   for (const [name, files] of run.inputs.files) {

@@ -1,0 +1,66 @@
+// The flags for the settings of a run, and their conversion to the options of the public functions.
+import { MAX_PARTS } from '@lisping/core';
+import type { SettingOptions } from '@lisping/driver';
+import { Flags, type Interfaces } from '@oclif/core';
+import { integerFlag, nameValueFlag, REPEATABLE, sizeFlag, toRecord } from './types.ts';
+
+/** The flags that configure a job, wherever it runs. */
+export const settingFlags = {
+  recursive: Flags.boolean({
+    summary: 'Also read the subdirectories of input directories, to any depth',
+  }),
+  reduces: integerFlag({
+    min: 0,
+    max: MAX_PARTS,
+    helpValue: 'R',
+    summary:
+      'Number of reduce tasks in each pass, and so of parts, unless the job sets its own [default: 1, or for a dataset one per 256 MiB that the pass reads, and more for a small output]',
+  }),
+  parts: integerFlag({
+    min: 1,
+    max: MAX_PARTS,
+    helpValue: 'N',
+    summary:
+      "Number of parts of a dataset's output, whatever its other passes have [default: about one per 64 MiB of rows up to 16, or one per 256 MiB if that is more]",
+  }),
+  'split-bytes': sizeFlag({
+    summary:
+      'Input split size, in bytes or with a unit: KB, MB, GB and TB are powers of 1,024, like KiB and MiB [default: 128 MiB; for a job() in HDFS, the block size; a dataset may choose less if its output stays the same]',
+  }),
+  param: nameValueFlag({ ...REPEATABLE, summary: 'Set a value for context.parameter(NAME)' }),
+  file: nameValueFlag({
+    ...REPEATABLE,
+    helpValue: 'NAME=PATH',
+    summary: 'Ship a side file to every task, for context.file(NAME)',
+  }),
+  env: nameValueFlag({
+    ...REPEATABLE,
+    summary: 'Set an environment variable for the tasks [default: TZ=UTC]',
+  }),
+  'no-optimize': Flags.boolean({
+    summary:
+      'Read all columns and partitions of a dataset, and broadcast only where the program asks for it',
+  }),
+  strict: Flags.boolean({
+    summary: 'Fail, and write no output, if a warning says that the output may be wrong',
+  }),
+};
+
+/** Converts those of the flags that a command has. The compiler requires a member for each setting. */
+export function toSettingOptions(
+  flags: Partial<Interfaces.InferredFlags<typeof settingFlags>>,
+): SettingOptions {
+  const options = {
+    recursive: flags.recursive,
+    reduces: flags.reduces,
+    parts: flags.parts,
+    splitBytes: flags['split-bytes'],
+    parameters: toRecord('param', flags.param),
+    files: toRecord('file', flags.file),
+    env: toRecord('env', flags.env),
+    optimize: !flags['no-optimize'],
+    strict: flags.strict,
+  } satisfies Record<keyof SettingOptions, unknown>;
+  // `check()` would reject the name of an option that it lacks.
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
+}

@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import {
+  changedSettings,
+  identityOfSettings,
+  resolveSettings,
+  settingsAsFlags,
+  type SettingOptions,
+} from './settings.ts';
+
+const ALL: Required<SettingOptions> = {
+  recursive: true,
+  reduces: 0,
+  parts: 2,
+  splitBytes: 3,
+  parameters: { b: '', a: '1' },
+  files: { names: 'names.json' },
+  env: { TZ: 'Asia/Tokyo' },
+  optimize: false,
+  strict: true,
+};
+
+test('the changed settings are the options that were given, without defaults', () => {
+  expect(changedSettings(resolveSettings(ALL))).toEqual(ALL);
+  expect(changedSettings(resolveSettings({ env: { TZ: 'UTC' }, optimize: true }))).toEqual({});
+});
+
+test('every setting is printed as a flag', () => {
+  expect(
+    settingsAsFlags(resolveSettings(ALL)).map((flag) => Object.values(flag).join(' ')),
+  ).toEqual([
+    'recursive',
+    'reduces 0',
+    'parts 2',
+    'split-bytes 3',
+    'param b ',
+    'param a 1',
+    'file names names.json',
+    'env TZ Asia/Tokyo',
+    'no-optimize',
+    'strict',
+  ]);
+});
+
+test('every setting that can change the output changes the identity of a run', () => {
+  const identity = (options: SettingOptions) =>
+    JSON.stringify(identityOfSettings(resolveSettings(options)));
+  const same = Object.entries(ALL).filter(
+    ([name, value]) => identity({ [name]: value }) === identity({}),
+  );
+  expect(same.map(([name]) => name)).toEqual(['recursive', 'files', 'strict']);
+  expect(identity({ parameters: { a: '1', b: '' } })).toBe(
+    identity({ parameters: ALL.parameters }),
+  );
+});
+
+test('a parameter cannot pose as an instruction of the driver', () => {
+  expect(() => resolveSettings({ parameters: { 'lisping.sample': 'x' } })).toThrow(
+    'The parameter "lisping.sample" uses the reserved prefix "lisping."',
+  );
+});

@@ -1,0 +1,165 @@
+// The settings that every command gives to the driver. They are resolved once, and then travel as one object.
+// The identity of a run, its replay record and the printed commands all follow from the table in this file.
+import { jobEnvironment } from '@lisping/bundle/environment';
+import { compareStrings, isReservedName, LispingError, RESERVED_PREFIX } from '@lisping/core';
+
+type Named = Readonly<Record<string, string>>;
+
+/** The options that `run()`, `submit()` and `simulate()` share. `check()` has all but `parts` and `splitBytes`. */
+export interface SettingOptions {
+  /** Reads the subdirectories of input directories, to any depth. [default: false] */
+  readonly recursive?: boolean | undefined;
+  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB that a pass reads, and more for a small output] */
+  readonly reduces?: number | undefined;
+  /** The number of parts of each output of a dataset. Other passes keep their size. [default: about one per 64 MiB of rows up to 16, or one per 256 MiB if that is more] */
+  readonly parts?: number | undefined;
+  /** The size of an input split in bytes. [default: the HDFS block size, or 128 MiB; a dataset may choose less] */
+  readonly splitBytes?: number | undefined;
+  /** The values for `context.parameter()`. A name must not start with `lisping.`. */
+  readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** The side files for `context.file()`: a local path or a URL for each name. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
+  /**
+   * Environment variables for the tasks of a job file. For tasks on this machine, `TZ` must be the zone of
+   * the calling process. [default: `{ TZ: 'UTC' }`]
+   */
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  /** Lets a dataset program skip unused columns and partitions, and choose broadcasts. [default: true] */
+  readonly optimize?: boolean | undefined;
+  /** Fails with `LISPING_E_STRICT`, and leaves no output, if a warning says that the output may be wrong. [default: false] */
+  readonly strict?: boolean | undefined;
+}
+
+/** The `SettingOptions` with their defaults. A number that is null is left to the driver. */
+export interface RunSettings {
+  readonly recursive: boolean;
+  readonly reduces: number | null;
+  readonly parts: number | null;
+  readonly splitBytes: number | null;
+  readonly parameters: Named;
+  readonly files: Named;
+  /** Always has `TZ`. */
+  readonly env: Named;
+  readonly optimize: boolean;
+  readonly strict: boolean;
+}
+
+type SettingName = keyof RunSettings;
+
+interface Setting<Value> {
+  /** The flag without its dashes. That of a boolean stands for the opposite of its default. */
+  readonly flag: string;
+  readonly default: Value;
+}
+
+/** In the order in which commands are printed. */
+const SETTINGS: { readonly [Name in SettingName]: Setting<RunSettings[Name]> } = {
+  recursive: { flag: 'recursive', default: false },
+  reduces: { flag: 'reduces', default: null },
+  parts: { flag: 'parts', default: null },
+  splitBytes: { flag: 'split-bytes', default: null },
+  parameters: { flag: 'param', default: {} },
+  files: { flag: 'file', default: {} },
+  env: { flag: 'env', default: { TZ: 'UTC' } },
+  optimize: { flag: 'no-optimize', default: true },
+  strict: { flag: 'strict', default: false },
+};
+
+const NAMES = Object.keys(SETTINGS) as SettingName[]; // the keys of a literal
+
+/**
+ * The settings that do not identify a run. `recursive` and `files` only find files, which are identified by
+ * themselves, and `strict` changes no output. Every other setting is part of the identity.
+ */
+const NOT_IDENTIFYING = ['recursive', 'files', 'strict'] as const;
+
+export type IdentifyingSettings = Omit<RunSettings, (typeof NOT_IDENTIFYING)[number]>;
+
+/** The options of a public function, after their settings have been resolved. */
+export type WithSettings<Options> = Omit<Options, SettingName> & { readonly settings: RunSettings };
+
+/**
+ * Applies the defaults. It ignores other members of `options`.
+ *
+ * @throws `LISPING_E_USAGE` for a reserved parameter, or an invalid variable or time zone.
+ */
+export function resolveSettings(options: SettingOptions | Partial<RunSettings> = {}): RunSettings {
+  const entries = NAMES.map((name) => [name, options[name] ?? SETTINGS[name].default]);
+  const settings = Object.fromEntries(entries) as RunSettings; // has every name
+  const reserved = Object.keys(settings.parameters).find(isReservedName);
+  if (reserved !== undefined) {
+    const message = `The parameter "${reserved}" uses the reserved prefix "${RESERVED_PREFIX}"`;
+    throw new LispingError('LISPING_E_USAGE', message, { hint: 'Choose another name.' });
+  }
+  return { ...settings, env: jobEnvironment(settings.env, {}).passed };
+}
+
+/** Resolves the settings among the options of a public function. Throws as `resolveSettings` does. */
+export function withSettings<const Options extends object>(
+  options: Options & SettingOptions,
+): WithSettings<Options> {
+  return { ...options, settings: resolveSettings(options) };
+}
+
+/** Returns the fewest options that resolve to these settings. */
+export function changedSettings(settings: RunSettings): SettingOptions {
+  const changes = NAMES.flatMap((name) => {
+    const value = settings[name];
+    const usual = SETTINGS[name].default;
+    if (!isNamed(value) || !isNamed(usual)) return value === usual ? [] : [[name, value]];
+    const changed = Object.entries(value).filter(([key, text]) => text !== usual[key]);
+    return changed.length === 0 ? [] : [[name, Object.fromEntries(changed)]];
+  });
+  return Object.fromEntries(changes) as SettingOptions; // null is a default
+}
+
+/** Returns the part of `changedSettings` that identifies a run. */
+export function identifyingChanges(settings: RunSettings): Partial<IdentifyingSettings> {
+  const changes = Object.entries(changedSettings(settings));
+  return Object.fromEntries(changes.filter(([name]) => isIdentifying(name)));
+}
+
+/**
+ * Returns the values that identify a run, under the names by which the user knows them.
+ *
+ * @example
+ * identityOfSettings(settings); // { '--reduces': null, '--param day': '1', '--env TZ': 'UTC', ... }
+ */
+export function identityOfSettings(settings: RunSettings): Record<string, unknown> {
+  const entries = NAMES.filter(isIdentifying).flatMap((name): [string, unknown][] => {
+    const flag = `--${SETTINGS[name].flag}`;
+    const value = settings[name];
+    if (!isNamed(value)) return [[flag, value]];
+    const keys = Object.keys(value).sort(compareStrings);
+    return keys.map((key) => [`${flag} ${key}`, value[key]]);
+  });
+  return Object.fromEntries(entries);
+}
+
+/** One flag of a command line: `--flag`, `--flag value` or `--flag name=value`. */
+export interface SettingFlag {
+  readonly flag: string;
+  readonly name?: string;
+  readonly value?: string;
+}
+
+/** Returns the flags that give these settings. */
+export function settingsAsFlags(settings: RunSettings): SettingFlag[] {
+  const changed = changedSettings(settings);
+  return NAMES.flatMap((setting): SettingFlag[] => {
+    const { flag } = SETTINGS[setting];
+    const given = changed[setting];
+    if (given === undefined) return [];
+    if (isNamed(given))
+      return Object.entries(given).map(([name, value]) => ({ flag, name, value }));
+    return [typeof given === 'boolean' ? { flag } : { flag, value: String(given) }];
+  });
+}
+
+function isNamed(value: unknown): value is Named {
+  return typeof value === 'object' && value !== null;
+}
+
+function isIdentifying(name: string): boolean {
+  return NOT_IDENTIFYING.every((other) => name !== other);
+}
