@@ -236,7 +236,12 @@ describe('a pipeline', () => {
     });
     const { properties, error } = await check(pipeline([first, second]), three);
     expect(properties.at(-1)).toMatchObject({ name: 'runs', pass: 1, status: 'failed' });
-    expect(error?.record).toEqual({ input: 'pass-1/part-00000', offset: 0, text: '["a","2"]' });
+    expect(error?.record).toEqual({
+      kind: 'record',
+      input: 'pass-1/part-00000',
+      offset: 0,
+      text: '["a","2"]',
+    });
   });
 
   it.each([

@@ -1,22 +1,17 @@
 // Tells which of the user's functions caused an error.
-import { functionThatThrew, type LispingError, type RecordRef } from '@lisping/core';
+import type { JobFunction, LispingError } from '@lisping/core';
+
+const IN_REDUCE: readonly JobFunction[] = ['reduceSetup', 'reduce', 'reduceCleanup'];
 
 /** Whether `partition` threw, or returned an invalid partition. */
-export function isFromPartition(error: LispingError): boolean {
-  return error.code === 'LISPING_E_PARTITION' || functionThatThrew(error) === 'partition';
+export function isFromPartition({ code, functionName }: LispingError): boolean {
+  return code === 'LISPING_E_PARTITION' || functionName === 'partition';
 }
 
 /** Whether the user's code threw in a reduce task. */
 export function isFromReduce(error: LispingError | null): boolean {
   if (error?.code !== 'LISPING_E_JOB_THREW') return false;
-  // The errors of `reduceSetup` and `reduceCleanup` have no record.
-  return (
-    functionThatThrew(error)?.startsWith('reduce') === true ||
-    (error.record !== undefined && isInReduce(error.record))
-  );
-}
-
-/** Whether a position is a key of a reduce task, and not a record of a file. */
-export function isInReduce({ input }: RecordRef): boolean {
-  return /^reduce-\d+$/.test(input);
+  const { functionName, record } = error;
+  // The operators of a dataset name no function, and have a key only in a reduce task.
+  return functionName === undefined ? record?.kind === 'key' : IN_REDUCE.includes(functionName);
 }

@@ -1,5 +1,5 @@
 // Turns the results of properties into the errors and warnings that every command reports.
-import { createWarning, LispingError, type Warning } from '@lisping/core';
+import { createWarning, LispingError, type RecordRef, type Warning } from '@lisping/core';
 import type { CheckResult, PropertyResult } from './result.ts';
 
 export function verdictOf(
@@ -40,6 +40,11 @@ export function inconclusiveError(stopped: PropertyResult): LispingError {
 export function propertyError(failed: PropertyResult): LispingError {
   const { code = 'LISPING_E_NONDETERMINISTIC', message, hint, where, counterexample } = failed;
   const only = counterexample?.records.length === 1 ? counterexample.records[0] : undefined;
-  const record = only && { input: only.file, offset: only.offset, text: only.text };
+  const record: RecordRef | undefined = only && {
+    kind: 'record',
+    input: only.file,
+    offset: only.offset,
+    text: only.text,
+  };
   return new LispingError(code, message, { hint, where, record });
 }

@@ -1,5 +1,5 @@
 // The `malformed` option, shared by the formats whose records can fail to parse.
-import { counterOf, type FormatContext, LispingError } from '@lisping/core';
+import { counterOf, type FormatContext, LispingError, type RecordRef } from '@lisping/core';
 import { assertChoice } from './options.ts';
 
 const SAMPLE_LENGTH = 100;
@@ -19,7 +19,7 @@ export interface MalformedRecord {
   readonly problem: string;
   /** Follows the place in a message. The same holds for it. */
   readonly detail?: string;
-  readonly record: { readonly input: string; readonly offset: number; readonly text: string };
+  readonly record: Omit<RecordRef, 'kind'>;
   /** A remedy other than skipping the record. */
   readonly hint: string;
   readonly cause?: unknown;
@@ -62,7 +62,11 @@ export function createMalformedHandler(skips: boolean, context: FormatContext): 
 /** The error for a record that is neither skipped nor rejected. */
 export function malformedError(malformed: MalformedRecord): LispingError {
   const { record, cause, hint } = malformed;
-  return new LispingError('LISPING_E_RECORD', messageOf(malformed), { record, cause, hint });
+  return new LispingError('LISPING_E_RECORD', messageOf(malformed), {
+    record: { kind: 'record', ...record },
+    cause,
+    hint,
+  });
 }
 
 function messageOf({ problem, detail, record }: MalformedRecord): string {

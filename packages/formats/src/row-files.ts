@@ -8,6 +8,7 @@ import {
   validateRow,
   withOverrides,
   type InputFormat,
+  type RecordRef,
 } from '@lisping/core';
 import { lineFormat } from './lines/line-format.ts';
 import { createRowCodec } from './lines/rows.ts';
@@ -83,7 +84,12 @@ function rowFileFormat({ name, table }: InputFormat<unknown>): InputFormat<unkno
           row = check === undefined ? given : check(given);
         } catch (error) {
           if (!(error instanceof InvalidValueError)) throw error;
-          const record = { input: path, offset, text: recordText(given) };
+          const record: RecordRef = {
+            kind: 'record',
+            input: path,
+            offset,
+            text: recordText(given),
+          };
           if (reject === undefined) throw invalidRowError(path, index, error).with({ record });
           return reject({ offset, text: record.text, reason: error.problem });
         }

@@ -24,7 +24,7 @@ test('a shortened error fits into a message even if every character is escaped',
     code: 'LISPING_E_JOB_THREW',
     message: text,
     hint: text,
-    record: { input: text, offset: 7, text },
+    record: { kind: 'record', input: text, offset: 7, text },
     where: { file: text, line: 1, column: 2 },
     printed: `${text}last`,
   });

@@ -2,7 +2,7 @@
  * Jobs, tasks and their results as the protocol sees them: ids, counts and checksums. User code and
  * record data never reach the state machines; the host handles both.
  */
-import type { ErrorCode } from '@lisping/core';
+import type { ErrorCode, JobFunction, RecordRef } from '@lisping/core';
 import type { AttemptId, ContentChecksum, Endpoint, Incarnation, JobId, TaskKind } from './ids.ts';
 
 /** A job as submitted by a client. */
@@ -76,7 +76,8 @@ export interface TaskError {
     readonly task: number;
     readonly failures: number;
   };
-  readonly record?: { readonly input: string; readonly offset: number; readonly text: string };
+  readonly record?: RecordRef;
+  readonly functionName?: JobFunction;
   readonly where?: { readonly file: string; readonly line: number; readonly column: number };
   /** The last lines that the attempt printed. */
   readonly printed?: string;

@@ -70,3 +70,4 @@ export {
   type MachineWorld,
   simulateMachines,
 } from './machines/simulate-machines.ts';
+export { describeEntries, type TracedEntry } from './trace/describe.ts';

@@ -20,7 +20,8 @@ export async function findDivergence(
   const divergence = await checkDeterminism(rest, reported.resolved, onRerun);
   if (divergence === null) return null;
   const { first, inUserCode } = divergence;
-  const task = first?.event.event === 'executed' ? nameOf(first.event.attempt) : 'a task';
+  const id = first?.event.event === 'executed' ? first.event.id : undefined;
+  const task = id === undefined ? 'a task' : `${id.kind}-${id.task}`;
   const { name } = options.job;
   const error = inUserCode
     ? new LispingError(
@@ -35,9 +36,4 @@ export async function findDivergence(
         },
       );
   return { error, divergence: describeDivergence(divergence) };
-}
-
-/** Returns the task of an attempt: `map-3` for `map-3/1.0`. */
-function nameOf(attempt: string): string {
-  return attempt.split('/')[0] ?? attempt;
 }

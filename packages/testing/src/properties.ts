@@ -1,7 +1,13 @@
 // Calls `check` for the properties that say that a program has one output, however a cluster divides
 // and repeats the work. No schedule can test them, since it is compared with a run on the same splits.
-import { checkProgram, SIM_ROW_LIMIT, type CheckResult, type PropertyName } from '@lisping/check';
-import { errorCode, isAboutProperty, mainPassesOf, type CompiledProgram } from '@lisping/core';
+import {
+  checkProgram,
+  propertyWarnings,
+  SIM_ROW_LIMIT,
+  type CheckResult,
+  type PropertyName,
+} from '@lisping/check';
+import { errorCode, mainPassesOf, passAt, type CompiledProgram } from '@lisping/core';
 import type { Check } from '@lisping/sim';
 import type { LoadedSimulation } from './load.ts';
 import type { SimReply, SimRequest } from './messages.ts';
@@ -58,8 +64,9 @@ export function withProperties(
   const properties = checked.properties.filter(
     ({ name, status }) => name !== 'runs' || status === 'failed',
   );
+  const passes = mainPassesOf(program);
   const checks = combineChecks(
-    mainPassesOf(program).map((job, index) => [
+    passes.map((job, index) => [
       job,
       properties
         .filter(({ pass, status }) => pass === index && status !== 'skipped')
@@ -70,9 +77,13 @@ export function withProperties(
         })),
     ]),
   );
-  const warnings = checked.warnings.filter(
-    ({ code, message }) => isAboutProperty(code) && !message.startsWith('runs:'),
-  );
+  const warnings = properties.flatMap((property) => {
+    const { name } = passAt(program, property.pass);
+    // The properties of a dataset are about the whole program.
+    const namesPass = program.kind === 'job' && passes.length > 1;
+    const place = namesPass && { pass: { index: property.pass, name } };
+    return propertyWarnings([property]).map((warning) => ({ ...warning, ...place }));
+  });
   const tested = {
     ...reply,
     properties,

@@ -7,7 +7,6 @@ import {
   type RecordRef,
   type UserFunction,
 } from '@lisping/core';
-import { isInReduce } from '../error-origin.ts';
 import type { Finding } from '../properties/invariance.ts';
 import { snapshot } from '../records.ts';
 import type { Check } from '../request.ts';
@@ -219,7 +218,7 @@ export class FunctionAudit {
 
 /** Returns the position of a map task as the records of a counterexample. That of a reduce task is only a key. */
 export function recordsAt(record: RecordRef | undefined): Counterexample['records'] {
-  return record === undefined || isInReduce(record)
+  return record === undefined || record.kind === 'key'
     ? []
     : [{ file: record.input, offset: record.offset, text: record.text }];
 }

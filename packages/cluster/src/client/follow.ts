@@ -5,17 +5,18 @@ import { LispingError, type Counters } from '@lisping/core';
 import type { JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/protocol';
 import type { OnProgress, PassPlan } from '@lisping/driver';
 import { displayPath } from '@lisping/bundle/load';
+import type { EngineContext } from '@lisping/runtime';
 import type { ConnectionOptions } from './connection.ts';
 import type { TransferContext } from './transfers.ts';
 
 /** Waits for a job that the connection has just submitted or attached to. */
 export function follow(
-  { connection, signal, onProgress, onNotice }: TransferContext,
+  { connection, signal, onProgress, onNotice, onRetry }: TransferContext,
   plan: PassPlan,
   job: JobId,
   options: ConnectionOptions,
 ): Promise<JobCompleted> {
-  const onWait = createWaitReporter(onNotice, options);
+  const onWait = createWaitReporter({ onNotice, onRetry }, options);
   let hasEndedMaps = false;
   const report = (): void => {
     const progress = connection.client.progress(job);
@@ -39,7 +40,7 @@ const WAIT_NOTICE_DELAY_MS = 2000;
 
 /** Returns a function that reports a reason once it has lasted, and again only when it changes. */
 function createWaitReporter(
-  onNotice: (message: string) => void,
+  { onNotice, onRetry }: Pick<EngineContext, 'onNotice' | 'onRetry'>,
   { on, secretFile }: ConnectionOptions,
 ): (wait: WaitReason | null) => void {
   let reported = '';
@@ -60,7 +61,10 @@ function createWaitReporter(
       'fetch-failures': '. Retrying on other replicas',
     }[kind];
     const hasLasted = error !== null || performance.now() - since >= WAIT_NOTICE_DELAY_MS;
-    if (hasLasted && message + advice !== reported) onNotice((reported = message + advice));
+    if (!hasLasted || message + advice === reported) return;
+    reported = message + advice;
+    if (kind === 'retrying') onRetry(reported);
+    else onNotice(reported);
   };
 }
 

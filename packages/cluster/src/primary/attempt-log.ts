@@ -131,8 +131,9 @@ export class AttemptLog {
     );
     log.open.set(attempt, { id, replica, incarnation });
     log.replicas.add(replica);
-    const [at, node] = [performance.now(), this.#nameOf(replica)];
-    log.events.push({ kind: 'started', at, node, attempt, split: task.split, isSpeculative });
+    const at = performance.now();
+    const node = this.#nameOf(replica);
+    log.events.push({ kind: 'started', at, node, attempt, id, split: task.split, isSpeculative });
   }
 
   #end(id: AttemptId, ending: Ending): void {

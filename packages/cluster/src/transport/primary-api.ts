@@ -88,6 +88,7 @@ const attemptPageSchema: v.GenericSchema<unknown, AttemptPage> = v.object({
         kind: v.literal('started'),
         ...event,
         attempt: v.string(),
+        id: v.object({ kind: v.picklist(['map', 'reduce']), task: natural, number: natural }),
         split: v.nullable(v.object({ file: natural, start: natural, length: natural })),
         isSpeculative: v.exactOptional(v.boolean()),
       }),

@@ -6,15 +6,33 @@ import { ERRORS, type ErrorCode } from './codes.ts';
 const BRAND = Symbol.for('lisping.error');
 const TEXT_LENGTH_MAX = 200;
 
-/** Identifies the record that caused an error. */
+/** Identifies the record or key that caused an error. */
 export interface RecordRef {
-  /** The input path. For an error in a reduce or combine function, the task, such as `reduce-3`. */
+  /** An error in a reduce or combine function has a `key`. */
+  readonly kind: 'record' | 'key';
+  /** The input path of a record. For a key, the task, such as `reduce-3`. */
   readonly input: string;
   /** The record's byte offset in the input, or the key's index in the task. */
   readonly offset: number;
   /** The text of the record or key. A long one is truncated. */
   readonly text: string;
 }
+
+export const JOB_FUNCTIONS = [
+  'source',
+  'mapSetup',
+  'map',
+  'mapCleanup',
+  'combine',
+  'partition',
+  'reduceSetup',
+  'reduce',
+  'reduceCleanup',
+  'final',
+] as const;
+
+/** A function of a `job()`. */
+export type JobFunction = (typeof JOB_FUNCTIONS)[number];
 
 /** A location in the user's source. Lines and columns start at 1. */
 export interface SourceRef {
@@ -43,6 +61,7 @@ export interface ErrorDetails {
   readonly hint?: string | undefined;
   readonly where?: SourceRef | undefined;
   readonly record?: RecordRef | undefined;
+  readonly functionName?: JobFunction | undefined;
   readonly printed?: string | undefined;
   readonly pass?: PassRef | undefined;
   readonly lockId?: string | undefined;
@@ -61,6 +80,8 @@ export interface ErrorReport {
   readonly where?: SourceRef;
   /** The record or key that was being processed, if it is known. */
   readonly record?: RecordRef;
+  /** For `LISPING_E_JOB_THREW` in a `job()`: the function that threw. */
+  readonly functionName?: JobFunction;
   /** The last lines that the failed attempt printed, if it ran on a live cluster. */
   readonly printed?: string;
   /** The pass that failed, if the program has several. */
@@ -86,6 +107,8 @@ export class LispingError extends Error {
   readonly where?: SourceRef;
   /** The record or key that was being processed, if it is known. */
   readonly record?: RecordRef;
+  /** For `LISPING_E_JOB_THREW` in a `job()`: the function that threw. */
+  readonly functionName?: JobFunction;
   /** The last lines that the failed attempt printed, if it ran on a live cluster. */
   readonly printed?: string;
   /** The pass that failed, if the program has several. */
@@ -101,6 +124,7 @@ export class LispingError extends Error {
     this.hint = details.hint ?? ERRORS[code].hint;
     if (details.where !== undefined) this.where = details.where;
     if (details.record !== undefined) this.record = truncateRecord(details.record);
+    if (details.functionName !== undefined) this.functionName = details.functionName;
     if (details.printed !== undefined) this.printed = details.printed;
     if (details.pass !== undefined) this.pass = details.pass;
     if (details.lockId !== undefined) this.lockId = details.lockId;
@@ -142,6 +166,7 @@ export class LispingError extends Error {
       hint: this.hint,
       ...(this.where === undefined ? {} : { where: this.where }),
       ...(this.record === undefined ? {} : { record: this.record }),
+      ...(this.functionName === undefined ? {} : { functionName: this.functionName }),
       ...(this.printed === undefined ? {} : { printed: this.printed }),
       ...(this.pass === undefined ? {} : { pass: this.pass }),
       ...(this.lockId === undefined ? {} : { lockId: this.lockId }),

@@ -1,21 +1,15 @@
 // The error for an exception in a function of a job.
 import { describeThrown } from './describe.ts';
-import { LispingError, type ErrorReport } from './lisping-error.ts';
+import { LispingError, type JobFunction } from './lisping-error.ts';
 
 /** A function of a job, or `codec` for the functions of its custom codecs. */
-export type JobFunction =
-  | `${'map' | 'reduce'}${'' | 'Setup' | 'Cleanup'}`
-  | 'source'
-  | 'combine'
-  | 'partition'
-  | 'final'
-  | 'codec';
+export type Thrower = JobFunction | 'codec';
 
 const MAP_HINT = 'Handle this record in map(), or fix the input.';
 const REDUCE_HINT = 'Handle this key in reduce(), or stop emitting it from map().';
 const SOURCE_HINT = 'Fix the function at the reported location.';
 
-const HINTS: Record<Exclude<JobFunction, 'codec'>, string> = {
+const HINTS: Record<JobFunction, string> = {
   source: SOURCE_HINT,
   mapSetup: MAP_HINT,
   map: MAP_HINT,
@@ -29,14 +23,13 @@ const HINTS: Record<Exclude<JobFunction, 'codec'>, string> = {
   final: SOURCE_HINT,
 };
 
-export function threwError(name: JobFunction, cause: unknown): LispingError {
+export function threwError(name: Thrower, cause: unknown): LispingError {
   const message = `${name}() threw ${describeThrown(cause)}`;
   return name === 'codec'
     ? new LispingError('LISPING_E_CODEC', message, { cause })
-    : new LispingError('LISPING_E_JOB_THREW', message, { hint: HINTS[name], cause });
-}
-
-/** Returns the name of the function that a `LISPING_E_JOB_THREW` is about, or null for another error. */
-export function functionThatThrew({ code, message }: ErrorReport): string | null {
-  return code === 'LISPING_E_JOB_THREW' ? message.slice(0, message.indexOf('(')) : null;
+    : new LispingError('LISPING_E_JOB_THREW', message, {
+        hint: HINTS[name],
+        functionName: name,
+        cause,
+      });
 }

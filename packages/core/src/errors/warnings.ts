@@ -207,11 +207,6 @@ export function warningEntry(kind: WarningKind): {
   return isVariant(kind) ? VARIANTS[kind] : { code: kind, ...WARNINGS[kind] };
 }
 
-/** Returns whether a warning has only a summary, because its description was lost on the way. */
-export function lacksDescription({ message }: Warning): boolean {
-  return Object.values({ ...WARNINGS, ...VARIANTS }).some(({ summary }) => summary === message);
-}
-
 /** Returns whether a warning is about the job's code or host, so that each task and pass would repeat it. */
 export function isAboutWholeRun(code: WarningCode): boolean {
   return (
@@ -236,6 +231,8 @@ export interface Warning {
   readonly hint: string;
   /** The number of occurrences. */
   readonly count: number;
+  /** Present if `message` is only a summary, because the description did not fit into Hadoop's counters. */
+  readonly isSummary?: true;
   /** The pass in which it occurred, if the program has several. */
   readonly pass?: PassRef;
 }

@@ -203,14 +203,15 @@ export function warningKindOf(name: string): WarningKind | null {
 
 /** Returns the warnings that counters carry. */
 export function warningsIn(counters: Counters): Warning[] {
-  return Object.entries(counters).flatMap(([name, total]) => {
+  return Object.entries(counters).flatMap(([name, total]): Warning[] => {
     const kind = warningKindOf(name);
     if (kind === null) return [];
     const { code, summary, hint: usualHint } = warningEntry(kind);
     const sample = name.slice(WARNING_PREFIX.length + kind.length + 1);
-    const [message = summary, hint = usualHint] = parseSample(sample);
+    const [message, hint = usualHint] = parseSample(sample);
     // Each task repeats a warning about the whole run, and the number of tasks means nothing to the user.
     const count = isAboutWholeRun(code) ? 1 : total;
+    if (message === undefined) return [{ code, message: summary, hint, count, isSummary: true }];
     return [{ code, message, hint, count }];
   });
 }

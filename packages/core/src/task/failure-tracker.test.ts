@@ -9,7 +9,7 @@ import type { Emit, MapFunction } from '../job/functions.ts';
 import { job } from '../job/job.ts';
 import { createMapTask } from './map/map-task.ts';
 
-const RECORD = { input: 'in.txt', offset: 10, text: 'bad' };
+const RECORD = { kind: 'record', input: 'in.txt', offset: 10, text: 'bad' };
 
 /** Returns a function that runs `map` over the records "good" and "bad". */
 function mapping(map: MapFunction<string, never, never>, more: object = {}): () => unknown {
@@ -161,7 +161,7 @@ describe('map', () => {
     expect(() => runMap(failing, ['fine', 'key', 'fine'])).toThrow(
       expect.objectContaining({
         code: 'LISPING_E_VALUE',
-        record: { input: 'in.txt', offset: 10, text: 'key' },
+        record: { kind: 'record', input: 'in.txt', offset: 10, text: 'key' },
       }),
     );
   });
@@ -276,7 +276,7 @@ describe('combine', () => {
     expect(combining((key, _values, emit) => emit(`${key}!`, 1))).toThrow(
       expect.objectContaining({
         code: 'LISPING_E_COMBINE_KEY',
-        record: { input: 'map-0', offset: 0, text: 'bad' },
+        record: { kind: 'key', input: 'map-0', offset: 0, text: 'bad' },
       }),
     );
   });
@@ -345,7 +345,7 @@ test('an error in reduce reports the key and its index', () => {
     expect.objectContaining({
       code: 'LISPING_E_JOB_THREW',
       message: 'reduce() threw RangeError: no',
-      record: { input: 'reduce-0', offset: 1, text: 'good' },
+      record: { kind: 'key', input: 'reduce-0', offset: 1, text: 'good' },
     }),
   );
 });

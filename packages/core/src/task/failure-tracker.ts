@@ -4,7 +4,7 @@ import type { Role } from '../codec/codec.ts';
 import { describeValue } from '../errors/describe.ts';
 import { isLispingError, LispingError } from '../errors/lisping-error.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
-import { threwError, type JobFunction } from '../errors/threw.ts';
+import { threwError, type Thrower } from '../errors/threw.ts';
 import { recordAt, type Position } from './position.ts';
 import type { TaskConfig } from './config.ts';
 
@@ -27,7 +27,7 @@ export class FailureTracker {
   }
 
   /** Records that a job function threw. */
-  threw(functionName: JobFunction, cause: unknown): LispingError {
+  threw(functionName: Thrower, cause: unknown): LispingError {
     if (this.first !== null) return this.first;
     // The function called a fold, such as `sum(values)`, on a value that the fold rejects.
     if (cause instanceof InvalidValueError)
@@ -42,7 +42,7 @@ export class FailureTracker {
   }
 
   /** Records an invalid key or value, or else an exception in `functionName`. */
-  rejectedOrThrew(role: Role, functionName: JobFunction, cause: unknown): LispingError {
+  rejectedOrThrew(role: Role, functionName: Thrower, cause: unknown): LispingError {
     if (this.first !== null) return this.first;
     if (!(cause instanceof InvalidValueError)) return this.threw(functionName, cause);
     const isKey = role === 'key' && cause.code === 'LISPING_E_VALUE';
@@ -66,7 +66,7 @@ export class FailureTracker {
   }
 
   /** Calls a setup or cleanup function. Its failures do not belong to any record. */
-  callHook(functionName: JobFunction, call: () => unknown): void {
+  callHook(functionName: Thrower, call: () => unknown): void {
     this.#hasRecord = false;
     try {
       this.check(functionName, call());

@@ -116,7 +116,12 @@ export class CsvDiagnostics {
   duplicateColumnError(name: string, header: readonly string[], offset: number): LispingError {
     const message = `Duplicate column "${name}" in ${this.#input} at byte ${offset}`;
     return new LispingError('LISPING_E_RECORD', message, {
-      record: { input: this.#input, offset, text: header.join(this.#options.delimiter) },
+      record: {
+        kind: 'record',
+        input: this.#input,
+        offset,
+        text: header.join(this.#options.delimiter),
+      },
       hint: `Give each column a unique name. ${TITLE_HINT}`,
     });
   }

@@ -10,6 +10,7 @@ import { compileExport } from '@lisping/bundle/compile-export';
 import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import {
   CounterSet,
+  errorCode,
   instructionsIn,
   isLispingError,
   isOutputFormat,
@@ -18,6 +19,7 @@ import {
   notAJobError,
   toLispingError,
   type AnyJob,
+  type CompiledPass,
   type Counters,
   type ErrorCode,
   type RecordRef,
@@ -36,6 +38,7 @@ import {
   reportCounters,
   reportFailure,
   reportPercentRead,
+  type TaskFailure,
 } from './reporter.ts';
 import { isolateInput, readStream } from './standard-input.ts';
 import { ByteOutput, isolateOutput } from './standard-output.ts';
@@ -54,6 +57,8 @@ const HDFS_ACCESS_URL = pathToFileURL(HDFS_ACCESS_NAME);
 const PART_PATH = resolve('lisping-part');
 let phase: 'loading' | 'running' | 'ended' = 'loading';
 let jobName = 'job';
+/** The pass reads only the output of earlier passes. */
+let readsIntermediate = false;
 const inputFd = isolateInput();
 const output = new ByteOutput(isolateOutput());
 let settings: ChildSettings;
@@ -79,6 +84,7 @@ export async function runChild(exported: unknown): Promise<void> {
   try {
     const job = jobOf(exported, settings);
     jobName = job.name;
+    readsIntermediate = job.links.origins.every(({ pass }) => pass !== undefined);
     phase = 'running';
     const heartbeat = startHeartbeat({
       timeoutMs: environment.timeoutMs,
@@ -164,7 +170,7 @@ function run(
   });
 }
 
-function jobOf(exported: unknown, { pass, parameters }: ChildSettings): AnyJob {
+function jobOf(exported: unknown, { pass, parameters }: ChildSettings): CompiledPass {
   const optimizer = { analysis: instructionsIn(parameters).analysis, isRebundled: true };
   const job = compileExport(exported, parameters, optimizer)?.passes[pass];
   if (job !== undefined) return job;
@@ -176,10 +182,27 @@ function fail(error: LispingError): never {
   phase = 'ended';
   if (output.isPipeClosed) exitOnClosedPipe();
   const { task, attempt } = environment;
-  const report = watchers.explainUnbundled(error.with({ where: locate(error) }), locate).toJSON();
-  reportFailure({ version: 1, job: jobName, kind, task, attempt, error: report });
+  const located = error.with({ where: locate(error) });
+  const explained = watchers.explainUnbundled(located, locate);
+  // An error that a missing part of the bundle explains has the best hint already.
+  const cause = explained === located ? causeOf(error) : undefined;
+  reportFailure({
+    version: 1,
+    job: jobName,
+    kind,
+    task,
+    attempt,
+    error: explained.toJSON(),
+    cause,
+  });
   process.exitCode = 1; // inside an 'exit' handler, only this takes effect
   process.exit(1);
+}
+
+function causeOf(error: LispingError): TaskFailure['cause'] {
+  if (errorCode(error.cause) === 'ENOENT') return 'missing-file';
+  if (error.code === 'LISPING_E_JOB_LOAD') return 'loading';
+  return readsIntermediate && error.record?.kind === 'record' ? 'intermediate-record' : undefined;
 }
 
 /**

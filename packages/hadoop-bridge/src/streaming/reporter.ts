@@ -38,6 +38,8 @@ export interface TaskFailure {
   readonly task: number;
   readonly attempt: number;
   readonly error: ErrorReport;
+  /** What the task knows about the cause, for which the client has a better hint. */
+  readonly cause?: 'missing-file' | 'loading' | 'intermediate-record' | undefined;
 }
 
 function writeLine(line: string, fd = STDERR): void {

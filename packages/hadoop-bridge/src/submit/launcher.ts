@@ -362,8 +362,9 @@ async function outcomeOf(
   if (finalStatus === 'SUCCEEDED') return await countersFrom(historyServer, application);
   const isKilled = state === 'KILLED' || finalStatus === 'KILLED';
   if (isKilled) throw killedError(application, diagnostics);
-  const reason = diagnostics.trim() === '' ? '' : `: ${diagnostics.trim()}`;
-  throw new LispingError('LISPING_E_HADOOP_JOB', `${application} failed${reason}`);
+  const cause = diagnostics.trim();
+  const message = `${application} failed${cause === '' ? '' : `: ${cause}`}`;
+  throw new LispingError('LISPING_E_HADOOP_JOB', message, { cause });
 }
 
 /** The job has succeeded, so a history server failure only means that there are no counters. */

@@ -7,7 +7,6 @@ import { dataBytesOf } from '@lisping/bundle/compile-export';
 import {
   createWarning,
   isLispingError,
-  lacksDescription,
   LispingError,
   splitPathList,
   type ErrorCode,
@@ -566,6 +565,6 @@ function withLogs(warning: Warning, passes: readonly SubmittedPass[]): Warning {
   const commands = applicationsOf(ofPass).map(
     (application) => `\`yarn logs -applicationId ${application} | grep ${WARNING_PREFIX}\``,
   );
-  if (!lacksDescription(warning) || commands.length === 0) return warning;
+  if (!warning.isSummary || commands.length === 0) return warning;
   return { ...warning, hint: `${warning.hint} For the locations, run ${commands.join(' and ')}.` };
 }

@@ -17,7 +17,7 @@ const LONG = '語\u0001'.repeat(10_000);
 const ERROR: TaskError = {
   code: 'LISPING_E_JOB_THREW',
   message: LONG,
-  record: { input: LONG, offset: 0, text: LONG },
+  record: { kind: 'record', input: LONG, offset: 0, text: LONG },
   where: { file: LONG, line: 1, column: 1 },
 };
 const COUNTERS = Object.fromEntries(Array.from({ length: 1_000 }, (_, i) => [`counter-${i}`, i]));

@@ -32,7 +32,7 @@ export function fatalFailure(state: PrimaryState, task: Task): TaskError | null 
       message:
         `The process running ${task.kind} task ${task.index} crashed in the same record ` +
         `on ${nodes.size} ${nodes.size === 1 ? 'replica' : 'replicas'}`,
-      record: { input: '', offset: record, text: '' },
+      record: { kind: 'record', input: '', offset: record, text: '' },
     };
   }
   return null;

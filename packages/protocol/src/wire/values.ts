@@ -1,5 +1,5 @@
 // The schemas of the values that messages and journal entries share.
-import { ERRORS, type ErrorCode, MAX_PARTS } from '@lisping/core';
+import { ERRORS, JOB_FUNCTIONS, type ErrorCode, MAX_PARTS } from '@lisping/core';
 import * as v from 'valibot';
 import * as ids from '../ids.ts';
 import type { JobSpec, PartIdentity, TaskCounters, TaskError, TaskSpec } from '../plan.ts';
@@ -61,7 +61,15 @@ export const taskErrorSchema: Schema<TaskError> = exact(
     exhausted: v.exactOptional(
       v.object({ kind: v.picklist(['map', 'reduce']), task: natural, failures: natural }),
     ),
-    record: v.exactOptional(v.object({ input: prose(4096), offset: natural, text: prose(4096) })),
+    record: v.exactOptional(
+      v.object({
+        kind: v.picklist(['record', 'key']),
+        input: prose(4096),
+        offset: natural,
+        text: prose(4096),
+      }),
+    ),
+    functionName: v.exactOptional(v.picklist(JOB_FUNCTIONS)),
     where: v.exactOptional(v.object({ file: prose(4096), line: natural, column: natural })),
     printed: v.exactOptional(prose(4096)),
   }),

@@ -122,7 +122,7 @@ test('every task has a committed bar, and bars stay within the slots', () => {
   const committed = bars
     .filter(({ outcome }) => outcome === 'committed')
     .map(({ attempt }) => attempt.split('/')[0]);
-  // A map ownerOf output is lost runs and commits again, so count distinct tasks.
+  // A map whose output is lost runs and commits again, so count distinct tasks.
   expect(new Set(committed).size).toBe(result.tasks.map.total + result.tasks.reduce.total);
   for (const { slot, start, end } of bars) {
     expect(slot).toBeLessThan(2);

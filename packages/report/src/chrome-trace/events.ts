@@ -2,10 +2,11 @@
 // processes, slots become threads, attempts become complete events, messages become flows between
 // one-microsecond slices, and faults become async slices or instants.
 import type { Microseconds } from '@lisping/protocol';
-import type { TraceEvent } from '@lisping/sim';
+import { describeEntries, type TraceEvent } from '@lisping/sim';
 import { arrowEnds } from '../timeline/arrows.ts';
 import { taskBars, type Bar } from '../timeline/bars.ts';
 import { faultDetail, faultSpans, linkOf, type FaultSpan } from '../timeline/fault-spans.ts';
+import { compareNodes } from '../timeline/nodes.ts';
 
 /** One element of `traceEvents`. */
 export interface ChromeEvent {
@@ -68,9 +69,10 @@ class ChromeWriter {
     const add = (name: string, pid: number, tid: number, args: ChromeEvent['args']): void => {
       meta.push({ ph: 'M', name, pid, tid, ts: 0, ...(args === undefined ? {} : { args }) });
     };
+    const sorted = [...this.#processes.keys()].sort(compareNodes);
     for (const [name, pid] of this.#processes) {
       add('process_name', pid, 0, { name });
-      add('process_sort_index', pid, 0, { sort_index: sortIndex(name) });
+      add('process_sort_index', pid, 0, { sort_index: sorted.indexOf(name) });
     }
     for (const thread of this.#threads) {
       const [pid, tid] = thread.split(' ').map(Number);
@@ -162,7 +164,10 @@ class ChromeWriter {
       case 'epoch':
         return instant(`opens epoch ${event.epoch}`);
       case 'journal':
-        return instant('journal', { epoch: event.epoch, entries: event.entries.join(', ') });
+        return instant('journal', {
+          epoch: event.epoch,
+          entries: describeEntries(event.entries),
+        });
       case 'scoreboard':
         return instant(`${event.replica} is ${event.state}`, {
           running: event.running,
@@ -179,7 +184,7 @@ class ChromeWriter {
     }
   }
 
-  #bar({ node, attempt, kind, slot, start, shuffled, end, outcome }: Bar): void {
+  #bar({ node, attempt, id: { kind }, slot, start, shuffled, end, outcome }: Bar): void {
     const tid = FIRST_SLOT + slot;
     const args = { outcome };
     this.#add('X', attempt, node, tid, start, { dur: end - start, cat: kind, args });
@@ -193,7 +198,12 @@ class ChromeWriter {
 
   #counter(bars: readonly Bar[]): void {
     const changes: { at: Microseconds; what: 'map' | 'shuffle' | 'reduce'; by: number }[] = [];
-    for (const { kind, start, shuffled, end } of bars) {
+    for (const {
+      id: { kind },
+      start,
+      shuffled,
+      end,
+    } of bars) {
       const spans =
         kind === 'map'
           ? ([['map', start, end]] as const)
@@ -231,13 +241,4 @@ class ChromeWriter {
 function threadName(tid: number): string {
   if (tid === MESSAGES) return 'messages';
   return tid === STEPS ? 'steps' : `slot ${tid - FIRST_SLOT}`;
-}
-
-const SORTED_FIRST: readonly string[] = ['world', 'client', 'store', 'primary', 'successor'];
-
-function sortIndex(name: string): number {
-  const index = SORTED_FIRST.indexOf(name);
-  if (index >= 0) return index;
-  // A name without a number, such as `*`, sorts before the replicas.
-  return SORTED_FIRST.length + (Number(name.slice(name.lastIndexOf('-') + 1)) || 0);
 }

@@ -96,6 +96,8 @@ export interface ReportedLine {
   readonly node: string;
   readonly text: string;
   readonly isViolation: boolean;
+  /** For a violation: the title of the check. */
+  readonly title?: string;
 }
 
 export interface EncodedRun {
@@ -111,16 +113,23 @@ export interface EncodedRun {
   readonly timeline: readonly ReportedLine[];
   /** Node names by index. Index 0 is `world`, for events that belong to no node. */
   readonly nodes: readonly string[];
+  /** The index of the first node that runs tasks. All later nodes do too. */
+  readonly firstWorker: number;
   readonly slots: number;
   readonly strings: readonly string[];
   /** The distinct kinds of record in this run. */
   readonly shapes: readonly Shape[];
   readonly records: number;
   /**
-   * Per record: time since the previous record, shape, node, peer, subject, detail, and for a
-   * delivery the distance in records back to the send.
+   * Per record: time since the previous record, shape, node, peer, subject, detail, value, and for a
+   * delivery the distance in records back to the send. The value is an incarnation, an epoch, or an index in
+   * `journals`.
    */
   readonly recordRows: string;
+  /** The entries that each `journal` record has made durable. */
+  readonly journals: readonly (readonly ReportedEntry[])[];
+  /** The parts of the name of each attempt, by the index of that name in `strings`. */
+  readonly attempts: Readonly<Record<number, ReportedAttempt>>;
   readonly bars: number;
   /**
    * Per bar: time since the previous bar's start, node, slot, attempt, kind (0 map, 1 reduce),
@@ -134,6 +143,20 @@ export interface EncodedRun {
   readonly counters: Readonly<Record<string, number>>;
   /** The input of each reduce, by partition. Empty for a map-only job. */
   readonly partitions: readonly PartitionSize[];
+}
+
+export interface ReportedEntry {
+  readonly kind: string;
+  /** An index in `strings`. */
+  readonly subject: number;
+}
+
+export interface ReportedAttempt {
+  readonly kind: 'map' | 'reduce';
+  readonly task: number;
+  readonly number: number;
+  /** Present if several jobs run. */
+  readonly job?: string;
 }
 
 export interface PartitionSize {

@@ -1,7 +1,7 @@
 // Derives from a trace one bar per task attempt: its slot, start, end of shuffle, end and outcome.
 import type { Microseconds } from '@lisping/protocol';
 import type { TraceEvent } from '@lisping/sim';
-import type { OUTCOMES } from '../format/report.ts';
+import type { OUTCOMES, ReportedAttempt } from '../format/report.ts';
 
 /**
  * - `committed`: the primary journaled its result.
@@ -17,7 +17,7 @@ export interface Bar {
   readonly node: string;
   /** `map-3/1.0`, or `map-3/1.0 of word-count-again` when several jobs run. */
   readonly attempt: string;
-  readonly kind: 'map' | 'reduce';
+  readonly id: ReportedAttempt;
   /** The lowest slot that was free at the start, counted from 0. */
   readonly slot: number;
   readonly start: Microseconds;
@@ -37,7 +37,7 @@ export function taskBars(events: readonly TraceEvent[]): Bar[] {
 interface OpenBar {
   readonly node: string;
   readonly attempt: string;
-  readonly kind: 'map' | 'reduce';
+  readonly id: ReportedAttempt;
   start: Microseconds;
   shuffled: Microseconds | null;
   /** Whether the attempt started any work. A rejected assignment leaves no bar. */
@@ -49,7 +49,7 @@ interface OpenBar {
 class BarReader {
   readonly #open = new Map<string, Map<string, OpenBar>>();
   readonly #closed: OpenBar[] = [];
-  /** The last bar ownerOf directory was deleted. A report at the same instant overrides its outcome. */
+  /** The last bar whose directory was deleted. A report at the same instant overrides its outcome. */
   #dropped: OpenBar | null = null;
   readonly #committed = new Set<string>();
   readonly #accepted = new Set<string>();
@@ -59,7 +59,7 @@ class BarReader {
     this.#now = event.at;
     switch (event.event) {
       case 'delivered':
-        if (event.message === 'assign') this.#begin(event.node, event.subject);
+        if (event.id !== undefined) this.#begin(event.node, event.subject, event.id);
         return;
       case 'began':
         return this.#work(event.node, event.subject, event.effect);
@@ -80,9 +80,8 @@ class BarReader {
         }
         return;
       case 'journal':
-        for (const entry of event.entries) {
-          const [, attempt] = /^(?:map|part)-committed (.*)$/.exec(entry) ?? [];
-          if (attempt !== undefined) this.#committed.add(attempt);
+        for (const { kind, subject } of event.entries) {
+          if (kind === 'map-committed' || kind === 'part-committed') this.#committed.add(subject);
         }
         return;
       case 'completed':
@@ -117,9 +116,7 @@ class BarReader {
     return this.#closed.sort((a, b) => a.start - b.start);
   }
 
-  #begin(node: string, attempt: string): void {
-    const kind = kindOf(attempt);
-    if (kind === null) return;
+  #begin(node: string, attempt: string, id: ReportedAttempt): void {
     const here = this.#open.get(node) ?? new Map<string, OpenBar>();
     this.#open.set(node, here);
     if (here.has(attempt)) return;
@@ -127,7 +124,7 @@ class BarReader {
     here.set(attempt, {
       node,
       attempt,
-      kind,
+      id,
       start: now,
       shuffled: null,
       worked: false,
@@ -167,11 +164,6 @@ class BarReader {
 function outcomeOf(reported: string): Outcome {
   if (reported === 'mapped' || reported === 'stored') return 'superseded';
   return reported === 'aborted' ? 'killed' : 'failed';
-}
-
-function kindOf(attempt: string): Bar['kind'] | null {
-  if (attempt.startsWith('map-')) return 'map';
-  return attempt.startsWith('reduce-') ? 'reduce' : null;
 }
 
 /** Assigns slots to bars that are sorted by start time. */

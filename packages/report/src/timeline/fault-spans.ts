@@ -26,7 +26,7 @@ export function faultSpans(events: readonly TraceEvent[]): FaultSpan[] {
       const span = active.get(keyOf(event.fault))?.shift();
       if (span !== undefined) span.until = event.at;
     } else if (event.event === 'started') {
-      // The simulator may restart even a node ownerOf crash was permanent.
+      // The simulator may restart even a node whose crash was permanent.
       const span = permanent.find(
         ({ fault, until }) => until === null && fault.target === event.node,
       );

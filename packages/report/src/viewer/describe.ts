@@ -30,10 +30,8 @@ export function describeRecord(run: Run, record: number): string {
       return `executed ${subject}${suffix}`;
     case 'store':
       return `${join(what, subject)} at the store${suffix}`;
-    case 'scoreboard': {
-      const [running = '0', held = '0'] = detail.split(' ');
-      return `marks ${peer} as ${what} (${running} running, ${held} map outputs)`;
-    }
+    case 'scoreboard':
+      return `marks ${peer} as ${what} (${detail})`;
     case 'note':
     case 'fault':
     case 'repaired':

@@ -1,5 +1,11 @@
 /** Decodes a run into typed-array columns. */
-import { OUTCOMES, type EncodedRun, type ReportedFault, type Shape } from '../format/report.ts';
+import {
+  OUTCOMES,
+  type EncodedRun,
+  type ReportedEntry,
+  type ReportedFault,
+  type Shape,
+} from '../format/report.ts';
 
 export interface Bars {
   readonly count: number;
@@ -25,6 +31,9 @@ export interface Run extends Pick<
   | 'counters'
   | 'partitions'
   | 'details'
+  | 'firstWorker'
+  | 'journals'
+  | 'attempts'
 > {
   readonly nodes: readonly string[];
   readonly slots: number;
@@ -40,6 +49,7 @@ export interface Run extends Pick<
   readonly peer: Uint32Array;
   readonly subject: Uint32Array;
   readonly detail: Uint32Array;
+  readonly value: Uint32Array;
   /** The record at the other end of an arrow, or -1. */
   readonly link: Int32Array;
   readonly bars: Bars;
@@ -63,6 +73,7 @@ export function decodeRun(encoded: EncodedRun): Run {
   const peer = new Uint32Array(count);
   const subject = new Uint32Array(count);
   const detail = new Uint32Array(count);
+  const value = new Uint32Array(count);
   const link = new Int32Array(count).fill(-1);
   let now = 0;
   for (let i = 0; i < count; i++) {
@@ -73,13 +84,14 @@ export function decodeRun(encoded: EncodedRun): Run {
     peer[i] = read();
     subject[i] = read();
     detail[i] = read();
+    value[i] = read();
     const back = read();
     if (back > 0) {
       link[i] = i - back;
       link[i - back] = i;
     }
   }
-  const run = { ...encoded, count, at, shape, node, peer, subject, detail, link, end: now };
+  const run = { ...encoded, count, at, shape, node, peer, subject, detail, value, link, end: now };
   return { ...run, bars: decodeBars(encoded), ofNode: byNode(run), ...arrowsOf(run) };
 }
 
@@ -184,6 +196,11 @@ export function nodeName(run: Run, node: number | undefined): string {
 
 export function textOf(run: Run, string: number | undefined): string {
   return run.strings[string ?? 0] ?? '';
+}
+
+/** Returns the entries of a `journal` record. */
+export function entriesOf(run: Run, record: number): readonly ReportedEntry[] {
+  return run.journals[run.value[record] ?? 0] ?? [];
 }
 
 /** Returns the bar of the attempt that a record of a real run starts or ends, or -1. */

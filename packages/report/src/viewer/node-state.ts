@@ -2,7 +2,8 @@
  * Reconstructs the state of a node at any point of a run by folding its trace records. It uses only
  * the trace, not the state machines.
  */
-import { nodeName, shapeOf, textOf, type Run } from './model.ts';
+import type { ReportedEntry } from '../format/report.ts';
+import { entriesOf, nodeName, shapeOf, textOf, type Run } from './model.ts';
 
 interface Running {
   readonly attempt: string;
@@ -105,9 +106,11 @@ export class NodeStates {
     const subject = textOf(run, run.subject[record]);
     const detail = textOf(run, run.detail[record]);
     const at = run.at[record] ?? 0;
+    const value = run.value[record] ?? 0;
+    const attempt = run.attempts[run.subject[record] ?? 0];
     switch (event) {
       case 'started':
-        this.#start(detail);
+        this.#start(value);
         return;
       case 'stopped':
         state.up = false;
@@ -126,7 +129,10 @@ export class NodeStates {
         if (what === 'report') this.#doing(subject, `finished (${detail}), awaiting ack`, at);
         return;
       case 'delivered':
-        this.#receive(what, subject, detail, at);
+        if (what === 'assign')
+          this.#doing(subject, attempt?.kind === 'reduce' ? 'shuffling' : 'assigned', at);
+        else if (what === 'epoch-notice') state.epoch = value;
+        else this.#receive(what, subject, detail);
         return;
       case 'began':
         this.#begin(what, subject, at);
@@ -139,10 +145,10 @@ export class NodeStates {
         else state.running.delete(subject);
         return;
       case 'epoch':
-        state.epoch = Number(detail);
+        state.epoch = value;
         return;
       case 'journal':
-        for (const entry of detail.split(', ')) this.#journal(entry);
+        for (const entry of entriesOf(run, record)) this.#journal(entry);
         return;
       case 'scoreboard':
         state.scoreboard.set(nodeName(run, run.peer[record]), what);
@@ -156,19 +162,17 @@ export class NodeStates {
   }
 
   /** A new incarnation loses its memory but keeps its disk. */
-  #start(incarnation: string): void {
+  #start(incarnation: number): void {
     const { held } = this.#state;
     this.#state = initialState();
     for (const attempt of held) this.#state.held.add(attempt);
     this.#state.up = true;
-    this.#state.incarnation = Number(incarnation.split(' ')[1] ?? 0);
+    this.#state.incarnation = incarnation;
   }
 
-  #receive(what: string, subject: string, detail: string, at: number): void {
+  #receive(what: string, subject: string, detail: string): void {
     const state = this.#state;
     switch (what) {
-      case 'assign':
-        return this.#doing(subject, subject.startsWith('reduce') ? 'shuffling' : 'assigned', at);
       case 'register-response':
         if (detail === 'registered') state.member = true;
         return;
@@ -183,9 +187,6 @@ export class NodeStates {
       case 'report-ack':
         state.running.delete(subject);
         return;
-      case 'epoch-notice':
-        state.epoch = Number(subject.split(' ')[1] ?? 0);
-        return;
       case 'job-status':
         state.jobStatus = detail;
         return;
@@ -198,11 +199,7 @@ export class NodeStates {
     if (what === 'run-map') this.#doing(subject, 'mapping', at);
     else if (what === 'run-reduce') this.#doing(subject, 'reducing', at);
     else if (what === 'fetch') this.#doing(subject, 'shuffling', at);
-    else if (
-      what === 'store' &&
-      /^(map|reduce)-/.test(subject) &&
-      this.#state.running.has(subject)
-    ) {
+    else if (what === 'store' && this.#state.running.has(subject)) {
       this.#doing(subject, 'uploading', at);
     }
   }
@@ -213,15 +210,14 @@ export class NodeStates {
     else known.doing = doing;
   }
 
-  #journal(entry: string): void {
+  #journal({ kind, subject }: ReportedEntry): void {
     const state = this.#state;
-    const [kind] = entry.split(' ', 1);
-    const subject = entry.slice(entry.indexOf(' ') + 1);
-    const task = subject.replace(/\/[\d.]+/, '');
+    const attempt = this.#run.attempts[subject];
+    const task = `${attempt?.task} ${attempt?.job}`;
     state.journaled++;
     if (kind === 'map-committed') state.committedMaps.add(task);
     if (kind === 'part-committed') state.committedParts.add(task);
-    if (kind === 'job-outcome' || kind === 'job-ended') state.outcome = subject;
+    if (kind === 'job-outcome' || kind === 'job-ended') state.outcome = textOf(this.#run, subject);
   }
 
   #applyToStore(record: number): void {

@@ -64,7 +64,7 @@ export function nodePanel(run: Run, node: number, record: number, state: NodeSta
   const name = nodeName(run, node);
   const at = run.at[record] ?? 0;
   const rows: HTMLElement[] = [...term('process', processText(state))];
-  if (name.startsWith('replica-')) rows.push(...replicaRows(state, at));
+  if (node >= run.firstWorker) rows.push(...replicaRows(state, at));
   else if (name === 'primary' || name === 'successor') rows.push(...primaryRows(state));
   else if (name === 'store') rows.push(...storeRows(state));
   else if (name === 'client') {

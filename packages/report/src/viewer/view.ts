@@ -130,7 +130,7 @@ function hasEndedAttempt({ bars }: Run): boolean {
 export function firstView(run: Run): View {
   const primary = Math.max(1, run.nodes.indexOf('primary'));
   const failure = failureRecord(run);
-  const replicas = run.nodes.filter((name) => name.startsWith('replica-')).length;
+  const replicas = run.nodes.length - run.firstWorker;
   const record = failure ?? run.ofNode[primary]?.[0] ?? 0;
   const own = run.node[record] ?? 0;
   return {

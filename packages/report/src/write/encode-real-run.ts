@@ -50,7 +50,7 @@ export function encodeRealRun(run: RealRun): EncodedRun {
   let before = 0;
   for (const { at, node, event, what, subject, text } of records) {
     rows.add(at - before, names.shape([event, what, '']), names.node(node), 0);
-    rows.add(names.string(subject), names.string(text), 0);
+    rows.add(names.string(subject), names.string(text), 0, 0);
     before = at;
   }
   const failedAt = records.findLast(({ what }) => what === 'failed')?.at;
@@ -69,6 +69,9 @@ export function encodeRealRun(run: RealRun): EncodedRun {
     ...encodeBars(bars, names),
     details: { nodes: [[], ...nodes.values()], bars: bars.map(({ details }) => details) },
     nodes: names.nodes,
+    firstWorker: 1,
+    journals: [],
+    attempts: Object.fromEntries(bars.map(({ attempt, id }) => [names.string(attempt), id])),
     shapes: names.shapes,
     strings: names.strings,
   };

@@ -1,9 +1,23 @@
 // Encodes a trace in the compact format that the viewer reads.
-import { describeFaultEnd, describeFault, type TraceEvent } from '@lisping/sim';
-import { OUTCOMES, type EncodedRun, type ReportedFault, type Shape } from '../format/report.ts';
+import {
+  describeEntries,
+  describeFaultEnd,
+  describeFault,
+  type TracedEntry,
+  type TraceEvent,
+} from '@lisping/sim';
+import {
+  OUTCOMES,
+  type EncodedRun,
+  type ReportedAttempt,
+  type ReportedEntry,
+  type ReportedFault,
+  type Shape,
+} from '../format/report.ts';
 import { arrowEnds } from '../timeline/arrows.ts';
 import { taskBars, type Bar } from '../timeline/bars.ts';
 import { faultSpans, linkOf, type FaultSpan } from '../timeline/fault-spans.ts';
+import { compareNodes, FIXED_NODES } from '../timeline/nodes.ts';
 import { Varints } from './varints.ts';
 
 /** A run to include in a report. */
@@ -20,6 +34,12 @@ export function encodeRun(run: ReportRun): EncodedRun {
   const names = new Names(nodesOf(events));
   const records = new Varints();
   const ends = arrowEnds(events);
+  const journals: ReportedEntry[][] = [];
+  const addJournal = (entries: readonly TracedEntry[]): number => {
+    journals.push(entries.map(({ kind, subject }) => ({ kind, subject: names.string(subject) })));
+    return journals.length - 1;
+  };
+  const attempts: Record<number, ReportedAttempt> = {};
   let before = 0;
   events.forEach((event, index) => {
     const { shape, peer, subject, detail } = fieldsOf(event);
@@ -31,13 +51,18 @@ export function encodeRun(run: ReportRun): EncodedRun {
       names.node(peer),
       names.string(subject),
       names.string(detail),
+      event.event === 'journal' ? addJournal(event.entries) : valueOf(event),
       end >= 0 && end < index ? index - end : 0,
     );
     before = event.at;
+    if (event.event === 'delivered' && event.id) attempts[names.string(subject)] = event.id;
   });
   return {
     ...unchanged,
     nodes: names.nodes,
+    firstWorker: names.nodes.filter((name) => FIXED_NODES.includes(name)).length,
+    journals,
+    attempts,
     shapes: names.shapes,
     records: events.length,
     recordRows: records.base64(),
@@ -54,10 +79,10 @@ export function encodeBars(
 ): Pick<EncodedRun, 'bars' | 'barRows'> {
   const rows = new Varints();
   let before = 0;
-  for (const { node, slot, attempt, kind, start, shuffled, end, outcome } of bars) {
+  for (const { node, slot, attempt, id, start, shuffled, end, outcome } of bars) {
     const shuffle = shuffled === null ? 0 : shuffled - start + 1;
     rows.add(start - before, names.node(node), slot, names.string(attempt));
-    rows.add(kind === 'map' ? 0 : 1, end - start, shuffle, OUTCOMES.indexOf(outcome));
+    rows.add(id.kind === 'map' ? 0 : 1, end - start, shuffle, OUTCOMES.indexOf(outcome));
     before = start;
   }
   return { bars: bars.length, barRows: rows.base64() };
@@ -99,7 +124,7 @@ function fieldsOf(event: TraceEvent): Fields {
       return fields([name, event.operation, ''], '', event.subject, event.answer);
     case 'scoreboard': {
       const { replica, state, running, held } = event;
-      return fields([name, state, ''], replica, '', `${running} ${held}`);
+      return fields([name, state, ''], replica, '', `${running} running, ${held} map outputs`);
     }
     case 'fault':
     case 'repaired': {
@@ -121,7 +146,7 @@ function fieldsOf(event: TraceEvent): Fields {
     case 'epoch':
       return plain(String(event.epoch));
     case 'journal':
-      return plain(event.entries.join(', '));
+      return plain(describeEntries(event.entries));
     case 'job-completed':
       return plain(event.status);
     case 'threw':
@@ -131,6 +156,12 @@ function fieldsOf(event: TraceEvent): Fields {
     case 'end':
       return plain(event.verdict);
   }
+}
+
+/** Returns the number that the viewer needs from an event, or 0. */
+function valueOf(event: TraceEvent): number {
+  if (event.event === 'started') return event.incarnation;
+  return 'epoch' in event ? (event.epoch ?? 0) : 0;
 }
 
 /** Interns nodes, strings and shapes. Index 0 is the world, or the empty string. */
@@ -174,18 +205,9 @@ export class Names {
   }
 }
 
-const FIXED: readonly string[] = ['world', 'client', 'store', 'primary', 'successor'];
-
 /** Returns the nodes that appear in the trace, in lane order. */
 function nodesOf(events: readonly TraceEvent[]): string[] {
-  const names = new Set(events.map(({ node }) => node));
-  const number = (name: string): number => Number(name.slice(name.lastIndexOf('-') + 1));
-  const others = [...names].filter((name) => !FIXED.includes(name));
-  return [
-    'world',
-    ...FIXED.filter((name) => name !== 'world' && names.has(name)),
-    ...others.sort((a, b) => number(a) - number(b)),
-  ];
+  return [...new Set(['world', ...events.map(({ node }) => node)])].sort(compareNodes);
 }
 
 function reportedFault({ fault, at, until }: FaultSpan, names: Names): ReportedFault {

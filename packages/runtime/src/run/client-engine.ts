@@ -18,7 +18,12 @@ export function clientEngine(options: ClientEngineOptions & ClientHost): Engine 
       const workspace = await mkdtemp(join(options.workspace(), 'pass-'));
       const copies = new LocalCopies(options.fileSystems, () => workspace, options.signal);
       const sideFiles = await copies.ofSideFiles(plan.sideFiles);
-      const context = { workspace, displayPath: workspace, returnsPairs: false };
+      const context = {
+        workspace,
+        displayPath: workspace,
+        returnsPairs: false,
+        onRetry: options.onNotice,
+      };
       const engine = localEngine({ ...options, ...context });
       const result = await engine.runPass({ ...plan, sideFiles }, onProgress);
       return { ...result, discard: () => rm(workspace, { recursive: true }) };

@@ -19,6 +19,8 @@ export interface EngineContext {
   /** Aborts when the run has ended. The engine must then stop writing to the workspace. */
   readonly signal: AbortSignal;
   readonly onNotice: (message: string) => void;
+  /** Tells the user of a retry. It is apart from `onNotice`, since a report shows the failed attempt instead. */
+  readonly onRetry: (message: string) => void;
   /** Present if the run writes a report. */
   readonly observer?: RunObserver | undefined;
 }

@@ -14,6 +14,7 @@ export interface AttemptStarted extends NodeEvent {
   readonly kind: 'started';
   /** Such as `map-3.0`, or `map-3/1.0` on a cluster. It is unique within the pass. */
   readonly attempt: string;
+  readonly id: { readonly kind: 'map' | 'reduce'; readonly task: number; readonly number: number };
   /** Null for a reduce. */
   readonly split: Split | null;
   /** Another attempt of the task was running. */
@@ -38,6 +39,8 @@ export interface RunObserver {
   /** Called before each pass, with all passes of the program. An exception fails the run. */
   onPass(plan: PassPlan, program: ProgramOutline): void;
   onAttempt(event: AttemptEvent): void;
+  /** Called with each message for the user, except those about a retry, which `onAttempt` shows. */
+  onNote(text: string): void;
   /** Called if events of the current pass may be missing, with the reason. */
   onGap(reason: string): void;
 }
@@ -62,7 +65,10 @@ export function observeTask(
     attempt: `${request.kind}-${request.task}.${number}`,
   });
   const split = (request.kind === 'map' ? planned : null) ?? null;
-  const start = (): void => observer.onAttempt({ kind: 'started', ...now(), split });
+  const start = (): void => {
+    const id = { kind: request.kind, task: request.task, number };
+    observer.onAttempt({ kind: 'started', ...now(), id, split });
+  };
   const fail = (reason: string): void =>
     observer.onAttempt({ kind: 'ended', ...now(), outcome: 'failed', reason });
   start();

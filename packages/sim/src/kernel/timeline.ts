@@ -11,6 +11,8 @@ export interface TimelineLine {
   readonly text: string;
   /** True for the line at which a check failed. */
   readonly isViolation: boolean;
+  /** For a violation: the title of the check, with which `text` starts. */
+  readonly title?: string;
 }
 
 /** The line that replaces `count` omitted lines. */

@@ -153,7 +153,7 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
   format({ name, detail, at }: Violation): TimelineLine[] {
     const text = detail === '' ? name : `${name}: ${detail}`;
     const lines = shorten(collapseRepeats(this.entries.filter(({ isIdle }) => !isIdle)));
-    return [...lines, { at, node: 'check', text, isViolation: true }];
+    return [...lines, { at, node: 'check', text, isViolation: true, title: name }];
   }
 }
 

@@ -12,6 +12,15 @@ import {
 } from '@lisping/protocol';
 import { nodeName } from '../cluster/nodes.ts';
 
+/** The parts of an attempt's name. `job` is present if several jobs run. */
+export interface TracedAttempt extends Pick<AttemptId, 'kind' | 'task' | 'number'> {
+  readonly job?: string;
+}
+
+export function traceAttempt({ kind, task, number, job }: AttemptId, jobs: number): TracedAttempt {
+  return { kind, task, number, ...(jobs > 1 && { job }) };
+}
+
 export type AttemptNamer = (attempt: AttemptId) => string;
 
 /** Names attempts as `map-3/1.0`, or as `map-3/1.0 of word-count` if there are several jobs. */
@@ -135,15 +144,26 @@ export function messageDetail(message: Message): string {
   }
 }
 
-/** Describes a journal entry by kind and subject, such as `replica-lost replica-7`. */
-export function describeEntry(entry: JournalEntry, nameOf: AttemptNamer): string {
-  if ('attempt' in entry) return `${entry.kind} ${nameOf(entry.attempt)}`;
-  if (entry.kind === 'replica-joined' || entry.kind === 'replica-lost') {
-    return `${entry.kind} ${nodeName(entry.replica)}`;
-  }
-  if (entry.kind === 'job-outcome') return `${entry.kind} ${entry.outcome}`;
-  if (entry.kind === 'job-ended' || entry.kind === 'job-rejected') {
-    return `${entry.kind} ${entry.status}`;
-  }
-  return entry.kind;
+/** A journal entry in a trace. Its subject is an attempt, a replica, a status, or empty. */
+export interface TracedEntry {
+  readonly kind: JournalEntry['kind'];
+  readonly subject: string;
+}
+
+export function traceEntry(entry: JournalEntry, nameOf: AttemptNamer): TracedEntry {
+  return { kind: entry.kind, subject: entrySubject(entry, nameOf) };
+}
+
+/** Lists entries for display, as in `map-committed map-3/1.0, replica-lost replica-7`. */
+export function describeEntries(entries: readonly TracedEntry[]): string {
+  return entries.map(({ kind, subject }) => `${kind} ${subject}`.trim()).join(', ');
+}
+
+function entrySubject(entry: JournalEntry, nameOf: AttemptNamer): string {
+  if ('attempt' in entry) return nameOf(entry.attempt);
+  if (entry.kind === 'replica-joined' || entry.kind === 'replica-lost')
+    return nodeName(entry.replica);
+  if (entry.kind === 'job-outcome') return entry.outcome;
+  if (entry.kind === 'job-ended' || entry.kind === 'job-rejected') return entry.status;
+  return '';
 }

@@ -265,6 +265,7 @@ export class Timeline implements Observer {
       node: 'checker',
       text: detail === undefined ? title : `${title}: ${expandAttemptNames(detail)}`,
       isViolation: true,
+      title,
     }));
     return [...mergeSimultaneous(shorten(relevant)), ...violations].sort(
       (a, b) => a.at - b.at || Number(a.isViolation) - Number(b.isViolation),

@@ -10,13 +10,16 @@ import type { Observer } from '../cluster/protocol.ts';
 import type { WorldView } from '../cluster/observer.ts';
 import {
   attemptNamer,
-  describeEntry,
+  traceEntry,
   describeResult,
   effectSubject,
   messageDetail,
   messageSubject,
   operationSubject,
+  traceAttempt,
   type AttemptNamer,
+  type TracedAttempt,
+  type TracedEntry,
 } from './describe.ts';
 
 /**
@@ -45,6 +48,10 @@ export type TraceEvent = { readonly at: Microseconds; readonly node: string } & 
       readonly message: string;
       readonly subject: string;
       readonly detail: string;
+      /** For an `assign`: the attempt that `subject` names. */
+      readonly id?: TracedAttempt;
+      /** For an `epoch-notice`. */
+      readonly epoch?: number;
     }
   | { readonly event: 'timer'; readonly timer: number }
   /** An asynchronous effect started. For a fetch, `peer` is the source replica. */
@@ -68,6 +75,7 @@ export type TraceEvent = { readonly at: Microseconds; readonly node: string } & 
   | {
       readonly event: 'executed';
       readonly attempt: string;
+      readonly id: TracedAttempt;
       readonly real: boolean;
       readonly failed: boolean;
     }
@@ -80,8 +88,8 @@ export type TraceEvent = { readonly at: Microseconds; readonly node: string } & 
     }
   /** A primary created the marker of a new epoch. */
   | { readonly event: 'epoch'; readonly epoch: number }
-  /** Journal entries became durable. Each is given as `map-committed map-3/1.0`. */
-  | { readonly event: 'journal'; readonly epoch: number; readonly entries: readonly string[] }
+  /** Journal entries became durable. */
+  | { readonly event: 'journal'; readonly epoch: number; readonly entries: readonly TracedEntry[] }
   /** The primary's scoreboard entry for a replica changed. */
   | {
       readonly event: 'scoreboard';
@@ -114,7 +122,7 @@ export function tracer(write: Write, jobs: number): Observer {
     scoreboards.sample(at, node);
   };
   return {
-    ...simpleHooks(write, nameOf),
+    ...simpleHooks(write, jobs),
     begin: (world) => scoreboards.begin(world),
     processStarted: (at, node, incarnation, effects) => {
       write({ at, node: nodeName(node), event: 'started', incarnation });
@@ -122,7 +130,7 @@ export function tracer(write: Write, jobs: number): Observer {
       afterEvent(at, node, effects);
     },
     delivered: (at, node, from, message, effects) => {
-      write(arrival('delivered', at, node, from, message, nameOf));
+      write(arrival('delivered', at, node, from, message, jobs));
       afterEvent(at, node, effects);
     },
     timerFired: (at, node, timer, effects) => {
@@ -145,7 +153,8 @@ export function tracer(write: Write, jobs: number): Observer {
 }
 
 /** The hooks for events that do not return effects from a state machine. */
-function simpleHooks(write: Write, nameOf: AttemptNamer): Observer {
+function simpleHooks(write: Write, jobs: number): Observer {
+  const nameOf = attemptNamer(jobs);
   return {
     processStopped: (at, node, reason) =>
       write({ at, node: nodeName(node), event: 'stopped', reason }),
@@ -163,13 +172,14 @@ function simpleHooks(write: Write, nameOf: AttemptNamer): Observer {
         fate,
       }),
     undelivered: (at, node, from, message) =>
-      write(arrival('undelivered', at, node, from, message, nameOf)),
+      write(arrival('undelivered', at, node, from, message, jobs)),
     executed: (at, node, { attempt, real, error }) =>
       write({
         at,
         node: nodeName(node),
         event: 'executed',
         attempt: nameOf(attempt),
+        id: traceAttempt(attempt, jobs),
         real,
         failed: error !== null,
       }),
@@ -189,7 +199,7 @@ function simpleHooks(write: Write, nameOf: AttemptNamer): Observer {
         node: nodeName(node),
         event: 'journal',
         epoch,
-        entries: entries.map((entry) => describeEntry(entry, nameOf)),
+        entries: entries.map((entry) => traceEntry(entry, nameOf)),
       }),
     jobCompleted: (at, node, { job, status }) =>
       write({ at, node: nodeName(node), event: 'job-completed', job, status }),
@@ -258,7 +268,7 @@ function arrival(
   node: NodeId,
   from: NodeId,
   message: Message,
-  nameOf: AttemptNamer,
+  jobs: number,
 ): TraceEvent {
   return {
     at,
@@ -266,8 +276,10 @@ function arrival(
     event,
     from: nodeName(from),
     message: message.kind,
-    subject: messageSubject(message, nameOf),
+    subject: messageSubject(message, attemptNamer(jobs)),
     detail: messageDetail(message),
+    ...(message.kind === 'assign' && { id: traceAttempt(message.attempt, jobs) }),
+    ...(message.kind === 'epoch-notice' && { epoch: message.epoch }),
   };
 }
 

@@ -250,7 +250,7 @@ export class JobWorkload {
       const part = partOf(chunks, records);
       return { part, counters, error: null, attempt: probe.attempt };
     } catch (error) {
-      const record = { input: `reduce-${partition}`, offset: 0, text: '' };
+      const record: RecordRef = { kind: 'key', input: `reduce-${partition}`, offset: 0, text: '' };
       const taskError = this.errorOf(error, () => record);
       return { part: null, counters: NO_COUNTERS, error: taskError, attempt: probe.attempt };
     }

@@ -39,13 +39,13 @@ export function stackLines(stack: string, { style }: Output): string[] {
 }
 
 export function describeRecord({
+  kind,
   input,
   offset,
   text,
-}: RecordRef): [label: 'key' | 'record', text: string] {
+}: RecordRef): [label: RecordRef['kind'], text: string] {
   const quoted = quoteRecord(text);
-  // In combine and reduce, `input` names the task and `offset` is the index of the key.
-  return /^(map|reduce)-\d+$/.test(input)
+  return kind === 'key'
     ? ['key', `${quoted} (key ${offset + 1} of ${input})`]
     : ['record', `${input} at byte ${offset}: ${quoted}`];
 }

@@ -2,8 +2,8 @@
 // where, the smallest input, the two outputs, and the fix.
 import type { Counterexample, PropertyResult } from '@lisping/check';
 import {
-  isAboutProperty,
   describePass,
+  isAboutProperty,
   plural,
   quoteRecord,
   shorten,

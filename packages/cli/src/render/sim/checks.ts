@@ -31,9 +31,9 @@ export function checkLines(
     !ok &&
     (reply.divergence !== undefined || headline.startsWith(title) || title.endsWith(headline));
   // A property with a warning appears among the warnings instead.
-  const isAboutJob = ({ name, title }: Check): boolean =>
+  const isAboutJob = ({ name }: Check): boolean =>
     JOB_CHECKS.has(name) ||
-    reply.properties.some(({ status, message }) => status === 'passed' && title.endsWith(message));
+    reply.properties.some((property) => property.status === 'passed' && property.name === name);
   const isListed = (check: Check): boolean =>
     listAll || (check.ok ? reply.verdict === 'passed' && isAboutJob(check) : !isHeadline(check));
   return reply.checks.filter(isListed).map((check) => {

@@ -167,8 +167,7 @@ function scheduleOf(reply: SimReply, error: ErrorReport | null): FailingSchedule
 /** The headline states the failure, so the timeline only marks when it happened. */
 function withoutMessage(timeline: Timeline, message: string): Timeline {
   return timeline.map((line) => {
-    const [title = ''] = line.text.split(': ');
-    if (line.isViolation && message.startsWith(title))
+    if (line.title !== undefined && message.startsWith(line.title))
       return { ...line, text: 'detects the violation' };
     return message === '' ? line : { ...line, text: line.text.replace(`: ${message}`, '') };
   });

@@ -53,7 +53,7 @@ interface Recording {
 export async function withReport<Result extends Finished>(
   path: string,
   { jobFile, options }: Pick<Recording, 'jobFile' | 'options'>,
-  start: (options: ResolvedRunOptions, observer: RunObserver) => Promise<Result>,
+  start: (observer: RunObserver) => Promise<Result>,
 ): Promise<Result> {
   validateReportTarget(path, options);
   const passes: PassLog[] = [];
@@ -89,19 +89,17 @@ export async function withReport<Result extends Finished>(
       });
     },
     onAttempt: (event) => void passes.at(-1)?.events.push(event),
+    onNote(text) {
+      passes.at(-1)?.notes.push({ at: performance.now(), text });
+    },
     onGap(reason) {
       const { events = [], gaps } = passes.at(-1) ?? {};
       gaps?.push({ at: events.reduce((last, { at }) => Math.max(last, at), 0), reason });
     },
   };
-  const onNotice = (text: string): unknown => {
-    // A retry is shown as a failed attempt.
-    if (!text.startsWith('Retrying ')) passes.at(-1)?.notes.push({ at: performance.now(), text });
-    return options.onNotice?.(text);
-  };
   let result: Result;
   try {
-    result = await start({ ...options, onNotice }, observer);
+    result = await start(observer);
   } catch (error) {
     // Any other error is a bug, or comes from one of the caller's callbacks.
     if (passes.length === 0 || !isLispingError(error)) throw error;
@@ -135,7 +133,12 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
     const { pass } = log;
     const isOnly = outlines.length === 1 && pass.round === undefined;
     const title = isOnly ? pass.name : `Pass ${describePass(pass, outlines.length)}`;
-    return { ...realRunOf(log, next?.start ?? now), title, pass: pass.index, ending };
+    return {
+      ...realRunOf(log, next?.start ?? now, options.on === undefined ? 'workers' : 'replicas'),
+      title,
+      pass: pass.index,
+      ending,
+    };
   });
   // A run that failed has no summary, so its totals are those of the recorded attempts.
   const steps = isLispingError(outcome)

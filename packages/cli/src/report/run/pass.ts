@@ -30,24 +30,35 @@ export interface PassLog {
   readonly gaps: { readonly at: number; readonly reason: string }[];
 }
 
+/** What runs the attempts: the threads of this machine, or a cluster. */
+type NodeKind = 'workers' | 'replicas';
+
 /** Describes a pass that ended at `end`. */
-export function realRunOf(log: PassLog, end: number): Omit<RealRun, 'title' | 'pass' | 'ending'> {
+export function realRunOf(
+  log: PassLog,
+  end: number,
+  nodes: NodeKind,
+): Omit<RealRun, 'title' | 'pass' | 'ending'> {
   const events = log.events.toSorted((a, b) => a.at - b.at);
   const origin = Math.min(log.start, events[0]?.at ?? Infinity);
   const timeOf = (at: number): number => Math.round(1000 * (at - origin));
   const last = Math.max(end, events.at(-1)?.at ?? 0);
-  const lanes = lanesOf(events);
+  const lanes = lanesOf(events, nodes);
   const laneOf = (node: string): string => lanes.get(node) ?? node;
   const endings = new Map<string, AttemptEnded>();
   /** The last committed attempt of each task. An earlier one's output was lost. */
   const committed = new Map<string, AttemptEnded>();
   const reruns = new Set<string>();
+  const starts = events.filter((event) => event.kind === 'started');
+  const tasks = new Map(starts.map(({ attempt, id }) => [attempt, taskName(id)]));
   for (const event of events) {
     if (event.kind !== 'ended') continue;
     endings.set(event.attempt, event);
     if (event.outcome !== 'committed') continue;
-    if (committed.has(taskOf(event))) reruns.add(event.attempt);
-    committed.set(taskOf(event), event);
+    // The start of an attempt may have been lost.
+    const task = tasks.get(event.attempt) ?? event.attempt;
+    if (committed.has(task)) reruns.add(event.attempt);
+    committed.set(task, event);
   }
   const partitions = partitionsOf(committed);
 
@@ -60,7 +71,8 @@ export function realRunOf(log: PassLog, end: number): Omit<RealRun, 'title' | 'p
   }));
   const down = new Set<string>();
   for (const event of events) {
-    const [at, node] = [timeOf(event.at), laneOf(event.node)];
+    const at = timeOf(event.at);
+    const node = laneOf(event.node);
     if (event.kind === 'lost') {
       down.add(node);
       notes.push({ at, node, kind: 'stopped', text: '(the primary removed it from the cluster)' });
@@ -77,7 +89,7 @@ export function realRunOf(log: PassLog, end: number): Omit<RealRun, 'title' | 'p
     attempts.push({
       node,
       attempt,
-      kind: attempt.startsWith('map') ? 'map' : 'reduce',
+      id: event.id,
       start: at,
       end: Math.max(at, timeOf(ending?.at ?? gap?.at ?? last)),
       outcome,
@@ -103,16 +115,16 @@ const STOPPED = { outcome: 'killed', reason: 'The job ended first' } as const;
 const UNRECORDED = { outcome: 'running', reason: 'Its end was not recorded' } as const;
 const RERUN = { outcome: 'duplicate', reason: 'It replaced a map output that was lost' } as const;
 
-function taskOf({ attempt }: { readonly attempt: string }): string {
-  return attempt.replace(/[./].*/, '');
+function taskName({ kind, task }: Pick<AttemptStarted['id'], 'kind' | 'task'>): string {
+  return `${kind}-${task}`;
 }
 
 /** Returns the lane of each node, in order. An address does not fit, so replicas are numbered. */
-function lanesOf(events: readonly AttemptEvent[]): Map<string, string> {
+function lanesOf(events: readonly AttemptEvent[], nodeKind: NodeKind): Map<string, string> {
   const nodes = new Set(events.filter(({ kind }) => kind !== 'ended').map(({ node }) => node));
   const sorted = [...nodes].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   return new Map(
-    sorted.map((node, index) => [node, /^worker-\d+$/.test(node) ? node : `replica-${index}`]),
+    sorted.map((node, index) => [node, nodeKind === 'workers' ? node : `replica-${index}`]),
   );
 }
 
@@ -124,7 +136,7 @@ function partitionsOf(committed: ReadonlyMap<string, AttemptEnded>): RealRun['pa
     output.forEach((bytes, partition) => (sizes[partition] = (sizes[partition] ?? 0) + bytes));
   }
   return sizes.map((bytes, partition) => {
-    const counters = committed.get(`reduce-${partition}`)?.counters;
+    const counters = committed.get(taskName({ kind: 'reduce', task: partition }))?.counters;
     return { bytes, records: counters ? (statisticsOf(counters).reduceInputRecords ?? 0) : null };
   });
 }
@@ -137,13 +149,13 @@ function detailsOf(
 ): LabeledText[] {
   const { split, isSpeculative = false } = started;
   const { counters, output, spills } = ending ?? {};
-  const [kind, task] = taskOf(started).split('-');
+  const { kind, task } = started.id;
   const count = (statistic: Statistic, noun = 'record'): string[] =>
     counters === undefined ? [] : [plural(statisticsOf(counters)[statistic] ?? 0, noun)];
   const size = (bytes: number | undefined): string[] =>
     bytes === undefined ? [] : [formatBytes(bytes)];
   const path = split === null ? undefined : files[split.file]?.path;
-  const rest = splits[Number(task)]?.rest;
+  const rest = splits[task]?.rest;
   const more = rest === undefined ? [] : [`and ${plural(rest.length, 'more file')}`];
   const rows: [string, string[]][] = [
     ['speculative', isSpeculative ? ['another attempt of the task was slow'] : []],
@@ -160,7 +172,7 @@ function detailsOf(
         : [
             ...count('reduceInputRecords'),
             ...count('reduceInputGroups', 'key'),
-            ...size(partitions[Number(task)]?.bytes),
+            ...size(partitions[task]?.bytes),
           ],
     ],
     ['emitted', count(kind === 'map' ? 'mapOutputRecords' : 'reduceOutputRecords')],

@@ -38,8 +38,9 @@ export function combineGroups(
 ): void {
   const config = { ...given, context: withoutRandom(given.context) };
   const { position, context } = config;
-  const { input, offset, text } = position;
+  const before = { ...position };
   // Errors identify the key's index in the task, since the last input record is unrelated.
+  position.kind = 'key';
   position.input = `map-${context.task}`;
   position.offset = 0;
   let from = 0;
@@ -50,7 +51,7 @@ export function combineGroups(
     from = to;
     position.offset++;
   }
-  Object.assign(position, { input, offset, text }); // the task may still be mapping
+  Object.assign(position, before); // the task may still be mapping
   config.counters.report('combineInputRecords', store.count);
   config.counters.report('combineOutputRecords', pairs.store.count);
 }

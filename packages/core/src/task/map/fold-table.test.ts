@@ -17,6 +17,7 @@ import { isLispingError } from '../../errors/lisping-error.ts';
 import type { FoldDefinition } from '../../fold/fold.ts';
 import type { Emit } from '../../job/functions.ts';
 import { FailureTracker } from '../failure-tracker.ts';
+import type { Position } from '../position.ts';
 import { createFoldTable } from './fold-table.ts';
 import { PairEncoder } from './pair-encoder.ts';
 import { PairWriter } from './pair-writer.ts';
@@ -134,7 +135,7 @@ const copyOf = (fold: FoldDefinition<number>): FoldDefinition<number> => ({ ...f
 
 function tableOf<V, A>(fold: FoldDefinition<V, A>) {
   const folding = job({ map() {}, combine: fold, reduce() {} });
-  const position = { input: 'in', offset: 0, text: () => '' };
+  const position: Position = { kind: 'record', input: 'in', offset: 0, text: () => '' };
   const failures = new FailureTracker(position, undefined);
   const encoder = new PairEncoder(folding, 1, failures);
   return { table: createFoldTable(folding, fold, encoder, { failures, position }), encoder };

@@ -81,7 +81,7 @@ export function beginMapTask(
   const counters = new CounterSet();
   let current: unknown;
   const currentText = (): string => recordText(current);
-  const position: Position = { input: file, offset: 0, text: currentText };
+  const position: Position = { kind: 'record', input: file, offset: 0, text: currentText };
   const failures = new FailureTracker(position, config.onLate);
   let readsFileName = false;
   let skipsRest = false;

@@ -80,7 +80,7 @@ describe.each([
   test('restores the current record after a flush', () => {
     const { task } = startStreaming(one, 100);
     for (const line of LINES.slice(0, 100)) task.record(line, 7);
-    expect(task.where()).toEqual({ input: 'in.txt', offset: 7, text: 'key 49' });
+    expect(task.where()).toEqual({ kind: 'record', input: 'in.txt', offset: 7, text: 'key 49' });
   });
 });
 

@@ -222,7 +222,9 @@ class RunningCommand {
     const end = output.end() ?? message;
     const [, state, reason = end] = /^(FAILED|KILLED)(?: due to: (.*))?$/.exec(end) ?? [];
     if (state === 'KILLED') return killedError(application, reason);
-    return new LispingError('LISPING_E_HADOOP_JOB', `${application} failed: ${reason}`);
+    return new LispingError('LISPING_E_HADOOP_JOB', `${application} failed: ${reason}`, {
+      cause: reason,
+    });
   }
 
   /** Signals the whole process group, because `hadoop` may be a wrapper script. */

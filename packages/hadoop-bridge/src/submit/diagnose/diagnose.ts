@@ -28,7 +28,7 @@ export interface FailedJob {
   readonly historyServer: Service;
   /** Null if the job was submitted through the `hadoop` command. */
   readonly resourceManager: ResourceManager | null;
-  /** The error that the job ended with. */
+  /** The error that the job ended with. If it quotes Hadoop's diagnostics, they are also its `cause`. */
   readonly original: LispingError;
 }
 
@@ -126,30 +126,20 @@ function symptomError(
   });
 }
 
-const LOCAL_FILE_HINT =
-  'Cluster nodes cannot read files on this machine. Ship the file with --file NAME=PATH, and read it at context.file(NAME).';
-
-const ENVIRONMENT_HINT =
-  'The job file loads on this machine but not on the cluster, where your environment variables are not set. Pass those values with --param.';
-const PIPELINE_HINT =
-  'The previous pass wrote this record to a temporary directory that has been deleted. To reproduce it, run the pipeline on a sample of the input with `lisping run`.';
+/** The errors that need another hint on a cluster than in a local run, by their cause. */
+const CLUSTER_HINTS: Record<NonNullable<TaskFailure['cause']>, string> = {
+  'missing-file':
+    'Cluster nodes cannot read files on this machine. Ship the file with --file NAME=PATH, and read it at context.file(NAME).',
+  loading:
+    'The job file loads on this machine but not on the cluster, where your environment variables are not set. Pass those values with --param.',
+  'intermediate-record':
+    'The previous pass wrote this record to a temporary directory that has been deleted. To reproduce it, run the pipeline on a sample of the input with `lisping run`.',
+};
 
 /** Rebuilds the error from the child's own report. */
-function fromTaskReport({ error }: TaskFailure, where: string): LispingError {
-  const { code, message, hint, where: at, record } = error;
-  return new LispingError(code, `${message}; ${where}`, {
-    hint: clusterHint(error) ?? hint,
-    ...(at === undefined ? {} : { where: at }),
-    ...(record === undefined ? {} : { record }),
-  });
-}
-
-/** Some errors need a different hint on a cluster than in a local run. */
-function clusterHint({ code, message, hint, record }: TaskFailure['error']): string | null {
-  if (hint.includes('bundle')) return null; // the task has found the cause
-  if (message.includes('ENOENT')) return LOCAL_FILE_HINT;
-  if (code === 'LISPING_E_JOB_LOAD') return ENVIRONMENT_HINT;
-  return /^pass-\d+\//.test(record?.input ?? '') ? PIPELINE_HINT : null;
+function fromTaskReport({ error, cause }: TaskFailure, where: string): LispingError {
+  const hint = cause === undefined ? error.hint : CLUSTER_HINTS[cause];
+  return LispingError.from({ ...error, message: `${error.message}; ${where}`, hint });
 }
 
 function hadoopJobError(message: string, application: string): LispingError {
@@ -176,7 +166,8 @@ function diagnoseWithoutTasks(
 ): LispingError {
   const isOfMaster = exception.length > 0;
   const where = `${isOfMaster ? 'application master of ' : ''}${application} failed`;
-  const lines = isOfMaster ? exception : original.message.replace(`${where}: `, '').split('\n');
+  const diagnostics = typeof original.cause === 'string' ? original.cause : original.message;
+  const lines = isOfMaster ? exception : diagnostics.split('\n');
   const found = findSymptom(lines);
   if (found !== null) return symptomError(found, where, 'map');
   // An error with a custom hint is already more specific than any log excerpt.

@@ -257,8 +257,8 @@ function statusDot(
 export function drawMarkers(scene: Scene): void {
   const { run, spans, palette, record } = scene;
   if (spans.healedAt !== null) flag(scene, spans.healedAt, palette.faint, 'healed', [2, 3]);
-  for (const { at, text, isViolation } of run.timeline) {
-    if (isViolation) flag(scene, at, palette.fault, `✗ ${text.split(': ')[0]}`, []);
+  for (const { at, text, title = text, isViolation } of run.timeline) {
+    if (isViolation) flag(scene, at, palette.fault, `✗ ${title}`, []);
   }
   flag(scene, run.at[record] ?? 0, palette.accent, '', []);
 }

@@ -1,7 +1,8 @@
 /** Draws attempts as bars in their replicas' slots, and messages as arrows between lanes. */
+import type { ReportedAttempt } from '../../format/report.ts';
 import { drawOutages, shownLanes, SMALL, type Scene } from './frame.ts';
 import { GUTTER, xOf } from '../lanes.ts';
-import { barOf, lowerBound, outcomeOf, shapeOf, textOf, type Run } from '../model.ts';
+import { barOf, lowerBound, outcomeOf, shapeOf, type Run } from '../model.ts';
 
 /** The layers that the user can toggle. */
 export interface Layers {
@@ -66,9 +67,10 @@ function drawBars(scene: Scene): void {
       context.lineWidth = 2;
       context.strokeRect(x, y, width, height);
     }
-    if (width > 34 && height >= 9) {
+    const attempt = run.attempts[bars.attempt[bar] ?? 0];
+    if (width > 34 && height >= 9 && attempt !== undefined) {
       context.fillStyle = isSolid && middle - x < 34 ? '#ffffff' : palette.text;
-      labelBar(scene, shape, textOf(run, bars.attempt[bar]));
+      labelBar(scene, shape, attempt);
     }
   }
 }
@@ -114,19 +116,16 @@ function outlineBar({ context, palette }: Scene, bar: Bar): void {
     cross(context, right - 4, y + height / 2, 2.5, palette.fault);
 }
 
-function labelBar({ context }: Scene, { x, y, width, height }: Bar, attempt: string): void {
+function labelBar(
+  { context }: Scene,
+  { x, y, width, height }: Bar,
+  { kind, task, number, job }: ReportedAttempt,
+): void {
   const room = width - 6;
-  const [name, job] = shortName(attempt);
-  const full = job === '' ? name : `${name} ${job}`;
+  const name = number === 0 ? `${kind}-${task}` : `${kind}-${task} #${number}`;
+  const full = job === undefined ? name : `${name} ${job}`;
   const text = context.measureText(full).width <= room ? full : name;
   context.fillText(text, x + 4, y + height / 2 + 0.5, room);
-}
-
-/** Returns the label (`map-3`, or `map-3 #1` for a later attempt) and the job name, if any. */
-function shortName(attempt: string): [name: string, job: string] {
-  const [, task = attempt, number = '0', job = ''] =
-    /^(.*?)(?:\/\d+)?\.(\d+)(?: of (.*))?$/.exec(attempt) ?? [];
-  return [number === '0' ? task : `${task} #${number}`, job];
 }
 
 function cross(
@@ -157,7 +156,7 @@ type Class = 'assign' | 'report' | 'heartbeat' | 'other';
 function classOf(message: string): Class {
   if (message === 'assign') return 'assign';
   if (message === 'report' || message === 'report-ack') return 'report';
-  return message.startsWith('heartbeat') ? 'heartbeat' : 'other';
+  return message === 'heartbeat' || message === 'heartbeat-response' ? 'heartbeat' : 'other';
 }
 
 function drawArrows(scene: Scene, withHeartbeats: boolean): void {

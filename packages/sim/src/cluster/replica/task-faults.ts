@@ -30,24 +30,22 @@ export function faultedDuration(
   return Math.max(1, Math.min(timeout, fault.until - now));
 }
 
-const INJECTED = 'An injected fault';
+/** The default hints would point at the user's code. */
+const INJECTED_HINT =
+  'An injected task fault outlasted every retry. End the fault sooner, or apply it to fewer replicas.';
 
 /** The error that a task fault injects. Its text is journaled, so it feeds the trace hash. */
 export function taskFaultError(fault: TaskFault, { kind, task }: AttemptId): TaskError {
   if (fault.effect === 'hangs') {
     return {
       code: 'LISPING_E_TASK_STUCK',
-      message: `${INJECTED} made ${kind} task ${task} hang`,
+      message: `An injected fault made ${kind} task ${task} hang`,
+      hint: INJECTED_HINT,
     };
   }
   return {
     code: 'LISPING_E_TASK_FAILED',
-    message: `${INJECTED} made ${kind} task ${task} throw`,
+    message: `An injected fault made ${kind} task ${task} throw`,
+    hint: INJECTED_HINT,
   };
-}
-
-/** Returns a hint if the error was injected, since the default hint would point at user code. */
-export function taskFaultHint({ message }: TaskError): string | undefined {
-  if (!message.includes(INJECTED)) return undefined;
-  return 'An injected task fault outlasted every retry. End the fault sooner, or apply it to fewer replicas.';
 }

@@ -126,8 +126,7 @@ function runPasses(runner: ShrinkRunner, record: RecordRef | undefined): void {
     origin = runner.best.faults;
   }
   if (runner.best.faults.length > FEW_FAULTS) tryRandomSubsets(runner, origin);
-  // The failure of a reduce or a combiner names a key instead of a record.
-  if (record !== undefined && /^(map|reduce)-\d+$/.test(record.input)) removeKeyGroups(runner);
+  if (record?.kind === 'key') removeKeyGroups(runner);
   shrinkCluster(runner);
   for (let round = 0; round < MAX_ROUNDS && !runner.exhausted; round++) {
     const { best } = runner;

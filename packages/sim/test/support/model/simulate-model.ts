@@ -8,7 +8,6 @@ import {
 } from '@lisping/protocol';
 import type { FaultGenerator } from '../../../src/cluster/faults/generator.ts';
 import { isCausedByFault } from '../../../src/checkers/fault-excuses.ts';
-import { taskFaultHint } from '../../../src/cluster/replica/task-faults.ts';
 import { faultsAtRate } from '../../../src/run/fail-rate.ts';
 import { recordInjectionPoints } from '../../../src/trace/injection-points.ts';
 import type { Fault } from '../../../src/cluster/faults/fault.ts';
@@ -258,7 +257,7 @@ function addVerdict(
     if (areFaultsGenerated && isCausedByFault(result.error, outcome.applied)) continue;
     const { code, message } = result.error;
     const error = new LispingError(code, `${result.job}: ${message}`, {
-      hint: taskFaultHint(result.error),
+      hint: result.error.hint,
     });
     return { ...run, error, verdict: 'failed' };
   }
