@@ -1,7 +1,8 @@
 // The exports of @lisping/hadoop-bridge.
-export { submit } from './submit/submit.ts';
+export { Submission } from './submit/submission.ts';
+export { interruptedEarly } from './submit/interruption.ts';
 export type { LocalPasses, SubmitEvent } from './submit/options.ts';
-export type { Submission, SubmitResult, SubmittedPass } from './submit/submit.ts';
+export type { SubmitResult, SubmittedPass } from './submit/result.ts';
 export { bundleForHadoop } from './streaming/bundle.ts';
 export { checkCluster, type DoctorOptions } from './doctor/doctor.ts';
 export type { Check } from './doctor/check.ts';

@@ -1,5 +1,6 @@
 // Implements `lisping submit` over the core of `submit()`, adding progress, Ctrl-C and the summary.
 import { isLispingError, shellQuote } from '@lisping/core';
+import { Submission } from '@lisping/hadoop-bridge';
 import type { SubmitOptions } from '../api/submit/options.ts';
 import { JobSubmission } from '../api/submit/submission.ts';
 import { beforeDoubleDash, type CommandIO } from '../lifecycle.ts';
@@ -50,7 +51,7 @@ async function awaitOutcome(
     return success({ ...result, wallMilliseconds }, text);
   } catch (error) {
     if (!isLispingError(error)) throw error;
-    return failure(error, { application: submission.application ?? undefined });
+    return failure(error, { application: submission.onCluster?.application ?? undefined });
   }
 }
 
@@ -61,10 +62,11 @@ async function interrupt(
   kill: AbortController,
   reason: StopReason,
 ): Promise<Outcome> {
-  const { application } = submission;
+  const { onCluster } = submission;
+  const application = onCluster?.application ?? null;
   // If the terminal closes, keep following the job, as under nohup.
   if (reason === 'hangup' && application !== null) return await outcome;
-  if (application !== null && submission.isRunning()) {
+  if (application !== null && onCluster?.mayRun()) {
     const prompt = new AbortController();
     const cancelPrompt = (): void => prompt.abort();
     outcome.then(cancelPrompt, cancelPrompt);
@@ -72,8 +74,8 @@ async function interrupt(
     if (prompt.signal.aborted) return await outcome;
     if (!shouldKill) {
       // The job ended during the prompt. Let --fetch finish.
-      if (!submission.isRunning()) return await outcome;
-      const hint = detachedHint(submission);
+      if (!onCluster.mayRun()) return await outcome;
+      const hint = detachedHint(onCluster);
       await submission.detach();
       return interrupted(`and left ${application} running`, { application }, hint);
     }
@@ -83,7 +85,7 @@ async function interrupt(
 }
 
 /** Says what becomes of the output of a job that is left running. */
-function detachedHint(submission: JobSubmission): string {
+function detachedHint(submission: Submission): string {
   if (submission.commitsInPlace())
     return 'Its output directory will contain _SUCCESS once it has succeeded.';
   return `The output stays unchanged until a client commits it. ${submission.resumeHint() ?? ''}`;

@@ -7,7 +7,7 @@ import { programOf, resolveSettings } from '@lisping/driver';
 import type { Hdfs } from '@lisping/hdfs';
 import { bundleForHadoop } from '../streaming/bundle.ts';
 import type { SubmitOptions } from '../submit/options.ts';
-import { submit, type Submission } from '../submit/submit.ts';
+import { Submission } from '../submit/submission.ts';
 import { readSmallFile } from './hdfs-checks.ts';
 import trialJob from './trial-job.ts';
 
@@ -42,7 +42,7 @@ export async function startTrial(
   // Tests run this module from src/, everything else from dist/.
   const file = fileURLToPath(new URL(`trial-job.${EXTENSION}`, import.meta.url));
   const compiled = compileJobs(trialJob);
-  const submission = submit({
+  const submission = new Submission({
     ...settings,
     outline: outlineProgram(compiled),
     connect: (files) => programOf(compiled, files),

@@ -1,15 +1,33 @@
 // The connections and settings that the steps of one submission share.
 import type { Program } from '@lisping/driver';
-import type { Hdfs } from '@lisping/hdfs';
-import type { FileSystems } from '@lisping/io';
+import {
+  createWorkspace,
+  hdfsFileSystem,
+  temporaryPathIn,
+  webHdfs,
+  type Hdfs,
+} from '@lisping/hdfs';
+import { FileSystems, isS3, splitOrigin } from '@lisping/io';
 import type { S3FileSystem } from '@lisping/s3';
-import type { PathContext } from './hdfs-location.ts';
-import type { Launcher } from './launcher.ts';
+import { CLUSTER } from './engine.ts';
+import { toClusterPath, type PathContext } from './hdfs-location.ts';
+import { createLauncher, type Launcher } from './launcher.ts';
+import type { SubmitOptions } from './options.ts';
+import { permissionFromUmask } from './output/directory.ts';
 import type { OpenRequest } from './resume/open-run.ts';
 import type { CommandRoute, HttpRoute } from './route.ts';
+import { lazyS3 } from './s3.ts';
+
+/** What the user has asked for, and how to reach the user. */
+export interface Caller {
+  readonly options: SubmitOptions;
+  /** Aborts when the submission is killed. */
+  readonly stop: AbortSignal;
+  readonly onNote: (text: string) => void;
+}
 
 /** The cluster of a submission, and what it is to run. */
-export interface Context {
+export interface Context extends Caller {
   readonly route: HttpRoute | CommandRoute;
   readonly launcher: Launcher;
   readonly hdfs: Hdfs;
@@ -23,4 +41,36 @@ export interface Context {
   readonly output: string;
   /** The bucket of an output in S3. */
   readonly bucket: S3FileSystem | null;
+}
+
+/** Creates the clients of a submission. The caller closes `hdfs` and `fileSystems`. */
+export async function createContext(caller: Caller, route: Context['route']): Promise<Context> {
+  const { options, onNote } = caller;
+  const { user, nameNodes, cluster } = route;
+  const home = { user, nameNodes, fileSystem: cluster.fileSystem };
+  const output = isS3(options.output)
+    ? temporaryPathIn(`${cluster.staging}/${user}`)
+    : toClusterPath(options.output, home);
+  const connectToS3 = lazyS3(options.environment ?? process.env, onNote);
+  const bucket = isS3(options.output) ? await connectToS3(splitOrigin(options.output)[0]) : null;
+  const hdfsOptions = { ...options.hdfs, nameNodes, user, onWait: onNote };
+  const hdfs = webHdfs(hdfsOptions);
+  const fileSystems = new FileSystems(async (origin) =>
+    isS3(origin) ? await connectToS3(origin) : { ...hdfsFileSystem(hdfs), async close() {} },
+  );
+  const permission = permissionFromUmask(route.configuration.get('fs.permissions.umask-mode'));
+  return {
+    ...caller,
+    route,
+    launcher: createLauncher(route, { hdfs, hdfsOptions }),
+    hdfs,
+    fileSystems,
+    createDirectory: (location) => hdfs.mkdirs(splitOrigin(location)[1], permission),
+    createWorkspace: async (near, name) =>
+      CLUSTER + (await createWorkspace(hdfs, splitOrigin(near)[1], name, permission)),
+    home,
+    output,
+    bucket,
+    program: options.connect(fileSystems),
+  };
 }

@@ -1,4 +1,5 @@
 // Divides a task container's memory between the JVM and Node. Hadoop's defaults assume only a JVM.
+import { dataBytesOf } from '@lisping/bundle/compile-export';
 import { LispingError } from '@lisping/core';
 import type { Configuration } from '@lisping/hdfs';
 import type { Properties } from './http/job-xml.ts';
@@ -94,4 +95,9 @@ function parseMaxHeap(options: string): number | null {
   const [, digits, unit = ''] = [...options.matchAll(/-Xmx(\d+)([kmg]?)/gi)].at(-1) ?? [];
   if (digits === undefined) return null;
   return Math.ceil(Number(digits) * (UNIT_MB[unit.toLowerCase()] ?? 1 / 1024 ** 2));
+}
+
+/** Returns the memory for data that every task has, whether it maps or reduces. */
+export function dataBytesOfTask({ nodeHeapMb: { map, reduce } }: TaskMemory): number {
+  return dataBytesOf(Math.min(map, reduce) * 2 ** 20);
 }

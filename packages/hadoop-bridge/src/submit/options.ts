@@ -7,7 +7,7 @@ import type { FileSystems, OverwriteOptions } from '@lisping/io';
 import type { RouteOptions, Via } from './route.ts';
 import type { PassPlace } from './submission-engine.ts';
 
-/** Options of `submit()`. */
+/** The options of a `Submission`. */
 export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, OverwriteOptions {
   readonly outline: ProgramOutline;
   /** Returns the program of `outline`, which reads from `files`. */

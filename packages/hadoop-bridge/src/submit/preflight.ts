@@ -1,13 +1,7 @@
 // Checks before the upload for the problems that Hadoop would report only after it. The checks run
 // concurrently, and a failure is reported in the order in which they are listed.
 import { splitPathList, LispingError } from '@lisping/core';
-import {
-  ambiguousPathError,
-  isS3,
-  localFileSystem,
-  OutputCommitter,
-  type LockOptions,
-} from '@lisping/io';
+import { ambiguousPathError, isS3, localFileSystem, OutputCommitter } from '@lisping/io';
 import { reducesOf, resolveInputs, validateInputs, type ResolvedInputs } from '@lisping/driver';
 import {
   createWriteProbe,
@@ -54,11 +48,8 @@ export async function openFetch(fetch: string | null): Promise<OutputCommitter |
 }
 
 /** Checks the inputs, the output and the queue, and returns the resolved inputs. */
-export async function checkCluster(
-  { route, launcher, hdfs, fileSystems, home, program, output }: Context,
-  options: SubmitOptions,
-  waiting: Pick<LockOptions, 'onNotice' | 'signal'>,
-): Promise<ResolvedInputs> {
+export async function checkCluster(context: Context): Promise<ResolvedInputs> {
+  const { options, route, launcher, hdfs, fileSystems, home, program, output } = context;
   const { user, nameNodes } = route;
   const { settings } = options;
   const reduces = settings.parts ?? Math.max(...reducesOf(program.passes, settings.reduces));
@@ -81,7 +72,8 @@ export async function checkCluster(
         program,
         {
           ...options,
-          ...waiting,
+          onNotice: context.onNote,
+          signal: context.stop,
           command: 'submit',
           locate,
           outputLocation,

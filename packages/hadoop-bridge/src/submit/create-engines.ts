@@ -1,0 +1,134 @@
+// Creates the engine of a submission from its two runners of passes: YARN and the client.
+import { existsSync, readFileSync } from 'node:fs';
+import { splitPathList } from '@lisping/core';
+import type { ResolvedInputs } from '@lisping/driver';
+import { defaultAuthority, localConfiguration, nameNodeUrls } from '@lisping/hdfs';
+import { isS3 } from '@lisping/io';
+import type { HdfsSettings } from '../streaming/plan.ts';
+import { ClientPasses } from './client-passes.ts';
+import type { Context } from './context.ts';
+import { CLUSTER, HadoopEngine, type EngineOptions } from './engine.ts';
+import { toClusterPaths, type PathContext } from './hdfs-location.ts';
+import { isKerberized } from './http/application-token.ts';
+import { mapOutputCompression } from './map-output-compression.ts';
+import { dataBytesOfTask } from './memory.ts';
+import type { Destination } from './set-up-output.ts';
+import { SubmissionEngine, type SubmissionEngineOptions } from './submission-engine.ts';
+
+interface EngineSetup extends Destination, Pick<EngineOptions, 'memory' | 'node'> {
+  readonly inputs: ResolvedInputs;
+}
+
+export interface Engines {
+  /** The engine that the driver calls. */
+  readonly engine: SubmissionEngine;
+  /** Its runner for the passes on YARN, which knows their state. */
+  readonly yarn: HadoopEngine;
+}
+
+export function createEngines(context: Context, setup: EngineSetup): Engines {
+  const { options, program, fileSystems, onNote } = context;
+  const { output, run, memory } = setup;
+  const yarn = createYarnRunner(context, setup);
+  const engine = new SubmissionEngine({
+    program,
+    files: fileSystems,
+    yarn,
+    client: createClientRunner(context, setup),
+    log: run?.log ?? null,
+    output: CLUSTER + output.directory,
+    work: CLUSTER + output.work,
+    taskMemoryBytes: dataBytesOfTask(memory),
+    onPass: ({ name, index, pass = { name, index } }, ranOn) =>
+      options.onEvent({ kind: 'pass', pass, total: program.passes.length, ranOn }),
+    onNote,
+  });
+  return { engine, yarn };
+}
+
+function createYarnRunner(context: Context, setup: EngineSetup): HadoopEngine {
+  const { options, route, launcher, hdfs, fileSystems, home, program, stop, onNote } = context;
+  const { settings, bundle, queue, compress, onEvent, environment = process.env } = options;
+  const { output, inputs, memory, node } = setup;
+  return new HadoopEngine({
+    program,
+    bundle,
+    settings,
+    launcher,
+    hdfs,
+    fileSystems,
+    patterns: clusterPatterns(inputs, home),
+    s3Output: output.s3Output,
+    marksSuccess: output.isInPlace,
+    work: output.work,
+    compress,
+    namingOf: output.namingOf,
+    queue,
+    properties: {
+      ...mapOutputCompression([localConfiguration(environment), route.configuration]),
+      ...options.properties,
+    },
+    memory,
+    node,
+    taskHdfs: hdfsSettingsForTasks(route, environment),
+    stop,
+    onSubmitted: (application) => onEvent({ kind: 'submitted', application }),
+    onAccepted: (application) => onEvent({ kind: 'accepted', application }),
+    onAdopted: (application) => onEvent({ kind: 'adopted', application }),
+    onTrackingUrl: (url) => onNote(`Tracking URL: ${url}`),
+    onNote,
+  });
+}
+
+/** Returns null if every pass must run on YARN. */
+function createClientRunner(
+  { options, fileSystems, createDirectory, bucket, stop, onNote }: Context,
+  { output: { s3Output, isInPlace, namingOf }, memory }: EngineSetup,
+): SubmissionEngineOptions['client'] {
+  const { local, compress } = options;
+  if (local === undefined || isInPlace) return null;
+  const runner = new ClientPasses({
+    engine: local.engine({ memoryBytes: dataBytesOfTask(memory), signal: stop, onNotice: onNote }),
+    files: fileSystems,
+    createDirectory,
+    compress,
+    namingOf,
+    s3: bucket === null || s3Output === undefined ? null : { bucket, directory: s3Output },
+    stop,
+  });
+  return { runner, localBytes: local.bytes };
+}
+
+/** Returns the absolute paths and patterns of each input in HDFS. */
+function clusterPatterns({ bound }: ResolvedInputs, home: PathContext): Map<string, string[]> {
+  const patterns = new Map<string, string[]>();
+  for (const [name, sources] of bound) {
+    const paths = sources.filter((source) => typeof source === 'string').flatMap(splitPathList);
+    const inHdfs = paths.filter((path) => !isS3(path));
+    patterns.set(name, toClusterPaths(inHdfs, home));
+  }
+  return patterns;
+}
+
+/**
+ * Returns how tasks reach HDFS. They get the NameNodes of the cluster's own configuration, since the client's
+ * addresses may be those of a gateway or a tunnel.
+ */
+function hdfsSettingsForTasks(
+  { configuration, nameNodes: given, user }: Context['route'],
+  environment: NodeJS.ProcessEnv,
+): HdfsSettings {
+  const configured = nameNodeUrls(configuration, null);
+  const nameNodes = configured.length > 0 ? configured : given;
+  const certificates = environment['NODE_EXTRA_CA_CERTS'] ?? '';
+  const needsCa =
+    nameNodes.some((url) => /^(https|swebhdfs):/.test(url)) && existsSync(certificates);
+  return {
+    nameNodes,
+    user,
+    authority: isKerberized(configuration, given[0]!)
+      ? (defaultAuthority(configuration) ?? '')
+      : null,
+    ca: needsCa ? readFileSync(certificates, 'utf8') : null,
+  };
+}
