@@ -19,10 +19,10 @@ const io = '^packages/io/dist/(index|errors)\\.';
 const driver = built('driver');
 const formats =
   '^packages/formats/dist/(index|compression/decompress|fit/index|preview/(file-start|first-records|preview)|schema/partitions)\\.';
-const bundle =
-  '^packages/bundle/dist/(index|analysis/index|current-record|environment|host|intercept|load/index|load-analyzer|compile-export|pending-work|source-map)\\.';
+const host = built('host');
 /** What `sim` and `check` both use to control a job's code. */
-const instruments = '^packages/bundle/dist/(clock|default-locale|random|watchdog)\\.';
+const instruments = '^packages/host/dist/instruments\\.';
+const bundle = '^packages/bundle/dist/(index|analysis/index|load/index|load-analyzer)\\.';
 const builtin =
   '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `(^|/)node_modules/(@types/)?(${names.join('|')})/`;
@@ -89,6 +89,20 @@ module.exports = {
       to: { couldNotResolve: true },
     },
     only('core', 'The core is pure, and has no dependencies.'),
+    {
+      name: 'core-plan-above-jobs',
+      comment: 'A plan describes passes, and runs none. It does not import the record engine.',
+      severity: 'error',
+      from: { path: '^packages/core/src/plan/', pathNot: test },
+      to: { path: '^packages/core/src/task/' },
+    },
+    {
+      name: 'core-tasks-without-plans',
+      comment: 'A task knows only its own pass, and what it exchanges with the driver.',
+      severity: 'error',
+      from: { path: '^packages/core/src/task/', pathNot: test },
+      to: { path: '^packages/core/src/plan/', pathNot: '/exchange\\.ts$' },
+    },
     only(
       'formats',
       'Formats are pure parsers that are bundled with the job.',
@@ -100,13 +114,22 @@ module.exports = {
     only('dataset', 'Datasets are pure, and compile to jobs.', core, formats),
     ...datasetRules,
     only(
-      'bundle',
-      'The bundler and the loader are independent of the engines.',
+      'host',
+      'What runs beside a job ships with it, and never imports the bundler.',
       core,
       io,
       builtin,
+      npm('seedrandom'),
+    ),
+    only(
+      'bundle',
+      'The bundler and the loader are independent of the engines.',
+      core,
+      host,
+      io,
+      builtin,
       '^(node:)?inspector$',
-      npm('es-module-lexer', 'esbuild', 'get-tsconfig', 'seedrandom'),
+      npm('es-module-lexer', 'esbuild', 'get-tsconfig'),
       npm('acorn', 'eslint-scope', 'estree'),
     ),
     only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),
@@ -132,7 +155,7 @@ module.exports = {
       formats,
       core,
       io,
-      bundle,
+      host,
       builtin,
     ),
     only('protocol', 'The protocol is pure.', core, npm('valibot')),
@@ -176,6 +199,7 @@ module.exports = {
       'Engines must not import each other.',
       core,
       formats,
+      host,
       bundle,
       io,
       driver,
@@ -186,6 +210,7 @@ module.exports = {
       'Engines must not import each other.',
       core,
       formats,
+      host,
       bundle,
       io,
       driver,
@@ -198,6 +223,7 @@ module.exports = {
       'cluster',
       'The cluster runs tasks with the runtime, and imports no other engine.',
       core,
+      host,
       bundle,
       io,
       driver,
@@ -209,9 +235,10 @@ module.exports = {
     only('report', 'Reports render traces and run nothing.', core, protocol, sim, builtin),
     only(
       'check',
-      'Properties are tested without a cluster, and depend on neither sim nor testing.',
+      'Properties are tested without a cluster, and depend on neither sim nor sim-engine.',
       core,
       formats,
+      host,
       bundle,
       io,
       driver,
@@ -221,9 +248,10 @@ module.exports = {
       npm('fast-check', 'get-tsconfig'),
     ),
     only(
-      'testing',
-      'Testing composes the simulator, the job loader, the properties and reports.',
+      'sim-engine',
+      "The simulator's engine composes the simulator, the job loader, the properties and reports.",
       core,
+      host,
       bundle,
       formats,
       io,

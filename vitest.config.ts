@@ -24,6 +24,7 @@ export default defineConfig({
       { find: /^@lisping\/([\w-]+)$/, replacement: source('$1/src/index') },
       { find: /^@lisping\/bundle\/(load|analysis)$/, replacement: source('bundle/src/$1/index') },
       { find: /^@lisping\/bundle\/([\w-]+)$/, replacement: source('bundle/src/$1') },
+      { find: /^@lisping\/host\/instruments$/, replacement: source('host/src/instruments') },
       { find: /^@lisping\/runtime\/task$/, replacement: source('runtime/src/task/index') },
       { find: /^@lisping\/protocol\/limits$/, replacement: source('protocol/src/limits') },
       { find: /^@lisping\/hdfs\/task$/, replacement: source('hdfs/src/task') },

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Loader, Plugin } from 'esbuild';
-import { PLACEHOLDER_ROOT, REQUIRE_HOOK } from './unbundled.ts';
+import { PLACEHOLDER_ROOT, REQUIRE_HOOK } from '@lisping/host';
 
 const NAMESPACE = 'import-meta';
 const NAME = '__lispingImportMeta';

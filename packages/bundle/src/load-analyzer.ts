@@ -6,7 +6,7 @@ import {
   type CompiledProgram,
   type FunctionAnalyzer,
 } from '@lisping/core';
-import { compileExport } from './compile-export.ts';
+import { compileExport } from '@lisping/host';
 
 /** The settings of a run that determine the passes of its program. */
 export interface PlanningOptions {

@@ -4,15 +4,10 @@
 import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Warning } from '@lisping/core';
+import { decodeSourceName, INLINE_MAP_PREFIX, LIBRARY_PREFIX, LISPING_PREFIX } from '@lisping/host';
 import { buildModule, virtualModule } from './build-module.ts';
 import { encodingWarnings } from './invalid-sources.ts';
 import { sha256Of } from './sha256.ts';
-import {
-  decodeSourceName,
-  INLINE_MAP_PREFIX,
-  LIBRARY_PREFIX,
-  LISPING_PREFIX,
-} from './source-map.ts';
 
 /** Options of {@link buildPortableBundle}. */
 export interface PortableBundleOptions {

@@ -1,7 +1,5 @@
 // Checks a program on the calling thread. A dataset is audited while it runs on its input. A job or a pipeline
 // runs many times on a sample.
-import { jobEnvironment } from '@lisping/bundle/environment';
-import { NO_WATCHERS } from '@lisping/bundle/host';
 import { withJobDirectory } from '@lisping/bundle/load';
 import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
@@ -11,6 +9,7 @@ import {
   type Program,
   type ResolvedInputs,
 } from '@lisping/driver';
+import { jobEnvironment, NO_WATCHERS } from '@lisping/host';
 import { FileSystems, localFileSystem } from '@lisping/io';
 import { auditDataset } from './audit/audit.ts';
 import { Budget, Meter } from './budget.ts';

@@ -1,10 +1,10 @@
 // Runs a job's code so that neither an infinite loop nor `process.exit()` ends the check.
 // The job runs many times, so what it prints is discarded.
 import { syncBuiltinESMExports } from 'node:module';
-import { runWithWatchdog, WatchdogTimeout, type Step } from '@lisping/bundle/watchdog';
 import { LispingError, type RecordRef } from '@lisping/core';
+import { intercept } from '@lisping/host';
+import { runWithWatchdog, WatchdogTimeout, type Step } from '@lisping/host/instruments';
 import { processExitError } from '@lisping/runtime';
-import { intercept } from '@lisping/bundle/intercept';
 
 /** How long the job may spend on one record, key or value. */
 export const CALL_TIMEOUT_MS = 5000;

@@ -1,5 +1,4 @@
 // What a check is asked to do, and what it has to work with.
-import type { Watchers } from '@lisping/bundle/host';
 import type { CompiledProgram, Warning } from '@lisping/core';
 import type {
   InputArgument,
@@ -9,6 +8,7 @@ import type {
   RunRequest,
   RunSettings,
 } from '@lisping/driver';
+import type { Watchers } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import type { Budget, Limit } from './budget.ts';
 import type { SubjectOptions } from './harness.ts';

@@ -1,6 +1,6 @@
 // The worker thread of `lisping check`. It loads the job file in a task's environment and checks it.
 import { loadJob } from '@lisping/bundle';
-import { jobEnvironment } from '@lisping/bundle/environment';
+import { jobEnvironment } from '@lisping/host';
 import { watchForAsyncWork, workerMain } from '@lisping/runtime';
 import type { CheckRequest } from './check-in-worker.ts';
 import { checkProgram } from './check-program.ts';

@@ -1,7 +1,7 @@
 // The interface between the driver, which plans every pass, and the engines, which run its tasks:
 // local threads, a live cluster, Hadoop and the simulator.
-import type { JobEnvironment } from '@lisping/bundle/environment';
 import type { Counters, InputOutline, PassOutline, PassRef, Split, Warning } from '@lisping/core';
+import type { JobEnvironment } from '@lisping/host';
 import type { FileRef } from '@lisping/io';
 
 /** Everything that determines the output of one pass, apart from its code. It is plain data. */

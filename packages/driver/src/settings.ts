@@ -1,7 +1,7 @@
 // The settings that every command gives to the driver. They are resolved once, and then travel as one object.
 // The identity of a run, its replay record and the printed commands all follow from the table in this file.
-import { jobEnvironment } from '@lisping/bundle/environment';
 import { compareStrings, isReservedName, LispingError, RESERVED_PREFIX } from '@lisping/core';
+import { jobEnvironment } from '@lisping/host';
 
 type Named = Readonly<Record<string, string>>;
 

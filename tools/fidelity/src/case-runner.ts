@@ -39,7 +39,7 @@ import {
   readHeaders,
 } from '@lisping/hadoop-bridge';
 import { run } from '@lisping/runtime';
-import { readWhole } from '@lisping/testing';
+import { readWhole } from '@lisping/sim-engine';
 import { simulate } from '@lisping/sim';
 import { StubChildren } from './stub-children.ts';
 import { propertyFlags, type LocalHadoop } from './local-hadoop.ts';

@@ -7,10 +7,8 @@ import {
   notAJobError,
   type CompiledProgram,
 } from '@lisping/core';
-import type { Watchers } from '../host.ts';
-import { compileExport } from '../compile-export.ts';
+import { compileExport, watchCallbacks, type Watchers } from '@lisping/host';
 import { describeNativeCode, NATIVE_CODE_HINT } from '../native-code.ts';
-import { watchCallbacks } from '../pending-work.ts';
 import type { RunningCopy } from './bundle.ts';
 import { displayPath } from './display-path.ts';
 import type { SourceLocator } from './source-locator.ts';

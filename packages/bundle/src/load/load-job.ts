@@ -1,8 +1,8 @@
 // Compiles and loads a job file on one thread, for `sim` and `check`. They start their tasks
 // synchronously, so they cannot wait for `JobFactory.instantiate`.
 import { passAt, type CompiledProgram } from '@lisping/core';
+import { withOwnDeclarations } from '@lisping/host';
 import { loadAnalyzer, type PlanningOptions } from '../load-analyzer.ts';
-import { withOwnDeclarations } from '../compile-export.ts';
 import type { RunningCopy } from './bundle.ts';
 import { importDefault, compileDefaultExport, loadError, unwrapTranspiled } from './evaluate.ts';
 import { withJobDirectory } from './job-directory.ts';

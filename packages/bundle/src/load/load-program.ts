@@ -1,9 +1,15 @@
 // The one way to load a program: it prepares the host, and then evaluates the job file as often as
 // the host asks (ADR 59). It ships with the job, so it must not import esbuild.
 import type { CompiledProgram, FunctionAnalyzer } from '@lisping/core';
-import { NO_WATCHERS, prepareHost, type HostOptions, type Watchers } from '../host.ts';
-import { withOwnDeclarations, type Optimizer } from '../compile-export.ts';
-import { findPortableSourceLocation } from '../source-map.ts';
+import {
+  findPortableSourceLocation,
+  NO_WATCHERS,
+  prepareHost,
+  withOwnDeclarations,
+  type HostOptions,
+  type Optimizer,
+  type Watchers,
+} from '@lisping/host';
 import { compileNamedExport } from './choose-export.ts';
 import {
   evaluateJobFile,

@@ -1,7 +1,7 @@
 // Finds the position in the user's source at which a job threw an error.
 import { dirname, resolve } from 'node:path';
 import type { SourceRef } from '@lisping/core';
-import { decodeSourceName, findSourceLocation } from '../source-map.ts';
+import { decodeSourceName, findSourceLocation } from '@lisping/host';
 import type { Bundle } from './bundle.ts';
 import { displayPath } from './display-path.ts';
 

@@ -1,8 +1,8 @@
 // Runs the tasks of a dataset program under control, and knows at each moment whether the user's code is
 // running. It notes what that code reads besides its row, and blocks its side effects.
 import { syncBuiltinESMExports } from 'node:module';
-import { watchReads } from '@lisping/bundle/environment';
 import type { Auditor, Invocation, RecordRef } from '@lisping/core';
+import { watchReads } from '@lisping/host';
 import type { Budget, Meter } from '../budget.ts';
 import { CALL_TIMEOUT_MS, guarded, type Tracker } from '../guard.ts';
 import {

@@ -1,5 +1,4 @@
 // Calls a function of the user's apart from the run, and describes what it gave.
-import { mixKey, hashText } from '@lisping/bundle/random';
 import {
   errorMessage,
   estimateBytes,
@@ -10,6 +9,7 @@ import {
   type UserFunction,
 } from '@lisping/core';
 import { createRowCodec } from '@lisping/formats';
+import { hashText, mixKey } from '@lisping/host/instruments';
 import { isOutOfBudget } from '../budget.ts';
 
 /** A function may yield any number of rows, so only the first few are kept. */

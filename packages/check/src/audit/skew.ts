@@ -1,6 +1,6 @@
 // Counts the rows of each key as the reduce tasks of a pass receive them.
-import { withValueSteps } from '@lisping/bundle/watchdog';
 import type { AnyJob } from '@lisping/core';
+import { withValueSteps } from '@lisping/host/instruments';
 import type { Meter } from '../budget.ts';
 import type { Skew } from '../result.ts';
 import { HEAVIEST_KEYS, TYPICAL_REDUCES } from '../skew.ts';

@@ -1,10 +1,8 @@
 // Controls what a task can observe besides its input: random numbers, the clock and the locale.
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
-import { replaceClock } from '@lisping/bundle/clock';
-import { Draws } from '@lisping/bundle/random';
-import { replaceDefaultLocale } from '@lisping/bundle/default-locale';
-import { intercept } from '@lisping/bundle/intercept';
+import { intercept } from '@lisping/host';
+import { Draws, replaceClock, replaceDefaultLocale } from '@lisping/host/instruments';
 
 export interface Conditions {
   /** The first result of `Math.random()`. It also seeds the others. */

@@ -4,8 +4,8 @@ import childProcess from 'node:child_process';
 import dgram from 'node:dgram';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import { intercept } from '@lisping/host';
 import net from 'node:net';
-import { intercept } from '@lisping/bundle/intercept';
 
 /** A call that was blocked. It is thrown at the job, and its stack locates the call. */
 export class SideEffect extends Error {

@@ -1,8 +1,8 @@
 // The job reads no environment variable that was not passed. It fails if such a variable is seen to
 // change the output. Otherwise the variable may only control logging, which is a warning.
 import { syncBuiltinESMExports } from 'node:module';
-import { readerOf, watchReads } from '@lisping/bundle/environment';
 import type { SourceRef } from '@lisping/core';
+import { readerOf, watchReads } from '@lisping/host';
 import type { Outcome, Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
 import { differing, findCounterexample } from './counterexample.ts';

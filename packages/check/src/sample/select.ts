@@ -1,7 +1,7 @@
 // Selects the records on which properties are tested. It selects by key, because records that are
 // drawn independently seldom meet in a reducer: a join would find no matches.
-import { Draws, hashText } from '@lisping/bundle/random';
 import { recordText, type LispingError } from '@lisping/core';
+import { Draws, hashText } from '@lisping/host/instruments';
 import { byFile, type Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
 import { bytesOf, spread } from './read.ts';

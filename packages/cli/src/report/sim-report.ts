@@ -3,7 +3,7 @@ import { describePass, type PassRef } from '@lisping/core';
 import { DEFAULT_TIMING } from '@lisping/protocol';
 import { renderReport, type LabeledText, type ReportedProblem } from '@lisping/report';
 import { describeFault } from '@lisping/sim';
-import { programOf, type Recording, type SimReply } from '@lisping/testing';
+import { programOf, type Recording, type SimReply } from '@lisping/sim-engine';
 import { simError } from '../api/simulate/result.ts';
 import { otherWarnings, propertyFailure } from '../render/diagnostics/failure.ts';
 import { statusOf } from '../render/sim/checks.ts';

@@ -1,12 +1,12 @@
 // The audit of dataset programs. A limit in rows stands in for the time limit, so that no test depends on speed.
 import { appendFileSync } from 'node:fs';
 import { createAnalyzer } from '@lisping/bundle/analysis';
-import { compileExport } from '@lisping/bundle/compile-export';
 import { checkProgram, type CheckResult } from '@lisping/check';
 import { NOTHING, type CompiledProgram, type FunctionAnalyzer } from '@lisping/core';
 import { fromRows, outputs, read, type Dataset } from '@lisping/dataset';
 import { resolveSettings } from '@lisping/driver';
 import { csv } from '@lisping/formats';
+import { compileExport } from '@lisping/host';
 import { describe, expect, test, vi } from 'vitest';
 
 const ROWS = 5000;

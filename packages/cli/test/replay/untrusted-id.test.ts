@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { decodeReplayId, encodeReplayId, type ReplayRecord } from '@lisping/testing';
+import { decodeReplayId, encodeReplayId, type ReplayRecord } from '@lisping/sim-engine';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { jobFile } from '../support/jobs.ts';
 import { BIN, createSandbox, parseJson } from '../support/lisping.ts';

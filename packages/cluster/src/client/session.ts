@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Of } from '@lisping/bundle';
-import { NODE_MAJOR } from '@lisping/bundle/environment';
 import {
   assert,
   isLispingError,
@@ -22,6 +21,7 @@ import {
   type PassResult,
   type ResolvedInputs,
 } from '@lisping/driver';
+import { NODE_MAJOR } from '@lisping/host';
 import { isS3, localFile, type FileRef, type FileSystemSettings } from '@lisping/io';
 import {
   capturesResults,

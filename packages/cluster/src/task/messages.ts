@@ -6,8 +6,8 @@
 //   descriptor 5    a file for the current record, if the process traces records
 //
 // A frame is the index of its kind as a byte, the length of its payload as 32 bits, and the payload.
-import type { JobEnvironment } from '@lisping/bundle/environment';
 import type { Counters, FileRange, SegmentInfo } from '@lisping/core';
+import type { JobEnvironment } from '@lisping/host';
 import type { TaskError } from '@lisping/protocol';
 import type { AttemptRequest, TaskSettings } from '@lisping/runtime/task';
 

@@ -1,7 +1,7 @@
 // The hello, with which both ends of a control link identify themselves. It travels in a header of
 // the WebSocket handshake.
-import { NODE_MAJOR } from '@lisping/bundle/environment';
 import { LispingError, parseJson } from '@lisping/core';
+import { NODE_MAJOR } from '@lisping/host';
 import { PROTOCOL_VERSION } from '@lisping/protocol';
 import * as v from 'valibot';
 import { PRIMARY } from './address.ts';

@@ -3,11 +3,6 @@
 import { openSync, readFileSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { findPortableSourceLocation } from '@lisping/bundle/source-map';
-import { NODE_MAJOR } from '@lisping/bundle/environment';
-import { NO_WATCHERS, prepareHost } from '@lisping/bundle/host';
-import { compileExport } from '@lisping/bundle/compile-export';
-import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import {
   CounterSet,
   errorCode,
@@ -24,6 +19,15 @@ import {
   type ErrorCode,
   type RecordRef,
 } from '@lisping/core';
+import {
+  compileExport,
+  findPortableSourceLocation,
+  NO_WATCHERS,
+  NODE_MAJOR,
+  prepareHost,
+  waitUntilIdle,
+  watchPendingWork,
+} from '@lisping/host';
 import { taskEnvironment } from './environment.ts';
 import { startHeartbeat, type Heartbeat } from './heartbeat.ts';
 import type * as HdfsAccess from './hdfs-access.ts';

@@ -9,9 +9,9 @@ import {
   runMapTask,
 } from '@lisping/core';
 import { inputFormatOf, NUMBERED_LINES } from '@lisping/formats';
+import type { CurrentRecord } from '@lisping/host';
 import type { ReadSplit } from './hdfs-access.ts';
 import type { ManifestLine } from './manifest.ts';
-import type { CurrentRecord } from '@lisping/bundle/current-record';
 import { createPairOutput } from './pair-output.ts';
 import type { ChildSettings } from './plan.ts';
 import type { ReadProgress } from './read-progress.ts';

@@ -1,7 +1,7 @@
 // Computes the command lines and properties that make Hadoop Streaming produce the same bytes as
 // `lisping run`. The submitter adds paths, names and resources.
-import { jobEnvironment, NODE_MAJOR, type JobEnvironment } from '@lisping/bundle/environment';
 import { assert, type InputFile, type PassOutline } from '@lisping/core';
+import { jobEnvironment, NODE_MAJOR, type JobEnvironment } from '@lisping/host';
 import { DEFAULT_NAMING, type PartNaming } from '@lisping/io';
 import { REPORTER_PREFIX } from './reporter.ts';
 import { inputModeOf, partitionModeOf, type InputMode, type PartitionMode } from './wire-format.ts';

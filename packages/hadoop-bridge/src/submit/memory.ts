@@ -1,7 +1,7 @@
 // Divides a task container's memory between the JVM and Node. Hadoop's defaults assume only a JVM.
-import { dataBytesOf } from '@lisping/bundle/compile-export';
 import { LispingError } from '@lisping/core';
 import type { Configuration } from '@lisping/hdfs';
+import { dataBytesOf } from '@lisping/host';
 import type { Properties } from './http/job-xml.ts';
 
 const JVM_OVERHEAD_MB = 150; // a JVM's non-heap memory

@@ -2,9 +2,9 @@
 // gives the program to the driver, and reads the output.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { jobEnvironment } from '@lisping/bundle/environment';
 import { createWarning, isLispingError, LispingError, type Warning } from '@lisping/core';
 import { runPasses, type ResolvedInputs, type RunRequest } from '@lisping/driver';
+import { jobEnvironment } from '@lisping/host';
 import { createContext, type Caller, type Context } from './context.ts';
 import { createEngines, type Engines } from './create-engines.ts';
 import { CLUSTER } from './engine.ts';

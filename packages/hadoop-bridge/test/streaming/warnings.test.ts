@@ -1,6 +1,6 @@
 // A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
-import { jobEnvironment, NODE_MAJOR } from '@lisping/bundle/environment';
 import { job, warningKindOf, warningsIn } from '@lisping/core';
+import { jobEnvironment, NODE_MAJOR } from '@lisping/host';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { jobCounters } from '../../src/submit/output/counters.ts';
 import { prepareJob, type PreparedJob } from '../support/children.ts';

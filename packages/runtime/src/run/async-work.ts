@@ -1,7 +1,7 @@
 // Detects asynchronous work that a job started. Job functions must be synchronous, because anything
 // that a timer or promise emits later is lost. The check runs before the output is committed.
-import { waitUntilIdle, watchPendingWork } from '@lisping/bundle/pending-work';
 import { describeThrown, isLispingError, LispingError } from '@lisping/core';
+import { waitUntilIdle, watchPendingWork } from '@lisping/host';
 
 /** Catches uncaught exceptions and unhandled rejections, which would otherwise end the thread. */
 export interface AsyncErrorListener {

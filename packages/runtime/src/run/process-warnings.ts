@@ -1,7 +1,7 @@
 // Warns about the settings that local tasks inherit from the calling process and cannot change.
-import { hasStandardLocale, jobEnvironment } from '@lisping/bundle/environment';
 import { createWarning, type Warning } from '@lisping/core';
 import type { RunSettings } from '@lisping/driver';
+import { hasStandardLocale, jobEnvironment } from '@lisping/host';
 
 /** Compares the process's time zone and locale with those that a cluster would use. */
 export function processWarnings(job: unknown, { env }: RunSettings): Warning[] {

@@ -3,14 +3,17 @@ import { Writable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
 import type { JobModule } from '@lisping/bundle';
-import { NO_WATCHERS } from '@lisping/bundle/host';
 import type { FileSystems } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
-import { createSharedRecord, describeSharedRecord } from '@lisping/bundle/current-record';
-import { jobEnvironment } from '@lisping/bundle/environment';
 import type { CompiledProgram } from '@lisping/core';
 import type { RunSettings } from '@lisping/driver';
+import {
+  createSharedRecord,
+  describeSharedRecord,
+  jobEnvironment,
+  NO_WATCHERS,
+} from '@lisping/host';
 import { createRequestHandler } from './handle-request.ts';
 import type { ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
 import { supervise } from './supervise.ts';

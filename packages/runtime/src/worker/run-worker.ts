@@ -2,14 +2,13 @@
 import { once } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import type { JobModule } from '@lisping/bundle';
-import type { JobEnvironment } from '@lisping/bundle/environment';
 import { loadProgram } from '@lisping/bundle/load';
 import { loadAnalyzer } from '@lisping/bundle/load-analyzer';
 import { assert } from '@lisping/core';
 import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
-import { createRecordWriter, type SharedRecord } from '@lisping/bundle/current-record';
 import type { RunSettings } from '@lisping/driver';
+import { createRecordWriter, type JobEnvironment, type SharedRecord } from '@lisping/host';
 import { createRequestHandler } from './handle-request.ts';
 import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';

@@ -7,6 +7,7 @@
  * 3. The run continues briefly, so that the protocol can delete its temporary data.
  */
 import { assert } from '@lisping/core';
+import { Draws, mixKey } from '@lisping/host/instruments';
 import {
   jobId,
   type AttemptId,
@@ -44,7 +45,6 @@ import {
 } from './deadline.ts';
 import { ClientHost } from './client-host.ts';
 import { ROUND_TRIP } from './codec.ts';
-import { Draws, mixKey } from '@lisping/bundle/random';
 import { ClusterTargets } from './faults/targets.ts';
 import { FaultInjector } from '../faults/injector.ts';
 import type { Fault, FaultKind } from './faults/fault.ts';

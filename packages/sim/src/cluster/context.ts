@@ -1,4 +1,5 @@
 /** The state that all hosts of one run share, and the model of how long their work takes. */
+import { mixKey, type Draws } from '@lisping/host/instruments';
 import type {
   AttemptId,
   EffectBuffer,
@@ -8,7 +9,6 @@ import type {
   Timing,
 } from '@lisping/protocol';
 import { attemptKey, taskKey } from './keys.ts';
-import { mixKey, type Draws } from '@lisping/bundle/random';
 import type { StepDuration, ClusterConfig } from './config.ts';
 import type { ClusterProcess, ClusterWorld } from './protocol.ts';
 import type { WorkloadPort } from './workload-port.ts';

@@ -3,6 +3,7 @@
  * run and seeds its random draws. A digest covers the rest of its contents and feeds the trace
  * hash. This is the hot path, so nothing here builds a string.
  */
+import { mixKey } from '@lisping/host/instruments';
 import {
   checksumsDigest,
   jobHash,
@@ -16,7 +17,6 @@ import {
   type MessageKind,
   type NodeId,
 } from '@lisping/protocol';
-import { mixKey } from '@lisping/bundle/random';
 
 let lastJob: JobId | null = null;
 let lastJobHash = 0;

@@ -11,9 +11,9 @@
  * and all lanes, so the lanes never affect the order.
  */
 import { assert, mix32 } from '@lisping/core';
+import { unboxed } from '@lisping/host/instruments';
 import type { OperationOf } from './operation.ts';
 import type { Protocol } from './machine.ts';
-import { unboxed } from '@lisping/bundle/random';
 import { FifoLane } from './fifo-lane.ts';
 
 /**

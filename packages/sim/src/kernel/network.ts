@@ -4,8 +4,8 @@
  *
  * There is no per-link state: without faults a packet costs one draw, and idle links cost nothing.
  */
+import { Draws, hashText, mixKey } from '@lisping/host/instruments';
 import type { Microseconds } from '@lisping/protocol';
-import { Draws, mixKey, hashText } from '@lisping/bundle/random';
 import type { LinkFault } from './link-faults.ts';
 import type { Protocol } from './machine.ts';
 import type { QueuedEvent } from './event-queue.ts';

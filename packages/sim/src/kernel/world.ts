@@ -4,8 +4,8 @@
  * turns the resulting effects into new events. A run depends only on the seed and the faults.
  */
 import { assert } from '@lisping/core';
+import { mixKey } from '@lisping/host/instruments';
 import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/protocol';
-import { mixKey } from '@lisping/bundle/random';
 import { ANY_NODE, transferTime, type Network } from './network.ts';
 import { Occurrences } from './occurrences.ts';
 import type { Fate, StopReason } from './observer.ts';

@@ -2,6 +2,7 @@
  * Generates random fault schedules for a user's system. It uses the same base kinds as the
  * cluster's swarm, aimed at the user's nodes and at the durations of the user's timers.
  */
+import { Draws, mixKey } from '@lisping/host/instruments';
 import type { Microseconds } from '@lisping/protocol';
 import {
   BASE_FAULT_KINDS,
@@ -12,7 +13,6 @@ import {
 import { BaseFaultDraws, type Theme } from '../faults/generate/draws.ts';
 import { BASE_MIX } from '../faults/generate/kinds.ts';
 import { drawFaults } from '../faults/generate/schedule.ts';
-import { Draws, mixKey } from '@lisping/bundle/random';
 
 export interface MachineSwarmOptions {
   readonly nodes: readonly string[];

@@ -1,7 +1,7 @@
 /** The fault model behind `--fail-rate`: independent replica crashes and nothing else. */
+import { Draws, mixKey } from '@lisping/host/instruments';
 import type { Microseconds } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../cluster/nodes.ts';
-import { Draws, mixKey } from '@lisping/bundle/random';
 import type { CrashFault } from '../faults/fault.ts';
 
 /** The range of downtimes. It spans the expiry timeout, so only some replicas are declared lost. */

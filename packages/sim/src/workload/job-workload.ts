@@ -2,7 +2,6 @@
  * Runs a job's user code on the real record engine: executes a map over a
  * split or a reduce over segments. It knows nothing about simulated time, nodes or faults.
  */
-import { TaskWatchdog, WatchdogTimeout, withGroupSteps } from '@lisping/bundle/watchdog';
 import {
   checksum,
   createMapTask,
@@ -34,6 +33,7 @@ import {
 } from '@lisping/core';
 import type { JobPlan, JobSpec, PlannedSplit, TaskCounters } from '@lisping/protocol';
 import { inputFormatOf } from '@lisping/formats';
+import { TaskWatchdog, WatchdogTimeout, withGroupSteps } from '@lisping/host/instruments';
 import { reverseValues, withoutCombiner } from './nondeterministic-map.ts';
 import type { MapResult, PartContent, ReduceResult } from '../cluster/task-result.ts';
 

@@ -10,6 +10,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { LispingError, Segment } from '@lisping/core';
+import { Draws } from '@lisping/host/instruments';
 import {
   epoch,
   type AttemptId,
@@ -20,7 +21,6 @@ import {
 import { attemptKey } from '../cluster/keys.ts';
 import type { RemainingTask, RemainingWork } from '../cluster/deadline.ts';
 import type { StoredMapOutput } from '../cluster/replica/disk.ts';
-import { Draws } from '@lisping/bundle/random';
 import type {
   Executed,
   ClusterSnapshot,

@@ -2,7 +2,7 @@
 import type { ErrorReport } from '@lisping/core';
 import type { PassSummary, SettingOptions } from '@lisping/driver';
 import type { Fault, Knobs } from '@lisping/sim';
-import type { SimReply } from '@lisping/testing';
+import type { SimReply } from '@lisping/sim-engine';
 import type { TestOptions } from '../test-options.ts';
 
 /** The job that `lisping sim` runs without a job file. It has a default input. */

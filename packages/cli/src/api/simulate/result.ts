@@ -1,6 +1,6 @@
 // Derives the error, the exit code and the public result from a simulation's reply.
 import { ERRORS, LispingError, type ErrorCode, type ErrorReport } from '@lisping/core';
-import type { SimReply } from '@lisping/testing';
+import type { SimReply } from '@lisping/sim-engine';
 import { describeCheck } from '../../render/sim/checks.ts';
 import type { SimulateResult } from './options.ts';
 

@@ -20,7 +20,7 @@ import {
   type SimReply,
   type SimRequest,
   type SimSubject,
-} from '@lisping/testing';
+} from '@lisping/sim-engine';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';

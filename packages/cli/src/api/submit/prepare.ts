@@ -1,11 +1,11 @@
 // The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
 // preparing the job, and translating a submission's events.
 import type { PortableBundle } from '@lisping/bundle';
-import { jobEnvironment } from '@lisping/bundle/environment';
 import { describePass, LispingError, type Warning } from '@lisping/core';
 import { reducesOf, type RunSettings, type WithSettings } from '@lisping/driver';
 import { bundleForHadoop, type LocalPasses, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
+import { jobEnvironment } from '@lisping/host';
 import {
   otherTimeZone,
   timeZoneWarning,

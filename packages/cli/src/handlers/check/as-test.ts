@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import type { CheckResult, PropertyResult } from '@lisping/check';
 import { isLispingError, splitPathList, type InputBytes } from '@lisping/core';
-import type { JobTest } from '@lisping/testing';
+import type { JobTest } from '@lisping/sim-engine';
 import { check, type CheckOptions } from '../../api/check/check.ts';
 import { resolveSettings, type InMemoryFile } from '@lisping/driver';
 import { testInputsOf } from '../../api/test-options.ts';

@@ -12,7 +12,7 @@ import {
   pathArgument,
   type SimProgram,
   type SimSubject,
-} from '@lisping/testing';
+} from '@lisping/sim-engine';
 import type { SubjectOptions } from '../../api/simulate/simulation.ts';
 import { randomSeed } from '../../api/test-options.ts';
 import { checkFlags } from '../../flags/check.ts';

@@ -3,7 +3,7 @@
 import type { PropertyResult } from '@lisping/check';
 import { plural, type ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
-import { replayCommand, replayOf, type ShrunkReply, type SimReply } from '@lisping/testing';
+import { replayCommand, replayOf, type ShrunkReply, type SimReply } from '@lisping/sim-engine';
 import type { FailingInput } from '../diagnostics/counterexample.ts';
 import { describeRecord } from '../diagnostics/error.ts';
 import { formatFailure, type Failure } from '../diagnostics/failure.ts';

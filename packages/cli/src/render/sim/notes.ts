@@ -1,6 +1,6 @@
 // The notes in the summary of `lisping sim`. They point out what the verdict alone would hide.
 import { formatCount, plural } from '@lisping/core';
-import type { SimReply } from '@lisping/testing';
+import type { SimReply } from '@lisping/sim-engine';
 import { escapeLine } from '../terminal/escape.ts';
 
 export function simNotes(reply: SimReply, isReplay: boolean): string[] {

@@ -1,5 +1,5 @@
 import { resolveSettings } from '@lisping/driver';
-import type { SimReply, SimSubject } from '@lisping/testing';
+import type { SimReply, SimSubject } from '@lisping/sim-engine';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { PLAIN, type Output } from '../terminal/output.ts';

@@ -1,7 +1,7 @@
 // Formats the header and the summary of `lisping sim` and `lisping replay`.
 import { formatCount, plural, type ErrorReport } from '@lisping/core';
 import type { FaultKind } from '@lisping/sim';
-import type { SimHeader, SimReply } from '@lisping/testing';
+import type { SimHeader, SimReply } from '@lisping/sim-engine';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeLine } from '../terminal/escape.ts';

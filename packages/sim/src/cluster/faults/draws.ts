@@ -1,7 +1,7 @@
 /** The random choices behind one cluster fault: its nodes, links, tasks and durations. */
+import type { Draws } from '@lisping/host/instruments';
 import type { Microseconds, Timing } from '@lisping/protocol';
 import { BaseFaultDraws, type NodeFaultKind, type Theme } from '../../faults/generate/draws.ts';
-import type { Draws } from '@lisping/bundle/random';
 import { DEFAULT_CLUSTER_CONFIG } from '../config.ts';
 import { nodeName, replicaNode } from '../nodes.ts';
 import type { Fault } from './fault.ts';

@@ -6,6 +6,7 @@
  * while its issuer is paused, and after a crash it still completes or is torn at a random entry.
  */
 import { assert } from '@lisping/core';
+import { hashText, mixKey } from '@lisping/host/instruments';
 import {
   createPrimary,
   type Effect,
@@ -17,7 +18,6 @@ import {
   type NodeId,
   type Plan,
 } from '@lisping/protocol';
-import { mixKey, hashText } from '@lisping/bundle/random';
 import {
   ClusterOperation,
   type ClusterProcess,

@@ -3,6 +3,7 @@
  * disk, uploads parts, and fetches and serves segments.
  */
 import { assert } from '@lisping/core';
+import { mixKey } from '@lisping/host/instruments';
 import {
   createReplica,
   incarnation,
@@ -24,7 +25,6 @@ import { PRIMARY, SUCCESSOR } from '../nodes.ts';
 import { dataTransferTime } from '../config.ts';
 import { attemptKey } from '../keys.ts';
 import { ReplicaDisk, StoredMapOutput } from './disk.ts';
-import { mixKey } from '@lisping/bundle/random';
 import {
   ClusterOperation,
   type ClusterProcess,

@@ -2,11 +2,11 @@
  * Sends requests to the output store, without retries. After a timeout the status is `unknown`: the
  * operation may have been applied, or may still be applied later, even if its issuer has crashed.
  */
+import { hashText, mixKey } from '@lisping/host/instruments';
 import type { Microseconds, Store, StoreOperation } from '@lisping/protocol';
 import { dataTransferTime } from '../config.ts';
 import { STORE } from '../nodes.ts';
 import { attemptKey } from '../keys.ts';
-import { mixKey, hashText } from '@lisping/bundle/random';
 import type { HostContext } from '../context.ts';
 import { ClusterOperation, type ClusterProcess, type Payload } from '../protocol.ts';
 import { sizeOfPart, type PartContent } from '../task-result.ts';

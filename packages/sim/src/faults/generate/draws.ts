@@ -3,8 +3,8 @@
  * which protocols tend to break. Each fault draws under its own key, so it does not depend on the
  * draws of any other fault. A protocol subclasses this to supply its nodes and timers.
  */
+import { mixKey, type Draws } from '@lisping/host/instruments';
 import type { Microseconds } from '@lisping/protocol';
-import { mixKey, type Draws } from '@lisping/bundle/random';
 
 /** Correlates the faults of one schedule. */
 export interface Theme {

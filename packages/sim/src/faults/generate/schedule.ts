@@ -2,7 +2,7 @@
  * Generates a random fault schedule by swarm testing: each schedule enables only a random subset of
  * the fault kinds. See A. Groce et al., "Swarm Testing", ISSTA 2012.
  */
-import { mixKey, type Draws } from '@lisping/bundle/random';
+import { mixKey, type Draws } from '@lisping/host/instruments';
 import type { FaultRecord } from '../fault.ts';
 import type { BaseFaultDraws } from './draws.ts';
 

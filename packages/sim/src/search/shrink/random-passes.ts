@@ -1,7 +1,7 @@
 /** Shrinking passes that search at random: they shift faults in time and try other seeds. */
+import { Draws, mixKey } from '@lisping/host/instruments';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import { derivedSeeds } from '../../faults/shrink/list-passes.ts';
-import { Draws, mixKey } from '@lisping/bundle/random';
 import { withoutFault, type ShrinkCase } from './shrink-case.ts';
 import type { ShrinkRunner } from './runner.ts';
 

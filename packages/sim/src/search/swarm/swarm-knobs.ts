@@ -3,8 +3,8 @@
  * overlapping jobs, long transfers. Each knob has its own random key, so adding one leaves the
  * others unchanged.
  */
+import { Draws, mixKey } from '@lisping/host/instruments';
 import { NO_KNOBS, type KnobContext, type Knobs } from '../../cluster/knobs.ts';
-import { Draws, mixKey } from '@lisping/bundle/random';
 
 /** The share of schedules that keep the default configuration, in thousandths. */
 const ALL_DEFAULTS = 500;

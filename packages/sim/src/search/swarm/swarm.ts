@@ -3,6 +3,7 @@
  * and independent faults. Each mix enables a different subset of the fault kinds (Groce et al.,
  * "Swarm Testing", ISSTA 2012). Some schedules also get races between task reports.
  */
+import { Draws } from '@lisping/host/instruments';
 import { DEFAULT_TIMING } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import { FaultDraws, type SwarmOptions } from '../../cluster/faults/draws.ts';
@@ -11,7 +12,6 @@ import type { FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
 import { CLUSTER_MIX } from '../../cluster/faults/kinds.ts';
 import type { Theme } from '../../faults/generate/draws.ts';
 import { drawFaults } from '../../faults/generate/schedule.ts';
-import { Draws } from '@lisping/bundle/random';
 import { raceReports } from './races.ts';
 import { SCENARIOS } from './scenarios/index.ts';
 import type { Scenario } from './scenarios/scenario.ts';

@@ -3,6 +3,7 @@
  * are derived from the job, task and partition, so all attempts of a task produce the same ones.
  */
 import { assert, type LispingError } from '@lisping/core';
+import { mixKey } from '@lisping/host/instruments';
 import {
   jobHash,
   type AttemptId,
@@ -16,7 +17,6 @@ import {
   type TaskError,
 } from '@lisping/protocol';
 import type { RemainingWork } from '../../../src/cluster/deadline.ts';
-import { mixKey } from '@lisping/bundle/random';
 import { planOf } from '../../../src/workload/job-workload.ts';
 import type {
   Executed,

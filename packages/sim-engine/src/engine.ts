@@ -1,6 +1,5 @@
 // The simulator as an engine. A schedule is one run of the whole program, with its faults. The engine runs
 // all schedules of a pass before the next pass, since they share its input and the results of its tasks.
-import { jobEnvironment } from '@lisping/bundle/environment';
 import { assert, BLOCK_BYTES_DEFAULT, passAt, type Counters } from '@lisping/core';
 import {
   LocalCopies,
@@ -13,6 +12,7 @@ import {
   type RunRequest,
   type RunSummary,
 } from '@lisping/driver';
+import { jobEnvironment } from '@lisping/host';
 import { simulate, type SimulationOptions, type SimulationResult } from '@lisping/sim';
 import { faultOptions, type SimFaults } from './faults.ts';
 import { FileStore } from './file-store.ts';

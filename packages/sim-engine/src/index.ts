@@ -1,4 +1,4 @@
-// The public API of @lisping/testing.
+// The public API of @lisping/sim-engine.
 export {
   type Recording,
   type ShrunkReply,

@@ -1,8 +1,6 @@
 // Loads the job and the inputs to simulate. For a replay, it also verifies that they match the
 // hashes in the replay id.
 import { loadJob, type LoadedJob } from '@lisping/bundle';
-import { jobEnvironment } from '@lisping/bundle/environment';
-import { NO_WATCHERS, type Watchers } from '@lisping/bundle/host';
 import type { SourceLocator } from '@lisping/bundle/load';
 import { sharedStateWarnings } from '@lisping/check';
 import {
@@ -13,6 +11,7 @@ import {
   type CompiledProgram,
 } from '@lisping/core';
 import { programOf as outline, type Program, type RunSettings } from '@lisping/driver';
+import { jobEnvironment, NO_WATCHERS, type Watchers } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import { referenceWorkload } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';

@@ -1,5 +1,5 @@
 // The protocol fingerprint is a hash of the compiled code that determines a simulated execution:
-// core, formats, protocol, sim and the keyed randomness. A replay id is valid only for the fingerprint
+// core, formats, protocol, sim and the instruments, which give a job its clock and its random numbers. A replay id is valid only for the fingerprint
 // that produced it.
 //
 // The hash covers the modules reachable by relative imports from each package's entry point, so
@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs';
 import { compareStrings } from '@lisping/core';
 
 const PACKAGES = [
-  '@lisping/bundle/random',
+  '@lisping/host/instruments',
   '@lisping/core',
   '@lisping/formats',
   '@lisping/sim',

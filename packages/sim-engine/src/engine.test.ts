@@ -1,6 +1,6 @@
-import { NO_WATCHERS } from '@lisping/bundle/host';
 import { compileJobs, job, pipeline, sum, type AnyJob } from '@lisping/core';
 import { programOf, resolveSettings } from '@lisping/driver';
+import { NO_WATCHERS } from '@lisping/host';
 import { FileSystems } from '@lisping/io';
 import type { SimulationResult } from '@lisping/sim';
 import { assert, beforeAll, expect, test } from 'vitest';

@@ -1,9 +1,9 @@
 // Writes the vitest file of `--as-test`: one call of a matcher from `lisping/vitest`.
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import { jobEnvironment } from '@lisping/bundle/environment';
 import { isUrl, LispingError, type InputBytes } from '@lisping/core';
 import { changedSettings, type RunSettings } from '@lisping/driver';
+import { jobEnvironment } from '@lisping/host';
 import { withFileErrors } from '@lisping/io';
 
 /** A test of a job. Paths are relative to the current directory. */

@@ -1,0 +1,34 @@
+// The exports of @lisping/host: what runs beside a user's code on every host. It ships with the job.
+export {
+  compileExport,
+  dataBytesOf,
+  type Optimizer,
+  withOwnDeclarations,
+} from './compile-export.ts';
+export {
+  createRecordWriter,
+  createSharedRecord,
+  type CurrentRecord,
+  describeSharedRecord,
+  type SharedRecord,
+} from './current-record.ts';
+export {
+  hasStandardLocale,
+  type JobEnvironment,
+  jobEnvironment,
+  NODE_MAJOR,
+  readerOf,
+  watchReads,
+} from './environment.ts';
+export { type HostOptions, NO_WATCHERS, prepareHost, type Watchers } from './host.ts';
+export { intercept } from './intercept.ts';
+export { waitUntilIdle, watchCallbacks, watchPendingWork } from './pending-work.ts';
+export {
+  decodeSourceName,
+  findPortableSourceLocation,
+  findSourceLocation,
+  INLINE_MAP_PREFIX,
+  LIBRARY_PREFIX,
+  LISPING_PREFIX,
+} from './source-map.ts';
+export { PLACEHOLDER_ROOT, REQUIRE_HOOK } from './unbundled.ts';

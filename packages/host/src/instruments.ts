@@ -1,0 +1,12 @@
+// The exports of @lisping/host/instruments, with which `sim` and `check` control a job's code.
+export { replaceClock } from './clock.ts';
+export { replaceDefaultLocale } from './default-locale.ts';
+export { Draws, hashText, mixKey, unboxed } from './random.ts';
+export {
+  runWithWatchdog,
+  type Step,
+  TaskWatchdog,
+  WatchdogTimeout,
+  withGroupSteps,
+  withValueSteps,
+} from './watchdog.ts';
