@@ -123,7 +123,8 @@ function oneKeyOf(subject: Subject, difference: Difference): Counterexample | nu
     if (kind !== 'order') for (const pairs of emitted.values()) pairs.sort(compareStrings);
     return emitted;
   };
-  const [left, right] = [emittedBy(variants[0]), emittedBy(variants[1])];
+  const left = emittedBy(variants[0]);
+  const right = emittedBy(variants[1]);
   const differing = [...left.keys(), ...right.keys()].find(
     (key) => left.get(key)?.join('\n') !== right.get(key)?.join('\n'),
   );
@@ -202,7 +203,8 @@ function differByRounding(left: string, right: string): boolean {
     if (text === other) return true;
     // Two integers, such as timestamps, are different values however close they are.
     if (!/[.e]/.test(text + other)) return false;
-    const [a, b] = [Number(text), Number(other)];
+    const a = Number(text);
+    const b = Number(other);
     const hasManyDigits = Math.max(text.length, other.length) > 15;
     return hasManyDigits && Math.abs(a - b) <= ROUNDING_ERROR_MAX * Math.max(1, Math.abs(a));
   });

@@ -79,7 +79,8 @@ export async function commitPart(
     );
   }
   assert(summary !== undefined, 'the engine has described the part');
-  const [name, ranges] = [nameIn(''), [{ start: 0, length: file.size }]];
+  const name = nameIn('');
+  const ranges = [{ start: 0, length: file.size }];
   if (compress !== undefined)
     return [await copy(file, ranges, { name, records: summary.records }, options)];
   await committer.commitTask([
@@ -94,9 +95,11 @@ async function copy(
   { name, records }: Pick<Part, 'name' | 'records'>,
   options: CommitOptions,
 ): Promise<Part> {
-  let [hash, bytes] = [createHash('sha256'), 0];
+  let hash = createHash('sha256');
+  let bytes = 0;
   const content = async function* (): AsyncGenerator<Uint8Array, void> {
-    [hash, bytes] = [createHash('sha256'), 0];
+    hash = createHash('sha256');
+    bytes = 0;
     const plain = chunksOf(file, ranges, options);
     // An error of the source destroys the last stream, whose iteration then throws it.
     const stored: AsyncIterable<Uint8Array> =

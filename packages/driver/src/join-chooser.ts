@@ -222,11 +222,10 @@ export class JoinChooser {
     return trial.inputs.filter(isRead).reduce((sum, input) => sum + bytesOfInput(input), 0);
   }
 
-  /** Chooses the side for the moment, since that is how the cursor tells its inputs. */
+  /** Describes a side by the inputs that its trial would read. */
   #describe({ trial }: AdaptiveJoin<PassOutline>, name: JoinSide): Side {
     const cursor = this.#cursor;
-    cursor.choose(name);
-    const inputs = trial.inputs.filter((input) => cursor.isActive(input));
+    const inputs = trial.inputs.filter((input) => cursor.isActive(input, name));
     const files = inputs.flatMap((each, input) =>
       filesOf(each, cursor, this.#request.inputs).map((file) => ({ ...file, input })),
     );

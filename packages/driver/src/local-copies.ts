@@ -55,7 +55,8 @@ export class LocalCopies {
   async #copy(file: FileRef): Promise<FileRef> {
     const known = this.#copies.get(file.location);
     if (known !== undefined) return known;
-    const [fileSystems, signal] = [this.#fileSystems, this.#signal];
+    const fileSystems = this.#fileSystems;
+    const signal = this.#signal;
     const location = join(
       this.#directory(),
       `copy-${this.#copies.size}${sideFileSuffix(file.path)}`,

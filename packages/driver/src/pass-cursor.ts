@@ -113,12 +113,16 @@ export class PassCursor {
     this.#choices.set(this.#index, small);
   }
 
-  /** Whether an input belongs to the choices so far. */
-  isActive({ origin, alternative }: InputOutline): boolean {
+  /**
+   * Returns true if an input is read under the choices so far.
+   *
+   * @param small - Stands for the choice for the join of the current pass, to look at a side before it is chosen.
+   */
+  isActive({ origin, alternative }: InputOutline, small?: JoinSide): boolean {
     if (origin?.pass !== undefined && this.#skipped.has(origin.pass)) return false;
-    return (alternative?.choices ?? []).every(
-      ({ join, small }) => this.#choices.get(join) === small,
-    );
+    const chosenFor = (join: number): JoinSide | null | undefined =>
+      join === this.#index && small !== undefined ? small : this.#choices.get(join);
+    return (alternative?.choices ?? []).every((choice) => chosenFor(choice.join) === choice.small);
   }
 
   /** Sets or removes the output of a pass. */

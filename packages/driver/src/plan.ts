@@ -66,14 +66,12 @@ function reducesOfPass(
   throw new LispingError('LISPING_E_USAGE', message, { hint });
 }
 
-/** Returns the files of one input of a pass. */
+/** Returns the files of an active input of a pass. */
 export function filesOf(
-  input: InputOutline,
+  { origin }: InputOutline,
   cursor: PassCursor,
   inputs: ResolvedInputs,
 ): readonly FileRef[] {
-  const { origin } = input;
-  if (!cursor.isActive(input)) return [];
   if (origin === null) return [SOURCE];
   if (origin.input !== undefined) return inputs.files.get(origin.input) ?? [];
   const output = cursor.outputOf(origin);
@@ -91,7 +89,7 @@ export async function planPass(
 ): Promise<PassPlan> {
   const { settings, inputs, environment } = request;
   const allFiles = outline.inputs.flatMap((each, input) =>
-    filesOf(each, cursor, inputs).map((file) => ({ ...file, input })),
+    cursor.isActive(each) ? filesOf(each, cursor, inputs).map((file) => ({ ...file, input })) : [],
   );
   const isOutput = outline.directory !== null;
   const limit = isOutput ? request.limit : undefined;

@@ -4,7 +4,8 @@
 import { isProxy } from 'node:util/types';
 import { NODE_MAJOR } from './environment.ts';
 
-const [FIRST, SECOND] = [Symbol('first'), Symbol('second')];
+const FIRST = Symbol('first');
+const SECOND = Symbol('second');
 /** The pairs of several joins are nested. */
 const DEPTH_MAX = 4;
 

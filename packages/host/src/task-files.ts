@@ -42,7 +42,8 @@ export function createSpillFile({ scratchDirectory = tmpdir() }: Context): Spill
 }
 
 function* linesOf(fd: number): Generator<string> {
-  const [buffer, decoder] = [Buffer.allocUnsafe(CHUNK_BYTES), new StringDecoder()];
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+  const decoder = new StringDecoder();
   let rest = '';
   for (
     let position = 0, length;

@@ -79,7 +79,8 @@ export class Bucket {
     prefix: string,
     depth: 'deep' | 'shallow' | 'first',
   ): Promise<{ objects: StoredObject[]; prefixes: string[] }> {
-    const [objects, prefixes] = [[] as StoredObject[], [] as string[]];
+    const objects = [] as StoredObject[];
+    const prefixes = [] as string[];
     const options = { deep: {}, shallow: { delimiter: '/' }, first: { 'max-keys': '1' } }[depth];
     for (let next = {}; ;) {
       const query = { 'list-type': '2', prefix, ...options, ...next };
@@ -115,7 +116,8 @@ export class Bucket {
           // The stream has no encoding.
           const body = response.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
           for await (const chunk of body) {
-            [at, attempt] = [at + chunk.length, 1];
+            at = at + chunk.length;
+            attempt = 1;
             yield chunk;
           }
           if (at !== end) throw this.client.unexpected(request);
@@ -274,7 +276,9 @@ export function pathError(message: string): LispingError {
 
 /** Yields at least one part. Each is valid until the next is requested. */
 async function* partsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
-  let [part, filled, count] = [Buffer.allocUnsafe(FIRST_PART_BYTES), 0, 0];
+  let part = Buffer.allocUnsafe(FIRST_PART_BYTES);
+  let filled = 0;
+  let count = 0;
   for await (const chunk of chunks) {
     for (let at = 0; at < chunk.length;) {
       if (filled === part.length) {

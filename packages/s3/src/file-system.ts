@@ -104,7 +104,8 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
       await bucket.createExclusive(keyOf(location), bytes),
 
     async move(source, target) {
-      const [from, to] = [keyOf(source), keyOf(target)];
+      const from = keyOf(source);
+      const to = keyOf(target);
       const objects = await objectsAt(from);
       const stored = objects.filter(({ key }) => !key.endsWith('/'));
       await inParallel(CONCURRENCY, stored, (object) =>

@@ -22,7 +22,8 @@ export function progressReporters(progress: (progress: SimProgress) => void): Re
     // The start of the properties, which may take long, is never dropped.
     const isStart = what.kind === 'properties' && lastKind !== what.kind;
     if (now - lastSent < PROGRESS_INTERVAL_MS && !isStart) return;
-    [lastSent, lastKind] = [now, what.kind];
+    lastSent = now;
+    lastKind = what.kind;
     progress(what);
   };
   return {

@@ -32,7 +32,8 @@ export function lacksSeaweedFs(): boolean {
 
 export async function startSeaweedFs(): Promise<S3Server> {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-s3-'));
-  const [accessKey, secretKey] = [randomBytes(10).toString('hex'), randomBytes(20).toString('hex')];
+  const accessKey = randomBytes(10).toString('hex');
+  const secretKey = randomBytes(20).toString('hex');
   const identity = { name: 'ann', credentials: [{ accessKey, secretKey }], actions: ['Admin'] };
   writeFileSync(join(directory, 's3.json'), JSON.stringify({ identities: [identity] }));
   const ports = await freePorts(8);

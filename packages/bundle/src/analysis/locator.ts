@@ -102,7 +102,8 @@ function importsDirectly(
   module: LoadedScript,
 ): boolean {
   const stemOf = (url: string): string => url.replace(/(\.[cm]?[jt]s)?(\?.*)?$/, '');
-  const [specifier, base] = [String(source.value), importer.inspected.url];
+  const specifier = String(source.value);
+  const base = importer.inspected.url;
   if (!URL.canParse(specifier, base)) return false;
   return stemOf(new URL(specifier, base).href) === stemOf(module.inspected.url);
 }

@@ -197,7 +197,8 @@ async function findReader(
   ): typeof found => {
     const other = shared.functions[id];
     if (own === undefined || other === undefined) return undefined;
-    const [fresh, filled] = [runProbe(own, invocation), runProbe(other, invocation)];
+    const fresh = runProbe(own, invocation);
+    const filled = runProbe(other, invocation);
     if (!differ(fresh, filled)) return undefined;
     const where = check.locate(errorAt(own.site));
     const outputs = [

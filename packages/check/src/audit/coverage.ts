@@ -21,7 +21,8 @@ export function shareOfInput(
   read: ReadonlyMap<string, Coverage>,
 ): Omit<CheckResult['sample'], 'isWhole'> {
   const inputBytes = totalBytes(inputs);
-  let [records, bytes] = [0, 0];
+  let records = 0;
+  let bytes = 0;
   const shares = [...read]
     .filter(([name]) => inputs.files.has(name))
     .map(([name, { share }]) => [name, share] as const);

@@ -201,7 +201,10 @@ export class BudgetedEngine implements Engine {
     const readsOnlyInput = input !== undefined && !hasBroadcasts(plan, this.#check);
     const isCertain = readsOnlyInput || !this.isPartial;
     const total = bytesOf(tasks);
-    let [bytesLeft, bytesRead, rows, isWhole] = [total, 0, 0, true];
+    let bytesLeft = total;
+    let bytesRead = 0;
+    let rows = 0;
+    let isWhole = true;
     for (const [at, task] of inSpreadOrder(tasks).entries()) {
       await this.#report(plan);
       if (at > 0 && headRows === undefined && budget.isSpent()) {

@@ -120,7 +120,8 @@ export class FunctionAudit {
   /** A cache with the wrong key gives each row the same result every time, but that of an earlier row. */
   #compareWithShadow(invocation: Invocation): void {
     const { monitor, shadows } = this.#context;
-    const [own, shadow] = [this.#probe(invocation), shadows.probeUnchanged(this.#id, invocation)];
+    const own = this.#probe(invocation);
+    const shadow = shadows.probeUnchanged(this.#id, invocation);
     if (own.hasThrown || shadow === null || !differ(own, shadow)) return;
     this.#fail('state', monitor.where(), {
       message: `${this.#name} keeps state between calls: its result for ${this.#describe(invocation)} depends on the ${this.#function.unit}s before it`,
@@ -136,7 +137,8 @@ export class FunctionAudit {
   #repeat(invocation: Invocation): void {
     const { monitor, shadows } = this.#context;
     const { row } = invocation;
-    const [before, copy] = [fingerprintOf(row), snapshot(row)];
+    const before = fingerprintOf(row);
+    const copy = snapshot(row);
     const first = this.#probe(invocation);
     // The run's own call throws too, unless the probe had only the start of a group.
     if (first.hasThrown) return;

@@ -71,7 +71,8 @@ function textVariants(whole: string): RecordVariant<string>[] {
       ({ 0: word, index }) => {
         // Leading zeros keep a number's value, which may bound a loop.
         const long = word.padStart(LONG_WORD, /\d/.test(word) ? '0' : word);
-        const [before, after] = [text.slice(0, index) + long, text.slice(index + word.length)];
+        const before = text.slice(0, index) + long;
+        const after = text.slice(index + word.length);
         return [before, `${before}!${after}`, `${before}${after}!`, `${before}§${after}`];
       },
     ),

@@ -8,7 +8,8 @@ import { describeRecords, RECORDS_SHOWN_MAX, type InputRecord } from '../records
 import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
 
 /** The heap is measured after these numbers of values. A top-N list is full before the first. */
-const [FIRST, LAST] = [20_000, 120_000];
+const FIRST = 20_000;
+const LAST = 120_000;
 /** An array takes at least 8 bytes for each value. */
 const BYTES_PER_VALUE = 5;
 const TIMEOUT_MS = 2_000;

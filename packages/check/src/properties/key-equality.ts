@@ -97,7 +97,8 @@ export function mergedByReduce(subject: Subject): Finding | null {
   const watched = watchingReduce(plan, ({ key, keyBytes }, [emitted, value]) => {
     if (found !== undefined) return false;
     const text = keyText(job, key);
-    const [inKey, inValue] = [fieldsOf(emitted), fieldsOf(value)];
+    const inKey = fieldsOf(emitted);
+    const inValue = fieldsOf(value);
     const spellings = fieldsOf(text).map((field) =>
       // An output that also keeps the original spelling tells the keys apart.
       inKey.includes(field) || inValue.includes(field)

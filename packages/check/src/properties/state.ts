@@ -66,7 +66,8 @@ function betweenCalls(subject: Subject): Counterexample | null {
   let isSuspect = false;
   const onRecord = (record: InputRecord): void => void (isSuspect = suspects.has(record));
   const adapt = (job: AnyJob): AnyJob => {
-    let [current, calls] = [job, 0];
+    let current = job;
+    let calls = 0;
     const fresh = (isDue: boolean, setUp: (instance: AnyJob) => void): AnyJob => {
       if (calls++ >= FRESH_CALLS && !isDue) return current;
       current = subject.instantiate();
@@ -106,7 +107,8 @@ function reduceKeepsState(subject: Subject): boolean {
 function betweenPhases(subject: Subject): Counterexample | null {
   if (subject.reduces === 0) return null;
   return findCounterexample(subject, (records) => {
-    const [mapper, shared] = [subject.instantiate(), subject.instantiate()];
+    const mapper = subject.instantiate();
+    const shared = subject.instantiate();
     // In both runs all map tasks share their variables, so that only `reduce` makes a difference.
     const adapt = (job: AnyJob): AnyJob => withReduceOf(job, mapper);
     return differing(
@@ -128,7 +130,8 @@ function betweenMapTasks(subject: Subject): Counterexample | null {
       const splits = arrange(records);
       const mapper = subject.instantiate();
       const adapt = (job: AnyJob): AnyJob => withMapOf(mapper, job);
-      const [fresh, shared] = [subject.run({ splits }), subject.run({ splits, adapt })];
+      const fresh = subject.run({ splits });
+      const shared = subject.run({ splits, adapt });
       // State that only rejects input, such as a repeated id, changes no output.
       if (fresh.error !== null || shared.error !== null) return null;
       const label = `${arrangement}with fresh variables for each map task`;

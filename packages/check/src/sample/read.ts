@@ -152,7 +152,8 @@ function readFile(reader: Reader, file: FileRef, share: Budget): Reading {
 function plannedStarts({ job, open }: Reader, file: FileRef, count: number): number[] {
   const format = inputFormatOf(job);
   const size = format.planSplits ? file.size : Math.min(file.size, SCAN_BYTES_MAX);
-  const [input, splitBytes] = [{ path: file.path, size }, Math.ceil(size / count)];
+  const input = { path: file.path, size };
+  const splitBytes = Math.ceil(size / count);
   const plan = format.planSplits?.(input, splitBytes) ?? format.csv!.scanSplits!(input, splitBytes);
   let step = runParser(file.path, () => plan.next());
   while (step.done !== true) {

@@ -28,7 +28,9 @@ export function formatDoctorSummary(checks: readonly Check[], output: Output): s
   const { style } = output;
   const count = (state: Check['state']): number =>
     checks.filter((check) => check.state === state).length;
-  const [failed, warnings, skipped] = [count('failed'), count('warning'), count('skipped')];
+  const failed = count('failed');
+  const warnings = count('warning');
+  const skipped = count('skipped');
   const items = [style('green', `${count('ok')} passed`)];
   if (failed > 0) items.unshift(style('red', `${failed} failed`));
   if (warnings > 0) items.push(style('yellow', plural(warnings, 'warning')));

@@ -43,7 +43,7 @@ async function outcomeOf(
   environment = {},
   checkPasses?: (passes: readonly Pass[]) => void,
 ) {
-  const output = `out-${runs++}`;
+  const output = local.has(plan) ? `out-${runs++}` : `local-${plan}`;
   const args = [...argumentsOf(plan, flags, inputs), output, '--json'];
   const result = await sandbox.lispingWithEnv(environment, ...args);
   expect(result, result.stdout).toMatchObject({ code: 0 });
@@ -77,20 +77,23 @@ beforeAll(async () => {
   for (const plan of ALL) local.set(plan, await outcomeOf(plan, ['run', '--output']));
 }, 60_000);
 
+/** The first run of each plan is the local one. */
+const localOutput = (plan: Plan): string => sandbox.file(`local-${plan}`);
+
 test('the local engine gives the right answers', async () => {
-  const written = `'${sandbox.file(`out-${ALL.indexOf('parquet.mjs')}`)}/*/*.parquet'`;
+  const written = `'${localOutput('parquet.mjs')}/*/*.parquet'`;
   const columns = 'SELECT id, half, name FROM';
   expect(await duckdb(`${columns} ${written} ORDER BY id`)).toEqual(
     await duckdb(`${columns} (${TRIPS})`),
   );
-  const grouped = `'${sandbox.file(`out-${ALL.indexOf('types.mjs')}`)}/*.parquet'`;
+  const grouped = `'${localOutput('types.mjs')}/*.parquet'`;
   const typed = Object.keys(TYPED_COLUMNS).map((name) => `"${name}", typeof("${name}")`);
   expect(await duckdb(`SELECT half, ${typed.join()}, total FROM ${grouped} ORDER BY half`)).toEqual(
     await duckdb(
       `SELECT half, ${typed.join()}, sum(price) FROM (${TRIPS}) GROUP BY ALL ORDER BY half`,
     ),
   );
-  const empty = `'${sandbox.file(`out-${ALL.indexOf('empty.mjs')}`)}/part-00000.parquet'`;
+  const empty = `'${localOutput('empty.mjs')}/part-00000.parquet'`;
   expect(await duckdb(`SELECT count(*), typeof(max(price)) FROM ${empty}`)).toEqual([
     ['0', 'DECIMAL(9,2)'],
   ]);

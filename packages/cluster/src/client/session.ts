@@ -135,7 +135,8 @@ class Session implements ClusterSession {
       await this.#close({ deletesOutput: true });
       return error;
     }
-    const [connection, job] = [this.#connection, this.#submitted.at(-1)];
+    const connection = this.#connection;
+    const job = this.#submitted.at(-1);
     assert(connection !== null && job !== undefined, 'a pass has been submitted');
     if (this.#state === 'running' && !connection.hasFailed) {
       const signal = AbortSignal.timeout(CLEANUP_TIMEOUT_MS);
@@ -200,7 +201,8 @@ class Session implements ClusterSession {
     // Later passes are submitted even when attaching. The primary runs each id only once.
     const attaches = attach !== undefined && step === 0;
     const manifest = encodeManifest(this.#manifestOf(context, plan));
-    const [input, code] = [sha256Of(manifest), sha256Of(bundle)];
+    const input = sha256Of(manifest);
+    const code = sha256Of(bundle);
     if (!attaches) await Promise.all([bundle, manifest].map((data) => uploadBytes(context, data)));
     const urls = plan.files
       .map(({ location }) => location)

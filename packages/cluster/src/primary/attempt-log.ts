@@ -143,7 +143,8 @@ export class AttemptLog {
     if (log === undefined || open === undefined) return;
     log.open.delete(attempt);
     log.ended.add(attempt);
-    const [at, node] = [performance.now(), this.#nameOf(open.replica)];
+    const at = performance.now();
+    const node = this.#nameOf(open.replica);
     log.events.push({ kind: 'ended', at, node, attempt, ...open.result, ...ending });
   }
 

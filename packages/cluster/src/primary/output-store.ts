@@ -225,7 +225,8 @@ async function* withHeader(
 ): AsyncGenerator<Uint8Array> {
   yield Buffer.from(JSON.stringify(upload).padEnd(HEADER_BYTES));
   const { part, results } = upload;
-  const [partHash, resultsHash] = [createHash('sha256'), createHash('sha256')];
+  const partHash = createHash('sha256');
+  const resultsHash = createHash('sha256');
   const length = part.bytes + (results?.bytes ?? 0);
   let received = 0;
   for await (const chunk of body) {

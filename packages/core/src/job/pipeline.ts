@@ -73,7 +73,8 @@ export function pipeline(jobs: readonly AnyJob[], ...none: []): Pipeline {
   const passes = [...jobs];
   if (passes[0]!.missingMap) throw passes[0]!.missingMap;
   for (let pass = 1; pass < passes.length; pass++) {
-    const [writer, reader] = [passes[pass - 1]!, passes[pass]!];
+    const writer = passes[pass - 1]!;
+    const reader = passes[pass]!;
     assertCanFollow(writer, reader);
     const connected = reader.input === null ? asPairs(writer, reader) : asText(writer, reader);
     passes.splice(pass - 1, 2, ...connected);

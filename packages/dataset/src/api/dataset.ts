@@ -342,7 +342,8 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
 
   /** An error in the default format belongs to the last operator. */
   asOutput(): Outputs {
-    const [parent, format] = [this.#node, jsonLines()];
+    const parent = this.#node;
+    const format = jsonLines();
     const { call } = parent;
     return new Outputs([{ kind: 'write', call, parent, format, partitionBy: [], directory: '' }]);
   }

@@ -54,7 +54,8 @@ export function planAlternatives(
     return when(measured, branches);
   };
 
-  const [left, other] = [when(null, encoded('left')), when(null, encoded('other'))];
+  const left = when(null, encoded('left'));
+  const other = when(null, encoded('other'));
   const broadcast = probing('left', join.type);
   if (isSymmetric(join)) {
     broadcast.push(...probing('other', join.type));

@@ -22,7 +22,8 @@ export function pruneColumns(plan: Plan, { projectionOf }: RuleContext): Plan {
       return { ...node, projection, sampledRead };
     }
     if (node.kind !== 'join' && node.kind !== 'broadcastJoin') return { ...node, projection };
-    const [left, other] = [observed.ofParent(original, 0), observed.ofParent(original, 1)];
+    const left = observed.ofParent(original, 0);
+    const other = observed.ofParent(original, 1);
     return { ...node, projection, projections: { left, other } };
   });
 }

@@ -73,7 +73,8 @@ function avroInput(project: Project): InputFormat<unknown> {
       });
       const values: unknown[] = columns.map(() => null);
       return (cursor) => {
-        const [count, bytes] = [varint(cursor), sized(cursor)];
+        const count = varint(cursor);
+        const bytes = sized(cursor);
         assertMarker(cursor, marker);
         const decoder = new Decoder(decompress(codec, bytes), context.readText);
         decoder.reserve(count);

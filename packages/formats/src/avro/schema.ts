@@ -79,7 +79,8 @@ function define(
   named: Names,
   create: (schema: Schema, name: string, named: Names) => AvroType,
 ): AvroType {
-  const [given, space] = [textOf(schema['name']), textOf(schema['namespace'] ?? namespace)];
+  const given = textOf(schema['name']);
+  const space = textOf(schema['namespace'] ?? namespace);
   const name = given.includes('.') || space === '' ? given : `${space}.${given}`;
   // A record can refer to itself before it is complete.
   named.set(name, {

@@ -13,7 +13,8 @@ export function csvHeaderLength(options: CheckedCsvOptions, head: Uint8Array): n
   const text = Buffer.from(head.buffer, head.byteOffset, head.length).toString('latin1');
   const lines = /([^\r\n]*)(?:\r\n?|\n)/y;
   lines.lastIndex = text.startsWith('\xef\xbb\xbf') ? 3 : 0;
-  let [skipped, quotes] = [0, 0];
+  let skipped = 0;
+  let quotes = 0;
   for (let match = lines.exec(text); match !== null; match = lines.exec(text)) {
     if (skipped++ < skipLines) {
       if (!header && skipped === skipLines) return lines.lastIndex;

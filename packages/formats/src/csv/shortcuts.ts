@@ -5,7 +5,9 @@ import { INT, NUMBER } from '../types/numbers.ts';
 import { DATE, DAY } from '../types/times.ts';
 import type { CsvColumn } from './options.ts';
 
-const [ZERO, POINT, MINUS] = [0x30, 0x2e, 0x2d];
+const ZERO = 0x30;
+const POINT = 0x2e;
+const MINUS = 0x2d;
 /** Up to this many digits, they and a power of ten are exact, so their quotient is rounded once. */
 const EXACT_DIGITS = 15;
 const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS + 1 }, (_, n) => Number(`1e${n}`));

@@ -46,7 +46,9 @@ function compileShape(sample: unknown): ParseShape | null {
   const describe = (value: unknown): { pattern: string; code: string } | null => {
     if (Array.isArray(value)) return null;
     if (typeof value !== 'object' || value === null) {
-      const [string, number, boolean] = [group(), group(), group()];
+      const string = group();
+      const number = group();
+      const boolean = group();
       const other = `${number} ? +${number} : ${boolean} ? ${boolean} === 'true' : null`;
       return { pattern: SCALAR, code: `${string} ?? (${other})` };
     }

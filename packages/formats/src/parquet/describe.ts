@@ -96,7 +96,8 @@ function describeShape(node: SchemaTree, evidence: Evidence): Describe {
         ? describeField(shape.value, evidence)
         : widened('absent', 'string?');
       return (path, notes) => {
-        const [keys, values] = [key(`${path}.key`, notes), value(`${path}.value`, notes)];
+        const keys = key(`${path}.key`, notes);
+        const values = value(`${path}.value`, notes);
         return keys && values && mapOf(keys, values);
       };
     }

@@ -62,7 +62,8 @@ export function leavesOf(node: SchemaTree): SchemaTree[] {
 
 function locate(group: RowGroup, columns: readonly SchemaTree[]): Omit<Group, 'length'> {
   const rows = Number(group.num_rows);
-  let [next, first] = [0, Infinity];
+  let next = 0;
+  let first = Infinity;
   const chunkOf = ({ path, element }: SchemaTree): Chunk => {
     const {
       meta_data: meta,

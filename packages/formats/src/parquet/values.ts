@@ -146,7 +146,8 @@ function leafConverter(element: SchemaElement, wanted: ColumnType | undefined): 
     case 'INT96': {
       const convert = timestamp(9);
       return (value: bigint) => {
-        const [day, time] = [value >> 64n, BigInt.asUintN(64, value)];
+        const day = value >> 64n;
+        const time = BigInt.asUintN(64, value);
         if (time >= DAY_NS) throw dateRangeError();
         return convert((day - JULIAN_DAY_OF_1970) * DAY_NS + time);
       };

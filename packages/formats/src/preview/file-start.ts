@@ -76,7 +76,8 @@ function startOfLastRecord(
   { path, basePath }: InputFile,
   bytes: Uint8Array,
 ): number | null {
-  let [records, last] = [0, 0];
+  let records = 0;
+  let last = 0;
   const onRecord = (_: unknown, offset: number): void => {
     records++;
     last = offset;
@@ -109,7 +110,8 @@ function* readCompressed(
   limit: number,
 ): Reading<FileStart> {
   const pieces: Uint8Array[] = [];
-  let [length, storedBytes] = [0, 0];
+  let length = 0;
+  let storedBytes = 0;
   const parser = createDecompressingParser(path, compression, {
     write(bytes) {
       pieces.push(new Uint8Array(bytes));

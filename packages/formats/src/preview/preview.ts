@@ -71,7 +71,8 @@ export function* preview(
   const read: Read = (format) => firstRecords(format, file, wanted, warn);
   const content = yield* readContent(file, read, paths.length === 1);
   const { format, options, columns } = content;
-  const [rows, notes] = [content.rows.slice(0, count), [...content.notes]];
+  const rows = content.rows.slice(0, count);
+  const notes = [...content.notes];
   if (columns === undefined) return { ...content, rows, columns: Object.keys(rows[0] ?? {}) };
 
   if (paths.length > 1)

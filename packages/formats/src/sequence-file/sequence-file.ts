@@ -86,7 +86,8 @@ function parseHeader(cursor: Cursor, file: string): Header {
       .replace(/^org\.apache\.hadoop\.io\.(compress\.)?/, '');
   const key = supported(WRITABLES, className(), 'key class', file);
   const value = supported(WRITABLES, className(), 'value class', file);
-  const [isCompressed, hasBlocks] = [cursor.byte() !== 0, cursor.byte() !== 0];
+  const isCompressed = cursor.byte() !== 0;
+  const hasBlocks = cursor.byte() !== 0;
   const codec = isCompressed ? supported(CODECS, className(), 'codec', file) : null;
   for (let metadata = 2 * int(cursor); metadata > 0; metadata--) field(cursor);
   const marker = Uint8Array.of(...SYNC_ESCAPE, ...cursor.take(16));

@@ -88,7 +88,8 @@ function isHadoopSnappy(head: string): boolean {
     0,
   );
   const bytes = Buffer.from(head, 'latin1');
-  const [block, compressed] = [bytes.readUInt32BE(0), bytes.readUInt32BE(4)];
+  const block = bytes.readUInt32BE(0);
+  const compressed = bytes.readUInt32BE(4);
   const compressedMax = 32 + data + data / 6; // Snappy's worst case
   const isFirstChunk = data === block || (data === SNAPPY_CHUNK_BYTES && block > data);
   return isFirstChunk && compressed > varint.length && compressed <= compressedMax;

@@ -123,7 +123,8 @@ export function parseScalar(
 function scalarTypeOf(name: string): ScalarType | undefined {
   const digits = /^decimal\((\d+), ?(\d+)\)$/.exec(name);
   if (digits === null) return Object.values<ScalarType>(SCALARS).find((type) => type.name === name);
-  const [precision, scale] = [Number(digits[1]), Number(digits[2])];
+  const precision = Number(digits[1]);
+  const scale = Number(digits[2]);
   return isValidDecimalType(precision, scale) ? decimalType(precision, scale) : undefined;
 }
 

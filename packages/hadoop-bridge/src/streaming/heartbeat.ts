@@ -99,7 +99,8 @@ function beat(describe: typeof describeSharedRecord): void {
     const isStalled = current === previous && process.memoryUsage.rss() > heapBytes / 2;
     const position = (isStalled && current?.replace(/[\r\n]/g, ' ')) || '';
     if (position !== logged) writeLine(`\n${positionPrefix}${position}`);
-    [previous, logged] = [current, position];
+    previous = current;
+    logged = position;
   }, 25);
   setInterval(() => {
     const now = performance.now();

@@ -77,7 +77,8 @@ function propertiesOf(nodes: readonly XmlNode[], chain: readonly string[]): Prop
   return nodes.flatMap((node) => {
     if (node.configuration !== undefined) return propertiesOf(node.configuration, chain);
     if (node.include !== undefined) return included(node, chain);
-    const [name, value] = [fieldOf(node, 'name'), fieldOf(node, 'value')];
+    const name = fieldOf(node, 'name');
+    const value = fieldOf(node, 'value');
     if (node.property === undefined || name === undefined || value === undefined) return [];
     return [{ name, value, isFinal: fieldOf(node, 'final') === 'true' }];
   });

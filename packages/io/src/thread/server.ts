@@ -9,7 +9,8 @@ import type { FileResponse, FileRequest, FileChannel, ToServer } from './message
 /** Returns both ends of a channel. */
 export function createFileChannel(): { client: FileChannel; server: FileChannel } {
   const memory = createRingMemory();
-  const [reads, calls] = [new MessageChannel(), new MessageChannel()];
+  const reads = new MessageChannel();
+  const calls = new MessageChannel();
   return {
     client: { port: reads.port1, calls: calls.port1, memory },
     server: { port: reads.port2, calls: calls.port2, memory },

@@ -22,14 +22,16 @@ export function streamedFile(
   opened: ByteRange,
 ): RandomAccessFile {
   let readAhead = Math.min(Math.max(opened.length, READ_AHEAD_BYTES_MIN), READ_AHEAD_BYTES_MAX);
-  let [at, end] = [0, 0];
+  let at = 0;
+  let end = 0;
   return {
     size,
     read(buffer, position) {
       if (position >= size) return 0;
       if (position !== at || at === end) {
         const wanted = position === opened.start ? opened.length : 0;
-        [at, end] = [position, Math.min(size, position + wanted + readAhead)];
+        at = position;
+        end = Math.min(size, position + wanted + readAhead);
         readAhead *= 2;
         source.request({ start: at, length: end - at });
       }

@@ -70,7 +70,8 @@ export class Overview {
       if (isViolation) context.fillRect(x(at) - 1, 0, 2, HEIGHT);
     context.fillStyle = palette.accent;
     context.fillRect(x(run.at[shown.record] ?? 0) - 0.75, 0, 1.5, HEIGHT);
-    const [left, right] = [x(shown.from), x(shown.to)];
+    const left = x(shown.from);
+    const right = x(shown.to);
     context.fillStyle = palette.background;
     context.globalAlpha = 0.6;
     context.fillRect(GUTTER, 0, left - GUTTER, HEIGHT);
@@ -132,7 +133,8 @@ function countsOf({ bars, end }: Run): readonly [Float64Array, Float64Array, Flo
   const add = (kind: number, from: number, to: number): void => {
     const list = changes[kind];
     if (list === undefined || to <= from) return;
-    const [first, last] = [bin(from), Math.max(bin(to), bin(from) + 1)];
+    const first = bin(from);
+    const last = Math.max(bin(to), bin(from) + 1);
     list[first] = (list[first] ?? 0) + 1;
     if (last <= BINS) list[last] = (list[last] ?? 0) - 1;
   };

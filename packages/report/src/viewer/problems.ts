@@ -112,7 +112,8 @@ function outputsSection({ labels, rows, omitted }: ReportedOutputs): HTMLElement
 function markDifference(lines: readonly string[]): Child[][] {
   const [a = [], b = []] = lines.map((line) => line.match(/\\[tnr]|[\p{L}\p{N}.]+|./gsu) ?? []);
   const shorter = Math.min(a.length, b.length);
-  let [prefix, suffix] = [0, 0];
+  let prefix = 0;
+  let suffix = 0;
   while (prefix < shorter && a[prefix] === b[prefix]) prefix++;
   while (prefix + suffix < shorter && a.at(-1 - suffix) === b.at(-1 - suffix)) suffix++;
   return [a, b].map((words) => {

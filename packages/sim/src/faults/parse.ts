@@ -79,7 +79,8 @@ export function oneOf(...choices: readonly string[]): Rule {
 
 export const until: Rule = (fields, name, fail) => {
   if (fields[name] === null) fail(`"${name}" can be null only for a "crash"`);
-  const [begin, end] = [integer(fields, 'at', fail), integer(fields, name, fail)];
+  const begin = integer(fields, 'at', fail);
+  const end = integer(fields, name, fail);
   if (end <= begin) fail(`"${name}" must be greater than "at" (${begin}), got ${end}`);
 };
 

@@ -187,7 +187,9 @@ class MachineSimulation<Of extends Nodes> {
     this.validateOptionNames();
     this.validateNames();
     const hashes: string[] = [];
-    let [events, simulated, ineffectiveFaults] = [0, 0, 0];
+    let events = 0;
+    let simulated = 0;
+    let ineffectiveFaults = 0;
     let failure: MachineFailure | null = null;
     let isLiveness = false;
     for (let schedule = 0; schedule < schedules && failure === null; schedule++) {

@@ -137,7 +137,8 @@ export function outputLines(outputs: Counterexample['outputs'], output: Output):
     Math.max(
       ...[heading, ...body].flatMap((cells) => cells[side] ?? []).map((text) => stringWidth(text)),
     );
-  const [leftWidth, rightWidth] = [widthOf(0), widthOf(1)];
+  const leftWidth = widthOf(0);
+  const rightWidth = widthOf(1);
   const join = ([a = [], b = []]: readonly (readonly string[])[]): string[] =>
     Array.from({ length: Math.max(a.length, b.length) }, (_, index) => {
       const padding = ' '.repeat(leftWidth - stringWidth(a[index] ?? ''));
@@ -150,10 +151,12 @@ export function outputLines(outputs: Counterexample['outputs'], output: Output):
 
 /** Pairs equal lines where it can, so that one missing line does not shift all those after it. */
 function alignLines(left: readonly string[], right: readonly string[]): LinePair[] {
-  const [inLeft, inRight] = [new Set(left), new Set(right)];
+  const inLeft = new Set(left);
+  const inRight = new Set(right);
   const pairs: LinePair[] = [];
   for (let i = 0, j = 0; i < left.length || j < right.length;) {
-    const [a, b] = [left[i], right[j]];
+    const a = left[i];
+    const b = right[j];
     const isOnlyLeft = a !== undefined && !inRight.has(a);
     const isOnlyRight = b !== undefined && !inLeft.has(b);
     if (isOnlyLeft === isOnlyRight) pairs.push([left[i++], right[j++]]);
@@ -210,7 +213,8 @@ export function fit(text: string, width: number, maxRows: number = MAX_ROWS): st
     if (used + size > width - (rows.length === maxRows - 1 ? 1 : 0)) {
       if (rows.length === maxRows - 1) return [...rows, `${current}…`];
       rows.push(current);
-      [current, used] = ['', 0];
+      current = '';
+      used = 0;
     }
     current += segment;
     used += size;

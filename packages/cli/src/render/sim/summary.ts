@@ -76,7 +76,8 @@ function dataflowLines({ title, passes }: SimReply, { style, width }: Output): s
     // A join needs no tasks of its own if it broadcasts the output of an earlier pass.
     if (pass === undefined) return titled('broadcast');
     const { round } = pass;
-    const [map, reduce] = [formatCount(pass.maps), formatCount(pass.reduces)];
+    const map = formatCount(pass.maps);
+    const reduce = formatCount(pass.reduces);
     if (title.kind === 'dataset') {
       const counts = [plural(pass.maps, 'map'), plural(pass.reduces, 'reduce')];
       if (round !== undefined) counts.push(plural(round, 'round'));

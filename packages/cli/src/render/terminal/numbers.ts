@@ -7,7 +7,8 @@ const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 export function formatDuration(milliseconds: number): string {
   if (milliseconds < 59_999.5) return `${(milliseconds / 1000).toFixed(3)}s`;
   const seconds = Math.round(milliseconds / 1000);
-  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
+  const hours = Math.floor(seconds / 3600);
+  const minutes = Math.floor(seconds / 60) % 60;
   const pad = (value: number): string => String(value).padStart(2, '0');
   return hours > 0
     ? `${formatCount(hours)}h ${pad(minutes)}m`

@@ -29,7 +29,9 @@ export function watchNumberOrder(
 
 /** Whether two JSON texts first differ in a number, which is larger in `left`, as in `[1,10]` and `[1,9]`. */
 function isDescending(left: string, right: string): boolean {
-  let [at, start, isQuoted] = [0, 0, false];
+  let at = 0;
+  let start = 0;
+  let isQuoted = false;
   for (; at < left.length && left[at] === right[at]; at++) {
     if (isQuoted && left[at] === '\\' && left[at + 1] === right[at + 1]) at++;
     else if (left[at] === '"') isQuoted = !isQuoted;

@@ -88,7 +88,8 @@ export function readRun({ offset, length, read }: StoredRun, crc32: Crc32): Segm
       if (left === 0) return null;
       if (filled === 0) readNext(HEADER_BYTES);
       const header = new DataView(buffer.buffer, filled - HEADER_BYTES);
-      const [size, checksum] = [header.getUint32(0, true), header.getUint32(4, true)];
+      const size = header.getUint32(0, true);
+      const checksum = header.getUint32(4, true);
       readNext(size === left ? size : size + HEADER_BYTES);
       const pairs = buffer.subarray(0, size);
       if (size === 0 || crc32(pairs) !== checksum) throw corruptError('a checksum does not match');

@@ -38,7 +38,8 @@ export function approxCountDistinct(get: Getter): Aggregate<Sketch> {
 
 /** Two multiplicative hashes with different constants, each with MurmurHash3's finalizer. */
 function longHashOf(text: string): number {
-  let [high, low] = [0x811c_9dc5, 0x9e37_79b9];
+  let high = 0x811c_9dc5;
+  let low = 0x9e37_79b9;
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at);
     high = Math.imul(high ^ unit, 0x0100_0193);
@@ -54,7 +55,8 @@ function withHash(sketch: Sketch, hash: number): Sketch {
     sketch[index] = Math.max(sketch[index] ?? 0, Math.clz32(hash % 2 ** RANK_BITS) + 1);
     return sketch;
   }
-  let [from, to] = [0, sketch.length];
+  let from = 0;
+  let to = sketch.length;
   while (from < to) {
     const middle = (from + to) >>> 1;
     if ((sketch[middle] ?? 0) < hash) from = middle + 1;
@@ -79,7 +81,9 @@ function estimate(registers: Uint8Array): number {
 
 /** The series x + x² + 2x⁴ + 4x⁸ + …, for x below 1. */
 function sigma(x: number): number {
-  let [sum, power, factor] = [x, x, 1];
+  let sum = x;
+  let power = x;
+  let factor = 1;
   for (let before = Number.NaN; sum !== before; factor *= 2) {
     before = sum;
     power *= power;

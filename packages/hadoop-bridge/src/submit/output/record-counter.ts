@@ -14,7 +14,9 @@ export interface RecordCounter {
 export function createRecordCounter(format: TextFormat): RecordCounter {
   const quote = format.quote?.charCodeAt(0);
   let headerBytesLeft = Buffer.byteLength(format.header);
-  let [ended, last, isQuoted] = [0, LF, false];
+  let ended = 0;
+  let last = LF;
+  let isQuoted = false;
   return {
     add(chunk) {
       const body = chunk.subarray(headerBytesLeft);

@@ -91,7 +91,8 @@ function renameOperation({ path }: FileStatus, destination: string, overwrite: b
 
 /** Whether an indeterminate rename took effect. Throws if neither outcome matches. */
 async function didRename(client: Client, source: FileStatus, target: string): Promise<boolean> {
-  const [from, to] = [await statusOrNull(client, source.path), await statusOrNull(client, target)];
+  const from = await statusOrNull(client, source.path);
+  const to = await statusOrNull(client, target);
   if (from !== null && isSameFile(from, source)) return false;
   if (from === null && to !== null && isSameFile(to, source)) return true;
   throw permanentFailure(

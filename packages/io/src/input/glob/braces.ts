@@ -12,7 +12,8 @@ function expandFrom(pattern: string, from: number): string[] {
   const open = openingWithSlash(pattern, from);
   if (open === -1) return [pattern];
   const { alternatives, end } = alternativesAt(pattern, open);
-  const [head, tail] = [pattern.slice(0, open), pattern.slice(end)];
+  const head = pattern.slice(0, open);
+  const tail = pattern.slice(end);
   return alternatives.flatMap((middle) => expandFrom(head + middle + tail, head.length));
 }
 

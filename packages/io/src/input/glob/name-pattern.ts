@@ -55,7 +55,8 @@ interface Expression {
 
 /** Translates a glob as Hadoop's GlobPattern does. */
 function toJavaRegex(name: string): Expression {
-  let [text, escaped] = ['', ''];
+  let text = '';
+  let escaped = '';
   let groups = 0;
   let inClass = false;
   let isWild = false;

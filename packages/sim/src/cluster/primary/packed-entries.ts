@@ -108,7 +108,8 @@ export class PackedEntries {
     const tag = this.word(cursor);
     if (tag === UNPACKED) return this.objects[cursor.object++]!;
     const kind = tag === REDUCE_PART_COMMITTED ? 'reduce' : 'map';
-    const [jobAndEpoch, taskAndNumber] = [this.word(cursor), this.word(cursor)];
+    const jobAndEpoch = this.word(cursor);
+    const taskAndNumber = this.word(cursor);
     const attempt: AttemptId = {
       job: this.jobs[jobAndEpoch % HIGH]!,
       kind,

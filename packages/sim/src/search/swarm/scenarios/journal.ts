@@ -58,7 +58,8 @@ export const JOURNAL_SCENARIOS: readonly Scenario[] = [
       const restart = at + draws.pick(draws.between(1, 500_000), draws.duration());
       const faults = [restartPrimary(at, restart), startSuccessor(restart + draws.below(8_000))];
       if (draws.oneIn(2)) return faults;
-      const [target, by] = [draws.journal(), draws.between(1, 400_000)];
+      const target = draws.journal();
+      const by = draws.between(1, 400_000);
       return [
         ...faults,
         { at: restart, kind: 'journal-slow', target, until: restart + 1_000_000, by },

@@ -164,7 +164,8 @@ export const SHUFFLE_SCENARIOS: readonly Scenario[] = [
     make(draws) {
       const at = draws.late() + draws.below(8_000_000);
       const until = at + draws.wholeRun();
-      const [write, down] = [draws.between(1, 2), draws.pick(1, draws.duration())];
+      const write = draws.between(1, 2);
+      const down = draws.pick(1, draws.duration());
       return [
         ...loseOutputs(draws),
         { at, kind: 'crash-at-write', target: 'primary', until, write, when: 'after', down },

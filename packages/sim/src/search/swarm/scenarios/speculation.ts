@@ -79,7 +79,8 @@ export const SPECULATION_SCENARIOS: readonly Scenario[] = [
     make(draws) {
       const at = draws.below(5_000_000);
       const until = at + 4 * draws.wholeRun();
-      const [write, down] = [draws.between(5, 22), draws.duration()];
+      const write = draws.between(5, 22);
+      const down = draws.duration();
       return [
         { at, kind: 'task', target: '*', until, task: draws.task(), effect: 'throws' },
         { at: 0, kind: 'crash-at-write', target: 'primary', until, write, when: 'after', down },
