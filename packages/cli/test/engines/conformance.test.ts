@@ -43,7 +43,7 @@ async function outcomeOf(
   environment = {},
   checkPasses?: (passes: readonly Pass[]) => void,
 ) {
-  const output = local.has(plan) ? `out-${runs++}` : `local-${plan}`;
+  const output: string = local.has(plan) ? `out-${runs++}` : `local-${plan}`;
   const args = [...argumentsOf(plan, flags, inputs), output, '--json'];
   const result = await sandbox.lispingWithEnv(environment, ...args);
   expect(result, result.stdout).toMatchObject({ code: 0 });

@@ -232,7 +232,8 @@ class Session implements ClusterSession {
       const parts = await connection.retry((abort) => connection.api.listParts(job, abort), signal);
       verifyParts(job, parts, connection.statuses.get(job)!);
       // Only the parts that become output leave the primary.
-      const [directory, withParts] = [passDirectory(context, step), plan.directory !== null];
+      const directory = passDirectory(context, step);
+      const withParts = plan.directory !== null;
       await downloadOutput(context, { job, parts, withParts, directory });
       return {
         parts: parts.map(({ part }) => {

@@ -4,7 +4,8 @@ import { InvalidValueError } from '../errors/invalid-value.ts';
 import { ByteWriter } from './byte-writer.ts';
 
 const NATIVE_MIN = 24; // for shorter strings, a call into native code costs more than it saves
-const [QUOTE, BACKSLASH] = [0x22, 0x5c];
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
 const ONES = 0x0101_0101;
 
 /** A set of ASCII characters: those below `below`, the backslash, and `other`. */

@@ -18,7 +18,8 @@ function encodeSortable(value: unknown): string {
     );
   }
   bits.setFloat64(0, value + 0); // -0 and 0 are the same key
-  const [high, low] = [bits.getUint32(0), bits.getUint32(4)];
+  const high = bits.getUint32(0);
+  const low = bits.getUint32(4);
   return value < 0 ? hex(~high) + hex(~low) : hex(high ^ SIGN) + hex(low);
 }
 

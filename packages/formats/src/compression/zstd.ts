@@ -123,7 +123,8 @@ function* readHeader(input: ByteQueue): Reading<FrameHeader> {
   }
   const stored = header.subarray(sizeAt).reduceRight((sum, byte) => sum * 256 + byte, 0);
   const size = sizeBytes === 2 ? stored + 256 : stored; // the two-byte form starts at 256
-  const [exponent, mantissa] = [windowDescriptor >> 3, windowDescriptor & 7];
+  const exponent = windowDescriptor >> 3;
+  const mantissa = windowDescriptor & 7;
   const window = isSingleSegment ? size : 2 ** (10 + exponent) * (1 + mantissa / 8);
   if (window > WINDOW_BYTES_MAX) {
     throw new Error('its window exceeds 128 MiB, as with `zstd --long=28` and above');

@@ -97,7 +97,8 @@ function numberedLines({
   if (openNumbered === undefined)
     throw new Error('The planned input mode does not match the input format');
   // The built-in formats count the lines they read. For a custom format, count them here.
-  let [countedByFormat, lines] = [null as number | null, 0];
+  let countedByFormat = null as number | null;
+  let lines = 0;
   return {
     basePath,
     open(record, taskContext) {
