@@ -1,6 +1,6 @@
-// Gives every task the analysis of the user's functions that the client has made (ADR 65). Tasks have no
-// analyzer, and all of them must drop the same columns. So the client records the analyzer's answers, and
-// each task replays them, once it has confirmed that it has loaded the same program.
+// Passes the client's analysis of the user's functions to every task (ADR 65). Tasks have no analyzer, yet all tasks
+// must drop the same columns. So the client records the analyzer's answers, and each task replays them after
+// verifying that it has loaded the same program.
 import {
   hashText,
   assert,
@@ -14,25 +14,28 @@ import { nodesOf } from './logical/traverse.ts';
 
 export interface Analysis {
   readonly projectionOf: FunctionAnalyzer['projectionOf'];
-  /** Returns the answers so far, as `ProgramFacts.analysis`. */
+  /** Serializes the answers so far, for `ProgramFacts.analysis`. */
   readonly toText: () => string;
 }
 
 /** A projection as JSON. */
 type Entries = readonly (readonly [string, Entries])[] | null;
 
+/** The analyzer's answers, with the fingerprints by which a task verifies that it has the same program. */
 interface Recording {
   /** A hash of the plan, apart from its functions. */
   readonly shape: number;
-  /** A hash of the text of those functions. */
+  /** A hash of the source text of the plan's functions. */
   readonly text: number;
-  /** For each function, the columns of any schema that its text contains. */
+  /** For each function, the names of the schema columns that occur in its source text. */
   readonly columns: readonly (readonly string[])[];
+  /** The results of `projectionOf`, in the order of the calls. */
   readonly answers: readonly Entries[];
 }
 
 /**
- * Returns null if the optimizer is off.
+ * Returns an analysis that records answers on the client, or replays them in a task. Returns null if the optimizer is
+ * off.
  *
  * @throws `LISPING_E_JOB_SHAPE` in a task whose program differs from the one that was analyzed.
  */
@@ -82,7 +85,7 @@ function replay(plan: Plan, text: string, { isRebundled = false }: ProgramHost):
   return { projectionOf, toText: () => text };
 }
 
-/** Separates the text of a plan's functions from the rest of it. `columns` are those of its schemas. */
+/** Returns a hash of a plan without its functions, the source text of each function, and the columns of all schemas. */
 function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns: string[] } {
   const nodes = nodesOf(plan);
   const numbers = new Map<unknown, number>(nodes.map((node, at) => [node, at]));
@@ -96,7 +99,7 @@ function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns:
   return { shape: hashText(shape), functions, columns: [...new Set(nodes.flatMap(schemaOf))] };
 }
 
-/** Returns a copy of a node, without its rows or its format. */
+/** Returns a copy of a node for hashing. It omits in-memory rows, and replaces the format with its column names. */
 function argumentsOf(node: Node): object {
   return { ...node, rows: null, format: schemaOf(node) };
 }
@@ -105,7 +108,7 @@ function schemaOf(node: Node): readonly string[] {
   return node.kind === 'read' ? (node.format.table?.prunable ?? []) : [];
 }
 
-/** Returns the names after a dot, and those that the parameters of an arrow function destructure. */
+/** Returns the property names in a function's source: names after a dot, and destructured arrow function parameters. */
 function propertiesIn(source: string): string[] {
   const [parameters = ''] = /^\([^()]*\)(?=\s*=>)/.exec(source) ?? [];
   const patterns = parameters.match(/\{[^{}]*\}/g)?.join('') ?? '';

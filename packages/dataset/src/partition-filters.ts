@@ -1,6 +1,6 @@
-// Decides which `column=value` directories a program need not read. It calls the user's filters with a row
-// that has only the columns of the directory. A filter that returns false without asking for anything
-// else would do so for every row there.
+// Partition pruning: decides which `column=value` directories a program need not read. The user's filters are called
+// with a probe row that has only the directory's partition columns. A filter that returns false without accessing
+// anything else would return false for every row in that directory.
 import { WHOLE, type InputDirectory, type PartitionFilter, type ProgramHost } from '@lisping/core';
 import type { RowContext } from './api/types.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
@@ -9,7 +9,7 @@ import { branchesOf, type Pass } from './planner/pass.ts';
 
 type Host = Pick<ProgramHost, 'parameter'>;
 
-/** Returns a filter for each input whose rows all pass through some `filter()` first. */
+/** Returns a partition filter, by input name, for each input that has a `LeadingFilter` in every use of its rows. */
 export function createPartitionFilters(
   passes: readonly Pass[],
   host: Host,
@@ -21,7 +21,8 @@ export function createPartitionFilters(
     );
   const filters = new Map<string, PartitionFilter>();
   for (const name of new Set(reads.map((read) => read.name))) {
-    // All reads of an input get the same files, since only one of them reports the warnings.
+    // A directory is skipped only if every read of the input rejects it. All reads must get the same files, because
+    // only one of them reports the warnings.
     const ofInput = [...new Set(reads)].filter((read) => read.name === name);
     if (ofInput.every(isAlwaysFiltered))
       filters.set(name, (directory) => ofInput.every((read) => rejects(read, directory, host)));
@@ -33,6 +34,7 @@ function isAlwaysFiltered({ uses }: ReadNode): boolean {
   return uses?.every((steps) => steps.some(({ kind }) => kind === 'filter')) ?? false;
 }
 
+/** Returns true if every use of a `read` drops all records below `directory`. */
 function rejects(
   { format: { table }, uses }: ReadNode,
   directory: InputDirectory,
@@ -46,7 +48,10 @@ function rejects(
   );
 }
 
-/** Whether the steps drop every row with these values, before any of them has counted it. */
+/**
+ * Returns true if the steps drop every row that has the column values in `constants`, before any step could increment
+ * a counter for that row.
+ */
 function rejectsRows(
   steps: readonly LeadingStep[],
   constants: ReadonlyMap<string, unknown>,
@@ -70,7 +75,7 @@ function rejectsRows(
   return false;
 }
 
-/** One record for each type of JSON but the object, and for each truth value. */
+/** Examples of records that are not objects: a truthy and a falsy value, where possible, of each other JSON type. */
 const NON_ROWS: readonly unknown[] = [null, false, true, 0, 1, '', 'text', Object.freeze([])];
 
 /** Whether the steps drop, or fail on, every record that is not an object. */
@@ -86,33 +91,37 @@ function rejectsNonRows(steps: readonly LeadingStep[], host: Host): boolean {
   });
 }
 
-/** Whether a filter reads only properties that are undefined in all records but objects. */
+/**
+ * Returns true if a filter reads only properties that are undefined on every non-object record. Its result for such
+ * records can then be tested with `NON_ROWS`.
+ */
 function seesOnlyType({ observes }: LeadingFilter): boolean {
   const isOfNonRow = (name: string): boolean =>
     /^\d+$/.test(name) || ['', 0, []].some((record) => name in Object(record));
   return observes !== WHOLE && ![...observes.keys()].some(isOfNonRow);
 }
 
-/** `unknown` means that the filter has asked for something that only a task has. */
+/** The result of probing a filter. `unknown` means that the filter accessed something that only a task has. */
 type Outcome = 'accepts' | 'rejects' | 'throws' | 'unknown';
 
-/** Ends a filter that has asked for something unknown. It is shared, since a stack trace is slow. */
+/** Thrown to abort a filter that accesses an unknown value. One instance is reused, because stack traces are slow. */
 const UNKNOWN = new Error('This value is not known while a run is planned');
 
-/** One call of a filter outside a task. */
+/** Calls a filter during planning, outside any task, and records what the filter accesses. */
 class Probe {
+  /** The filter has read a column whose value is known. */
   hasReadColumn = false;
-  /** A filter must not modify its row. If it does, later filters may see other values. */
+  /** The filter has tried to modify its row. That is not allowed, and later filters might then see other values. */
   hasModifiedRow = false;
   readonly #host: Host;
-  /** The filter may catch the error, so the flag decides. */
+  /** The filter has accessed an unknown value. A flag is needed because the filter may catch `UNKNOWN`. */
   #hasAskedForUnknown = false;
 
   constructor(host: Host) {
     this.#host = host;
   }
 
-  /** Returns a row of which a filter can only read these columns. */
+  /** Returns a proxy row that has the `known` columns. Any other access aborts the filter. */
   rowWith(known: ReadonlyMap<string, unknown>): object {
     const refuse = this.#refuse;
     const modify = (): never => {
@@ -151,12 +160,13 @@ class Probe {
 
   /* oxlint-disable no-restricted-globals, no-restricted-properties -- it guards against their use */
   call({ f }: LeadingFilter, record: unknown): Outcome {
-    // A filter must be pure, but one that draws a sample must not lose whole partitions.
+    // Treat `Math.random` as unknown. A filter must be pure, but one that samples rows at random must still not skip
+    // whole partitions.
     const { random } = Math;
     Math.random = this.#refuse;
     try {
       const result = f(record as never, this.#context() as never);
-      if (result instanceof Promise) result.catch(() => {}); // a task reports the `async`
+      if (result instanceof Promise) result.catch(() => {}); // a task reports the async filter as an error
       if (this.#hasAskedForUnknown) return 'unknown';
       return result ? 'accepts' : 'rejects';
     } catch {
@@ -182,6 +192,7 @@ class Probe {
     return context;
   }
 
+  /** Aborts the filter, which has accessed an unknown value. */
   readonly #refuse = (): never => {
     this.#hasAskedForUnknown = true;
     throw UNKNOWN;

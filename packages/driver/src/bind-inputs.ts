@@ -13,11 +13,15 @@ type Expand = (glob: string) => Promise<string[]>;
 
 interface PathLookup {
   readonly expand: Expand;
-  /** Returns whether the run is about to create a table at this path, which it may read before. */
+  /** Returns true if the path names a table that the run is about to create. Such an input is read as empty. */
   readonly isNewTable: (path: string) => Promise<boolean>;
 }
 
-/** Checks what needs no file system. @throws `LISPING_E_USAGE` if there is input, but no use for it, or the reverse. */
+/**
+ * Validates the input arguments, as far as possible without a file system.
+ *
+ * @throws `LISPING_E_USAGE` if inputs are given to a program that reads none, or if a job's only input is missing.
+ */
 export function validateInputs(
   { kind, passes }: ProgramOutline,
   { command, inputs }: Pick<InputRequest, 'command' | 'inputs'>,
@@ -64,14 +68,14 @@ function assertUnambiguous(given: InputArgument, names: readonly string[]): void
   );
 }
 
-/** Binds the arguments whose input is known. The others are directories to search. */
+/** Binds each argument whose input is known. Returns the other arguments as `directories` to search. */
 async function bindArguments(
   { passes, facts }: ProgramOutline,
   { inputs }: InputRequest,
   expand: Expand,
 ): Promise<{ bound: Map<string, InputSource[]>; directories: string[] }> {
   const names = inputNamesOf(passes);
-  // A program that uses one table of a module accepts the same flags as one that uses them all.
+  // Arguments for declared but unused inputs are ignored, so programs that share a module accept the same flags.
   const unused = facts.declaredInputs.filter((name) => !names.includes(name));
   const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
   const directories: string[] = [];
@@ -92,7 +96,7 @@ async function bindArguments(
   return { bound, directories };
 }
 
-/** Returns the entry for an input from each directory that has one. At least one must. */
+/** Returns the path of the input `name` in each directory that contains it. Throws if no directory does. */
 async function findInDirectories(
   passes: readonly PassOutline[],
   name: string,
@@ -113,7 +117,7 @@ async function findInDirectories(
   throw bindingError(passes, `The input "${name}" is not bound${searched.join('')}`, name);
 }
 
-/** Whether the source is a directory with an entry for one of these inputs. */
+/** Returns true if the source is a directory that contains `NAME` or `NAME.*` for one of `names`. */
 async function holdsAny(
   source: InputSource,
   names: readonly string[],
@@ -136,7 +140,7 @@ export function inputNamesOf(passes: readonly PassOutline[]): string[] {
   ];
 }
 
-/** Explains how to bind the program's inputs. If `input` is given, the error points at its `read()`. */
+/** Returns an error that explains how to bind the inputs. If `input` is given, the error points at its `read()`. */
 function bindingError(
   passes: readonly PassOutline[],
   problem: string,

@@ -1,6 +1,6 @@
 // Ends a call of a public function early, if the caller's signal aborts or its callback throws.
 
-/** Connects the `signal` and the callbacks of one call. Close it when the call ends. */
+/** Watches the `signal` and the callbacks of one call. The owner must call `close` when the call ends. */
 export class CallerWatch {
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal | undefined;
@@ -9,8 +9,8 @@ export class CallerWatch {
   #isClosed = false;
 
   /**
-   * @param interrupted - Creates the error for an abort of `signal`.
-   * @throws That error, if `signal` has already aborted.
+   * @param interrupted - Creates the error to report when `signal` aborts.
+   * @throws The error from `interrupted`, if `signal` has already aborted.
    */
   constructor(signal: AbortSignal | undefined, interrupted: () => Error) {
     if (signal?.aborted === true) throw interrupted();
@@ -19,7 +19,7 @@ export class CallerWatch {
     signal?.addEventListener('abort', this.#onAbort);
   }
 
-  /** Aborts when the call must stop. Its reason is the error with which the call should reject. */
+  /** A signal that aborts when the call must stop. Its reason is the error with which the call should reject. */
   get stopped(): AbortSignal {
     return this.#stop.signal;
   }
@@ -29,8 +29,8 @@ export class CallerWatch {
   }
 
   /**
-   * Wraps a callback, which may be async, so that its exception stops the call, and not the task or
-   * the event handler that reports. No callback is called after one has failed, or after `close`.
+   * Wraps a callback, which may be async. An exception in the callback then aborts `stopped`, instead of propagating to
+   * the task or event handler that invoked it. No callback is called after one has failed, or after `close`.
    */
   guard<T>(callback: ((value: T) => unknown) | undefined): (value: T) => void {
     const fail = (error: unknown): void => {
@@ -47,7 +47,7 @@ export class CallerWatch {
     };
   }
 
-  /** Settles like `work`, unless the call is stopped first. The caller must then end the work. */
+  /** Settles like `work`, or rejects if the call is stopped first. The caller must then cancel the work. */
   race<T>(work: Promise<T>): Promise<T> {
     const { stopped } = this;
     const whenStopped = new Promise<never>((_resolve, reject) => {

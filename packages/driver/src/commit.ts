@@ -1,5 +1,5 @@
-// Turns the parts of a run into the files of its output. It unpacks archives and compresses here, so
-// that tasks write the same bytes whatever the output is.
+// Turns the parts of a run into the files of its output. Archives are unpacked and text is compressed here, and not in
+// the tasks, so that tasks write the same bytes for any output.
 import { createHash } from 'node:crypto';
 import { pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
@@ -22,15 +22,15 @@ const CONCURRENCY = 4;
 const CHUNK_BYTES = 1024 * 1024;
 
 export interface CommitOptions {
-  /** Holds the parts. */
+  /** The file system that holds the parts. */
   readonly files: Pick<FileSystem, 'read'>;
   readonly committer: Pick<OutputCommitter, 'commitTask' | 'namingOf'>;
   readonly compress?: 'gzip' | undefined;
-  /** Stops the copying, which then throws its reason. */
+  /** Aborts the commit, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Commits the files of every task, and describes them in the order of their directories. */
+/** Commits the files of every task, and returns their descriptions, sorted by path. */
 export async function commitOutputs(
   outputs: readonly PassOutput[],
   options: CommitOptions,
@@ -89,6 +89,7 @@ export async function commitPart(
   return [{ name, bytes: file.size, records: summary.records, sha256: summary.sha256 }];
 }
 
+/** Commits `ranges` of a file as one output file, which is compressed if `options.compress` is set. */
 async function copy(
   file: FileRef,
   ranges: readonly ByteRange[],
@@ -101,7 +102,7 @@ async function copy(
     hash = createHash('sha256');
     bytes = 0;
     const plain = chunksOf(file, ranges, options);
-    // An error of the source destroys the last stream, whose iteration then throws it.
+    // The callback can ignore errors: a read error destroys the gzip stream, and the loop below then throws it.
     const stored: AsyncIterable<Uint8Array> =
       options.compress === undefined
         ? plain

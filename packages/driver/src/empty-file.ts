@@ -1,15 +1,18 @@
-// A task without rows writes no binary file. Readers take a table's columns from its files, and fail
-// on a directory without one, so a result without any rows gets a file from the driver.
+// Provides the file for a binary output that has no rows. A task without rows writes no binary file, but readers take a
+// table's schema from its files, and fail on an empty directory.
 import { partName, type PassOutline } from '@lisping/core';
 import type { OutputFile } from '@lisping/io';
 
 export interface EmptyFile {
-  /** Its path within the output. */
+  /** The file's path within the output. */
   readonly name: string;
   readonly bytes: Uint8Array;
 }
 
-/** Returns null for text, which has empty parts, and for partitions, which no row has named. */
+/**
+ * Returns the file to commit if a pass writes no rows. Returns null for text, whose tasks write empty parts, and for a
+ * partitioned output, which has no partition to hold the file.
+ */
 export function emptyFileOf(
   { fileFormat, partitionBy = [] }: Pick<PassOutline, 'fileFormat' | 'partitionBy'>,
   directory: string,

@@ -6,25 +6,28 @@ import type { FileRef } from '@lisping/io';
 
 /** Everything that determines the output of one pass, apart from its code. It is plain data. */
 export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'sideFiles'> {
-  /** An input that is not active belongs to another way to run a join, and has no files. */
+  /** The inputs of the pass. An inactive input belongs to a join strategy that was not chosen, and has no files. */
   readonly inputs: readonly (InputOutline & { readonly isActive: boolean })[];
   /** The name under which a cluster lists the job of the pass, such as `sales.ts: join on id`. */
   readonly jobName: string;
-  /** The number of passes that have run before it. A loop runs the job `index` more than once. */
+  /** The number of passes that have run before this one. Unlike `index`, it differs in each round of a loop. */
   readonly step: number;
-  /** The name of the pass in errors and progress, or that of its join. Absent if the program has no other pass. */
+  /**
+   * Identifies the pass in errors and progress reports. An auxiliary pass is identified as its main pass. Absent if the
+   * program has no other pass.
+   */
   readonly pass?: PassRef | undefined;
-  /** The files of all inputs. An input that reads a `source` has one, which is empty. */
+  /** The files of all active inputs. An input that reads a `source` has one empty placeholder file. */
   readonly files: readonly (FileRef & { readonly input: number })[];
-  /** Map task i reads split i. That of a dataset may have several files of one input. */
+  /** The splits: map task i reads split i. A split of a dataset may combine several files of one input. */
   readonly splits: readonly Split[];
   /** The size of a split, or null if the block size decides. */
   readonly splitBytes: number | null;
-  /** With 0, the pass is map-only, and each map task writes a part. */
+  /** The number of reduce tasks. With 0, the pass is map-only, and each map task writes a part. */
   readonly reduces: number;
-  /** In a preview, the engine may end a pass that writes output once it has this many of its first records. */
+  /** In a preview: the engine may end a pass that writes output once the first `limit` records are written. */
   readonly limit?: number | undefined;
-  /** The memory that a map task needs for the tables that the driver has chosen to broadcast, if it is known. */
+  /** The memory that a map task needs for the tables that the driver has chosen to broadcast, if known. */
   readonly tableBytes?: number | undefined;
   /** The user's parameters, and the `TaskInstructions`. */
   readonly parameters: Readonly<Record<string, string>>;
@@ -35,20 +38,20 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
 /** The output of one task. */
 export interface TaskPart {
   readonly file: FileRef;
-  /** Absent if the engine has not counted the records and hashed the bytes. */
+  /** The part's record count and checksum, if the engine has computed them. */
   readonly summary?: { readonly records: number; readonly sha256: string };
 }
 
 export interface PassResult {
-  /** One for each task that writes output, in task order. Null ends the run without an error. */
+  /** One part for each task that writes output, in task order. Null ends the run without an error. */
   readonly parts: readonly TaskPart[] | null;
-  /** The sum over the committed attempts. */
+  /** The counters, summed over the committed attempts. */
   readonly counters: Counters;
-  /** The counters cover only a sample of the input, or are unavailable. */
+  /** True if the counters cover only a sample of the input, or are unavailable. */
   readonly isPartial?: boolean;
-  /** The engine's own warnings. Those of tasks travel in the counters. */
+  /** The engine's own warnings. The warnings of tasks are encoded in the counters. */
   readonly warnings?: readonly Warning[];
-  /** Deletes intermediate parts. The driver calls it once no later pass reads them. */
+  /** Deletes the intermediate parts. The driver calls this function once no later pass reads them. */
   readonly discard?: () => Promise<void>;
 }
 
@@ -57,38 +60,41 @@ export const PROGRESS_INTERVAL_MS = 50;
 
 /** The progress of the current phase of a job. */
 export interface RunProgress {
-  /** The job's name. In a pipeline, that of the job that is running. */
+  /** The job's name. In a pipeline, the name of the running job. */
   readonly job: string;
   /** The pass that is running, if the program has several. */
   readonly pass?: PassRef;
-  /** `upload` and `download` occur only on a cluster. Their tasks are files. */
+  /** The current phase. `upload` and `download` occur only on a cluster, and count each file as a task. */
   readonly phase: 'upload' | 'map' | 'reduce' | 'download';
-  /** The tasks of the phase that have finished, and all of them. */
+  /** The number of finished tasks in the phase, and the total number. */
   readonly tasks: { readonly done: number; readonly total: number };
   /** The bytes that the phase has read or transferred. Both are 0 if the size is unknown. */
   readonly bytes: { readonly done: number; readonly total: number };
-  /** The part of the phase that is done, from 0 to 1. A cluster reports it for its tasks. */
+  /** The completed fraction of the phase, from 0 to 1. A cluster reports it in the map and reduce phases. */
   readonly fraction?: number;
 }
 
-/** Receives the progress of a pass. The driver adds its name. */
+/** Receives the progress of a pass. The driver adds the `job` and the `pass`. */
 export type OnProgress = (progress: Omit<RunProgress, 'job' | 'pass'>) => void;
 
-/** The tables of a task may take this share of its memory. */
+/** The fraction of a task's memory that its broadcast tables may use. */
 export const TABLE_SHARE = 0.5;
 
 export interface Engine {
-  /** The number of tasks that run at once, if small tasks are cheap and the input is close by. */
+  /**
+   * The number of tasks that run at once. An engine sets it only if small tasks are cheap and the input is local. The
+   * driver then sizes the tasks of a dataset to fill these slots.
+   */
   readonly parallelism?: number | undefined;
-  /** A task that reads less costs more to start than it saves. [default: 4 MiB] */
+  /** The smallest input for which another task is worth its startup cost. [default: 4 MiB] */
   readonly taskBytesMin?: number | undefined;
-  /** The memory that each task has for data. Without it, the driver broadcasts only within its fixed limit. */
+  /** The memory that each task has for data. If absent, the driver broadcasts only within the fixed limit. */
   readonly taskMemoryBytes?: number | undefined;
   /**
-   * Runs the tasks of a pass. The driver calls it for one pass at a time, and not again after a
-   * failure. A part that it returns can be an input file or a side file of a later plan.
+   * Runs the tasks of a pass. The driver runs one pass at a time, and none after a failure. A returned part can be an
+   * input file or a side file of a later plan.
    *
-   * @throws The error of the first task that fails for good.
+   * @throws The error of the first task that fails permanently.
    */
   runPass(plan: PassPlan, onProgress: OnProgress): Promise<PassResult>;
 }

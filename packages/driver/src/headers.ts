@@ -11,10 +11,10 @@ import {
 import type { PassPlan } from './engine.ts';
 import type { Header, Program } from './program.ts';
 
-/** Bounds the requests to a remote file system. */
+/** About the most headers to read per input. It bounds the number of requests to a remote file system. */
 const FILES_MAX = 256;
 
-/** Reads the headers of evenly spaced files of each input that has several. */
+/** Reads the headers of an evenly spaced sample of files, for each input that has several files. */
 export async function sampleHeaders(program: Program, plan: PassPlan): Promise<readonly Header[]> {
   const files = plan.inputs.flatMap(({ origin }, input) => {
     const all = plan.files.filter((file) => file.input === input);
@@ -26,9 +26,9 @@ export async function sampleHeaders(program: Program, plan: PassPlan): Promise<r
 }
 
 /**
- * Returns the warnings of a pass's tasks, and one more if the headers of its files differ. A job that reads `context.input`
- * may join several tables, so its files are compared only if they share most of their columns. If it
- * does join tables, the warnings about unknown columns are removed.
+ * Returns the warnings of a pass's tasks, and one more if the headers of its files differ. A job that reads
+ * `context.input` may join several tables, so two of its files are compared only if they share most of their columns.
+ * If the job does join tables, the warnings about missing columns are removed.
  */
 export function warningsWithHeaders(counters: Counters, headers: readonly Header[]): Warning[] {
   const taskWarnings = warningsIn(counters);
@@ -43,7 +43,7 @@ export function warningsWithHeaders(counters: Counters, headers: readonly Header
       first && (describeMissingColumns(header, first) ?? describeMissingColumns(first, header));
     if (message) return [...taskWarnings, createWarning('LISPING_W_HEADER_MISMATCH', message)];
   }
-  // A join reads the columns of all its tables from each row.
+  // A hand-written join reads the columns of all its tables from each row, so missing columns are expected.
   const isJoin = new Set(tables.map(({ file }) => file.input)).size < tables.length;
   if (!isJoin) return taskWarnings;
   const others = Object.entries(counters).filter(
@@ -52,6 +52,7 @@ export function warningsWithHeaders(counters: Counters, headers: readonly Header
   return warningsIn(Object.fromEntries(others));
 }
 
+/** Returns true if two headers share more than half of their columns, ignoring case and surrounding whitespace. */
 function areAlike(a: Header, b: Header): boolean {
   const all = new Set([...a.names, ...b.names].map((name) => name.trim().toLowerCase()));
   const shared = a.names.length + b.names.length - all.size;

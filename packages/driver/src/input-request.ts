@@ -2,28 +2,32 @@
 import type { FileRef, LockOptions, OverwriteOptions } from '@lisping/io';
 import type { RunSettings } from './settings.ts';
 
-/** A path, glob or list, a file that needs no resolving, or the content of a file. */
+/** One source of an input: a path, glob or comma-separated list, a resolved file, or the content of a file. */
 export type InputSource = string | FileRef | { readonly path: string; readonly bytes: Uint8Array };
 
-/** A string may also name its input, as in `NAME=PATH`. */
+/** A source, optionally with the name of its input. A string gives the name as `NAME=PATH`. */
 export type InputArgument = InputSource | NamedSource;
 
 interface NamedSource {
   readonly name: string;
   readonly source: InputSource;
-  /** The argument could also mean a path for the input with this name, if the program has one. */
+  /**
+   * An input name that makes the argument ambiguous. `{ content: 'a' }` is a file in memory, but could be a path if the
+   * program has an input called `content`.
+   */
   readonly ambiguousWith?: string;
 }
 
 export interface InputRequest extends LockOptions, Pick<OverwriteOptions, 'overwritePartitions'> {
-  /** The command, for hints. */
+  /** The name of the command, for the hints in error messages. */
   readonly command: string;
   readonly inputs: readonly InputArgument[];
   readonly settings: RunSettings;
-  /** The output directory, if there is one, and its location unless that is the same. */
+  /** The output directory as the user gave it, if there is one. */
   readonly output?: string | undefined;
+  /** The location of the output directory. [default: `output`] */
   readonly outputLocation?: string;
-  /** Converts a path to the location that it stands for. [default: a plain path is local] */
+  /** Resolves a path to its location. [default: a plain path is local] */
   readonly locate?: (path: string) => string;
 }
 

@@ -5,8 +5,8 @@ import { canonical, reachesOutput, type FileRef, type FileSystems } from '@lispi
 import { splitName, type InputRequest, type InputSource } from './input-request.ts';
 
 /**
- * Keeps one path to a file that symbolic links reach by several: the one without links, or else the
- * first. A path that is itself given twice is read twice, as on Hadoop. Either adds a warning.
+ * Removes the duplicates of a file that symbolic links reach by several paths. It keeps the path without links, or else
+ * the first. A path that is given twice is read twice, as on Hadoop. Both cases add to `warnings`.
  */
 export function withoutLinkedCopies(
   files: readonly FileRef[],
@@ -59,7 +59,10 @@ export async function outputWarnings(
   return [];
 }
 
-/** With one input, `--input DIR` binds all of the directory, even if one file has the input's name. */
+/**
+ * Warns if a directory that is bound to the only input contains both a file named after the input and other files. With
+ * one input, `--input DIR` binds the whole directory, but the user may have meant only that file.
+ */
 export function mixedInputWarnings(
   files: ReadonlyMap<string, readonly FileRef[]>,
   { inputs: [given, other] }: InputRequest,

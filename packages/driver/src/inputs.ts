@@ -35,16 +35,16 @@ export interface ResolvedInputs {
   /** The files of each input. The only input of a job has the name ''. */
   readonly files: ReadonlyMap<string, readonly FileRef[]>;
   readonly sideFiles: Readonly<Record<string, FileRef>>;
-  /** One for each input of which the program's filters reject some directories. */
+  /** The skipped partitions of each input that has any. */
   readonly skipped?: readonly SkippedPartitions[];
   readonly warnings?: readonly Warning[];
-  /** The same files as the committer needs them, to protect a table that the run reads. */
+  /** The inputs in the form that the committer needs to protect a table that the run reads. */
   readonly asRunInput?: RunInput;
 }
 
 /** The inputs of a run, apart from its side files. */
 interface FoundInputs extends Required<Omit<ResolvedInputs, 'sideFiles' | 'asRunInput'>> {
-  /** The locations of the paths and patterns, including those of tables that do not exist yet. */
+  /** The locations of the input paths and patterns, including the paths of tables that do not exist yet. */
   readonly paths: readonly string[];
 }
 
@@ -53,8 +53,8 @@ interface InputProgram extends ProgramOutline {
 }
 
 /**
- * Finds the input files and side files of a run, and notes their versions. It skips the partitions that
- * the program's filters reject, unless `filterPartitions` is absent.
+ * Finds the input files and side files of a run, and records their versions. It skips the partitions that the program's
+ * filters reject, unless `filterPartitions` is absent.
  *
  * @throws `LISPING_E_USAGE` if the paths do not fit the program's inputs, `LISPING_E_SIDE_FILE`, or
  * the errors of `findConsistently`.
@@ -116,7 +116,7 @@ class InputSearch {
   readonly #request: InputRequest;
   readonly #fileSystems: FileSystems;
   readonly #locate: (path: string) => string;
-  /** The files that hold data in memory, which each search must find unchanged. */
+  /** The file created for each in-memory source, so that a repeated search finds the same file. */
   readonly #inMemory = new Map<InputSource, FileRef>();
 
   constructor(request: InputRequest, fileSystems: FileSystems) {
@@ -209,7 +209,7 @@ export function allFilesOf({ files, sideFiles }: ResolvedInputs): FileRef[] {
   return [...[...files.values()].flat(), ...Object.values(sideFiles)];
 }
 
-/** `location` is literal, and not a glob. */
+/** Resolves a side file, and checks that it is a regular file. `location` is a literal path, and not a glob. */
 async function findSideFile(
   fileSystems: FileSystems,
   name: string,

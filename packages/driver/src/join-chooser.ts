@@ -1,6 +1,16 @@
-// Chooses how each join runs, from measured sizes (ADR 66). A side is broadcast only after it has been
-// measured, so an estimate that is wrong costs only time. If a later shuffle hides the choice, the limit is
-// the memory of this host. If the output shows the choice, the limit and all figures are the same on every host.
+// Chooses between a broadcast and a shuffle for each adaptive join, from measured sizes (ADR 66). A side is broadcast
+// only after it has been measured, so a wrong estimate costs only time.
+//
+// Terms:
+// - Table: the rows of one side, which every map task of the other side loads into memory.
+// - Trial: an extra pass that tries to collect one side as a table. Each map task stops at a quota. The driver abandons
+//   the trial if the side exceeds the limit, and may then try the other side.
+// - Host limit: a limit on the table's size that is derived from the task memory of this host, so hosts may choose
+//   differently. It applies if a later shuffle keeps the choice from affecting the output.
+// - Fixed limit: a limit on the table's size that is the same on every host. It applies if the joined rows may reach an
+//   output without another shuffle, since the strategy then determines their order and their parts.
+// - Exact trial: the trial of a join with a fixed limit. Its result depends only on the rows and the limit, and not on
+//   the splits or on counters: it writes the whole table if the table fits, and otherwise nothing.
 import {
   BLOCK_BYTES_DEFAULT,
   statisticsOf,
@@ -14,69 +24,77 @@ import { storedOutput, type PassCursor, type Stored } from './pass-cursor.ts';
 import { filesOf, type PlanRequest } from './plan.ts';
 import { bytesOf, estimateTasks, withoutEmptyParts } from './splits.ts';
 
-/** How one join of a run has run. A join in a loop has one for each round. */
+/** The strategy with which a join has run. A join in a loop has one summary for each round. */
 export interface JoinSummary {
-  /** Such as `join on id`. */
+  /** The display name, such as `join on id`. */
   readonly name: string;
-  /** The index of its pass. */
+  /** The index of the join's pass. */
   readonly pass: number;
-  /** With `filter`, the keys of the first dataset have filtered the second before the shuffle. */
+  /** How the join has run. With `filter`, the keys of the first dataset have filtered the second before the shuffle. */
   readonly strategy: 'broadcast' | 'filter' | 'shuffle';
-  /** The dataset that tasks have loaded, if Lisping has chosen it. `first` is the one whose method was called. */
+  /** The broadcast dataset, if Lisping has chosen it. `first` is the dataset whose method was called. */
   readonly loaded?: { readonly dataset: 'first' | 'second'; readonly rows: number };
 }
 
-/** Returns the bytes that each task of a trial may collect, given the number of its tasks. */
+/** Returns the bytes that each map task of a trial may collect, given the number of map tasks. */
 export type Quota = (tasks: number) => number;
 
 export type RunTrial = (trial: PassOutline, quota: Quota) => Promise<PassResult>;
 
 const MIB = 1024 * 1024;
-/** The tasks of a trial may differ in their share of the rows, but together they stop at this many times the limit. */
+/** The allowance for skew in a trial that is not exact: its tasks' quotas total at most this many times the limit. */
 const QUOTA_SKEW = 4;
-/** Input of this many times the limit is too large, unless a step drops rows. */
+/** A side whose input exceeds this many times the host limit gets no trial, unless one of its steps may drop rows. */
 const HOPELESS_RATIO = 8;
 /** Shuffling a byte of input takes about as long as loading this many bytes of a table. */
 const SHUFFLE_COST = 8;
-/** Shuffling a table takes about as long as loading it this many times. */
+/** Shuffling a table takes about as long as loading it in this many tasks. */
 const FREE_LOADS = 4;
-/** A small left side that only filters the other one saves less than a broadcast, by about this factor. */
+/**
+ * A left side that can only filter the other side saves less than a broadcast, so it counts this many times its size.
+ */
 const FILTER_PENALTY = 4;
-/** A loop repeats an abandoned trial once the input has shrunk to this share. */
+/**
+ * A loop repeats an abandoned trial only once the side's input has shrunk to this fraction of its size at that trial.
+ */
 const RETRY_SHARE = 1 / 2;
-/** Sizes below this make no difference. */
+/** Sizes below this are negligible: smaller sides count as equal, and a smaller table is always worth broadcasting. */
 const SMALL_BYTES = MIB;
-/** Each part of a table is a side file. More than these are first collected into one. */
+/** The most parts that tasks load directly, each as a side file. A trial first merges an output with more parts. */
 const SIDE_FILES_MAX = 32;
-/** The tables of joins that are written at once may take this much memory in a task, on any host. */
+/** The fixed limit. The joins of a chain such as `a.join(b).join(c)` share it equally. */
 const FIXED_TABLE_BYTES = 64 * MIB;
-/** A side with more input gets no exact trial, since each of its many tasks might collect the whole limit. */
+/** A side with more input than this gets no exact trial, since each of its many tasks might collect the whole limit. */
 const EXACT_TRIAL_BYTES_MAX = 512 * MIB;
 
-/** One side of a join, as far as it is known before a trial. */
+/** What is known about one side of a join before a trial. */
 interface Side {
   readonly name: JoinSide;
   readonly inputs: readonly InputOutline[];
   readonly bytes: number;
-  /** About how many map tasks read it. */
+  /** The estimated number of map tasks that read the side. */
   readonly tasks: number;
-  /** The output of an earlier pass, if that is exactly the rows of this side. */
+  /** The output of an earlier pass, if the side consists of exactly that output. */
   readonly stored: Stored | undefined;
 }
 
-/** A side, and the table with its rows that tasks can load. */
+/** A side that fits the limit, and its table. */
 interface Fit {
   readonly side: JoinSide;
   readonly table: Stored;
 }
 
-/** `too large` stands for any reason to shuffle. With `ended`, the engine has ended the run. */
+/**
+ * The result of looking for a side to broadcast. `too large` covers every reason to shuffle instead. `ended` means that
+ * the engine has ended the run during a trial.
+ */
 type Outcome = Fit | 'too large' | 'ended';
 
 export interface ChooserOptions {
   /** Without the optimizer, every join is a shuffle. */
   readonly isOptimized: boolean;
   readonly taskMemoryBytes?: number | undefined;
+  /** Overrides the fixed limit. */
   readonly fixedTableBytes?: number | undefined;
 }
 
@@ -84,19 +102,22 @@ export class JoinChooser {
   readonly #cursor: PassCursor;
   readonly #request: PlanRequest;
   readonly #isOptimized: boolean;
-  /** For the tables of one task on this host. */
+  /** The memory for all tables of one task on this host. The host limit is at most this. */
   readonly #budgetBytes: number;
-  /** For the tables of one task on any host. */
+  /** The fixed limit, before it is divided among the joins of a chain. */
   readonly #fixedBudgetBytes: number;
-  /** Only an exact trial can succeed on an engine that reports no counters. */
+  /** False once a trial has returned missing or partial counters. Only an exact trial can succeed after that. */
   #hasCounters = true;
-  /** The size of the latest table of each join. */
+  /** The size in memory of the latest table of each join, by the index of its pass. */
   readonly #tableBytes = new Map<number, number>();
-  /** The input bytes of the sides whose trial was abandoned, which a loop would otherwise try in each round. */
+  /** The input size of each side whose trial was abandoned, so that a loop does not repeat the trial in every round. */
   readonly #abandoned = new Map<string, number>();
-  /** The joins that have a table within the fixed limit, which every host then loads. */
+  /** The joins whose table fits the fixed limit, and is therefore broadcast on every host. */
   readonly #fixedJoins = new Set<number>();
-  /** For each join whose rows only some hosts store: the bytes of its input, which stand for those of its rows. */
+  /**
+   * The input size of each join whose output is stored only if the join is shuffled. `#fixedBytesOf` uses this in place
+   * of the size of that output, which does not exist on every host.
+   */
   readonly #unstoredBytes = new Map<number, number>();
 
   constructor(cursor: PassCursor, request: PlanRequest, options: ChooserOptions) {
@@ -108,7 +129,10 @@ export class JoinChooser {
     this.#fixedBudgetBytes = fixedTableBytes;
   }
 
-  /** Decides the join of the cursor's pass, and tells the cursor. Returns null if the engine has ended the run. */
+  /**
+   * Chooses the strategy for the join of the current pass, and records it in the cursor. Returns null if the engine has
+   * ended the run.
+   */
   async choose(join: AdaptiveJoin<PassOutline>, runTrial: RunTrial): Promise<JoinSummary | null> {
     const { index, name } = this.#cursor.outline;
     this.#tableBytes.delete(index); // from the previous round of a loop
@@ -132,7 +156,7 @@ export class JoinChooser {
     return { name, pass: index, strategy, loaded };
   }
 
-  /** Returns whether the map tasks of a pass divide and order their rows alike on every host. */
+  /** Returns true if the map tasks of a pass get the same rows, in the same order, on every host. */
   hasFixedOrder({ inputs }: PassOutline): boolean {
     const isFixed = (input: InputOutline): boolean =>
       input.origin?.pass === undefined &&
@@ -141,7 +165,10 @@ export class JoinChooser {
     return inputs.filter((input) => this.#cursor.isActive(input)).every(isFixed);
   }
 
-  /** Only some hosts can split a large CSV file whose fields may hold line breaks. Otherwise one task would read it all. */
+  /**
+   * Returns true if the input has a large CSV file that can be split only by scanning it, because its fields may
+   * contain line breaks. Only some hosts scan, and on the others one task reads the whole file.
+   */
   #needsScanToSplit(input: InputOutline): boolean {
     if (input.splitting !== 'scan') return false;
     const splitBytes = this.#request.settings.splitBytes ?? BLOCK_BYTES_DEFAULT;
@@ -160,7 +187,7 @@ export class JoinChooser {
     return await this.#fitFixedLimit(join, join.fixedShare * this.#fixedBudgetBytes, runTrial);
   }
 
-  /** Looks for a side that fits the memory of this host. */
+  /** Looks for a side that fits the host limit. */
   async #fitHostLimit(join: AdaptiveJoin<PassOutline>, runTrial: RunTrial): Promise<Outcome> {
     const sides = { left: this.#describe(join, 'left'), other: this.#describe(join, 'other') };
     for (const name of smallerFirst(join, (each) => sides[each].bytes)) {
@@ -174,7 +201,10 @@ export class JoinChooser {
     return 'too large';
   }
 
-  /** Looks for a side that fits a fixed limit. Every host tries the same sides, with the same results. */
+  /**
+   * Looks for a side that fits the fixed limit, with exact trials. Every host tries the same sides, with the same
+   * results. If neither side fits, it may try the smaller one again with the host limit.
+   */
   async #fitFixedLimit(
     join: AdaptiveJoin<PassOutline>,
     limitBytes: number,
@@ -192,8 +222,8 @@ export class JoinChooser {
       return outcome;
     }
 
-    // Unless this join writes the output, its rows now pass through a later shuffle on every host. That
-    // hides its strategy, so this host may use all its memory.
+    // Neither side fits the fixed limit. Unless this join writes the output, its rows now pass through a later shuffle
+    // on every host. The strategy then cannot affect the output, so the host limit applies.
     const [smaller] = candidates;
     if (directory !== null || smaller === undefined) return 'too large';
     const hostLimitBytes = this.#limitFor(this.#describe(join, oppositeOf(smaller)));
@@ -202,8 +232,8 @@ export class JoinChooser {
   }
 
   /**
-   * Returns the bytes from which a side is computed, which are the same on every host. Earlier joins count as
-   * shuffles, whichever strategy they have had.
+   * Returns the input size of a side, computed so that it is the same on every host: earlier joins count as shuffles,
+   * whatever their actual strategy.
    */
   #fixedBytesOf({ trial }: AdaptiveJoin<PassOutline>, side: JoinSide): number {
     const { index } = this.#cursor.outline;
@@ -239,16 +269,19 @@ export class JoinChooser {
     return { name, inputs, bytes: bytesOf(files), tasks, stored };
   }
 
-  /** Returns the size of the largest table that the tasks of a side can hold, and gain by. */
+  /**
+   * Returns the host limit, given the side that would be streamed past the table: the size of the largest table that
+   * fits in the memory of that side's tasks, and is faster to broadcast than to shuffle.
+   */
   #limitFor({ inputs, bytes, tasks }: Side): number {
     const free = this.#budgetBytes - this.#loadedBytes(inputs);
-    // Every task loads the whole table, which does not pay if there are many small tasks.
+    // Every task loads the whole table, so with many small tasks a shuffle is faster.
     const worthwhile =
       tasks <= FREE_LOADS ? Infinity : (SHUFFLE_COST * bytes) / (tasks - FREE_LOADS);
     return Math.min(free, Math.max(worthwhile, SMALL_BYTES));
   }
 
-  /** Returns the most memory that the tables of decided joins take in a task of these inputs. */
+  /** Returns the most memory that the tables chosen so far take in a map task of any of these inputs. */
   #loadedBytes(inputs: readonly InputOutline[]): number {
     const loadedBy = ({ alternative }: InputOutline): number =>
       (alternative?.choices ?? [])
@@ -257,6 +290,7 @@ export class JoinChooser {
     return Math.max(0, ...inputs.map(loadedBy));
   }
 
+  /** Returns true if a side is known or expected to exceed the host limit, or if no trial can measure it. */
   #isHopeless({ name, inputs, bytes, stored }: Side, limitBytes: number): boolean {
     if (limitBytes <= 0 || !this.#hasCounters) return true;
     if (stored?.tableBytes !== undefined) return stored.tableBytes > limitBytes;
@@ -265,6 +299,7 @@ export class JoinChooser {
     return keepsRows && bytes > HOPELESS_RATIO * limitBytes;
   }
 
+  /** Runs a trial that is not exact: the tasks share the host limit, and their counters show whether the side fits. */
   async #try(
     side: Side,
     trial: PassOutline,
@@ -278,7 +313,7 @@ export class JoinChooser {
     );
     if (result.parts === null) return 'ended';
     const table = storedOutput(step, result);
-    // A task that has stopped has dropped rows, even if the total is within the limit.
+    // A task that has stopped at its quota has dropped rows, even if the total is within the limit.
     const isComplete = statisticsOf(result.counters).stoppedTasks === undefined;
     if (isComplete && table.tableBytes !== undefined && table.tableBytes <= limitBytes)
       return { side: side.name, table };
@@ -289,8 +324,8 @@ export class JoinChooser {
   }
 
   /**
-   * Runs an exact trial. Each task may collect the whole limit, so the splits do not affect the result, and the
-   * size of the output shows the result without counters. A side without rows thus counts as too large.
+   * Runs an exact trial. Each map task may collect the whole limit, so the splits do not affect the result. An empty
+   * output means that the side does not fit, so no counters are needed, but an empty side counts as too large.
    */
   async #tryExactly(
     side: JoinSide,
@@ -327,7 +362,7 @@ function oppositeOf(side: JoinSide): JoinSide {
   return side === 'left' ? 'other' : 'left';
 }
 
-/** Whether tasks can load an output as it is, which saves a trial. */
+/** Returns true if tasks can load the output of an earlier pass directly as a table, so that no trial is needed. */
 function isLoadable(stored: Stored | undefined): stored is Stored {
   return (
     stored?.tableBytes !== undefined &&

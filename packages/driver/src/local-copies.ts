@@ -5,8 +5,8 @@ import { localFile, type FileRef, type FileSystems } from '@lisping/io';
 import type { ResolvedInputs } from './inputs.ts';
 
 /**
- * Copies remote files to a local directory, for a job that opens them itself or a thread that cannot
- * block on them. The job sees the same paths, and each copy keeps its suffix.
+ * Copies remote files to a local directory, for a job that opens the files itself, or a thread that cannot read them
+ * synchronously. The job sees the original paths, and each copy keeps its suffix.
  */
 export class LocalCopies {
   readonly #fileSystems: FileSystems;
@@ -21,7 +21,7 @@ export class LocalCopies {
     this.#signal = signal;
   }
 
-  /** Returns the side files on the local disk. */
+  /** Returns the side files, with each remote file replaced by a local copy. */
   async ofSideFiles(files: Readonly<Record<string, FileRef>>): Promise<Record<string, FileRef>> {
     const local: Record<string, FileRef> = {};
     for (const [name, file] of Object.entries(files))
@@ -29,12 +29,12 @@ export class LocalCopies {
     return local;
   }
 
-  /** Returns inputs whose files can all be opened on this thread. */
+  /** Returns the inputs, with a local copy of each file that this thread cannot open. */
   ofInputs(inputs: ResolvedInputs): Promise<ResolvedInputs> {
     return this.#copyInputs(inputs, (file) => !this.#fileSystems.canOpen(file));
   }
 
-  /** Returns inputs without files in memory, which no other thread can read. */
+  /** Returns the inputs, with a copy on disk of each in-memory file, since other threads cannot read such files. */
   ofInputsInMemory(inputs: ResolvedInputs): Promise<ResolvedInputs> {
     return this.#copyInputs(inputs, (file) => this.#fileSystems.memory.holds(file));
   }

@@ -18,20 +18,20 @@ export type InMemoryFile = {
 );
 
 /**
- * The data of one input. A string is always a file, directory, glob or comma-separated list, local, in HDFS or
- * in S3. An array of objects holds rows, as the input's format would give them. They are checked against its schema.
+ * The data of one input. A string is always a path: a file, directory, glob or comma-separated list, which may be
+ * local, in HDFS or in S3. An array of objects holds parsed rows, which are checked against the input's schema.
  */
 type InputData = string | InMemoryFile | readonly (string | InMemoryFile)[] | readonly object[];
 
 /**
- * The data of a job's input. For a program with named inputs, an object gives that of each.
+ * The data of a job's input. For a program with named inputs, an object that maps each name to its data.
  *
  * @example
  * { orders: [{ id: 1, total: decimal('9.50') }], log: { lines: ['a b', 'c'] }, users: 'users.csv' }
  */
 export type Input = InputData | Readonly<Record<string, InputData>>;
 
-/** It has `lines` or `content`, perhaps a `name`, and nothing else. */
+/** Returns true if `value` has either `lines` or `content`, an optional `name`, and no other property. */
 export function isInMemoryFile(value: unknown): value is InMemoryFile {
   if (typeof value !== 'object' || value === null) return false;
   const { name = '', lines, content, ...others }: Record<string, unknown> = { ...value };
@@ -42,13 +42,17 @@ export function isInMemoryFile(value: unknown): value is InMemoryFile {
 }
 
 interface InputOptions {
-  /** An array may list files in memory. [default: its objects are rows] */
+  /** If true, objects in an array may be in-memory files. [default: false, so all objects are rows] */
   readonly listsFiles?: boolean;
-  /** The names of the program's inputs, if they are known. One may be called `lines` or `content`. */
+  /** The names of the program's inputs, if known. They disambiguate an input that is called `lines` or `content`. */
   readonly names?: readonly string[];
 }
 
-/** @throws `LISPING_E_RECORD` for a row that cannot be encoded. */
+/**
+ * Converts the option `input` to the driver's input arguments.
+ *
+ * @throws `LISPING_E_RECORD` for a row that cannot be encoded.
+ */
 export function inputsOf(
   input: Input | undefined,
   { listsFiles = false, names = [] }: InputOptions = {},

@@ -1,4 +1,4 @@
-// Lets a merge read the table that it is about to create: before its first run, that input is empty.
+// Lets a program that merges rows into a table read that table before it exists. On the first run, the input is empty.
 import { splitPathList, type PassOutline } from '@lisping/core';
 import {
   childOf,
@@ -15,7 +15,7 @@ import { outputLayouts } from './output-layouts.ts';
 export class NewTables {
   readonly #finder: InputFinder;
   readonly #locate: (path: string) => string;
-  /** Empty unless the run may read its output. */
+  /** The locations of the tables that the run writes. Empty unless the run may read its own output. */
   readonly #tables: readonly string[] = [];
 
   constructor(passes: readonly PassOutline[], request: InputRequest, finder: InputFinder) {
@@ -34,7 +34,7 @@ export class NewTables {
     this.#tables = [...new Set([...members, tableOf(outputLocation).table])];
   }
 
-  /** Returns whether `path` is such a table, or a partition or a pattern within it. */
+  /** Returns true if `path` is a new table, or a partition or a pattern within one. */
   async includes(path: string): Promise<boolean> {
     const location = this.#locate(path);
     for (const table of this.#tables) {
@@ -46,7 +46,7 @@ export class NewTables {
     return false;
   }
 
-  /** Removes such paths from a comma-separated list. Returns null if none is left. */
+  /** Removes the paths of new tables from a comma-separated list. Returns null if no path is left. */
   async removeFrom(list: string): Promise<string | null> {
     if (this.#tables.length === 0) return list;
     const others: string[] = [];

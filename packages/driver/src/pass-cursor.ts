@@ -1,4 +1,4 @@
-// How far a run has come: the next pass, the rounds of its loops, the choices for its joins, and the
+// Tracks the position of a run: the next pass, the round of each loop, the choice for each join, and the intermediate
 // output that is still needed.
 import {
   LispingError,
@@ -19,18 +19,18 @@ import type { PassResult } from './engine.ts';
 
 /** The output of an intermediate pass. */
 export interface Stored extends Pick<PassResult, 'discard'> {
-  /** The number of passes that had run before it. */
+  /** The number of passes that ran before the pass that wrote this output. */
   readonly step: number;
   readonly files: readonly FileRef[];
   readonly records: number;
-  /** The memory that the rows would take in the table of a broadcast, if the pass has measured it. */
+  /** The memory that the rows would take in a broadcast table, if the pass has measured it. */
   readonly tableBytes: number | undefined;
 }
 
 /** Describes the output of an intermediate pass that has run after `step` others. */
 export function storedOutput(step: number, result: PassResult): Stored {
   const { parts, counters, isPartial = false, discard } = result;
-  // Every engine shows the same path, and splits the parts alike whatever its block size.
+  // Normalize the path and omit the block size, so that every engine names and splits the parts the same way.
   const files = (parts ?? []).map(({ file: { location, size, version } }, task) => {
     return { path: `${passName(step)}/${partName(task)}`, location, size, version };
   });
@@ -45,12 +45,12 @@ export function storedOutput(step: number, result: PassResult): Stored {
   };
 }
 
-/** Called after each round that has not completed its loop. True ends the loop all the same, without an error. */
+/** Called after each round that does not complete its loop. Returns true to end the loop anyway, without an error. */
 export type EndsLoop = (after: { readonly round: number; readonly isLast: boolean }) => boolean;
 
 type PassOrigin = { readonly pass: number; readonly carried?: number };
 
-/** A join tries each side, and may try one of them again with a higher limit. */
+/** The most trials of one join: one for each side, and one more with a higher limit. */
 const TRIALS_MAX = 3;
 
 /** Returns the most passes that a run can take. */
@@ -62,6 +62,7 @@ export function stepsMax(passes: readonly PassOutline[]): number {
   }, 0);
 }
 
+/** Returns the loops that contain the pass with index `at`. */
 function loopsAround(passes: readonly PassOutline[], at: number): PassLoop[] {
   return passes.slice(at).flatMap(({ loops = [] }) => loops.filter(({ first }) => first <= at));
 }
@@ -71,16 +72,19 @@ export class PassCursor {
   step = 0;
   readonly #passes: readonly PassOutline[];
   #index = 0;
+  /** The number of times that each main pass has been run or skipped, by its index. */
   readonly #runs = new Map<number, number>();
   /** The rounds that each running loop has completed. */
   readonly #rounds = new Map<PassLoop, number>();
-  /** The latest output of each pass, and that of the previous round for the `next` of a loop. */
+  /** The latest output of each pass, by its index. */
   readonly #latest = new Map<number, Stored>();
+  /** For each running loop, the output of its `next` pass in the previous round, by the index of that pass. */
   readonly #carried = new Map<number, Stored>();
+  /** The intermediate outputs that have not been deleted yet. */
   readonly #stored = new Set<Stored>();
-  /** The passes that have stored nothing when they were last due. */
+  /** The passes that stored no output the last time that the cursor passed them. */
   readonly #skipped = new Set<number>();
-  /** The side that tasks load, for each join. */
+  /** The broadcast side of each join, or null for a shuffle, by the index of its pass. */
   readonly #choices = new Map<number, JoinSide | null>();
 
   constructor(passes: readonly PassOutline[]) {
@@ -95,7 +99,7 @@ export class PassCursor {
     return this.#passes[this.#index]!;
   }
 
-  /** Undefined if the program has no other pass. */
+  /** Identifies the current pass in errors and progress reports. Undefined if the program has a single pass. */
   get pass(): PassRef | undefined {
     const { index, name } = this.outline;
     const round = (this.#runs.get(index) ?? 0) + 1;
@@ -103,20 +107,20 @@ export class PassCursor {
     return this.#passes.length > 1 ? { index, name } : undefined;
   }
 
-  /** Undefined for a pass that was skipped. */
+  /** Returns the output that an input with this origin reads, or undefined if the pass was skipped. */
   outputOf({ pass, carried = -1 }: PassOrigin): Stored | undefined {
     return this.#carried.get(carried) ?? this.#latest.get(pass);
   }
 
-  /** Notes the side that tasks load for the join of the current pass. */
+  /** Records the broadcast side for the join of the current pass, or null for a shuffle. */
   choose(small: JoinSide | null): void {
     this.#choices.set(this.#index, small);
   }
 
   /**
-   * Returns true if an input is read under the choices so far.
+   * Returns true if an input is read under the join choices made so far.
    *
-   * @param small - Stands for the choice for the join of the current pass, to look at a side before it is chosen.
+   * @param small - Assumes this choice for the join of the current pass, to inspect a side before it is chosen.
    */
   isActive({ origin, alternative }: InputOutline, small?: JoinSide): boolean {
     if (origin?.pass !== undefined && this.#skipped.has(origin.pass)) return false;
@@ -136,9 +140,9 @@ export class PassCursor {
   }
 
   /**
-   * Moves on after the current pass, and deletes the output that no later pass reads.
+   * Advances to the next pass, and deletes the intermediate output that no later pass reads.
    *
-   * @param output - That of an intermediate pass that has run.
+   * @param output - The output of the current pass, or undefined if the pass was skipped or is not intermediate.
    * @throws `LISPING_E_ITERATIONS` if a loop has not converged in its last round.
    */
   async advance(output: Stored | undefined, endsLoop: EndsLoop = () => false): Promise<void> {

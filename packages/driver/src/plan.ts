@@ -23,20 +23,20 @@ export interface PlanRequest extends Pick<PassPlan, 'environment' | 'limit'> {
   readonly inputs: ResolvedInputs;
 }
 
-/** Stands for the records of a `source`, so that they get one map task. It is never opened. */
+/** A placeholder file for the records of a `source`, so that they get one map task. It is never opened. */
 const SOURCE: FileRef = { path: SOURCE_FILE, location: '', size: 0, version: '' };
 
-/** Whether a file of a plan stands for a `source`. */
+/** Returns true if a file of a plan is the placeholder for a `source`. */
 export function isSource({ location }: FileRef): boolean {
   return location === SOURCE.location;
 }
 
 /**
- * Returns the number of reduce tasks of each pass, given the value of `--reduces`. The
- * flag applies only to those that do not set `reduces`. `sized` is the default for a pass that is
- * independent of splits.
+ * Returns the number of reduce tasks of each pass. `wanted` is the value of `--reduces`, which applies only to passes
+ * that do not set `reduces`. `sized` is the default for a pass that is `independentOfSplits`.
  *
- * @throws `LISPING_E_USAGE` if a single map-only job is asked for reduce tasks, or a sized pass for none.
+ * @throws `LISPING_E_USAGE` if `wanted` is positive for a single map-only job, or is 0 for a pass that is
+ * `independentOfSplits` and does not set `reduces`.
  */
 export function reducesOf(
   passes: readonly PassOutline[],
@@ -79,7 +79,7 @@ export function filesOf(
   return output.files;
 }
 
-/** `outline` is the cursor's pass, or one of its auxiliary passes. */
+/** Plans the pass `outline`, which is the cursor's current pass or one of its auxiliary passes. */
 export async function planPass(
   program: Program,
   outline: PassOutline,
@@ -99,7 +99,7 @@ export async function planPass(
     : await planMapTasks(program, outline, allFiles, settings.splitBytes, capacity);
 
   const wanted = isOutput ? (settings.parts ?? settings.reduces) : settings.reduces;
-  // A stand-in gets as many parts as the shuffle of its join would.
+  // An ordering stand-in gets as many parts as its join would have written as a shuffle.
   const estimated = outline === cursor.outline.join?.orderingStandIn ? cursor.outline : outline;
   const sized = isOutput
     ? sizer.partsOf(estimated)

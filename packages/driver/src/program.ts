@@ -17,13 +17,13 @@ import { requestAll, runReading, type FileRef, type FileSystem } from '@lisping/
 import { ReadCache } from './read-cache.ts';
 
 export interface Program extends ProgramOutline {
-  /** Calls the `PartitionFilter` of an input that `hasPartitionFilter`. */
+  /** Calls the `PartitionFilter` of an input. The input must have `hasPartitionFilter` set. */
   filterPartitions(request: PartitionRequest): Promise<PartitionVerdicts>;
   /** Calls the `planSplits` or `csv.scanSplits` of the format of each file, concurrently. */
   planSplits(request: SplitRequest): Promise<readonly (readonly ByteRange[])[]>;
-  /** Reads the headers of those files whose format takes its columns from them. */
+  /** Reads the header of each file whose format takes its column names from a header. */
   readHeaders(request: HeaderRequest): Promise<readonly Header[]>;
-  /** Calls the `headerLength` of the format of an input that `hasHeader`. */
+  /** Calls the `headerLength` of an input's format. The input must have `hasHeader` set. */
   headerLength(request: HeaderLengthRequest): Promise<number | null>;
   /** Counts the records of a binary file that a pass has written. */
   countRecords(request: CountRequest): Promise<number>;
@@ -36,9 +36,9 @@ export interface PartitionRequest {
 }
 
 export interface PartitionVerdicts {
-  /** One for each directory. */
+  /** For each requested directory, true if the filter rejects it. */
   readonly isRejected: readonly boolean[];
-  /** As in `ProgramFacts`, with those that the filters have read. */
+  /** The `ProgramFacts.parametersRead`, plus the parameters that the filters have read. */
   readonly parametersRead: readonly string[];
 }
 
@@ -70,7 +70,7 @@ export interface SplitRequest {
   readonly files: readonly { readonly file: FileRef; readonly splitBytes: number }[];
 }
 
-/** Describes a program that is loaded on this thread. The programs of one run must share a `cache`. */
+/** Returns the `Program` for code that is loaded on this thread. All programs of one run must share a `cache`. */
 export function programOf(
   compiled: CompiledProgram,
   files: Pick<FileSystem, 'read'>,
@@ -123,7 +123,7 @@ async function readHeader(job: AnyJob, cache: ReadCache, file: FileRef): Promise
     const [row] = (await runReading(cache, file, first)) as string[][]; // see `CsvInput.columns`
     return row ? { file, names: row.filter((name) => !columns.optional.includes(name)) } : null;
   } catch (error) {
-    if (isLispingError(error)) return null; // the file's task reports it
+    if (isLispingError(error)) return null; // the task that reads the file reports the error
     throw error;
   }
 }

@@ -21,13 +21,13 @@ import { summarize, type FinishedPass, type RunSummary } from './summary.ts';
 import { undividedCsvWarning } from './undivided-csv.ts';
 
 export interface RunRequest extends PlanRequest {
-  /** The limit for the tables of joins that are written at once. Only tests set it, since it affects the output. */
+  /** Overrides the fixed limit of `join-chooser.ts`. Only tests set it, since it affects the output. */
   readonly fixedTableBytes?: number | undefined;
   /** The warnings from before the first pass, such as those about the job file. */
   readonly warnings: readonly Warning[];
   readonly endsLoop?: EndsLoop | undefined;
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
-  /** Receives a warning about the plan of a pass before that runs. The summary has it too. */
+  /** Receives a warning about the plan of a pass before the pass runs. The summary also includes the warning. */
   readonly onWarning?: (warning: Warning) => void;
 }
 
@@ -82,12 +82,12 @@ function assertSideFilesBound({ facts }: Program, { inputs }: RunRequest): void 
 }
 
 class Run {
-  /** The passes that have run, by their steps. */
+  /** The passes that have run, in order. A pass's `step` is its index here. */
   readonly finished: FinishedPass[] = [];
   readonly outputs: PassOutput[] = [];
   /** The joins whose strategy the driver has chosen. */
   readonly joins: JoinSummary[] = [];
-  /** At most one, since several passes may read the same file. */
+  /** The warnings about the plans of passes. Only the first is kept, since several passes may read the same file. */
   readonly planWarnings: Warning[] = [];
   readonly #program: Program;
   readonly #request: RunRequest;
@@ -109,7 +109,7 @@ class Run {
     });
   }
 
-  /** Returns false if the engine has ended the run early. */
+  /** Runs all passes. Returns false if the engine has ended the run early. */
   async runAll(): Promise<boolean> {
     const cursor = this.#cursor;
     while (!cursor.isAtEnd) {
@@ -128,7 +128,7 @@ class Run {
     return true;
   }
 
-  /** Notes what a pass has written, and returns it if it is intermediate. */
+  /** Records the output of a pass. Returns that output if the pass is intermediate. */
   #keep(
     outline: PassOutline,
     step: number,
@@ -151,7 +151,7 @@ class Run {
     return stored;
   }
 
-  /** Decides the join of the cursor's pass, if it has one. Returns false if the engine has ended the run. */
+  /** Chooses the strategy for the current pass's join, if it has one. Returns false if the engine has ended the run. */
   async #chooseJoin(): Promise<boolean> {
     const { join } = this.#cursor.outline;
     if (join === undefined) return true;
@@ -167,7 +167,10 @@ class Run {
     return true;
   }
 
-  /** Returns the cursor's pass, with those that run before it or in its place. The run may need none. */
+  /**
+   * Returns the passes to run at the cursor: the main pass, preceded or replaced by auxiliary passes as needed. The
+   * list is empty if the main pass is a broadcast join that later passes perform in their map tasks.
+   */
   #passesToRun(): PassOutline[] {
     const { outline } = this.#cursor;
     const { sample, join, finalShuffle } = outline;
@@ -183,12 +186,12 @@ class Run {
     return [needsShuffle ? orderingStandIn : standIn];
   }
 
-  /** `quota` is given for a trial. */
+  /** Plans one pass and runs it on the engine. `quota` is given only for a trial. */
   async #runPass(outline: PassOutline, quota?: Quota): Promise<PassResult> {
     const program = this.#program;
     const cursor = this.#cursor;
     const request = this.#request;
-    // An auxiliary pass is shown as the one that it serves, even if that is the only one.
+    // An auxiliary pass is reported under its main pass, even if the program has only one main pass.
     const { index, name } = cursor.outline;
     const pass = cursor.pass ?? (outline.role === 'main' ? undefined : { index, name });
     const began = performance.now();
@@ -232,7 +235,7 @@ function withQuota(plan: PassPlan, quota: Quota): PassPlan {
   return { ...plan, parameters: withInstructions(plan.parameters, { quotaBytes }) };
 }
 
-/** A later pass reads the same rows again, and has their counters and warnings. */
+/** Marks a trial as abandoned, and drops its counters and warnings, since a later pass reads the same rows again. */
 function abandoned(trial: FinishedPass): FinishedPass {
   return {
     ...trial,

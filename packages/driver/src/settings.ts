@@ -1,5 +1,5 @@
-// The settings that every command gives to the driver. They are resolved once, and then travel as one object.
-// The identity of a run, its replay record and the printed commands all follow from the table in this file.
+// The settings that every command gives to the driver. They are resolved once, and then passed around as one object.
+// The identity of a run, its replay record and the printed commands are all derived from the `SETTINGS` table.
 import { compareStrings, isReservedName, LispingError, RESERVED_PREFIX } from '@lisping/core';
 import { jobEnvironment } from '@lisping/host';
 
@@ -9,9 +9,15 @@ type Named = Readonly<Record<string, string>>;
 export interface SettingOptions {
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
-  /** The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one per 256 MiB that a pass reads, and more for a small output] */
+  /**
+   * The number of reduce tasks, unless the job sets `reduces`.
+   * [default: 1, or for a dataset one per 256 MiB that a pass reads, and more for a small output]
+   */
   readonly reduces?: number | undefined;
-  /** The number of parts of each output of a dataset. Other passes keep their size. [default: about one per 64 MiB of rows up to 16, or one per 256 MiB if that is more] */
+  /**
+   * The number of parts of each output of a dataset. It does not affect intermediate passes.
+   * [default: about one per 64 MiB of rows up to 16, or one per 256 MiB if that is more]
+   */
   readonly parts?: number | undefined;
   /** The size of an input split in bytes. [default: the HDFS block size, or 128 MiB; a dataset may choose less] */
   readonly splitBytes?: number | undefined;
@@ -26,11 +32,14 @@ export interface SettingOptions {
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Lets a dataset program skip unused columns and partitions, and choose broadcasts. [default: true] */
   readonly optimize?: boolean | undefined;
-  /** Fails with `LISPING_E_STRICT`, and leaves no output, if a warning says that the output may be wrong. [default: false] */
+  /**
+   * Fails with `LISPING_E_STRICT`, and leaves no output, if a warning says that the output may be wrong.
+   * [default: false]
+   */
   readonly strict?: boolean | undefined;
 }
 
-/** The `SettingOptions` with their defaults. A number that is null is left to the driver. */
+/** The `SettingOptions` with their defaults applied. For a number that is null, the driver chooses the value. */
 export interface RunSettings {
   readonly recursive: boolean;
   readonly reduces: number | null;
@@ -38,7 +47,7 @@ export interface RunSettings {
   readonly splitBytes: number | null;
   readonly parameters: Named;
   readonly files: Named;
-  /** Always has `TZ`. */
+  /** The environment variables for the tasks, which always include `TZ`. */
   readonly env: Named;
   readonly optimize: boolean;
   readonly strict: boolean;
@@ -47,12 +56,12 @@ export interface RunSettings {
 type SettingName = keyof RunSettings;
 
 interface Setting<Value> {
-  /** The flag without its dashes. That of a boolean stands for the opposite of its default. */
+  /** The flag without its leading dashes. The flag of a boolean setting selects the opposite of the default. */
   readonly flag: string;
   readonly default: Value;
 }
 
-/** In the order in which commands are printed. */
+/** The flag and the default of each setting, in the order in which printed commands list the flags. */
 const SETTINGS: { readonly [Name in SettingName]: Setting<RunSettings[Name]> } = {
   recursive: { flag: 'recursive', default: false },
   reduces: { flag: 'reduces', default: null },
@@ -68,8 +77,8 @@ const SETTINGS: { readonly [Name in SettingName]: Setting<RunSettings[Name]> } =
 const NAMES = Object.keys(SETTINGS) as SettingName[]; // the keys of a literal
 
 /**
- * The settings that do not identify a run. `recursive` and `files` only find files, which are identified by
- * themselves, and `strict` changes no output. Every other setting is part of the identity.
+ * The settings that are not part of a run's identity. `recursive` and `files` only select files, and the identity
+ * includes the files themselves. `strict` does not change the output.
  */
 const NOT_IDENTIFYING = ['recursive', 'files', 'strict'] as const;
 
@@ -79,7 +88,7 @@ export type IdentifyingSettings = Omit<RunSettings, (typeof NOT_IDENTIFYING)[num
 export type WithSettings<Options> = Omit<Options, SettingName> & { readonly settings: RunSettings };
 
 /**
- * Applies the defaults. It ignores other members of `options`.
+ * Returns the settings in `options`, with the defaults applied. Other members of `options` are ignored.
  *
  * @throws `LISPING_E_USAGE` for a reserved parameter, or an invalid variable or time zone.
  */
@@ -101,7 +110,7 @@ export function withSettings<const Options extends object>(
   return { ...options, settings: resolveSettings(options) };
 }
 
-/** Returns the fewest options that resolve to these settings. */
+/** Returns the settings that differ from their defaults, as options. */
 export function changedSettings(settings: RunSettings): SettingOptions {
   const changes = NAMES.flatMap((name) => {
     const value = settings[name];
@@ -120,7 +129,7 @@ export function identifyingChanges(settings: RunSettings): Partial<IdentifyingSe
 }
 
 /**
- * Returns the values that identify a run, under the names by which the user knows them.
+ * Returns the values that identify a run, keyed by their command-line flags.
  *
  * @example
  * identityOfSettings(settings); // { '--reduces': null, '--param day': '1', '--env TZ': 'UTC', ... }

@@ -18,22 +18,31 @@ interface SizeRequest {
   readonly settings: RunSettings;
 }
 
-/** A pass of a dataset gets a reduce task for each of these. */
+/** A pass of a dataset gets one reduce task per this many shuffled bytes. */
 const TASK_BYTES = 256 * 1024 * 1024;
-/** A small output gets smaller parts, up to this count, so that its pass uses several cores. */
+/** A small output gets one part per `bytes`, up to `countMax` parts, so that its pass uses several cores. */
 const SMALL_PARTS = { bytes: 64 * 1024 * 1024, countMax: 16 } as const;
-/** How much larger a compressed text file is when it has been read. */
+/** The assumed ratio of a compressed text file's decompressed size to its size on disk. */
 const COMPRESSION_RATIO = 4;
-/** The bytes of an encoded row, if only the number of rows or only their size is known. */
+/** The assumed size of an encoded row, for estimating bytes from a row count, or a row count from bytes. */
 const ROW_BYTES = { min: 32, typical: 100, max: 4096 } as const;
-/** An aggregate that would write more parts than these first stores its groups, so that they can be counted. */
+/**
+ * An aggregate that is estimated to write more parts than this first stores its groups, so that they can be counted.
+ */
 const UNCOUNTED_PARTS_MAX = 16;
-/** With these, the largest of some thousand parts has about 1.4 times its share. */
+/** Keys to sample per part. With 100, the largest of a few thousand parts is about 1.4 times the mean. */
 const SAMPLE_KEYS_PER_PART = 100;
-/** Longer keys tell more rows apart. Every task sends some hundred to one reducer, so a large sort gets shorter ones. */
+/**
+ * The bounds for the length of a sampled key. Longer keys distinguish more rows, but every map task sends hundreds of
+ * keys to a single reduce task. So the length is `ofAllTasks` divided by the number of tasks, from `min` to `max`.
+ */
 const SAMPLE_KEY_LENGTH = { min: 256, max: 4096, ofAllTasks: 2 ** 19 } as const;
 
-/** @throws `LISPING_E_USAGE` if `--parts` is given for a program that is no dataset. */
+/**
+ * Checks that `--parts` is used only with a dataset.
+ *
+ * @throws `LISPING_E_USAGE` if `--parts` is given for a job or a pipeline.
+ */
 export function assertPartsApply({ passes }: ProgramOutline, { parts }: RunSettings): void {
   if (parts === null || passes.every((pass) => pass.independentOfSplits)) return;
   throw new LispingError('LISPING_E_USAGE', 'Cannot use --parts: it applies only to datasets', {
@@ -59,7 +68,10 @@ function partsFor(bytes: number): number {
   return Math.max(smallParts, tasksFor(bytes));
 }
 
-/** Decompression makes rows larger. If the pass combines them, the two effects are assumed to cancel out. */
+/**
+ * Estimates the bytes that a pass shuffles for one input file. If the pass has a combiner, the growth from
+ * decompression and the savings from combining are assumed to cancel out.
+ */
 function shuffledBytes(
   { hasCombine }: PassOutline,
   input: InputOutline | undefined,
@@ -75,8 +87,8 @@ interface Estimate {
 }
 
 /**
- * Sizes the outputs of a run. It uses only figures that are the same on every host, under every strategy of a
- * join, and without the optimizer: the bytes of the input, and the rows of passes other than such joins.
+ * Chooses the number of parts of each output. It uses only statistics that do not depend on the host, the join
+ * strategies or the optimizer: the input size, and the row counts of passes other than adaptive joins.
  */
 export class OutputSizer {
   readonly #request: SizeRequest;
@@ -86,7 +98,9 @@ export class OutputSizer {
     this.#request = request;
   }
 
-  /** Notes an intermediate pass. `rows` is the number that it has written, if it has run and counted them. */
+  /**
+   * Records the size of an intermediate pass's output. `rows` is undefined if the pass did not run or count its rows.
+   */
   notePass(outline: PassOutline, rows: number | undefined): void {
     const received = this.#estimate(outline);
     if (rows === undefined || outline.join !== undefined) {
@@ -97,13 +111,13 @@ export class OutputSizer {
     }
   }
 
-  /** Returns the number of parts of an output, given its pass or the sample for that. */
+  /** Returns the number of parts of an output, given the pass that writes it or that pass's `sample`. */
   partsOf(outline: PassOutline): number {
     const { parts, reduces } = this.#request.settings;
     return parts ?? reduces ?? partsFor(this.#estimate(outline).bytes);
   }
 
-  /** Whether an output gets the right number of parts only from one more shuffle. */
+  /** Returns true if an output needs one more shuffle to get the right number of parts. */
   needsFinalShuffle(outline: PassOutline): boolean {
     const { parts, reduces } = this.#request.settings;
     if (!outline.hasReduce) return parts !== null;
@@ -119,7 +133,7 @@ export class OutputSizer {
     return { keys, rate: Math.min(1, keys / rows), keyLength: Math.min(Math.max(share, min), max) };
   }
 
-  /** Estimates the rows that reach a pass. The rows of a loop count as those of its first round. */
+  /** Estimates the size of a pass's input. A loop variable is assumed to keep the size of its initial value. */
   #estimate(outline: PassOutline): Estimate {
     const estimates = outline.inputs.filter(isDefaultInput).map((input): Estimate => {
       const { origin } = input;

@@ -4,22 +4,23 @@ import { isUrl } from '@lisping/core';
 import { canonical, type FileRef, type PartitionSkipper } from '@lisping/io';
 import type { Program } from './program.ts';
 
-/** The directories that the walk of one input has not entered. */
+/** The partition directories that were skipped while listing one input. */
 export interface SkippedPartitions {
   /** The name of the input. */
   readonly input: string;
   readonly locations: readonly string[];
-  /** As in `PartitionVerdicts`. No task may be left that would report them as used. */
+  /** The parameters that the program and its filters have read. They count as used even if no task reads them. */
   readonly parametersRead: readonly string[];
 }
 
 interface Search extends Pick<Program, 'filterPartitions'> {
-  /** Walks all paths of the input. */
+  /** Lists the files under all paths of the input. */
   readonly find: (skipper?: PartitionSkipper) => Promise<FileRef[]>;
-  /** Keeps one of the paths that lead to the same file. */
+  /** Removes the duplicates of a file that symbolic links reach by several paths. */
   readonly withoutCopies: (files: readonly FileRef[]) => FileRef[];
 }
 
+/** Lists the files of an input, and the partition directories that the program's filters have skipped. */
 export async function findUnskipped(
   input: string,
   { filterPartitions, find, withoutCopies }: Search,
@@ -37,7 +38,8 @@ export async function findUnskipped(
   const partitions = { input, locations: [...locations], parametersRead };
   if (locations.size === 0 || !found.some(isBehindLink))
     return { unskipped: withoutCopies(found), partitions };
-  // With `day=latest` as a link to `day=5`, the files count as those of `day=5`, even if that is skipped.
+  // If `day=latest` is a link to `day=5`, its files belong to `day=5`, even if `day=5` is skipped. So remove the
+  // duplicates from an unfiltered listing first, and then apply the filter.
   const wanted = new Set(found.map(({ location }) => location));
   const unskipped = withoutCopies(await find()).filter(({ location }) => wanted.has(location));
   return { unskipped, partitions };
@@ -49,9 +51,9 @@ function isBehindLink({ location }: FileRef): boolean {
 
 /** The partitions of one input. */
 export interface InputPartitions {
-  /** The directories with a `column=value` in their path whose files are read. */
+  /** The number of directories that are read and have a `column=value` in their path. */
   readonly read: number;
-  /** A skipped directory counts once, however many partitions are below it. */
+  /** The number of skipped directories. Each counts once, however many partitions are below it. */
   readonly skipped: number;
   readonly firstSkipped: readonly string[];
 }

@@ -22,16 +22,18 @@ import type { Program } from './program.ts';
 
 type PassFile = PassPlan['files'][number];
 
-/** What decides how many tasks an engine can use. */
+/** The properties of an engine that determine how many tasks it can use. */
 export type Capacity = Pick<Engine, 'parallelism' | 'taskBytesMin'>;
 
 const TASK_BYTES_MIN = 4 * 1024 * 1024;
-/** The splits of a pass must fit in memory. */
+/** The most splits that a pass may have, since the driver holds them all in memory. */
 const SPLITS_MAX = 10_000_000;
 
 /**
+ * Divides the files of a pass into splits, one for each map task.
+ *
  * @param requested - The value of `--split-bytes`.
- * @throws `LISPING_E_USAGE` if that is too small for the input.
+ * @throws `LISPING_E_USAGE` if `requested` would create too many splits.
  */
 export async function planMapTasks(
   program: Pick<Program, 'planSplits'>,
@@ -45,7 +47,7 @@ export async function planMapTasks(
     return { files: allFiles, splits, splitBytes: requested };
   }
   const files = withoutEmptyParts(allFiles, outline.inputs);
-  // Without a shuffle, the rows are then in the order of the input, whatever the size of a split.
+  // A map-only pass must keep its rows in input order, whatever the size of a split.
   const keepsOrder = !outline.hasReduce;
   const mapsWriteOutput = !outline.hasReduce && outline.directory !== null;
   if (mapsWriteOutput) {
@@ -64,7 +66,10 @@ export async function planMapTasks(
   return { files, splits: packSplits(ranges, files, { taskBytes, keepsOrder }), splitBytes };
 }
 
-/** Keeps the order of the rows, and opens no file. It is for a pass that may read only the start of its input. */
+/**
+ * Packs whole files into splits, in input order, without opening any file. It is for a preview, in which a pass may
+ * read only the start of its input.
+ */
 export function planWholeFiles(
   outline: PassOutline,
   allFiles: readonly PassFile[],
@@ -79,7 +84,7 @@ export function bytesOf(files: readonly InputFile[]): number {
   return files.reduce((sum, { size }) => sum + size, 0);
 }
 
-/** Returns how many slots of an engine have enough work in `bytes`. */
+/** Returns how many of an engine's slots `bytes` of input can fill with tasks of at least `taskBytesMin`. */
 export function usefulSlots(
   bytes: number,
   { parallelism = 1, taskBytesMin = TASK_BYTES_MIN }: Capacity,
@@ -87,7 +92,7 @@ export function usefulSlots(
   return Math.max(1, Math.min(parallelism, Math.floor(bytes / taskBytesMin)));
 }
 
-/** Returns a size of tasks that keeps the slots busy until the end, or null if one slot is enough. */
+/** Returns a task size that divides `bytes` into full waves over the useful slots, or null if one slot is enough. */
 function evenShare(bytes: number, capacity: Capacity): number | null {
   const slots = usefulSlots(bytes, capacity);
   if (slots === 1) return null;
@@ -95,7 +100,7 @@ function evenShare(bytes: number, capacity: Capacity): number | null {
   return Math.ceil(bytes / slots / waves);
 }
 
-/** Drops the empty parts of earlier passes. One stays if there is no other file, since a pass needs a part. */
+/** Drops the empty parts of earlier passes. If no file would remain, it keeps one, since a pass must write a part. */
 export function withoutEmptyParts<F extends InputFile>(
   files: readonly F[],
   inputs: readonly InputOutline[],
@@ -106,7 +111,7 @@ export function withoutEmptyParts<F extends InputFile>(
   return kept.length > 0 ? kept : files.slice(0, 1);
 }
 
-/** Returns about how many map tasks of a dataset read these files, without asking their formats. */
+/** Estimates how many map tasks of a dataset would read these files, without consulting their formats. */
 export function estimateTasks(files: readonly InputFile[], splitBytes: number | null): number {
   const taskBytes = splitBytes ?? BLOCK_BYTES_DEFAULT;
   const whole = files.map(({ size }, file) => ({ file, start: 0, length: size }));
@@ -117,8 +122,8 @@ export function estimateTasks(files: readonly InputFile[], splitBytes: number | 
 }
 
 /**
- * Divides each file as its format allows.
- * With `scans`, it reads a local CSV file to find the ends of its records.
+ * Divides each file into ranges, as far as its format allows. With `scans`, a local CSV file is scanned to find its
+ * record boundaries.
  */
 async function divide(
   program: Pick<Program, 'planSplits'>,
@@ -136,7 +141,7 @@ async function divide(
   };
   assertFewEnoughSplits(bytesOf(files.filter((file) => splittingOf(file) !== 'none')), splitBytes);
 
-  // One request has all files, since a program in a worker takes one request at a time.
+  // Send all files in one request, since a program in a worker thread handles one request at a time.
   const asked = files.filter((file) => splittingOf(file) === 'format');
   const requests = asked.map((file) => ({
     file,

@@ -22,11 +22,11 @@ import type { Header } from './program.ts';
 
 /** One pass of a finished run. */
 export interface PassSummary extends PassRef {
-  /** What it was for. A pass whose role is not `main` has the `index` of the pass that it has served. */
+  /** The role of the pass. An auxiliary pass has the `index` of the main pass that it has served. */
   readonly role: PassRole;
-  /** Counter totals over its tasks. */
+  /** Counter totals over the tasks of the pass. */
   readonly counters: Counters;
-  /** How long it took, including the planning. */
+  /** The duration of the pass, including its planning. */
   readonly wallMilliseconds: number;
   /** The outcome of a `trial`. The counters of an abandoned trial are empty, since its rows are read again. */
   readonly trial?: 'collected' | 'abandoned';
@@ -56,17 +56,17 @@ export interface RunSummary {
 export interface FinishedPass extends Pick<PassSummary, 'trial' | 'wallMilliseconds'> {
   readonly plan: PassPlan;
   readonly result: PassResult;
-  /** The headers of a sample of its files. */
+  /** The CSV headers of a sample of the pass's input files. */
   readonly headers: readonly Header[];
 }
 
 /** What has happened in a run. */
 export interface RunHistory {
-  /** In the order in which they ran. */
+  /** The passes, in the order in which they ran. */
   readonly finished: readonly FinishedPass[];
   /** The joins whose strategy the driver has chosen. */
   readonly joins: readonly JoinSummary[];
-  /** The warnings that come from no task. */
+  /** The warnings from loading the job file, listing the inputs and planning, as opposed to the warnings of tasks. */
   readonly warnings: readonly Warning[];
 }
 
@@ -134,7 +134,10 @@ function collectWarnings(
   ];
 }
 
-/** Every pass loads the same job file on the same hosts, so each reports the warnings about the whole run. */
+/**
+ * Returns true if a warning about the whole run is already in `earlier`. Every pass loads the same job file on the same
+ * hosts, so every pass reports such a warning.
+ */
 function isRepeated({ code, message }: Warning, earlier: readonly Warning[]): boolean {
   return (
     isAboutWholeRun(code) && earlier.some((each) => each.code === code && each.message === message)
@@ -146,7 +149,7 @@ function inPass(warning: Warning, { pass }: PassPlan): Warning {
 }
 
 function taskWarnings({ result, headers }: FinishedPass): Warning[] {
-  // The counters of a pass that ended early do not show whether it is a join.
+  // Skip the header comparison for a pass that ended early: its counters do not show whether it joins tables.
   const compared = result.parts === null ? [] : headers;
   return [
     ...warningsWithHeaders(sumCounters([result.counters]), compared),
@@ -154,7 +157,7 @@ function taskWarnings({ result, headers }: FinishedPass): Warning[] {
   ];
 }
 
-/** Warns if `--reduces` has no effect. In a pipeline, it has one as long as any job does not set `reduces`. */
+/** Warns if `--reduces` has no effect. In a pipeline, the flag has an effect unless every job sets `reduces`. */
 function ignoredReducesWarnings(
   { passes }: ProgramOutline,
   { settings: { reduces: wanted } }: PlanRequest,

@@ -22,7 +22,10 @@ const CAUSES = {
   },
 };
 
-/** `splitBytes` is the value of `--split-bytes`. The smaller splits that the driver may choose do not count. */
+/**
+ * Returns a warning if a large CSV file of the plan is not split, or else null. `splitBytes` is the value of
+ * `--split-bytes`. The smaller splits that the driver may choose do not make a file count as large.
+ */
 export function undividedCsvWarning(plan: PassPlan, splitBytes: number | null): Warning | null {
   const divided = new Set(plan.splits.filter(({ start }) => start > 0).map(({ file }) => file));
   const undivided = plan.files.flatMap(({ path, size, blockSize, input }, at) => {

@@ -27,9 +27,9 @@ import { recordsAt } from './rules.ts';
 import type { SkewCounter } from './skew.ts';
 import { ShadowInstances } from './shadow-instances.ts';
 
-/** The rest of the budget is for the comparisons. */
+/** The fraction of the budget for the audited run. The rest is for the comparisons. */
 const RUN_SHARE = 0.9;
-/** A loop ends once less than this share of the run's budget is left, so that later passes have some. */
+/** A loop is ended early once less than this fraction of the run's budget is left, to leave time for later passes. */
 const AFTER_LOOP_SHARE = 0.2;
 
 export function auditDataset(check: Check): Promise<CheckResult> {
@@ -63,9 +63,9 @@ class Audit {
   readonly #check: Check;
   readonly #context: AuditContext;
   readonly #engine: BudgetedEngine;
-  /** That of the first round of each pass. */
+  /** The key counts of each pass, by its index. In a loop, only the first round counts. */
   readonly #skew = new Map<number, SkewCounter>();
-  /** The rounds of a loop that was ended early. */
+  /** The number of rounds that a loop completed, if it was ended early. */
   #rounds: number | undefined;
 
   constructor(check: Check) {
@@ -96,7 +96,7 @@ class Audit {
   }
 
   #endsLoop({ round, isLast }: Parameters<EndsLoop>[0]): boolean {
-    // On a part of its input, a loop need not converge.
+    // A loop need not converge on partial input, so in that case its last round ends it without an error.
     if (isLast) return this.#engine.isPartial;
     const { budget } = this.#context;
     if (budget.left >= AFTER_LOOP_SHARE * (budget.spent + budget.left)) return false;
@@ -105,7 +105,7 @@ class Audit {
     return true;
   }
 
-  /** Reports what the monitor and the engine have seen. The rules have reported their own failures. */
+  /** Adds the findings of the monitor and the engine. The rules in `rules.ts` have already added theirs. */
   #reportObservations(): void {
     const { locate, settings } = this.#check;
     const { monitor, findings } = this.#context;
@@ -122,7 +122,7 @@ class Audit {
         failure?.pass,
       );
     }
-    // A blocked call or a broken rule ends its task with an error, which says nothing more.
+    // A blocked side effect or a violated rule also fails its task. Do not report that failure a second time.
     if (failure !== undefined && !findings.hasFailed)
       findings.add('runs', this.#findingOf(failure), failure.pass);
   }
@@ -136,12 +136,12 @@ class Audit {
       atFunction.with({ where: locate(atFunction) }),
       locate,
     );
-    // Outside a function, the cause of a timeout may be a slow disk.
+    // A timeout outside the user's functions is inconclusive, since its cause may be a slow disk.
     const mayBeIncomplete = !isCertain || (isStuck && !site);
     return errorFinding(located, recordsAt(error.record), { mayBeIncomplete });
   }
 
-  /** The speed of the audit says how many rows the comparisons have time for. */
+  /** Runs the comparisons on as many rows as the remaining budget allows, estimated from the speed of the audit. */
   async #compare({ job }: RunSummary): Promise<void> {
     const audited = Math.max(0, ...Array.from(this.#engine.inputs.values(), ({ rows }) => rows));
     if (audited === 0) throw noRecordsError(job, { hasSource: false });
@@ -163,7 +163,7 @@ class Audit {
     const unreached = isComplete ? functions.filter(({ rows }) => rows === 0) : [];
     const isWhole = isComplete && !this.#engine.isPartial;
     const error = findings.error ?? (isWhole ? undefined : unreachedError(unreached));
-    // The counters of a pass that has failed lack the task that has failed.
+    // Omit a failed pass, since its counters do not include the failed task.
     const steps = this.#engine.failure ? summary.passes.slice(0, -1) : summary.passes;
     const passes = checkedPasses(check, { ...summary, passes: steps }, this.#engine.cutShort);
     const rounds = this.#rounds;

@@ -32,10 +32,11 @@ import { differ, runProbe, show } from './probe.ts';
 import { recordsAt, STATE_HINT } from './rules.ts';
 import { RETRY_HINT } from './shadow-instances.ts';
 
-/** Of each input. */
+/** The most rows of each input that a comparison reads. */
 export const COMPARED_ROWS_MAX = 10_000;
 /** The most runs that the comparisons take. */
 export const RUNS_MAX = 5;
+/** The most rounds of a loop that a comparison runs. */
 const ROUNDS_MAX = 2;
 const STATE_LABELS = ['with fresh variables for each task', 'with shared variables'] as const;
 const OUTPUT_BYTES_MAX = 32 * 2 ** 20;
@@ -45,13 +46,13 @@ interface Variant {
   readonly isPlain?: boolean;
   readonly change?: Change;
   readonly adapt?: (job: AnyJob) => AnyJob;
-  /** Returns the instance for a task. [default: a fresh one] */
+  /** Returns the instance of the program for a task. [default: a fresh instance] */
   readonly instanceOf?: () => AuditedProgram;
 }
 
 /** A run that has no output to compare. */
 interface Unfinished {
-  /** Follows "the program", as in "ran out of time". */
+  /** The text that follows "the program" in the message, such as "ran out of time". */
   readonly cause: string;
   readonly error?: LispingError;
 }
@@ -64,17 +65,18 @@ interface Comparison {
   readonly message: string;
   readonly hint: string;
   readonly run: () => Promise<RunResult>;
-  /** After a difference: looks for the function that has caused it. */
+  /** Called if the outputs differ. Returns details for the finding, such as the function that caused the difference. */
   readonly explain?: () => Promise<Partial<Finding>>;
-  /** The results if the outputs agree, and if they could not be compared. [default: those of the audit stand] */
+  /** The finding if the outputs agree. [default: the finding of the audit stands] */
   readonly agreed?: Finding;
+  /** Returns the finding if the outputs could not be compared. [default: the finding of the audit stands] */
   readonly undecided?: (reason: string) => Finding;
 }
 
 type Run = (variant: Variant) => Promise<RunResult>;
 type Context = Pick<AuditContext, 'check' | 'monitor' | 'instantiate' | 'findings'>;
 
-/** Reports the results of the comparisons, up to the first difference. */
+/** Runs the comparisons on the first `rows` rows of each input, and records their findings up to the first failure. */
 export async function compareRuns(context: Context, rows: number, budget: Budget): Promise<void> {
   const { check, findings } = context;
   const run: Run = (variant) => runOnHead(context, variant, rows, budget);
@@ -133,7 +135,7 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
       labels: STATE_LABELS,
       message: 'The output depends on variables that several functions or tasks share',
       hint: `${STATE_HINT} To look up the rows of one dataset in another, use join().`,
-      // The first run fills the variables, whichever of the functions runs first.
+      // Run twice: the first run populates the shared variables, so the second sees them whichever function runs first.
       async run() {
         const first = await run({ instanceOf });
         return 'cause' in first ? first : await run({ instanceOf });
@@ -173,7 +175,7 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
   return comparisons;
 }
 
-/** Returns a job whose custom fold puts each row before the earlier ones. */
+/** Returns a job whose custom fold adds the rows in reverse order. */
 function withReversedFold(job: AnyJob): AnyJob {
   const { combine } = job;
   if (combine.kind !== 'fold' || !hasCustomFold(job)) return job;
@@ -183,7 +185,7 @@ function withReversedFold(job: AnyJob): AnyJob {
   return { ...job, combine: { ...combine, fold: { ...fold, add } } };
 }
 
-/** Finds a call that gives another result in an instance whose variables the whole program has filled. */
+/** Finds a call whose result differs between a fresh instance and `shared`, whose variables earlier runs have set. */
 async function findReader(
   { check, monitor, instantiate }: Context,
   shared: AuditedProgram,
@@ -229,7 +231,10 @@ async function findReader(
   return found ?? {};
 }
 
-/** A failure is no finding, because a function may well throw on a part of the input. */
+/**
+ * Runs a variant of the program on the first `headRows` rows of each input. An error makes the run `Unfinished`, and is
+ * not a finding, because a correct function may throw on partial input.
+ */
 async function runOnHead(
   { check, monitor, instantiate }: Context,
   { isPlain, change, instanceOf, adapt }: Variant,
@@ -278,8 +283,8 @@ function readOutputs(outputs: readonly PassOutput[], passes: readonly PassOutlin
 }
 
 /**
- * Sorts the lines of an output that a join writes, and drops the header of each part. The strategy of the join
- * decides the order and the division of its rows (ADR 66).
+ * Sorts the lines of an output that a join writes, and drops the header of each part. The order of the rows and their
+ * division into parts depend on the join's strategy (ADR 66), so they must not be compared.
  */
 function asMultiset(parts: readonly string[][], { fileFormat }: PassOutline): string[] {
   const header = fileFormat.kind === 'text' ? fileFormat.header : '';

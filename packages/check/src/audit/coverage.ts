@@ -1,4 +1,4 @@
-// Says what an audit has tested: the share of the input, and the rows of each pass and function.
+// Reports what an audit has covered: the fraction of the input, and the rows of each pass and function.
 import {
   compareStrings,
   doesMainWork,
@@ -15,7 +15,7 @@ import type { Coverage } from './tasks.ts';
 
 const SOURCE_LENGTH_MAX = 60;
 
-/** `read` has the coverage of each input, by its name. */
+/** Returns how much of the input the audit has read. `read` has the coverage of each input, by name. */
 export function shareOfInput(
   { request: { inputs } }: Check,
   read: ReadonlyMap<string, Coverage>,
@@ -39,24 +39,30 @@ export function shareOfInput(
   };
 }
 
-/** The rows that have reached each function. */
+/** Counts the rows that have reached each function. */
 export class RowCounts {
-  /** By the index of the pass, and then by the id of the function. */
+  /** The row counts, by the index of the pass and then by the id of the function. */
   readonly #counts = new Map<number, number[]>();
 
-  /** Adds up the attempts and the rounds of a pass. */
+  /** Adds to the count of a function in a pass. The count is the sum over all attempts and rounds. */
   add(pass: number, id: number, rows: number): void {
     const counts = this.#countsOf(pass);
     counts[id] = (counts[id] ?? 0) + rows;
   }
 
-  /** For the table of a broadcast, which every task loads anew. */
+  /**
+   * Records the rows that a function got while a broadcast table was loaded. Every task loads the same table, so the
+   * count is the maximum, and not the sum.
+   */
   addRepeated(id: number, rows: number): void {
     const counts = this.#countsOf(BROADCASTS);
     counts[id] = Math.max(counts[id] ?? 0, rows);
   }
 
-  /** Several passes may run a function on the same rows, as a trial and its join do, so this takes the largest count. */
+  /**
+   * Returns the row count of a function. It is the maximum over the passes, since several passes may run a function on
+   * the same rows, as a trial and its join do.
+   */
   of(id: number): number {
     return Math.max(0, ...Array.from(this.#counts.values(), (counts) => counts[id] ?? 0));
   }
@@ -68,10 +74,10 @@ export class RowCounts {
   }
 }
 
-/** The index of no pass. */
+/** The pseudo pass index under which `addRepeated` keeps its counts. */
 const BROADCASTS = -1;
 
-/** Lists the functions in the order of the source. */
+/** Lists the functions with their row counts, sorted by source position. */
 export function checkedFunctions(
   { locate }: Check,
   functions: readonly UserFunction[],
@@ -88,8 +94,8 @@ export function checkedFunctions(
 }
 
 /**
- * Lists each pass once, without the steps that only prepare a join, a sort or the parts of an output.
- * `cutShort` has the indexes of the passes that have not finished their work.
+ * Lists each main pass once, without trials, samples and final shuffles. `cutShort` has the indexes of the passes that
+ * have skipped rows or keys to stay within the budget.
  */
 export function checkedPasses(
   { program, locate }: Check,

@@ -1,5 +1,5 @@
-// An engine that runs a dataset program on this thread, within a budget. It divides the budget among passes,
-// inputs and tasks, and knows which results are those of a real run.
+// An engine that runs a dataset program on this thread, within a budget. It divides the budget among passes, inputs and
+// tasks, and tracks whether rows were skipped, in which case results may differ from a real run's.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -21,11 +21,11 @@ import { spread } from '../sample/read.ts';
 import type { Change, Monitor } from './monitor.ts';
 import { TaskRunner, type Coverage, type Task } from './tasks.ts';
 
-/** Supplies the code of one pass, and may test it when its tasks have ended. */
+/** Supplies the code of one pass, and may test the pass after its tasks have ended. */
 export interface PassObserver {
-  /** Returns a job with fresh variables, for one attempt. */
+  /** Returns the job for one attempt, normally with fresh module state. */
   createJob(): AnyJob;
-  /** `files` has the paths of the side files. Returns false to end the run. */
+  /** Called after the last task. `files` has the paths of the side files. Returns false to end the run. */
   finish?(files: Readonly<Record<string, string>>): boolean;
 }
 
@@ -35,8 +35,8 @@ export interface EngineOptions {
   readonly observe: (plan: PassPlan) => PassObserver;
   readonly change?: Change | undefined;
   /**
-   * Reads only this many rows from the start of each input, and keeps the outputs. Two such runs read the
-   * same rows, so the run ends if the budget does not suffice.
+   * If set, the engine reads only this many rows from the start of each input, and keeps the outputs for a comparison.
+   * Compared runs must read the same rows, so the run ends early if the budget runs out.
    */
   readonly headRows?: number;
 }
@@ -44,27 +44,34 @@ export interface EngineOptions {
 export interface TaskFailure {
   readonly error: LispingError;
   readonly pass: PassRef | undefined;
-  /** A real run would give the task the row or the group on which it has failed. */
+  /** True if a real run would also give the task the row or the group on which it failed. */
   readonly isCertain: boolean;
 }
 
-/** As much as `lisping run` has by default. */
+/** The memory for data, which equals the default of `lisping run`. */
 const MEMORY_BYTES = 512 * 2 ** 20;
-/** The driver then divides an input among this many tasks, which spreads the rows that are read. */
+/**
+ * The parallelism reported to the driver, which splits an input accordingly. A partial run then reads from several
+ * places in the input, and not only from its start.
+ */
 const PARALLELISM = 4;
-/** To divide CSV, the driver reads all of it first. */
+/** A larger input is not split for `PARALLELISM`, since the driver must scan a whole CSV file to split it. */
 const DIVIDED_BYTES_MAX = 2 ** 31;
 /**
- * The share of what is left that the map or the reduce phase of a pass may spend. A phase does not know what later
- * ones will cost. It takes the larger share if they will get few rows: it is the last one, or it combines its rows
- * and every input has been read. So a scan with an aggregate may take 0.9 × 0.85 of the limit.
+ * The fraction of the remaining budget that the map or the reduce phase of a pass may spend, since the cost of later
+ * phases is unknown.
  */
 const PHASE_SHARE = 0.6;
+/**
+ * Replaces `PHASE_SHARE` if little work follows: the phase is the last one, or it has a combiner and no later pass
+ * reads an input of the program. So a scan with an aggregate may take 0.9 × 0.85 of the limit.
+ */
 const FINAL_PHASE_SHARE = 0.85;
-/** With a smaller share, a task would spend most of it on starting. */
+/** The smallest fraction of the remaining budget that a task gets. With less, startup would use most of it. */
 const TASK_SHARE_MIN = 1 / 16;
+/** With `headRows`, the most files of one input that are read. */
 const HEAD_FILES_MAX = 8;
-/** Stands for the name of an input, for the rows of `fromRows()`. */
+/** The input name under which the rows of `fromRows()` are counted. */
 const ROWS_OF_PROGRAM = '';
 
 export class BudgetedEngine implements Engine {
@@ -72,9 +79,9 @@ export class BudgetedEngine implements Engine {
   readonly taskMemoryBytes: number = MEMORY_BYTES / 2;
   /** The error that has ended the run. */
   failure: TaskFailure | undefined;
-  /** For each input of the program: what the pass that read the least of it has processed. */
+  /** The coverage of each input of the program. If several passes read an input, the lowest coverage counts. */
   readonly inputs: Map<string, Coverage> = new Map();
-  /** The indexes of the passes that have left out rows or keys to save time. */
+  /** The indexes of the main passes that have skipped rows or keys to stay within the budget. */
   readonly cutShort: Set<number> = new Set();
   readonly #check: Check;
   readonly #options: EngineOptions;
@@ -88,12 +95,12 @@ export class BudgetedEngine implements Engine {
     this.parallelism = isDivided ? PARALLELISM : 1;
   }
 
-  /** Whether any row, key or round has been left out to save time. */
+  /** True if any row, key or round has been skipped to stay within the budget. */
   get isPartial(): boolean {
     return this.#isPartial;
   }
 
-  /** Later passes then do not get the rows of a real run. */
+  /** Marks the run as partial, since the passes after a truncated loop do not get the rows of a real run. */
   noteLoopEndedEarly(): void {
     this.#isPartial = true;
   }
@@ -130,7 +137,7 @@ export class BudgetedEngine implements Engine {
       parts: goesOn ? runner.partsOf(tasks).map((file) => ({ file })) : null,
       counters: watchers.reportUnbundled(runner.counters, locate, files),
       isPartial: this.isPartial,
-      // A request that is pending at the end would be taken for the job's.
+      // Delete synchronously: a pending file system request would be reported as the job's unfinished async work.
       discard: async () => rmSync(directory, { recursive: true }),
     };
   }
@@ -139,7 +146,7 @@ export class BudgetedEngine implements Engine {
   async #runPhases(plan: PassPlan, runner: TaskRunner): Promise<readonly Task[] | null> {
     const maps = this.#mapsOf(plan);
     const mapBudget = this.#budgetOf(plan, 'map');
-    // A small input goes first, so that it is likely to be read whole, and a join finds its matches.
+    // Smaller inputs go first, so that they are likely to be read completely, and a join finds its matches.
     const inputs = [...plan.inputs.keys()]
       .map((input) => ({ input, tasks: maps.filter((task) => inputOf(task) === input) }))
       .filter(({ tasks }) => tasks.length > 0)
@@ -179,7 +186,7 @@ export class BudgetedEngine implements Engine {
       const own = splits.filter(([{ file }]) => file.input === input);
       if (this.#options.headRows !== undefined)
         return origin?.input === undefined ? own : headsOf(own);
-      // Each task would spend its share on loading the same tables.
+      // With broadcast tables, use a single task. Otherwise each task would spend its budget loading the same tables.
       return hasBroadcasts(plan, this.#check) ? inOneTask(own) : own;
     });
     return tasks.map((slices) => ({
@@ -189,7 +196,10 @@ export class BudgetedEngine implements Engine {
     }));
   }
 
-  /** `input` is the name of the program's input that the tasks read, if they do. Returns null after a failure. */
+  /**
+   * Runs tasks within a budget, and returns their total coverage, or null after a failure. `input` is the name of the
+   * program's input that the tasks read, if they read one.
+   */
   async #runTasks(
     plan: PassPlan,
     runner: TaskRunner,
@@ -211,7 +221,7 @@ export class BudgetedEngine implements Engine {
         isWhole = false;
         break;
       }
-      // Twice its fair share, so that a task that is slower than the others need not stop.
+      // A task gets up to twice its proportional share, so that one that is slower than the others can still finish.
       const share = bytesLeft === 0 ? 1 : (2 * task.bytes) / (bytesLeft + task.bytes);
       bytesLeft -= task.bytes;
       try {
@@ -235,7 +245,7 @@ export class BudgetedEngine implements Engine {
 
   #noteInput(name: string, coverage: Coverage): void {
     const known = this.inputs.get(name);
-    // A trial may stop by itself, and then has seen few of the rows.
+    // Of two passes with the same share, keep the one with more rows: a trial may have stopped at its quota.
     const isLess = known === undefined || coverage.share < known.share;
     if (isLess || (coverage.share === known.share && coverage.rows > known.rows))
       this.inputs.set(name, coverage);
@@ -252,7 +262,7 @@ export class BudgetedEngine implements Engine {
 
 type Split = TaskSlices<FileRef>;
 
-/** Returns the first range of a few files. */
+/** Returns one split for each of a few evenly spaced files, which holds the first range of that file. */
 function headsOf(splits: readonly Split[]): Split[] {
   const slices = splits.flat();
   const heads = slices.filter(({ file }, at) => file !== slices[at - 1]?.file);
@@ -276,7 +286,7 @@ function bytesOf(tasks: readonly Task[]): number {
   return tasks.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/** Orders items so that any first few of them are spread evenly, as the van der Corput sequence is. */
+/** Reorders items so that every prefix is spread evenly over the original list (the van der Corput sequence). */
 function inSpreadOrder<T>(items: readonly T[]): T[] {
   const rankOf = (index: number): number => {
     let rank = 0;

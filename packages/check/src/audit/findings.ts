@@ -21,7 +21,7 @@ const DEFAULTS: readonly (readonly [PropertyName, Finding])[] = [
 const SEVERITY: readonly Finding['status'][] = ['skipped', 'passed', 'warning', 'failed'];
 
 export class Findings {
-  /** A fold that collects a list in any order. It is a failure only if that order reaches an output. */
+  /** The finding for a fold whose lists depend on row order. It is a failure only if that order affects an output. */
   unorderedFold: Finding | undefined;
   readonly #settings: CheckSettings;
   readonly #results = new Map<PropertyName, PropertyResult>();
@@ -36,12 +36,12 @@ export class Findings {
     return this.#hasFailed;
   }
 
-  /** The first failure, or else the error that may come from reading only a part of the input. */
+  /** The error of the first failure, or else the inconclusive error of a task that may have failed on partial input. */
   get error(): LispingError | undefined {
     return this.#error;
   }
 
-  /** Keeps the worst result of each property, and of equal ones the first. */
+  /** Records a finding. For each property, the most severe finding is kept, and the first one wins a tie. */
   add(name: PropertyName, finding: Finding, pass?: PassRef): void {
     const known = this.#results.get(name);
     if (known && SEVERITY.indexOf(known.status) >= SEVERITY.indexOf(finding.status)) return;
@@ -53,7 +53,7 @@ export class Findings {
     else if (name === 'runs') this.#error = inconclusiveError(result).with({ pass });
   }
 
-  /** Returns every property, for a run that has ended as planned. */
+  /** Returns the result of every requested property. Use it only after a run that has completed. */
   all({ hasCalls }: { readonly hasCalls: boolean }): PropertyResult[] {
     const wanted = DEFAULTS.filter(([name]) => name === 'runs' || isWanted(this.#settings, name));
     return wanted.map(([name, usual]) => {
@@ -63,7 +63,10 @@ export class Findings {
     });
   }
 
-  /** Returns the warnings and failures, in the order of their reports. A run that has ended early vouches for no property. */
+  /**
+   * Returns only the warnings and failures, in the order in which they were reported. Use it after a run that has ended
+   * early, which cannot show that any property holds.
+   */
   problems(): PropertyResult[] {
     return [...this.#results.values()].filter(
       ({ status }) => status === 'warning' || status === 'failed',

@@ -1,5 +1,6 @@
-// Runs the tasks of a dataset program under control, and knows at each moment whether the user's code is
-// running. It notes what that code reads besides its row, and blocks its side effects.
+// Runs the tasks of a dataset program with instrumented globals, and tracks whether the user's code is running. It
+// records which environment variables and sources that code reads, and blocks its side effects. A source is a
+// nondeterministic input: the clock, a timer, random numbers or the default locale.
 import { syncBuiltinESMExports } from 'node:module';
 import type { Auditor, Invocation, RecordRef } from '@lisping/core';
 import { watchReads } from '@lisping/host';
@@ -14,19 +15,19 @@ import {
 import { blockSideEffects, type SideEffect } from '../instrument/side-effects.ts';
 import type { CheckSettings } from '../request.ts';
 
-/** How a call differs from a usual one. */
+/** Overrides of the usual conditions (clock, random numbers, locale), or of one environment variable. */
 export interface Change extends Partial<Conditions> {
   readonly variable?: readonly [name: string, value: string];
 }
 
-/** The sources that some of the user's code has read. */
+/** The sources that one piece of the user's code has read: a function, or the top level of the job file. */
 export class Uses {
   /** The stack of the first use of each source. */
   readonly first: Map<Source, Error> = new Map();
-  /** The owner clears it. */
+  /** The sources that were read since the owner of this object last cleared the set. */
   readonly recent: Set<Source> = new Set();
   readonly code: 'top-level' | 'function';
-  /** The stack trace of the method that has received the function, if that is known. */
+  /** The stack trace of the dataset method call to which the function was passed, if known. */
   readonly site: string | undefined;
 
   constructor(code: Uses['code'], site?: string) {
@@ -40,21 +41,24 @@ export class Uses {
   }
 }
 
-/** The watchdog notices a hang only when the expected time has passed, and restarts a task that outlasts it. */
+/**
+ * Caps the expected duration of a task. The watchdog detects a hang only after that duration, so a long one delays the
+ * detection, whereas a short one makes the watchdog restart a slow task.
+ */
 const EXPECTED_MS_MAX = 60_000;
 
 export class Monitor implements Auditor {
   readonly meter: Meter;
   readonly usual: Conditions = usualConditions();
-  /** What the top-level code of the job file has read. */
+  /** The sources that the top-level code of the job file has read. */
   readonly usesOfLoad: Uses = new Uses('top-level');
   /** The stack of the first read of each environment variable that was not passed. */
   readonly variablesRead: ReadonlyMap<string, Error>;
-  /** Whether a task has read a source whose results can be changed, anywhere. */
+  /** True if any code in a task, including a format, has read a source other than a timer. */
   hasReadSource = false;
-  /** The first call that was blocked, even if the function has caught the error. */
+  /** The first side effect that was blocked, even if the user's function has caught the resulting error. */
   sideEffect: { readonly effect: SideEffect; readonly record: RecordRef | undefined } | undefined;
-  /** The code that is running. After a hang, it is the code that was stopped. */
+  /** The user's code that is running, or null in Lisping's code. After a hang, the code that was interrupted. */
   running: Uses | null = null;
   readonly #allowsSideEffects: boolean;
   readonly #variables = { ...process.env };
@@ -90,7 +94,7 @@ export class Monitor implements Auditor {
       this.meter.onStep = tracker.step;
       return this.withChange(change, () => task(tracker));
     };
-    // The watchdog allows three times as long as it is told.
+    // The watchdog multiplies the expected duration by 3, so divide by 3 to compensate.
     const run = (): T => guarded(start, countsRows ? Infinity : CALL_TIMEOUT_MS, expectedMs / 3);
     return this.#withVariables(() => this.#control.install(() => this.#withoutSideEffects(run)));
   }
@@ -104,6 +108,7 @@ export class Monitor implements Auditor {
     return this.#tracker?.where();
   }
 
+  /** Calls `work` with a change applied to the usual conditions or to an environment variable. */
   withChange<T>({ variable, ...changed }: Change, work: () => T): T {
     const run = (): T => this.#control.under({ ...this.usual, ...changed }, work);
     if (variable === undefined) return run();
@@ -118,7 +123,7 @@ export class Monitor implements Auditor {
     }
   }
 
-  /** Calls `work` as the user's code, or with null as Lisping's own. */
+  /** Calls `work`, and records the sources that it reads in `uses`. With null, `work` counts as Lisping's own code. */
   runAs<T>(uses: Uses | null, work: () => T): T {
     const outer = this.running;
     this.running = uses;
@@ -129,7 +134,7 @@ export class Monitor implements Auditor {
     }
   }
 
-  // By itself, the monitor is an auditor without rules.
+  // The methods below implement an `Auditor` that meters and monitors each call, but applies no rules.
 
   watch<T>(_id: number, _invocation: Invocation, call: () => T): T {
     this.meter.tick();
@@ -156,7 +161,10 @@ export class Monitor implements Auditor {
     }
   }
 
-  /** The engine writes files between the calls, and the top level of a job file may have side effects. */
+  /**
+   * Calls `work`, and blocks side effects only inside the user's functions. The engine writes files between their
+   * calls, and the top level of a job file may have side effects.
+   */
   #withoutSideEffects<T>(work: () => T): T {
     if (this.#allowsSideEffects) return work();
     return blockSideEffects(

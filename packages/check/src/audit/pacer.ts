@@ -1,12 +1,15 @@
-// Decides which rows a task processes, so that it ends within its budget. It takes every row for as long as it
-// can. If the functions are slow, the rows are counted, and a second attempt takes some from all of the rest.
-// For a reduce task, each key is a row.
+// Decides which rows a task processes, so that the task ends within its budget. The first attempt takes every row. If
+// the user's functions turn out to be slow, that attempt stops, the task's rows are counted, and a second attempt takes
+// an evenly spaced sample of the remaining rows. For a reduce task, each key counts as a row.
 import type { RecordRef } from '@lisping/core';
 import type { Budget } from '../budget.ts';
 
 /** A task takes every row until it has spent this share of its budget. */
 const UNPACED_SHARE = 1 / 4;
-/** Skipping a row saves time only if it takes far longer than reading it. On a meter of rows, every row is slow. */
+/**
+ * A row is slow if it takes longer than this. Sampling saves time only for slow rows, since skipped rows must still be
+ * read. If the meter counts rows instead of milliseconds, every row is slow.
+ */
 const SLOW_ROW_MS = 0.02;
 
 export type Pace =
@@ -16,14 +19,18 @@ export type Pace =
   /** Takes the first rows, and skips none. */
   | { readonly kind: 'head'; readonly rows: number };
 
+/**
+ * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`, or a `head` has taken
+ * `enough` rows.
+ */
 type Stop = 'slow' | 'spent' | 'enough';
 
 export class Pacer {
   /** The rows that this attempt has processed. */
   taken = 0;
-  /** The rows that it has left out, before any stop. */
+  /** The rows that this attempt has skipped before it stopped. */
   skipped = 0;
-  /** Why it takes no more rows. */
+  /** The reason why this attempt has stopped, or null while it still takes rows. */
   stop: Stop | null = null;
   stoppedAt: RecordRef | undefined;
   readonly #where: () => RecordRef | undefined;
@@ -31,8 +38,9 @@ export class Pacer {
   readonly #pace: Pace;
   readonly #first: Pacer | undefined;
   #seen = 0;
+  /** The sum of the sampling rates of the rows so far, minus the rows taken. A row is taken when this reaches 1. */
   #credit = 0;
-  /** What the task had spent when this attempt took its first row, as on the tables of its broadcasts. */
+  /** The budget that the task had spent before this attempt's first row, for example on loading broadcast tables. */
   #spentOnStart = 0;
   #spentOnRows = 0;
 
@@ -61,7 +69,7 @@ export class Pacer {
     return decision === 'take';
   }
 
-  /** The task may then take the time to write what it has. */
+  /** Stops taking rows, and lifts the meter's deadline so that the task can write the output that it has so far. */
   end(stop: Stop): void {
     this.stop = stop;
     this.stoppedAt = this.#where();
@@ -82,7 +90,7 @@ export class Pacer {
     this.#spentOnRows = spent - this.#spentOnStart;
     if (pace.kind === 'first-attempt') return this.#needsSecondAttempt() ? 'slow' : 'take';
     if (pace.total === null) return 'take';
-    // Each row earns the share of the remaining rows that the budget can still pay for.
+    // The sampling rate is the fraction of the remaining rows that the remaining budget can cover.
     const cost = (pace.first.#spentOnRows + this.#spentOnRows) / this.takenInAll;
     this.#credit += Math.min(1, left / (cost * (pace.total - this.#seen)));
     if (this.#credit < 1) return 'skip';

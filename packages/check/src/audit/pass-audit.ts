@@ -38,6 +38,7 @@ export interface AuditContext {
   readonly rowCounts: RowCounts;
 }
 
+/** The fraction of the remaining budget that the test of a custom fold may spend. */
 const GROUP_TEST_SHARE = 0.3;
 
 export class PassAudit implements PassObserver {
@@ -79,7 +80,7 @@ export class PassAudit implements PassObserver {
     return this.#withHooks(this.skew.observe(job, monitor.meter), audits);
   }
 
-  /** Counts the rows of an attempt, and replays its first rows once more at its end. */
+  /** Adds hooks that count the rows of each function, and replay its first rows at the end of the attempt. */
   #withHooks(job: AnyJob, audits: readonly FunctionAudit[]): AnyJob {
     const { rowCounts, budget } = this.#context;
     const afterSetup = (): void => {

@@ -1,4 +1,4 @@
-// Calls a function of the user's apart from the run, and describes what it gave.
+// Probes a user's function: makes an extra call whose result the run does not use, and summarizes that result.
 import {
   errorMessage,
   estimateBytes,
@@ -12,7 +12,7 @@ import { createRowCodec } from '@lisping/formats';
 import { hashText, mixKey } from '@lisping/host/instruments';
 import { isOutOfBudget } from '../budget.ts';
 
-/** A function may yield any number of rows, so only the first few are kept. */
+/** The result of a probe. `hash` covers all rows that the function has yielded, and `lines` shows the first few. */
 export interface ProbeResult {
   readonly hash: number;
   readonly lines: readonly string[];
@@ -23,10 +23,10 @@ const LINES_MAX = 8;
 const SHOWN_LENGTH = 200;
 const VALUE_BYTES_MAX = 8 * 2 ** 20;
 const CLIPPED_LENGTH = 10_000;
-/** Fingerprints belong to no program, and are never decoded. */
+/** The codec for fingerprints. All programs can share it, since fingerprints are never decoded. */
 const FINGERPRINTS = createRowCodec();
 
-/** `onResult` is called for each result, and may end the call by throwing as `Meter.tick` does. */
+/** Probes a function. `onResult` is called for each result, and may end the call by throwing as `Meter.tick` does. */
 export function runProbe(
   { probe }: UserFunction,
   invocation: Invocation,
@@ -51,7 +51,10 @@ export function differ(a: ProbeResult, b: ProbeResult): boolean {
   return a.hash !== b.hash || a.hasThrown !== b.hasThrown;
 }
 
-/** Returns text that differs for different values. A key or the result of a filter need not be a valid row. */
+/**
+ * Returns text by which to compare values. It also accepts values that are not valid rows, as a key or the result of a
+ * filter may be.
+ */
 export function fingerprintOf(value: unknown): string {
   const bounded = withoutBulk(value);
   try {
@@ -61,7 +64,10 @@ export function fingerprintOf(value: unknown): string {
   }
 }
 
-/** A probe must not cost far more than the call. So of a huge value, only the start of each string counts, and its length. */
+/**
+ * Replaces each long string in a huge value by its prefix and its length, so that a probe does not cost far more than
+ * the real call. Other values are returned unchanged.
+ */
 function withoutBulk(value: unknown): unknown {
   if (estimateBytes(value) <= VALUE_BYTES_MAX) return value;
   const clip = (item: unknown): unknown => {
@@ -83,7 +89,7 @@ export function show(value: unknown): string {
   );
 }
 
-/** Leaves out a long common start, which would hide the change. */
+/** Formats a change as "BEFORE to AFTER". It omits a long common prefix, which would hide the difference. */
 export function showChange(before: string, after: string): string {
   let same = 0;
   while (same < before.length && before[same] === after[same]) same++;
@@ -93,13 +99,13 @@ export function showChange(before: string, after: string): string {
     .join(' to ');
 }
 
-/** Returns a copy with the arguments of the run's own call, whose context counts nothing. */
+/** Returns an invocation with the arguments of the real call, including the whole group, but with counters disabled. */
 export function silence(invocation: Invocation): Invocation {
   const whole = { ...invocation, group: invocation.wholeGroup ?? invocation.group };
   return withContext(whole, () => ({ counter: SILENT }));
 }
 
-/** Returns a copy that counts nothing, and that stays valid when the task moves on to another file or group. */
+/** Returns an invocation with counters disabled, which stays valid after the task moves to another file or group. */
 export function detach(invocation: Invocation): Invocation {
   return withContext(invocation, (context) => ({ counter: SILENT, input: inputOf(context) }));
 }

@@ -1,5 +1,5 @@
-// The rules of an audit, for one function in one task (ADR 72). Each rule makes calls of its own, which are
-// called probes, so the run gets exactly the results that it would get without an audit.
+// The rules that an audit applies to one function in one task (ADR 72). The rules make extra calls, called probes,
+// whose results the run never uses. So the run gets exactly the results that it would get without an audit.
 import {
   errorAt,
   recordText,
@@ -24,11 +24,11 @@ import {
 } from './probe.ts';
 import type { Dependence, ShadowInstances } from './shadow-instances.ts';
 
-/** In each pass, a function is probed twice on this many rows. */
+/** In each pass, a function is probed twice on each of its first rows, up to this many. */
 const REPEATED_ROWS = 1000;
-/** In each task, this many of them are probed again later. */
+/** In each task, a function's first rows, up to this many, are remembered and probed again later. */
 const REPLAYED_ROWS = 16;
-/** One row in this many is also given to a shadow instance. It is prime, so that it meets no period of the input. */
+/** One row in this many is also given to a shadow instance. It is prime, to avoid aliasing with periodic input. */
 const SHADOW_INTERVAL = 127;
 
 export const STATE_HINT =
@@ -38,9 +38,9 @@ export const STATE_HINT =
 export interface RuleContext extends Pick<Check, 'locate'> {
   readonly monitor: Monitor;
   readonly shadows: ShadowInstances;
-  /** The number of rows that each function has had in this pass. */
+  /** The number of calls of each function in this pass, by its id. */
   readonly calls: number[];
-  /** Notes the failure of a property, and ends the task. */
+  /** Records the failure of a property, and throws to end the task. */
   readonly fail: (name: PropertyName, finding: Finding) => never;
 }
 
@@ -56,8 +56,9 @@ export class FunctionAudit {
   readonly #context: RuleContext;
   readonly #uses: Uses;
   readonly #remembered: Remembered[] = [];
-  /** The rows that the function has had in this task, and those of them that `takeRows` has returned. */
+  /** The rows that the function has received in this task. */
   #rows = 0;
+  /** The value of `#rows` at the last call of `takeRows`. */
   #rowsTaken = 0;
   #nextReplay = 2;
 
@@ -68,7 +69,7 @@ export class FunctionAudit {
     this.#uses = new Uses('function', userFunction.site);
   }
 
-  /** Applies the rules around one of the run's calls. */
+  /** Makes `call`, the real call of the function, and applies the rules before and after it. */
   watch<T>(invocation: Invocation, call: () => T): T {
     const { monitor, calls } = this.#context;
     const callsInPass = calls[this.#id] ?? 0;
@@ -81,7 +82,8 @@ export class FunctionAudit {
       this.#vary(this.#uses, silence(invocation));
       this.#uses.recent.clear();
     }
-    // Any call may use what the job file has read at its top level. One change keeps that affordable.
+    // Any call may depend on a source that the job file read at its top level. Try only one variation, to limit the
+    // cost.
     if (monitor.usesOfLoad.recent.size > 0) this.#vary(monitor.usesOfLoad, silence(invocation), 1);
     const isPowerOfTwo = this.#rows === this.#nextReplay;
     if (isPowerOfTwo) {
@@ -93,14 +95,17 @@ export class FunctionAudit {
     return result;
   }
 
-  /** Returns the number of rows since the last call. */
+  /** Returns the number of rows that the function has received since the last call of this method. */
   takeRows(): number {
     const rows = this.#rows - this.#rowsTaken;
     this.#rowsTaken = this.#rows;
     return rows;
   }
 
-  /** A function that keeps state may give the same result twice in a row, but another after other rows. */
+  /**
+   * Probes the remembered rows again, and fails if a result has changed. A stateful function may return the same result
+   * twice in succession, but a different one after it has seen other rows.
+   */
   replay(): void {
     for (const { invocation, outcome, record } of this.#remembered) {
       const again = this.#probe(invocation);
@@ -117,7 +122,10 @@ export class FunctionAudit {
     this.#uses.recent.clear();
   }
 
-  /** A cache with the wrong key gives each row the same result every time, but that of an earlier row. */
+  /**
+   * Fails if a shadow instance returns a different result for a row. This detects a cache with the wrong key, which
+   * consistently returns the result of an earlier row, and so passes the other rules.
+   */
   #compareWithShadow(invocation: Invocation): void {
     const { monitor, shadows } = this.#context;
     const own = this.#probe(invocation);
@@ -133,21 +141,24 @@ export class FunctionAudit {
     });
   }
 
-  /** A function gives the same result twice, and leaves its row as it was. */
+  /**
+   * Probes a row twice, and fails if the function modifies the row, returns two different results, or depends on a
+   * source or an environment variable. It also remembers the first rows for `replay`.
+   */
   #repeat(invocation: Invocation): void {
     const { monitor, shadows } = this.#context;
     const { row } = invocation;
     const before = fingerprintOf(row);
     const copy = snapshot(row);
     const first = this.#probe(invocation);
-    // The run's own call throws too, unless the probe had only the start of a group.
+    // Leave an exception to the real call, which throws it too, unless the probe got only the start of a group.
     if (first.hasThrown) return;
     if (fingerprintOf(row) !== before) {
       const message = `${this.#name} changed the row ${showChange(recordText(copy), recordText(row))}`;
       this.#fail('purity', monitor.where(), { code: 'LISPING_E_ROW_MODIFIED', message });
     }
     const second = this.#probe(invocation);
-    // A source explains a difference better than the difference itself does.
+    // Test the sources first: "depends on the clock" is a more useful message than "gave two results".
     this.#vary(this.#uses, invocation);
     this.#vary(monitor.usesOfLoad, invocation);
     this.#uses.recent.clear();
@@ -168,7 +179,7 @@ export class FunctionAudit {
     }
   }
 
-  /** A function may read the clock or a random source, as for a log, but its result must not depend on it. */
+  /** Fails if the result depends on a source in `uses`. Merely reading a source, as for logging, is allowed. */
   #vary(uses: Uses, invocation: Invocation, variations?: number): void {
     this.#reject(
       this.#context.shadows.varySources(this.#id, invocation, uses, variations),
@@ -176,6 +187,7 @@ export class FunctionAudit {
     );
   }
 
+  /** Reports `dependence` as a failure, unless it is null. */
   #reject(dependence: Dependence | null, invocation: Invocation): void {
     if (dependence === null) return;
     const { property, cause, hint, where, outputs } = dependence;
@@ -218,7 +230,10 @@ export class FunctionAudit {
   }
 }
 
-/** Returns the position of a map task as the records of a counterexample. That of a reduce task is only a key. */
+/**
+ * Returns the current record of a map task as the records of a counterexample. Returns no records for a reduce task,
+ * whose position is only a key.
+ */
 export function recordsAt(record: RecordRef | undefined): Counterexample['records'] {
   return record === undefined || record.kind === 'key'
     ? []

@@ -1,5 +1,6 @@
-// Repeats a call on shadow instances of the program, which run no task. Each is loaded and called under changed
-// conditions. The instance of the task would not do: it may have cached the time, or read it when it was loaded.
+// Repeats a call on shadow instances: extra instances of the program that run no task. Each is loaded and called under
+// one set of conditions, such as a later clock. The task's own instance cannot be used for this, because it may have
+// cached the time, or read it when it was loaded.
 import {
   isLispingError,
   type Invocation,
@@ -18,16 +19,17 @@ import { differ, runProbe, type ProbeResult } from './probe.ts';
 /** One way in which the conditions of a real task may differ. */
 interface Variation {
   readonly property: 'retry' | 'environment';
-  /** Completes "depends on". */
+  /** The text that follows "depends on" in the message, such as "the clock". */
   readonly cause: string;
   readonly change: Change;
-  /** Names the instance that was loaded under the change. */
+  /** The cache key of the shadow instance that is loaded under `change`. */
   readonly instance: string;
   readonly labels: readonly [string, string];
   readonly hint: string;
   readonly where: SourceRef | undefined;
 }
 
+/** A variation that has changed the result of a function, with the two results. */
 export interface Dependence extends Variation {
   readonly outputs: Counterexample['outputs'];
 }
@@ -49,7 +51,7 @@ export class ShadowInstances {
   readonly #check: Check;
   readonly #monitor: Monitor;
   readonly #instantiate: () => AuditedProgram;
-  /** The list is empty if the job file does not load under it. */
+  /** The functions of each shadow instance, by its key. The list is empty if that instance has failed to load. */
   readonly #instances = new Map<string, readonly UserFunction[]>();
   readonly #bySource = new Map<Source, readonly Variation[]>();
   readonly #byVariable = new Map<string, readonly Variation[]>();
@@ -62,8 +64,8 @@ export class ShadowInstances {
   }
 
   /**
-   * Tests whether a result depends on one of the sources that some code has recently read. `variations` limits
-   * how many changes of each are tried.
+   * Tests whether a function's result depends on one of the sources in `uses.recent`. `variations` is the most
+   * variations to try for each source.
    */
   varySources(
     id: number,
@@ -101,7 +103,7 @@ export class ShadowInstances {
       const { change, labels, property } = variation;
       const changed = this.#call(variation.instance, change, id, invocation);
       if (changed === null || !differ(usual, changed)) continue;
-      // The value of a variable is a guess, which the program may reject.
+      // The variable's test value is only a guess, so an exception on that value is not a finding.
       if (changed.hasThrown && property === 'environment') continue;
       const outputs = [
         { label: labels[0], lines: usual.lines },
@@ -153,7 +155,7 @@ export class ShadowInstances {
 
   #variationsOfVariables(code: string): Variation[] {
     return userReads(this.#monitor.variablesRead, this.#check.locate).flatMap(({ name, where }) => {
-      // The local value may be a secret.
+      // Do not print the local value of the variable, which may be a secret.
       const usual = this.#monitor.hasVariable(name)
         ? `with this machine's ${name}`
         : `without ${name}`;

@@ -12,8 +12,8 @@ export class SkewCounter {
   readonly #partitions = Array.from({ length: TYPICAL_REDUCES }, () => 0);
 
   /**
-   * Returns a job whose reduce tasks count. A shuffle that does not sort its values combines them, or has
-   * whole rows as keys, so a heavy key does no harm there.
+   * Returns a job whose reduce tasks count the rows of each key. A job that does not sort its values is returned
+   * unchanged: its shuffle either combines the values or has whole rows as keys, so a hot key does no harm.
    */
   observe(job: AnyJob, meter: Meter): AnyJob {
     const { reduce } = job;
@@ -33,7 +33,7 @@ export class SkewCounter {
     };
   }
 
-  /** Returns null if nothing was counted. */
+  /** Returns the skew statistics of the pass, or null if no rows were counted. */
   skewOf(pass: number, records: number): Skew | null {
     if (this.#pairs === 0) return null;
     const partitions = {

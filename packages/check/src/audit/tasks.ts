@@ -1,5 +1,5 @@
-// Runs the tasks of one pass on this thread, each within a budget. They are those of `lisping run`: they stream
-// their input, and keep their output in temporary files.
+// Runs the tasks of one pass on this thread, each within a budget. As in `lisping run`, the tasks stream their input,
+// and keep their output in temporary files.
 import { join } from 'node:path';
 import {
   counterOf,
@@ -32,7 +32,7 @@ export type Task =
 /** How much of its input a task has processed. */
 export interface Coverage {
   readonly rows: number;
-  /** From 0 to 1. It is an estimate unless the task is whole. */
+  /** The processed fraction of the input, from 0 to 1. It is an estimate unless `isWhole` is true. */
   readonly share: number;
   readonly isWhole: boolean;
 }
@@ -43,12 +43,13 @@ export interface TaskOptions extends Pick<Check, 'fileSystems' | 'onLate'> {
   /** Returns the job for one attempt. It is called under the monitor. */
   readonly createJob: () => AnyJob;
   readonly settings: Omit<TaskSettings, 'maps'>;
-  /** Without it, parts are encoded and then discarded. */
+  /** If false, parts are encoded and then discarded. */
   readonly keepsParts: boolean;
 }
 
-/** A row that has begun may take this share of the whole limit beyond the budget of its task. */
+/** The grace period in which a task may finish its current row after its budget ends, as a fraction of the limit. */
 const GRACE_SHARE = 0.05;
+/** The fraction of a task's remaining budget for counting its rows before a second attempt. */
 const COUNTING_SHARE = 1 / 4;
 
 const DISCARD: FileWriter = { write() {}, finish() {}, close() {} };
@@ -59,10 +60,11 @@ export class TaskRunner {
   readonly #options: TaskOptions;
   readonly #counters: Counters[] = [];
   readonly #parts = new Map<Task, FileRef[]>();
-  /** The attempts that have stored map output or a part. Their files have these numbers. */
+  /** The number of attempts that have stored map output. It is also the task number of the next map attempt. */
   #maps = 0;
+  /** The number of attempts so far, which makes the name of each part file unique. */
   #files = 0;
-  /** The bytes that the running attempt has read, up to its pacer's stop. */
+  /** The bytes that the running attempt has read before its pacer stopped. */
   #bytesRead = 0;
   #pacer: Pacer | undefined;
 
@@ -127,7 +129,7 @@ export class TaskRunner {
       this.#keep(task, result, pacer, path);
     } catch (error) {
       if (!isOutOfBudget(error)) throw error;
-      pacer.end('spent'); // its output is lost
+      pacer.end('spent'); // the attempt's output is lost
     }
     meter.stopAt = Infinity;
     return pacer;
@@ -173,7 +175,7 @@ export class TaskRunner {
     }
   }
 
-  /** Without `openPart`, the output goes to the segment store. */
+  /** Runs one attempt of a task. Without `openPart`, the output goes to the segment store. */
   #execute(
     task: Task,
     job: AnyJob,
@@ -203,7 +205,7 @@ export class TaskRunner {
   }
 }
 
-/** Returns the bytes of a map task that precede a record. A reader may have read much further. */
+/** Returns the bytes of a map task's input that precede a record. The reader may have read much further ahead. */
 function bytesBefore(task: Task, record: RecordRef | undefined): number {
   if (task.kind === 'reduce' || record === undefined) return 0;
   let bytes = 0;
@@ -219,13 +221,16 @@ function bytesBefore(task: Task, record: RecordRef | undefined): number {
 
 const WITHOUT_HOOKS = { mapSetup: null, mapCleanup: null, reduceSetup: null, reduceCleanup: null };
 
-/** Ignores the request to force the part to the disk, which only an output is worth. */
+/** Creates a writer that never syncs its file to disk, since a temporary part need not be durable. */
 function createTemporaryFile(path: string): FileWriter {
   const writer = createFileWriter(path, path);
   return { ...writer, finish: () => writer.finish() };
 }
 
-/** Returns a job that processes the rows and keys that the pacer takes. One that outlasts the budget ends early. */
+/**
+ * Returns a job that processes only the rows and keys that the pacer selects. A call of `map` or `reduce` that exceeds
+ * the budget is interrupted, and stops the pacer.
+ */
 function paced(job: AnyJob, pacer: Pacer, { meter }: Budget): AnyJob {
   const { map, reduce } = job;
   const endIfOutOfBudget = (error: unknown): void => {
@@ -245,7 +250,7 @@ function paced(job: AnyJob, pacer: Pacer, { meter }: Budget): AnyJob {
     reduce:
       reduce &&
       ((key, values, emit, context) => {
-        // One key of a join can give any number of rows.
+        // Check the budget on each emitted row, since one key of a join can produce any number of rows.
         const metered: typeof emit = (row, value) => {
           meter.tick();
           emit(row, value);

@@ -1,40 +1,46 @@
-// The alternatives of a join, among which the driver chooses at run time (ADR 66). The graph of passes
-// is static and holds them all. Each input of a pass says which choices it belongs to.
+// The strategies of an adaptive join, among which the driver chooses at run time (ADR 66). The graph of passes is
+// static and contains all strategies. Each input of a pass lists the choices under which it is read.
 
 /** `left` is the dataset whose method was called, and `other` is its argument. */
 export type JoinSide = 'left' | 'other';
 
-/** A choice of the driver, for the join in the pass `join`: the side that tasks load, or null for neither. */
+/** The driver's choice for the join in pass `join`. `small` is the side to broadcast, or null for a shuffle. */
 export interface JoinChoice {
   readonly join: number;
   readonly small: JoinSide | null;
 }
 
-/** What the driver needs to know about an input of a pass in order to choose. */
+/** What the driver needs to know about an input of a pass in order to choose a join strategy. */
 export interface InputAlternative {
   /** The input is read only if the driver has made all of these choices. */
   readonly choices: readonly JoinChoice[];
-  /** What its map tasks do to the rows: nothing, replace each by one other, or anything. */
+  /** The effect of the input's map-side steps. With `one-to-one` each row yields one row, and with `any` any number. */
   readonly steps: 'none' | 'one-to-one' | 'any';
 }
 
 /** The auxiliary passes of a join. `Pass` is an index in a graph, or an outline. */
 export interface AdaptiveJoin<Pass = number> {
-  /** Collects one side in one part, unless it is too large. */
+  /** The pass that collects one side of the join into a single part, unless that side is too large. */
   readonly trial: Pass;
   /**
-   * Runs in place of the join's pass after a side has fit, if the result must be stored or is an output.
-   * Without it, the tasks that read the result compute it themselves.
+   * The map-only pass that replaces the join's pass after a broadcast, if the joined rows must be stored or are an
+   * output. If null, the tasks that consume the joined rows perform the join themselves.
    */
   readonly standIn: Pass | null;
-  /** For an output: runs in place of `standIn` if the rows need a shuffle to fix their order or their parts. */
+  /**
+   * For an output: replaces `standIn` if the rows need a shuffle to get a deterministic order, or the right number of
+   * parts.
+   */
   readonly orderingStandIn: Pass | null;
   /**
-   * Present if the rows may reach an output without another shuffle, so that the output shows the strategy. It
-   * is the share of a fixed limit that the table may take. The trial then sorts its rows, and writes none if
-   * all tasks together exceed the quota.
+   * The fraction of the fixed limit that the join's broadcast table may use (see `driver/src/join-chooser.ts`). Present
+   * if the joined rows may reach an output without another shuffle, so that the strategy affects the output. The trial
+   * is then exact: it sorts its rows, and writes none if their total size exceeds the quota.
    */
   readonly fixedShare: number | undefined;
-  /** A small left side replaces the shuffle. Otherwise its keys only filter the rows of the other side. */
+  /**
+   * True if either side can be broadcast, as in an inner join. Otherwise the keys of a small left side only filter the
+   * rows of the other side before the shuffle.
+   */
   readonly isSymmetric: boolean;
 }

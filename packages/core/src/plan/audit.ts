@@ -1,14 +1,14 @@
-// How `lisping check` observes the user's functions in a dataset program. The program stays pure: it only
-// passes each call to an auditor, which has the rules (ADR 72).
+// The interface through which `lisping check` observes the user's functions in a dataset program. The program only
+// passes each call to an auditor, which applies the rules (ADR 72).
 
 /** The arguments of one call of a user's function. */
 export interface Invocation {
-  /** For a function of a group, this is the key. */
+  /** The row, or the key if the function takes a group. */
   readonly row: unknown;
   readonly context?: object | undefined;
-  /** The rows of the group, still encoded. Of a large group, these are only the first. */
+  /** The encoded rows of the group. For a large group, only its first rows. */
   readonly group?: Iterable<string> | undefined;
-  /** All rows of a large group. They can be read only until the run's own call has been watched. */
+  /** All rows of a large group. They are readable only until `Auditor.watch` returns. */
   readonly wholeGroup?: Iterable<string> | undefined;
 }
 
@@ -20,17 +20,26 @@ export interface UserFunction {
   readonly site: string;
   readonly source: string;
   readonly unit: 'row' | 'group';
-  /** Calls the function apart from the run. `onResult` gets its result, or each row that it yields. */
+  /**
+   * Makes an extra call of the function, whose result the run does not use. `onResult` receives the result, or each row
+   * that the function yields.
+   */
   readonly probe: (invocation: Invocation, onResult: (result: unknown) => void) => void;
 }
 
-/** A function is identified by its index in `AuditedProgram.functions`, which is the same in every instance of a program. */
+/**
+ * Observes the calls of the user's functions. A function's `id` is its index in `AuditedProgram.functions`, which is
+ * the same in every instance of a program.
+ */
 export interface Auditor {
-  /** Returns the result of `call`, which is the run's own call of a function. */
+  /** Wraps `call`, the real call of a user's function, and returns its result. */
   watch<T>(id: number, invocation: Invocation, call: () => T): T;
-  /** Does Lisping's own work for one row that a watched function takes from its group, or yields. */
+  /**
+   * Runs `work` as Lisping's code, although a watched function is on the stack. It wraps the reading of each row of a
+   * group, and the processing of each row that the function yields.
+   */
   outside<T>(work: () => T): T;
-  /** Receives each row that is grouped by a key of the user's, with the encoding of that key. */
+  /** Receives each row that is grouped by a user-defined key, with the encoded key. */
   onGrouped(key: string, row: unknown): void;
 }
 

@@ -1,5 +1,5 @@
-// The plan of a dataset does not show everything that its job file has declared: an input may be unused, and a side
-// file is hidden in a function. So the loader of a job file collects their names while it evaluates that file.
+// Collects the names of the inputs and side files that a job file declares while the loader evaluates it. The plan of a
+// dataset does not show them all: an input may be unused, and a side file is used only inside a function.
 
 /** The global property that holds a `DeclarationScope`. It is shared by all copies of Lisping. */
 export const DECLARATION_SCOPE: unique symbol = Symbol.for('lisping.declarations') as never; // cast to unique
@@ -14,7 +14,7 @@ interface DeclarationScope {
   getStore(): Declarations | undefined;
 }
 
-/** Returns those of the job file that is being loaded. Outside a load, there are none. */
+/** Returns the declarations of the job file that is being loaded, or undefined if none is being loaded. */
 export function declarations(): Declarations | undefined {
   // oxlint-disable-next-line no-restricted-globals -- read() has no other way to reach its loader
   return (globalThis as { [DECLARATION_SCOPE]?: DeclarationScope })[DECLARATION_SCOPE]?.getStore();

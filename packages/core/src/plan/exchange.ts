@@ -1,6 +1,6 @@
-// What the driver and a task exchange, and how it travels (ADR 80). The driver's instructions travel among the
-// parameters of a pass. A task answers in counters, because on Hadoop only counters are committed exactly once.
-// All of these names start with `lisping.`, which the user's parameters and counters must not.
+// The data that the driver and its tasks exchange, and its encoding (ADR 80). The driver sends instructions as
+// parameters of a pass. A task replies with counters, because on Hadoop only counters are committed exactly once. The
+// names of these parameters and counters start with `lisping.`, a prefix that the user's must not have.
 import {
   isAboutWholeRun,
   isWarningKind,
@@ -27,11 +27,11 @@ export function isReservedName(name: string): boolean {
 
 /** What the driver tells the tasks of a dataset's pass. */
 export interface TaskInstructions {
-  /** The `analysis` of the program as it was planned. Absent if the optimizer is off. */
+  /** The `ProgramFacts.analysis` that was computed when the run was planned. Absent if the optimizer is off. */
   readonly analysis?: string | undefined;
-  /** In a trial: a task stops before its rows exceed this many bytes in memory. */
+  /** For a trial: the most bytes of table memory that a task may collect. The task stops at this quota. */
   readonly quotaBytes?: number | undefined;
-  /** In the sample for a sort. */
+  /** For the pass that samples the keys of a sort: the size of the sample. */
   readonly sampleSize?: SampleSize | undefined;
 }
 
@@ -74,7 +74,7 @@ export function instructionsOf(context: {
 
 // From a task to the driver: statistics
 
-/** The built-in counters that users see among their own. */
+/** The built-in counters that are shown to users together with their own counters. */
 const PUBLIC_COUNTERS = {
   mapInputRecords: 'lisping.map_input_records',
   mapOutputRecords: 'lisping.map_output_records',
@@ -93,13 +93,13 @@ const PUBLIC_COUNTERS = {
 
 /** The built-in counters that only the driver reads. */
 const PRIVATE_COUNTERS = {
-  /** The records that a dataset has read from the run's input. An input that it reads several times counts once. */
+  /** The records that a dataset has read from the run's input. An input that is read several times counts once. */
   inputRecords: 'lisping.input_records',
-  /** The memory that the rows of the pass would take in the table of a broadcast. */
+  /** The memory that the output rows of the pass would take in a broadcast table. */
   tableBytes: 'lisping.table_bytes',
   /** The tasks of a trial that have stopped at their quota. */
   stoppedTasks: 'lisping.stopped_tasks',
-  /** The map tasks that have read `context.input` on files that name their own columns. */
+  /** The map tasks that have read `context.input` on CSV files whose header defines the columns. */
   tasksReadingFileName: 'lisping.reads_file_name',
 } as const;
 
@@ -121,15 +121,18 @@ export function statisticsOf(counters: Counters): PassStatistics {
   return Object.fromEntries(reported.map(([statistic, name]) => [statistic, counters[name]]));
 }
 
-/** Returns the number of records that a pass has written. Only a pass with reduce tasks reports theirs. */
+/** Returns the number of records that a pass has written: its reduce output, or if it is map-only its map output. */
 export function recordsWritten(counters: Counters): number {
   const { reduceOutputRecords, mapOutputRecords } = statisticsOf(counters);
   return reduceOutputRecords ?? mapOutputRecords ?? 0;
 }
 
-// From a task to the driver: the parameters and side files that it has read
+// From a task to the driver: the parameters and side files that the task has read
 
-/** The name of such a counter ends in a hexadecimal mask over the sorted names, so a task needs only one of each. */
+/**
+ * The prefixes of the counters that report which names a task has read. The rest of the counter's name is a hexadecimal
+ * bit mask over the sorted names, so a task needs only one counter per prefix.
+ */
 const MASK_PREFIXES = {
   parameters: 'lisping.parameters_read.',
   files: 'lisping.files_read.',
@@ -137,9 +140,10 @@ const MASK_PREFIXES = {
 
 export type TrackedNames = keyof typeof MASK_PREFIXES;
 
-/** The mask of this many names fits the name of a Hadoop counter. */
+/** The most names that are tracked. The mask must fit in the name of a Hadoop counter. */
 const MASK_BITS = 128;
 
+/** Returns the names that are tracked, in the order of their bits in the mask. */
 function maskedNames(given: readonly string[]): string[] {
   const names = given.filter((name) => !isReservedName(name));
   return names.sort(compareStrings).slice(0, MASK_BITS);
@@ -180,7 +184,7 @@ export function unreadNames(
 
 // From a task to the driver: warnings
 
-/** The name of such a counter continues with the kind, a space, and the first occurrence as JSON. */
+/** The prefix of a counter that carries a warning. The kind, a space, and the first occurrence as JSON follow. */
 const WARNING_PREFIX = 'lisping.warning.';
 const WARNING_LENGTH_MAX = 1_000;
 
@@ -216,7 +220,10 @@ export function warningsIn(counters: Counters): Warning[] {
   });
 }
 
-/** Returns no texts if the description was lost on the way, or comes from a faulty peer. */
+/**
+ * Parses the message and hint in the name of a warning's counter. Returns an empty array if the JSON is missing or
+ * malformed, as when it was dropped in transit or comes from a faulty peer.
+ */
 function parseSample(sample: string): string[] {
   try {
     return (JSON.parse(sample) as unknown[]).map(String);

@@ -4,7 +4,7 @@ import { assert } from '../errors/assert.ts';
 import type { AnyJob, Mapper } from '../job/any-job.ts';
 import type { Origin, PassLinks } from './pass.ts';
 
-/** A job at its place in a program. */
+/** A job with its links to the other passes of its program. */
 export interface CompiledPass extends AnyJob {
   readonly links: PassLinks;
 }
@@ -20,12 +20,12 @@ export interface Pipeline {
 /** A pass, and its place in a graph. */
 export interface PassDefinition extends Partial<Omit<PassLinks, 'index' | 'origins'>> {
   readonly job: AnyJob;
-  /** `mapper` parses and maps one input in place of `job`. */
+  /** The inputs of the pass. If an input has a `mapper`, that mapper parses and maps it in place of `job`. */
   readonly inputs: readonly { readonly origin: Origin; readonly mapper?: Mapper }[];
 }
 
 /**
- * Connects passes, which run in the given order. A pass without a `directory` is intermediate.
+ * Links passes into a pipeline, which runs them in the given order. A pass without a `directory` is intermediate.
  *
  * @example
  * graph([
@@ -37,7 +37,7 @@ export function graph(definitions: readonly PassDefinition[]): Pipeline {
   return Object.freeze({ [PIPELINE]: true, jobs: linkPasses(definitions) } as const);
 }
 
-/** Returns the passes of `graph()`. */
+/** Links passes as `graph()` does, but returns them as a plain array. */
 export function linkPasses(definitions: readonly PassDefinition[]): CompiledPass[] {
   const passes = definitions.map(linkPass);
   for (const { links } of passes) {

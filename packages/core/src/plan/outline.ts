@@ -11,7 +11,7 @@ import { mainPassesOf, passAt, type CompiledProgram } from './program.ts';
 
 /** What the driver needs to know about a program. */
 export interface ProgramOutline extends Pick<CompiledProgram, 'kind' | 'facts'> {
-  /** The main passes, in order. An auxiliary pass is a member of the pass that it serves. */
+  /** The main passes, in order. An auxiliary pass is nested in the outline of the main pass that it serves. */
   readonly passes: readonly PassOutline[];
 }
 
@@ -31,14 +31,14 @@ export interface PassOutline
     readonly hasPartitioner: boolean;
     readonly sortsValues: boolean;
   };
-  /** The format of the files that the pass writes, also of those in an archive. */
+  /** The format of the files that the pass writes. If its parts are archives, the format of the archived files. */
   readonly fileFormat: FileFormatOutline;
   readonly fileSchema: FileSchema;
   readonly hasReduce: boolean;
   readonly hasFinal: boolean;
-  /** Each part is an archive of several files. */
+  /** True if each part is an archive of several files. */
   readonly writesArchives: boolean;
-  /** The text with which each part starts, unless it is empty or an archive. */
+  /** The header at the start of each nonempty part. It is '' if the parts are archives. */
   readonly header: string;
 }
 
@@ -48,24 +48,27 @@ export type FileFormatOutline =
   | { readonly kind: 'binary'; readonly suffix: string; readonly emptyFile: Uint8Array };
 
 export interface InputOutline {
-  /** Null reads the mapper's `source`. */
+  /** Where the input comes from, or null if the records come from the mapper's `source`. */
   readonly origin: Origin | null;
   readonly alternative?: InputAlternative | undefined;
-  /** `format` and `scan` stand for the input format's `planSplits` and `csv.scanSplits`. */
+  /**
+   * How a file can be split: not at all (`none`), at any offset (`bytes`), by the input format's `planSplits`
+   * (`format`), or by its `csv.scanSplits` (`scan`).
+   */
   readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
-  /** Present for `csv()`: its `splitObstacles`. */
+  /** The reasons why a CSV file cannot be split at an arbitrary offset. Present only for `csv()`. */
   readonly csvObstacles?: readonly SplitObstacle[] | undefined;
-  /** As in `InputFormat`. */
+  /** The estimated ratio of shuffled bytes to file bytes. See `InputFormat.compressionRatio`. */
   readonly compressionRatio?: number | undefined;
-  /** Directories called `column=value` are read too. */
+  /** True if `column=value` subdirectories are read too. */
   readonly hasPartitions?: boolean;
-  /** The program has a `PartitionFilter` for this input. */
+  /** True if the program has a `PartitionFilter` for this input. */
   readonly hasPartitionFilter?: boolean;
-  /** The format can parse lines that another reader has divided. */
+  /** True if the format can parse lines that another reader, such as Hadoop's, has already split. */
   readonly acceptsLines?: boolean;
-  /** The format is CSV or JSON Lines, so it reads text as columns. */
+  /** True if the format parses text into columns, as CSV and JSON Lines do. */
   readonly parsesColumns?: boolean;
-  /** The format has a `headerLength` function. */
+  /** True if the format has a `headerLength` function. */
   readonly hasHeader?: boolean;
 }
 
@@ -100,7 +103,7 @@ function outlineAuxiliaryPasses(
   };
 }
 
-/** Whether a pass reads an input if no join becomes a broadcast. */
+/** Returns true if the input is read when every adaptive join runs as a shuffle. */
 export function isDefaultInput({ alternative }: InputOutline): boolean {
   return (alternative?.choices ?? []).every(({ small }) => small === null);
 }
@@ -126,7 +129,7 @@ export function outlinePass(
       compressionRatio: input?.compressionRatio,
       hasPartitions: kind === 'dataset' || Boolean(input?.table?.select),
       hasPartitionFilter: origin.input !== undefined && partitionFilters.has(origin.input),
-      acceptsLines: input === null || input.openNumbered !== undefined, // the default formats do
+      acceptsLines: input === null || input.openNumbered !== undefined, // true of the default formats
       hasHeader: input?.headerLength !== undefined,
       parsesColumns: input?.name === 'csv' || input?.name === 'jsonLines',
     };

@@ -3,18 +3,21 @@ import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
 import type { FinalShuffle } from './output-parts.ts';
 
 /**
- * What a pass is for. Only a `main` pass has a number of its own. The others are auxiliary: each serves one
- * main pass, and the driver decides whether it runs.
+ * The role of a pass. Only a `main` pass is numbered in progress reports and summaries. The others are auxiliary: each
+ * serves one main pass, and the driver decides whether it runs.
  *
  * - `trial` tries to collect one side of a join for a broadcast.
  * - `sample` samples the keys of a sort.
- * - `stand-in` runs in place of its main pass, as after a broadcast.
+ * - `stand-in` runs in place of its main pass, for example when a join becomes a broadcast.
  * - `store` does the work of its main pass, and stores the rows for a `final-shuffle`.
  * - `final-shuffle` divides the stored rows into the parts of an output.
  */
 export type PassRole = 'main' | 'trial' | 'sample' | 'stand-in' | 'store' | 'final-shuffle';
 
-/** Returns true if a pass does the work of its main pass. The other roles only prepare that work, or divide its result. */
+/**
+ * Returns true if a pass is a main pass, or does its work. The other roles only prepare that work, or repartition its
+ * result.
+ */
 export function doesMainWork({ role }: { readonly role: PassRole }): boolean {
   return role === 'main' || role === 'stand-in' || role === 'store';
 }
@@ -26,24 +29,25 @@ export interface PassLinks {
   readonly role: PassRole;
   /** The index of the main pass that an auxiliary pass serves. A main pass has its own index here. */
   readonly mainIndex: number;
-  /** One for each input. */
+  /** The origin of each input. */
   readonly origins: readonly Origin[];
-  /** One for each input. Absent if all inputs are always read. */
+  /** For each input, the join choices under which it is read. Absent if all inputs are always read. */
   readonly alternatives?: readonly InputAlternative[] | undefined;
   /** Present if the shuffle is a join that the driver may replace by a broadcast. */
   readonly join?: AdaptiveJoin | undefined;
+  /** Present if the pass writes an output that may need one more shuffle to get the right number of parts. */
   readonly finalShuffle?: FinalShuffle | undefined;
-  /** For a sort: the pass that samples its keys first, if the output has several parts. */
+  /** For a sort: the index of the pass that samples its keys. That pass runs only if the output has several parts. */
   readonly sample?: number | undefined;
-  /** The passes whose output is a side file, by the file's name. See `sideFileOfPart`. */
+  /** The indexes of the passes whose output this pass reads as side files, by name. See `sideFileOfPart`. */
   readonly sideFiles: Readonly<Record<string, number>>;
-  /** Where the parts go within the run's output: '' is the top. Null for an intermediate pass. */
+  /** The directory of the parts, relative to the run's output: '' is the root. Null for an intermediate pass. */
   readonly directory: string | null;
   /** The columns whose `column=value` directories divide `directory`, outermost first. */
   readonly partitionBy?: readonly PartitionColumn[] | undefined;
   /** The loops that end with this pass, innermost first. */
   readonly loops?: readonly PassLoop[] | undefined;
-  /** Absent if the user has written the pass by hand. */
+  /** The dataset operators that the pass was compiled from. Absent for a hand-written job. */
   readonly operators?: PassOperators | undefined;
 }
 
@@ -52,45 +56,48 @@ export type Origin =
   | { readonly input: string; readonly pass?: undefined }
   | {
       readonly pass: number;
-      /** The `next` of a loop. From its second round on, that pass's previous output replaces `pass`. */
+      /**
+       * For a loop variable: the loop's `next` pass. From the second round on, the input is the output of `next` in the
+       * previous round, instead of the output of `pass`.
+       */
       readonly carried?: number;
       readonly input?: undefined;
     };
 
-/** Repeats the passes from `first` to the one that holds it. */
+/** A loop, which repeats the passes from index `first` through the pass that lists the loop in its `loops`. */
 export interface PassLoop {
   readonly first: number;
   /** The pass whose output the next round receives. */
   readonly next: number;
-  /** The loop ends once this pass has no output. Null runs all `rounds`. */
+  /** The pass whose empty output means that the loop has converged. If null, the loop runs all `rounds`. */
   readonly changes: number | null;
   readonly rounds: number;
-  /** The stack trace of its definition. */
+  /** The stack trace of the call that defined the loop. */
   readonly site: string;
 }
 
 /** An operator in the tasks of a pass. */
 export interface OperatorRef {
-  /** For people, such as `join on id`. */
+  /** The display text, such as `join on id`. */
   readonly text: string;
-  /** The stack trace of its definition. */
+  /** The stack trace of the call that defined the operator. */
   readonly site: string;
-  /** The pass whose output it loads into memory. */
+  /** The index of the pass whose output the operator loads into memory. */
   readonly side?: number | undefined;
-  /** For a `read` whose unused columns could be skipped: the call that needs all columns, if there is one. */
+  /** For a `read` that supports column pruning: the call that prevents pruning by using all columns, if any. */
   readonly needsAllColumns?: Pick<OperatorRef, 'text' | 'site'> | undefined;
 }
 
 /** The operators that a pass was compiled from. */
 export interface PassOperators {
   /**
-   * Those in the map tasks of each input. An input that only seeds the reduce has no entry, and one that
-   * is read only after a broadcast has no operators.
+   * The map-side operators of each input. The list is empty for an input that is read only if a join is broadcast. The
+   * synthetic input that seeds a global aggregate has no list.
    */
   readonly inputs: readonly (readonly OperatorRef[])[];
-  /** Those in the reduce tasks, starting with the shuffle. Empty if the pass is map-only. */
+  /** The reduce-side operators, starting with the shuffle. Empty if the pass is map-only. */
   readonly reduce: readonly OperatorRef[];
-  /** The shuffle brings together the rows that have the same key of the user's. */
+  /** True if the shuffle groups rows by a user-defined key, as `aggregate`, `distinct` and `flatMapGroups` do. */
   readonly groupsByKey: boolean;
   /** The name of the output format, or null if the pass is intermediate. */
   readonly format: string | null;
@@ -98,6 +105,6 @@ export interface PassOperators {
 
 export interface PartitionColumn {
   readonly name: string;
-  /** Its type, such as `int?`, if the schema of the output has the column. */
+  /** The column's type, such as `int?`, if the schema of the output has the column. */
   readonly type?: string | undefined;
 }

@@ -2,44 +2,47 @@
 import type { FunctionAnalyzer } from '../codec/projection.ts';
 import type { Context } from '../job/context.ts';
 
-/** What a dataset program, which is pure, gets from the code that loads it. */
+/** The services and options that the loader provides to a dataset program, which does no I/O of its own. */
 export interface ProgramHost {
   /** The name of the program's file, if it has one. */
   readonly name?: string | undefined;
-  /** The parameters that the program has read while it described its passes. */
+  /** The names of the parameters that the program has read outside a task, that is, while defining its passes. */
   readonly parametersRead: readonly string[];
   /** Reads a parameter outside a task, and adds it to `parametersRead`. */
   readonly parameter?: Context['parameter'];
-  /** Called when a task starts, whose functions may read more of them. */
+  /** Called when a task starts, so that later calls of `parameter` are recorded in that task's context. */
   readonly onTask?: (context: Context) => void;
   /** Yields the lines of a local file. */
   readonly readLines: (path: string) => Iterable<string>;
   /** Returns the content of a local file. */
   readonly readBytes: (path: string) => Uint8Array;
-  /** The budget of a task whose engine sets none. */
+  /** The memory budget of a task, if its engine sets none. */
   readonly memoryBytes: number;
-  /** Present where a run is planned, unless the optimizer is off. Tasks have none. */
+  /** Finds the columns that the user's functions read. Absent in a task, and if the optimizer is off. */
   readonly analyzer?: FunctionAnalyzer | undefined;
-  /** For a task: the `analysis` of the program as it was planned. */
+  /** In a task: the `ProgramFacts.analysis` that was computed when the run was planned. */
   readonly analysis?: string | undefined;
-  /** The job file was bundled again after it was analyzed, which has changed the text of its functions. */
+  /** True if the job file was bundled again after the analysis, which changes the source text of its functions. */
   readonly isRebundled?: boolean | undefined;
-  /** Only the first rows of each output are needed, as in `lisping head`. */
+  /** True if only the first rows of each output are needed, as in `lisping head`. */
   readonly isPreview?: boolean | undefined;
-  /** If the program's `outputs()` has a member with this name, the others are left out. */
+  /** The name of the only member of `outputs()` to compile. Ignored if the program has no such member. */
   readonly member?: string | undefined;
-  /** If present, it gets the first rows of each function that spreads an object. That makes the function faster. */
+  /**
+   * Called with the first rows passed to each function that spreads an object, as in `{ ...row }`. Present only before
+   * Node 22, where it works around a slow path in V8.
+   */
   readonly warmUpSpread?: ((row: unknown) => void) | undefined;
   /** Creates an empty file, for the rows that a task cannot hold in memory. */
   readonly createSpillFile: (context: Context) => SpillFile;
 }
 
-/** Whether the `directory` of a pass belongs to this member of `outputs()`. */
+/** Returns true if the output `directory` of a pass belongs to the given member of `outputs()`. */
 export function isInOutput(directory: string, member: string | undefined): boolean {
   return member !== undefined && `${directory}/`.startsWith(`${member}/`);
 }
 
-/** A temporary file of lines. It is gone when its task ends. */
+/** A temporary file of lines, which is deleted when its task ends. */
 export interface SpillFile {
   append(line: string): void;
   /** Yields all lines so far. */

@@ -1,4 +1,4 @@
-// A compiled program: the passes of a job, a pipeline or a dataset, and what is known about them as a whole.
+// A compiled program: the passes of a job, a pipeline or a dataset, and the facts about the whole program.
 import { assert } from '../errors/assert.ts';
 import type { Warning } from '../errors/warnings.ts';
 import type { InputDirectory } from '../input/format.ts';
@@ -14,9 +14,12 @@ interface BaseProgram {
   /** The main passes in the order in which they run, and then the auxiliary passes. */
   readonly passes: readonly CompiledPass[];
   readonly facts: ProgramFacts;
-  /** The filters that skip partitions, by the name of their input. They exist only where a run is planned. */
+  /** The filters that skip partitions, by input name. Empty in a task, since only the planning of a run uses them. */
   readonly partitionFilters: ReadonlyMap<string, PartitionFilter>;
-  /** Evaluates the job file again, so that its module state is fresh. Absent if that cannot be done synchronously. */
+  /**
+   * Evaluates the job file again, and returns an instance of the program with fresh module state. Absent if the file
+   * cannot be evaluated synchronously.
+   */
   readonly instantiate?: () => CompiledProgram;
 }
 
@@ -36,24 +39,27 @@ export interface DatasetProgram extends BaseProgram {
 export interface AuditedProgram extends DatasetProgram {
   /** The functions that any of the passes may call. */
   readonly functions: readonly UserFunction[];
-  /** Returns a pass that groups rows, without the steps before its shuffle. Its records are the rows of `onGrouped`. */
+  /**
+   * Returns the job of a pass that groups rows, without the steps before its shuffle. The job's input records are the
+   * rows that `Auditor.onGrouped` receives.
+   */
   readonly groupingOf: (pass: number) => AnyJob;
 }
 
 /** What is known about a whole program, as plain data. */
 export interface ProgramFacts {
-  /** The name under which it is reported. */
+  /** The name of the program in summaries and reports. */
   readonly name: string;
   readonly warnings: readonly Warning[];
-  /** The parameters that it has read to describe its passes. */
+  /** The names of the parameters that the program has read outside a task, that is, while defining its passes. */
   readonly parametersRead: readonly string[];
-  /** The names of all inputs that its job file has declared, including unused ones. */
+  /** The names of all inputs that the job file has declared, including unused ones. */
   readonly declaredInputs: readonly string[];
-  /** The names of the side files that its job file has declared. */
+  /** The names of the side files that the job file has declared. */
   readonly declaredSideFiles: readonly string[];
   /**
-   * What the optimizer has found out about its functions, or null if the optimizer is off. The driver sends it
-   * to the tasks, so that all of them drop the same columns.
+   * The optimizer's serialized analysis of the user's functions, or null if the optimizer is off. The driver sends the
+   * analysis to the tasks, so that all tasks prune the same columns.
    */
   readonly analysis: string | null;
   readonly joins: readonly JoinRef[];
@@ -61,9 +67,9 @@ export interface ProgramFacts {
 
 /** A join of a program. */
 export interface JoinRef {
-  /** For people, such as `join on id`. */
+  /** The display name, such as `join on id`. */
   readonly name: string;
-  /** The first pass in which it runs, unless the driver chooses otherwise. */
+  /** The index of the first pass that runs the join, unless the driver chooses another strategy. */
   readonly pass: number;
   /** `auto` leaves the choice to the driver. */
   readonly strategy: 'auto' | 'broadcast' | 'shuffle';
@@ -77,7 +83,7 @@ export function isOptimized({ facts }: { readonly facts: ProgramFacts }): boolea
   return facts.analysis !== null;
 }
 
-/** The method with which a dataset compiles itself. */
+/** The key of the method that compiles a dataset. */
 export const PROGRAM: unique symbol = Symbol.for('lisping.program') as never; // cast to unique
 
 /** What a job file may export. */
@@ -93,7 +99,7 @@ export function isProgram(value: unknown): value is ProgramSource {
 }
 
 /**
- * Compiles a value that `isProgram`.
+ * Compiles a value for which `isProgram` returns true.
  *
  * @throws `LISPING_E_JOB_SHAPE` if the first job has no `map`, and the errors of a dataset's planner.
  */
@@ -130,7 +136,7 @@ export function factsOfJobs(jobs: readonly AnyJob[]): ProgramFacts {
   };
 }
 
-/** Returns the passes that have a number of their own. */
+/** Returns the main passes, without the auxiliary ones. */
 export function mainPassesOf({ passes }: CompiledProgram): CompiledPass[] {
   return passes.filter(({ links }) => links.role === 'main');
 }

@@ -13,7 +13,7 @@ import {
 import type { Join, JoinNode } from '../logical/nodes.ts';
 import type { Sorted, SortedGroups } from './types.ts';
 
-/** The arguments of each method, for hints. */
+/** Example arguments for each method, shown in the hints of errors. */
 const EXAMPLES: Readonly<Record<string, string>> = {
   read: "'sales', lines()",
   tryRead: "'sales', jsonLines()",
@@ -69,7 +69,7 @@ export function expectArgument(
   throw callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
 }
 
-/** The result takes any arguments, since those of a function cannot be checked. */
+/** Checks that `f` is a function. The result accepts any arguments, since parameter types cannot be checked. */
 export function asFunction(
   call: MethodCall,
   f: unknown,
@@ -85,7 +85,7 @@ export function asCount(call: MethodCall, n: unknown): number {
   return n;
 }
 
-/** `what` is the meaning of the number, such as `a fraction`. */
+/** Checks that `value` is a number from 0 to 1. `what` names the value in the error, as in `a fraction`. */
 export function asFraction(call: MethodCall, value: unknown, what: string): number {
   const isFraction = typeof value === 'number' && value >= 0 && value <= 1;
   expectArgument(call, isFraction, `${what} from 0 to 1`, value);
@@ -151,7 +151,7 @@ export function asJoinStrategy(
   const names = type === 'full' ? [] : ['broadcast'];
   assertKnownOptions(call.method, options, { code: 'LISPING_E_JOB_SHAPE', names });
   const broadcast: unknown = Reflect.get(Object(options), 'broadcast') ?? null;
-  // A task of a broadcast cannot know which of the rows that it has loaded match no row at all.
+  // A full join cannot be broadcast: no single task knows which of the broadcast rows have no match in any task.
   if (broadcast === null) return type === 'full' ? 'shuffle' : 'auto';
   expectArgument(call, typeof broadcast === 'boolean', 'a boolean in broadcast', broadcast);
   return broadcast ? 'broadcast' : 'shuffle';

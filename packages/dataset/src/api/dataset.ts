@@ -1,4 +1,4 @@
-// The classes behind the types. Each method checks its arguments, and adds a node to the logical plan.
+// Implements the interfaces in types.ts. Each method checks its arguments, and adds a node to the logical plan.
 import {
   assertKnownOptions,
   declarations,
@@ -76,6 +76,7 @@ function readNode(call: MethodCall, name: string, format: InputFormat<unknown>):
   return { kind: 'read', call, name, format: asTable(call, format), columns: null };
 }
 
+/** Adapts an input format for use in a dataset. Errors in its options point to the call site. */
 function asTable(call: MethodCall, format: InputFormat<unknown>): InputFormat<unknown> {
   try {
     format.csv?.assertReadable();
@@ -340,7 +341,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Outputs([{ kind: 'write', call, parent, format, partitionBy, directory: '' }]);
   }
 
-  /** An error in the default format belongs to the last operator. */
+  /** Writes the dataset in the default format, JSON Lines. A write error is attributed to the last operator. */
   asOutput(): Outputs {
     const parent = this.#node;
     const format = jsonLines();

@@ -39,7 +39,7 @@ export function sideFile<T>(name: string, parse: (bytes: Uint8Array) => T): Side
     throw isLispingError(error) ? withSite(error, call.site) : error;
   }
   declarations()?.sideFiles.add(name);
-  // The tasks of a job object share this closure, and two runs may bind different files.
+  // The parsed file is cached per task: several tasks may share this closure, and two runs may bind different files.
   const parsed = new WeakMap<object, { readonly value: T }>();
   return {
     get(context) {

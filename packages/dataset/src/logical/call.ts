@@ -1,4 +1,4 @@
-// The place in the user's program that a node comes from. Errors about the node point there.
+// Records the call site in the user's program that created a node, so that errors about the node can point to it.
 import { InvalidValueError, LispingError, withSite, type ErrorCode } from '@lisping/core';
 
 /** One call of a dataset method. */
@@ -9,11 +9,12 @@ export interface MethodCall {
   readonly site: string;
 }
 
-/** Records the call that is in progress. */
+/** Captures the stack trace of the dataset method that the user is calling. */
 export function currentCall(method: string): MethodCall {
   return { method, site: new Error().stack ?? '' };
 }
 
+/** Creates an error that points to the call site of a dataset method. */
 export function callError(
   { site }: MethodCall,
   code: ErrorCode,
@@ -23,7 +24,7 @@ export function callError(
   return withSite(new LispingError(code, message, details), site);
 }
 
-/** Restates an error about a key, a row or a value. Other errors already name their call. */
+/** Rewrites an `InvalidValueError` so that it names the method and its call site. Returns any other error unchanged. */
 export function restateInvalid(
   call: MethodCall,
   what: 'key' | 'row' | 'value',

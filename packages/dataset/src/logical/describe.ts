@@ -1,4 +1,4 @@
-// Describes nodes for people, in `lisping explain`, progress and errors. No code reads these texts.
+// Describes nodes in human-readable text, for `lisping explain`, progress and errors. No code parses this text.
 import type { GroupKey, JoinKey, Order } from './expressions.ts';
 import type { Join, Node } from './nodes.ts';
 

@@ -1,13 +1,13 @@
 // The arguments of operators, as data. The user's functions are the only code in a plan.
 import type { MethodCall } from './call.ts';
 
-/** A function of the user's, whose arguments are not known here. */
+/** A user-defined function of a row. The plan does not know its parameter types. */
 export type RowFunction = (row: never, context: never) => unknown;
 
-/** Takes a value from a row: the name of a column, or a function of the row. */
+/** Selects a value from a row: either a column name or a function of the row. */
 export type Selector = string | RowFunction;
 
-/** Whether `desc()` has reversed a column, or a value that a function returns. */
+/** Returns true if `value` is the result of `desc()`, which wraps a column name or a sort key. */
 export function isDescending(value: unknown): value is { readonly descending: unknown } {
   return typeof value === 'object' && value !== null && 'descending' in value;
 }
@@ -17,7 +17,7 @@ export interface SortColumn {
   readonly isDescending: boolean;
 }
 
-/** The arguments of one `sortBy`. Rules pass this object on, so two nodes with the same one have the same order. */
+/** The arguments of one `sortBy`. Rules never copy this object, so orders can be compared by identity. */
 export interface Order {
   readonly call: MethodCall;
   readonly columns: readonly SortColumn[];
@@ -29,9 +29,10 @@ export interface GroupKey {
   readonly by: readonly string[] | RowFunction;
 }
 
-/** A list of selectors gives a key that is an array. */
+/** Selects the join key of a row. A list of selectors produces an array key. */
 export type JoinKey = Selector | readonly Selector[];
 
+/** The user's functions in `a.fold()`. */
 export interface CustomFold {
   readonly start: () => unknown;
   readonly add: (total: unknown, row: unknown) => unknown;
@@ -55,7 +56,7 @@ export type WindowColumn =
 
 export type GroupFunction = (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
 
-/** What becomes of the rows of a sorted group. */
+/** The operation applied to the rows of each sorted group: `flatMapGroups`, `limit` or `window`. */
 export type GroupBody =
   | { readonly kind: 'function'; readonly f: GroupFunction }
   | { readonly kind: 'limit'; readonly n: number }

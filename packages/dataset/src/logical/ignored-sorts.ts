@@ -14,7 +14,7 @@ interface LostOrder {
 
 const REPLACED = 'has no effect, since a later sortBy() replaces its order';
 
-/** Returns one message for each such call, in the order of the program. */
+/** Returns one warning message for each `sortBy` that has no effect, in program order. */
 export function findIgnoredSorts(plan: Plan): string[] {
   const nodes = nodesOf(plan);
   const used = new Set(nodes.flatMap(ordersUsedBy));
@@ -29,7 +29,7 @@ export function findIgnoredSorts(plan: Plan): string[] {
   return [...messages.values()];
 }
 
-/** Returns the orders in which the rows of the parents arrive. */
+/** Returns the `sortBy` orders in which a node receives the rows of its parents. */
 function ordersReceivedBy(node: Node): Order[] {
   return parentsOf(node)
     .map(sourceOfOrder)
@@ -62,14 +62,17 @@ function ordersLostAt(node: Node): LostOrder[] {
 }
 
 /**
- * Whether a node has no order of its own, though its result may depend on one. The user may expect it to
- * follow an earlier `sortBy`, so losing that order is a mistake even if it has another use.
+ * Returns true if a node's result may depend on row order, but the node specifies no order. The user may expect such
+ * a node to follow an earlier `sortBy`, so that `sortBy` is reported even if another node uses its order.
  */
 function mayDependOnOrder(node: Node): boolean {
   if (node.kind === 'flatMapGroups') return node.groupOrders.length === 0;
   return node.kind === 'aggregate' && Object.values(node.columns).some(lacksOrder);
 }
 
+/**
+ * Returns true for an aggregation that the user may expect to follow row order: a fold, or `first` without an order.
+ */
 function lacksOrder(aggregation: Aggregation): boolean {
   if (aggregation.kind === 'first') return aggregation.order.columns.length === 0;
   return aggregation.kind === 'fold';

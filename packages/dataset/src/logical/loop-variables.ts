@@ -1,4 +1,4 @@
-// Finds the loops within which each node must be computed.
+// Finds the loop variables that each node depends on. A node must be computed inside the loops of those variables.
 import { callError } from './call.ts';
 import type { Node, Plan, VariableNode } from './nodes.ts';
 import { nodesOf, parentsOf } from './traverse.ts';

@@ -1,5 +1,5 @@
-// The logical plan: a graph with one node for each operator. A node is immutable data that refers to the
-// nodes whose rows it takes. A dataset that is used twice is one node, so the identity of nodes matters.
+// The logical plan: a DAG with one node per operator. A node is immutable data that refers to its parents, the nodes
+// whose rows it consumes. A dataset that is used twice is one shared node, so nodes are compared by identity.
 import type { InputFormat, JoinSide, OutputFormat, Projection } from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import type {
@@ -11,7 +11,7 @@ import type {
   RowFunction,
 } from './expressions.ts';
 
-/** The outputs of a program. */
+/** A logical plan, given by its outputs. Every other node is reachable from them. */
 export type Plan = readonly WriteNode[];
 
 export type Node =
@@ -41,7 +41,7 @@ export type StepNode =
   | BroadcastJoinNode
   | CopyNode;
 
-/** An operator that brings rows together, and so needs a map and a reduce. */
+/** An operator that needs a shuffle, and therefore a map phase and a reduce phase. */
 export type ShuffleNode =
   | AggregateNode
   | DistinctNode
@@ -56,7 +56,7 @@ export type ShuffleNode =
 interface BaseNode<Kind extends string> {
   readonly kind: Kind;
   readonly call: MethodCall;
-  /** The part of its rows that the program can observe. `pruneColumns` sets it. [default: all] */
+  /** The part of the node's rows that the program can observe. Set by `pruneColumns`. [default: all] */
   readonly projection?: Projection;
 }
 
@@ -70,25 +70,27 @@ export interface ReadNode extends BaseNode<'read'> {
   /** The name of the input. */
   readonly name: string;
   readonly format: InputFormat<unknown>;
-  /** Which of the two results of a `tryRead` it is. */
+  /** For a `tryRead`: which of its two results this node produces. */
   readonly keeps?: OutcomeNode['keeps'];
   /** The columns that `format` has been narrowed to, or null. */
   readonly columns: readonly string[] | null;
-  /** The operator that needs whole rows, if that has kept `pruneColumns` from narrowing the format. */
+  /** The operator that prevented `pruneColumns` from narrowing the format, because it needs whole rows. */
   readonly needsAllColumns?: Node | undefined;
-  /** For each use of its rows, the steps that they take first. `pushFiltersIntoRead` adds it. */
+  /** For each consumer of the rows, the filters and selects that run first. Set by `pushFiltersIntoRead`. */
   readonly uses?: readonly (readonly LeadingStep[])[];
 }
 
-/** A step that passes on rows without changing a value. */
+/** A filter or a select that follows a `read` with no other kind of step in between. Neither changes a value. */
 export type LeadingStep = LeadingFilter | Pick<SelectNode, 'kind' | 'columns'>;
 
 export interface LeadingFilter extends Pick<FilterNode, 'kind' | 'f'> {
+  /** False only if `f` can never use its `context` argument. */
   readonly mayUseContext: boolean;
   /** What `f` can observe of a row. */
   readonly observes: Projection;
 }
 
+/** The in-memory rows of `fromRows()`. */
 interface RowsNode extends BaseNode<'rows'> {
   readonly rows: readonly unknown[];
 }
@@ -101,14 +103,14 @@ interface FlatMapNode extends UnaryNode<'flatMap'> {
   readonly f: RowFunction;
 }
 
-/** Gives the outcome of `f` for each row: its result, or the reason for which the row is rejected. */
+/** Produces one outcome per row: the result of `f`, or the reason why the row was rejected. */
 export interface TryMapNode extends UnaryNode<'tryMap'> {
   readonly f: RowFunction;
-  /** Nothing uses its rejected rows. `warnOfDroppedRows` sets it. */
+  /** Makes the step warn about rejected rows, because no node consumes them. Set by `warnOfDroppedRows`. */
   readonly warns?: true;
 }
 
-/** Gives one of the two results of a `tryMap`, from its outcomes. */
+/** Extracts either the accepted or the rejected rows from the outcomes of a `tryMap`. */
 export interface OutcomeNode extends UnaryNode<'outcome'> {
   readonly keeps: 'rows' | 'rejected';
 }
@@ -117,7 +119,7 @@ interface FilterNode extends UnaryNode<'filter'> {
   readonly f: RowFunction;
 }
 
-/** Keeps the rows whose key has a hash within `fraction` of its range. This is the user's `sample()`. */
+/** The user's `sample()`. Keeps the rows whose key hashes into the lowest `fraction` of the hash range. */
 export interface KeyFilterNode extends UnaryNode<'keyFilter'> {
   readonly key: JoinKey;
   readonly fraction: number;
@@ -132,13 +134,13 @@ interface UnionNode extends BaseNode<'union'> {
   readonly parents: readonly Node[];
 }
 
-/** The rows of its parent are stored, and not computed again for each use. */
+/** Stores the rows of its parent, so that they are not recomputed for each use. */
 type CacheNode = UnaryNode<'cache'>;
 
 type DistinctNode = UnaryNode<'distinct'>;
 
 interface AggregateNode extends UnaryNode<'aggregate'> {
-  /** Null aggregates all rows into one, even if there are none. */
+  /** The grouping key. Null means a global aggregate, which produces one row even from an empty input. */
   readonly key: GroupKey | null;
   /** The calls of `sortBy` on the groups, which have no effect here. */
   readonly groupOrders: readonly Order[];
@@ -153,15 +155,15 @@ interface FlatMapGroupsNode extends UnaryNode<'flatMapGroups'> {
   readonly body: GroupBody;
 }
 
-/** What the ways to run a join have in common. */
+/** The fields shared by all nodes that implement a join: `join`, `broadcastJoin` and `trial`. */
 export interface Join {
   readonly call: MethodCall;
   readonly type: 'inner' | 'left' | 'full' | 'semi' | 'anti';
   readonly left: Node;
   readonly other: Node;
-  /** Null matches every row with every other. */
+  /** The key of each side. Null means a cross join. */
   readonly keys: { readonly left: JoinKey; readonly other: JoinKey } | null;
-  /** The part of each side's rows that the join and its users can observe. [default: all] */
+  /** The part of each side's rows that the join and its consumers can observe. [default: all] */
   readonly projections?: Readonly<Record<JoinSide, Projection>>;
 }
 
@@ -170,22 +172,25 @@ export interface JoinNode extends BaseNode<'join'>, Join {
   readonly strategy: 'auto' | 'broadcast' | 'shuffle';
 }
 
-/** The rules replace it, since it has an effect only if its order is used. */
+/** A `sortBy`. The rules turn it into a `totalSort` or a `top` if its order is used, and otherwise remove it. */
 interface SortNode extends UnaryNode<'sort'> {
   readonly order: Order;
 }
 
-/** The rules replace it. Its parent is a `sort` or another `limit`. */
+/** A `limit`, whose parent is a `sort` or another `limit`. `limitToTop` replaces it with a `top`. */
 interface LimitNode extends UnaryNode<'limit'> {
   readonly n: number;
 }
 
-/** `next` and `changes` are computed from `variable`, which starts as `initial`. */
+/**
+ * An `iterate()`. Each round computes `next` and `changes` from `variable`, which holds the rows of `initial` in the
+ * first round, and the previous round's `next` after that.
+ */
 export interface LoopNode extends BaseNode<'loop'> {
   readonly variable: VariableNode;
   readonly initial: Node;
   readonly next: Node;
-  /** The loop ends once this has no rows. Null runs all `rounds`. */
+  /** The loop ends after a round in which this node has no rows. If null, the loop runs all `rounds`. */
   readonly changes: Node | null;
   readonly rounds: number;
 }
@@ -196,15 +201,18 @@ export type VariableNode = BaseNode<'variable'>;
 export interface WriteNode extends UnaryNode<'write'> {
   readonly format: OutputFormat;
   readonly partitionBy: readonly string[];
-  /** Relative to the output of the run. */
+  /** The output directory, relative to the output of the run. */
   readonly directory: string;
 }
 
 // The nodes that rules create.
 
-/** Every task loads all rows of one side. A semi join keeps the rows of the side that it does not load. */
+/**
+ * A map-side join: every task loads one side into a hash table, and streams the other side past it. A semi join keeps
+ * rows of the streamed side.
+ */
 export interface BroadcastJoinNode extends BaseNode<'broadcastJoin'>, Join {
-  /** The side that the driver has found to be small. Without it, the user has chosen `other`. */
+  /** In an adaptive join: the side to load, which the driver measured. If absent, tasks load `other`. */
   readonly measured?: JoinSide;
 }
 
@@ -214,34 +222,37 @@ interface TopNode extends UnaryNode<'top'> {
   readonly n: number;
 }
 
-/** Orders the rows within and across parts. */
+/** A total sort, which orders the rows both within and across parts. */
 export interface TotalSortNode extends UnaryNode<'totalSort'> {
   readonly order: Order;
-  /** Present if its sample can read fewer columns: the `read` that the sample uses in place of the sort's. */
+  /** The `read` that the sample pass uses in place of the sort's own. It may read fewer columns. */
   readonly sampledRead?: ReadNode | undefined;
 }
 
 // The nodes that the planner creates.
 
-/** The sort keys from which a total sort chooses the range of each part. */
+/** Samples the sort keys, from which a total sort chooses the key range of each part. */
 interface SampleNode extends UnaryNode<'sample'> {
   readonly order: Order;
 }
 
-/** Collects the rows of one side of a join in one part, unless they exceed a quota. */
+/** Tests whether one side of a join fits a broadcast, by collecting its rows in one part up to a memory quota. */
 export interface TrialNode extends BaseNode<'trial'>, Join {
-  /** Its output is the same on every host: all rows in sorted order, or none if together they exceed the quota. */
+  /**
+   * If true, the trial's output is the same on every host: all rows in sorted order, or none if their total size
+   * exceeds the quota.
+   */
   readonly isExact: boolean;
 }
 
-/** Copies the `projection` of each row, which then has exactly the form that it would have after a shuffle. */
+/** Copies the `projection` of each row. The copy equals the row that encoding and decoding would produce. */
 interface CopyNode extends UnaryNode<'copy'> {
   readonly projection: Projection;
-  /** As if they had been stored, its rows no longer come straight from a file. */
+  /** The copy replaces a `cache`. Later steps then get no `context.input`, just as after that cache. */
   readonly replacesCache?: true;
 }
 
-/** Gives rows an order that does not depend on how earlier passes were divided. */
+/** Sorts rows by their encoded bytes, so that their order does not depend on how earlier passes were partitioned. */
 export interface ByteOrderNode extends UnaryNode<'byteOrder'> {
   readonly isInOnePart: boolean;
 }

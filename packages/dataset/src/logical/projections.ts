@@ -14,13 +14,17 @@ import { isAdaptiveJoin, isStep, streamedParent, usesOnlyKeys } from './properti
 import { sampledPartOf } from './sampled-part.ts';
 import { nodesOf, parentsOf } from './traverse.ts';
 
-/** The indexes that lead to a row within the pairs of joins. */
+/** The position of a row inside nested join pairs. For example, `[0, 1]` is `b` in `[[a, b], c]`. */
 type Path = readonly number[];
 
+/** The projection of every node of a plan: the part of the node's rows that later nodes can observe. */
 export class Projections {
   readonly #projectionOf: FunctionAnalyzer['projectionOf'];
+  /** The nodes whose rows reach an output without another shuffle, so that the output shows their order. */
   readonly #orderedByWrite: ReadonlySet<Node>;
+  /** For each node, what all its consumers together observe of its rows. */
   readonly #ofRows = new Map<Node, Projection>();
+  /** For each node, what it observes of the rows of each of its parents. */
   readonly #ofParents = new Map<Node, readonly Projection[]>();
 
   constructor(plan: Plan, projectionOf: FunctionAnalyzer['projectionOf']) {
@@ -34,18 +38,18 @@ export class Projections {
     }
   }
 
-  /** Returns what all users of a node together observe of its rows. */
+  /** Returns what all consumers of a node together observe of its rows. */
   of(node: Node): Projection {
     const projection = this.#ofRows.get(node);
     return projection === undefined ? NOTHING : projection;
   }
 
-  /** Returns what one node observes of the rows of its parent number `at`. */
+  /** Returns what `node` observes of the rows of its parent at index `at`. */
   ofParent(node: Node, at: number): Projection {
     return this.#ofParents.get(node)?.[at] ?? WHOLE;
   }
 
-  /** Returns what the sample of a sort observes of the rows of its source, if only filters lie between them. */
+  /** Returns what a sort's sample pass observes of its source's rows. Only filters may lie between source and sort. */
   ofSample({ order, parent }: TotalSortNode): Projection {
     const selectors = order.columns.map(({ selector }) => selector);
     let observed = unionOf(sampledPartOf(parent), this.#ofKey(selectors, parent));
@@ -54,7 +58,7 @@ export class Projections {
     return observed;
   }
 
-  /** Returns the operator because of which the rows of a node are needed whole. */
+  /** Returns the downstream operator that needs whole rows of `node`, and so prevents column pruning. */
   findCauseOfWhole(node: Node, path: Path = []): Node | undefined {
     for (const user of this.#ofParents.keys()) {
       const at = parentsOf(user).findIndex(
@@ -67,7 +71,7 @@ export class Projections {
     return undefined;
   }
 
-  /** Returns what a node observes of each parent's rows, if `result` is observed of its own. */
+  /** Returns what a node observes of each parent's rows, given that its consumers observe `result` of its rows. */
   #neededOfParents(node: Node, result: Projection): Projection[] {
     switch (node.kind) {
       case 'read':
@@ -98,9 +102,9 @@ export class Projections {
       case 'broadcastJoin':
         return this.#ofSides(node, result);
       case 'loop':
-        // Only the number of changes matters.
+        // A loop only counts the rows of `changes`, so it needs none of their columns.
         return node.changes === null ? [WHOLE, WHOLE] : [WHOLE, WHOLE, NOTHING];
-      // These write whole rows, compare them, or break ties by their bytes.
+      // These operators need whole rows: they write them, compare them, or break ties by their bytes.
       case 'write':
       case 'tryMap':
       case 'outcome':
@@ -121,7 +125,8 @@ export class Projections {
   #ofSides(join: JoinNode | BroadcastJoinNode, result: Projection): Projection[] {
     const leftKey = this.#ofKey(join.keys?.left ?? [], join.left);
     const otherKey = this.#ofKey(join.keys?.other ?? [], join.other);
-    // A join sorts the rows that it does not stream by their bytes, and that order may show in an output.
+    // A join sorts each shuffled or broadcast side by the bytes of its rows. If an output shows that order, the side
+    // must stay whole, because pruning would change the order.
     const isOrdered = this.#orderedByWrite.has(join) && !isAdaptiveJoin(join);
     const sortsLeft = isOrdered && join.kind === 'join';
     if (usesOnlyKeys(join)) return [sortsLeft ? WHOLE : unionOf(result, leftKey), otherKey];
@@ -150,23 +155,24 @@ export class Projections {
     }
   }
 
-  /** Returns what some selectors observe of the rows of `parent`. */
+  /** Returns what the selectors of a key observe of the rows of `parent`. */
   #ofKey(key: JoinKey, parent: Node): Projection {
     const projections = [key].flat().map((selector) => {
       if (typeof selector === 'function') return this.#projectionOf(selector, WHOLE);
-      // The error about a misspelled column lists those of the row, which should be all of them.
+      // Do not prune if the column is misspelled, so that the error can list all columns of the row.
       return lacksColumn(parent, selector) ? WHOLE : projectionOnto(selector);
     });
     return projections.reduce(unionOf, NOTHING);
   }
 }
 
-/** Returns a node, and those above it whose rows reach it without a shuffle in between. */
+/** Returns `node` and every ancestor whose rows reach it without a shuffle in between. */
 function nodesInOrderOf(node: Node): Node[] {
   if (node.kind === 'union') return [node, ...node.parents.flatMap(nodesInOrderOf)];
   return isStep(node) ? [node, ...nodesInOrderOf(streamedParent(node))] : [node];
 }
 
+/** Returns true if the node's rows come from a `read`, through filters only, whose schema has no such column. */
 function lacksColumn(node: Node, column: string): boolean {
   if (node.kind === 'filter') return lacksColumn(node.parent, column);
   return node.kind === 'read' && node.format.table?.prunable?.includes(column) === false;
@@ -176,7 +182,10 @@ function isWholeAt(projection: Projection, path: Path): boolean {
   return path.reduce(projectionAt, projection) === WHOLE;
 }
 
-/** Follows a row of the parent number `at` into the rows of a node. After a `map`, it can be anywhere in them. */
+/**
+ * Given a row's `path` in the parent at index `at`, returns its path in the rows of `node`. A `map` may put the row
+ * anywhere, so the path is then empty.
+ */
 function pathInResult(node: Node, at: number, path: Path): Path {
   if (node.kind === 'map') return [];
   const makesPairs = (node.kind === 'join' || node.kind === 'broadcastJoin') && !usesOnlyKeys(node);

@@ -2,9 +2,9 @@
 import type { BroadcastJoinNode, Join, JoinNode, Node, ShuffleNode, StepNode } from './nodes.ts';
 
 interface StepProperties {
-  /** Sorted rows are still sorted after it. No join promises that, however it runs. */
+  /** The step preserves the order of sorted rows. No join guarantees that, whatever its strategy. */
   readonly keepsOrder: boolean;
-  /** It gives exactly one row for each that it takes. */
+  /** The step produces exactly one output row per input row. */
   readonly isOneToOne: boolean;
 }
 
@@ -21,9 +21,9 @@ const STEPS: Readonly<Record<StepNode['kind'], StepProperties>> = {
 };
 
 interface ShuffleProperties {
-  /** Its result has a group for each of the user's keys. */
+  /** The shuffle groups rows by a key that the user chose. For `distinct`, the key is the whole row. */
   readonly groupsByKey: boolean;
-  /** It needs a single reduce task, whatever its arguments. */
+  /** The shuffle always needs a single reduce task. */
   readonly hasOneReduce: boolean;
 }
 
@@ -60,22 +60,22 @@ export function isOneToOne({ kind }: StepNode): boolean {
   return STEPS[kind].isOneToOne;
 }
 
-/** Whether the driver chooses how a node runs. The order of its rows then depends on the host. */
+/** Returns true for a join whose strategy the driver chooses at run time. Its row order may then depend on the host. */
 export function isAdaptiveJoin(node: Node): node is JoinNode & { readonly strategy: 'auto' } {
   return node.kind === 'join' && node.strategy === 'auto';
 }
 
-/** Whether the rows of a join are those of its left side, and not pairs. */
+/** Returns true for a semi or anti join, which needs only the keys of `other`, and produces left rows, not pairs. */
 export function usesOnlyKeys({ type }: Join): boolean {
   return type === 'semi' || type === 'anti';
 }
 
-/** Returns the nearest node, at or above this one, that decides the order of its rows. */
+/** Returns the node that determines the row order of `node`: itself, or the ancestor before its order-keeping steps. */
 export function sourceOfOrder(node: Node): Node {
   return keepsOrder(node) ? sourceOfOrder(node.parent) : node;
 }
 
-/** Whether a node gives exactly one row from its reduce, even if its parent has none. */
+/** Returns true for an aggregate without a key, which produces exactly one row even from an empty input. */
 export function isGlobalAggregate(node: Node): boolean {
   return node.kind === 'aggregate' && node.key === null;
 }

@@ -28,12 +28,12 @@ export type RejectedRow<T> = {
   reason: string;
 };
 
-/** Returns a path as it is on every host. `basePath` is as in `FormatContext`, so `file` starts with it. */
+/** Strips `basePath` (see `FormatContext`) from the start of `file`, so that the path is the same on every host. */
 export function relativePathOf(file: string, basePath = ''): string {
   return file.slice(basePath.length);
 }
 
-/** A message may quote half of a surrogate pair, which no output format can write. */
+/** Replaces lone surrogates with U+FFFD. An error message may contain one, and no output format can write it. */
 export function wellFormed(reason: string): string {
   return reason.replace(/\p{Surrogate}/gu, '\uFFFD');
 }
@@ -57,7 +57,7 @@ export function rejectedRecordsOf(format: InputFormat<unknown>): InputFormat<unk
   return withOverrides(rejecting, { table: undefined });
 }
 
-/** Takes the result of `acceptedRecordsOf`, and returns a format that warns of the records that it drops. */
+/** Wraps the result of `acceptedRecordsOf` in a format that warns about each record that it drops. */
 export function warningOfRejected<R>(accepting: InputFormat<R>): InputFormat<R> {
   return adaptParsers(accepting, ({ emit, context }, file) => {
     const reject: typeof context.reject = ({ offset, reason }) =>
@@ -73,12 +73,16 @@ interface Receivers<R> {
   readonly onRejected: (record: RejectedRecord) => void;
 }
 
+/**
+ * Returns a format that sends parsed rows and rejected records to separate receivers. `receiversOf` chooses which of
+ * the two kinds to emit and which to drop.
+ */
 function separating<R>(
   format: InputFormat<R>,
   receiversOf: (emit: OnRecord<R>, drop: () => void) => Receivers<R>,
 ): InputFormat<R> {
   const adapted = adaptParsers(format, ({ emit, context }, path) => {
-    // The task counts only the records that it receives.
+    // The task counts only emitted records as input, so dropped records are counted here.
     const { onRow, onRejected } = receiversOf(emit, () =>
       context.count(counterOf('inputRecords'), 1),
     );
@@ -90,7 +94,8 @@ function separating<R>(
     };
     return { emit: onRow, context: { ...context, reject } };
   });
-  // A scan finds the boundaries of records by their quotes, which a malformed record does not pair.
+  // Disable the CSV split scan. It finds record boundaries by pairing quotes, and a malformed record may have an
+  // unpaired quote.
   return format.csv
     ? withOverrides(adapted, { csv: { ...format.csv, scanSplits: null } })
     : adapted;

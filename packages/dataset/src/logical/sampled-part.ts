@@ -1,19 +1,22 @@
-// The sample of a sort needs the sort key of every row. To divide rows with equal keys among parts, it also
-// needs the start of each row, which breaks their ties. It does not need the rest.
+// Decides which columns the sample pass of a total sort keeps. Besides the sort key, the sample needs only the first
+// columns of each row: they break ties, so that rows with equal keys can be divided among parts.
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Node, ReadNode } from './nodes.ts';
 
-/** A table's identifying columns usually come first. Rows that also tie in these stay in one part. */
+/**
+ * The number of columns that a sample keeps. A table's identifying columns usually come first. Rows that tie in both
+ * the sort key and these columns go to the same part.
+ */
 const LEADING_COLUMNS = 4;
 
-/** Returns the part of the rows of `node` that their sample keeps. It is the same with and without the analyzer. */
+/** Returns the projection that a sample keeps of the rows of `node`. It does not depend on the analyzer. */
 export function sampledPartOf(node: Node): Projection {
   const columns = readBeneathFilters(node)?.format.table?.prunable;
   if (columns === undefined) return WHOLE;
   return new Map(columns.slice(0, LEADING_COLUMNS).map((name) => [name, WHOLE]));
 }
 
-/** Returns the `read` whose rows a node passes on unchanged, if there is one. */
+/** Returns the `read` whose rows reach `node` through filters only, if there is one. */
 export function readBeneathFilters(node: Node): ReadNode | undefined {
   if (node.kind === 'filter' || node.kind === 'keyFilter') return readBeneathFilters(node.parent);
   return node.kind === 'read' ? node : undefined;

@@ -2,7 +2,7 @@
 import { assert } from '@lisping/core';
 import type { Node, Plan, WriteNode } from './nodes.ts';
 
-/** Returns a node like this one, in which `replace` has replaced each parent. */
+/** Returns a copy of `node` in which each parent is `replace(parent)`. A node without parents is returned as is. */
 function mapParents(node: Node, replace: (parent: Node) => Node): Node {
   switch (node.kind) {
     case 'read':
@@ -66,7 +66,7 @@ export function nodesOf(plan: Plan): Node[] {
   return [...nodes];
 }
 
-/** Returns how often each node is the parent of another. */
+/** Returns the number of times that each node is used as a parent. */
 export function countUses(plan: Plan): ReadonlyMap<Node, number> {
   const uses = new Map<Node, number>();
   for (const parent of nodesOf(plan).flatMap(parentsOf))
@@ -75,8 +75,8 @@ export function countUses(plan: Plan): ReadonlyMap<Node, number> {
 }
 
 /**
- * Rewrites each node once, after its parents, like Spark's `transformUp`. A node that was shared stays
- * shared. `rewrite` gets a node with its new parents, and that node as it is in `plan`.
+ * Rewrites each node once, after its parents, like Spark's `transformUp`. A shared node stays shared. `rewrite`
+ * receives the node with its rewritten parents, and the original node from `plan`.
  */
 export function transformUp(plan: Plan, rewrite: (node: Node, original: Node) => Node): Plan {
   const rewritten = new Map<Node, Node>();

@@ -1,5 +1,6 @@
-// `distinct` groups rows by a canonical encoding, in which properties are sorted and equal numeric values have
-// one type. What that leaves out is a row's form. Of equal rows, it keeps the one with the smallest form.
+// `distinct` groups rows by a canonical encoding, in which properties are sorted and equal numeric values have one
+// type. A row's "form" is what that encoding loses: the order of its properties and its numeric types. Among equal
+// rows, `distinct` keeps the row with the smallest form, so that the result is deterministic.
 import { ByteWriter, setProperty, type Packing, type RowCodec } from '@lisping/core';
 import type { Aggregate } from './aggregate.ts';
 import { SCALAR_PACKING } from './aggregators.ts';
@@ -11,12 +12,13 @@ import type { Operator } from './operator.ts';
 import type { MapSide, Shuffle } from './task.ts';
 
 /**
- * If a row's values are canonical scalars, its form is the rank of the order of its columns, so that the row is
- * shuffled only once. Otherwise, it is the encoded row. Every rank is smaller than an encoded row.
+ * The form of a row. If all the row's values are canonical scalars, the form is the rank of its column order (see
+ * `rankOf`), which avoids shuffling the row as both key and value. Otherwise the form is the encoded row. Every rank
+ * compares as smaller than every encoded row.
  */
 type Form = number | string;
 
-/** 18! is a safe integer. */
+/** The most columns for which a rank is computed. 18! is the largest factorial that is a safe integer. */
 const RANKED_COLUMNS_MAX = 18;
 
 export function distinct(operator: Operator, codec: RowCodec): Shuffle {
@@ -78,7 +80,7 @@ function canonical(row: unknown): unknown {
   );
 }
 
-/** Returns the position of `names` among all orders of `sorted`, in lexicographic order (its Lehmer code). */
+/** Returns the lexicographic rank of `names` among all permutations of `sorted`, from its Lehmer code. */
 function rankOf(names: readonly string[], sorted: readonly string[]): number {
   const remaining = [...sorted];
   let rank = 0;
@@ -102,7 +104,7 @@ function namesOfRank(rank: number, sorted: readonly string[]): string[] {
   return choices.flatMap((at) => remaining.splice(at, 1));
 }
 
-/** Returns the function that gives the row with a key and a form. */
+/** Returns a function that rebuilds the original row from its canonical encoding and its form. */
 function createRestorer(codec: RowCodec): (key: string, form: Form) => unknown {
   const layoutOf = createLayouts();
   let last = { rank: 0, sorted: [] as readonly string[], names: [] as readonly string[] };

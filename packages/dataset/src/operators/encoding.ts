@@ -10,14 +10,14 @@ import {
 } from '@lisping/core';
 import { NATIVE_TEXT } from '@lisping/formats';
 
-/** Joins the fields of a shuffled value. It is in no encoded key or row, and sorts before their bytes. */
+/** Separates the fields of a shuffled value. It occurs in no encoded key or row, and sorts before all their bytes. */
 export const SEPARATOR = '\x0e';
 export const SEPARATOR_BYTE: number = SEPARATOR.charCodeAt(0);
 
-/** About the memory that a string in a list takes beyond its characters, with the copies made as the list grows. */
+/** The estimated overhead of a string in an array, including the copies made as the array grows. */
 const STRING_BYTES = 80;
 
-/** Finds the strings that may have a lone surrogate, which no key may have. */
+/** Matches any UTF-16 surrogate. A string without a match has no lone surrogate, which is invalid in a key. */
 export const SURROGATE: RegExp = /[\ud800-\udfff]/;
 
 /** Encodes one key at a time, into a buffer that it reuses. */
@@ -37,9 +37,9 @@ export class KeyBuffer {
     return out;
   }
 
-  /** Returns a string that only equal keys share, and that may be kept. It does not sort like the key. */
+  /** Returns a string that identifies a key, and stays valid after the next call. It does not sort like the key. */
   identify(key: unknown): string {
-    // Every encoded key starts with a tag, so most strings can stand for themselves.
+    // Every encoded key starts with a tag, so a string that starts above all tags needs no encoding to be unique.
     const isDistinct = typeof key === 'string' && key.charCodeAt(0) > KEY_TAGS.array;
     return isDistinct && !SURROGATE.test(key) ? detach(key) : textOf(this.encode(key));
   }
@@ -65,7 +65,7 @@ export function hashOf(out: ByteWriter): number {
   return hashBytes(out.view, out.length) >>> 0;
 }
 
-/** Compares as the shuffle does. `<` would compare UTF-16, in which emoji sort too early. */
+/** Compares strings in UTF-8 byte order, as the shuffle does. `<` compares UTF-16, in which emoji sort too early. */
 export function compareUtf8(a: string, b: string): number {
   let at = 0;
   while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;

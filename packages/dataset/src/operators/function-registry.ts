@@ -4,10 +4,10 @@ import type { MethodCall } from '../logical/call.ts';
 
 export type AnyFunction = (...args: never[]) => unknown;
 
-/** `source` is that of the function by default. */
+/** Describes a function to the auditor. `source` defaults to the function's own source text. */
 export type FunctionDetails = Pick<UserFunction, 'unit' | 'probe'> & { readonly source?: string };
 
-/** Makes the run's own call of one function known to the auditor. */
+/** Runs `call`, the real call of a user's function as opposed to a probe, while the auditor observes it. */
 export type Watch = <T>(invocation: Invocation, call: () => T) => T;
 
 export class FunctionRegistry {
@@ -19,7 +19,10 @@ export class FunctionRegistry {
     this.auditor = auditor;
   }
 
-  /** A function has one number for each method call that it was passed to, however many passes run it. */
+  /**
+   * Registers a function, and returns its `Watch`. A function gets one id for each method call that it was passed to,
+   * however many passes run it.
+   */
   add(call: MethodCall, f: AnyFunction, details: FunctionDetails): Watch {
     const ids = this.#ids.get(call) ?? new Map<AnyFunction, number>();
     const id = ids.get(f) ?? this.functions.push({ ...call, source: String(f), ...details }) - 1;

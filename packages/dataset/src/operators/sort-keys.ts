@@ -1,4 +1,5 @@
-// A sortable row is its sort key, a separator, and the encoded row, which breaks ties (ADR 49).
+// Encodes sort keys and sortable rows. A sortable row consists of the row's sort key, a separator, and the encoded
+// row, which breaks ties (ADR 49).
 import {
   InvalidValueError,
   KEY_PART_END,
@@ -22,7 +23,7 @@ export const NO_SORT_KEY: WriteSortKey = () => {};
 
 /** The tag of a value in descending order. */
 const DESCENDING = ')'.charCodeAt(0);
-/** An ASCII byte of a key and its mirror image have this sum. */
+/** `MIRROR - byte` inverts the sort order of the bytes from 0x10 to 0x7f. */
 const MIRROR = 0x10 + 0x7f;
 /** U+0080, which sorts after all of ASCII. */
 const AFTER_ASCII = Uint8Array.of(0xc2, 0x80);
@@ -41,7 +42,7 @@ export function createSortKey(operator: Operator, columns: readonly SortColumn[]
   };
 }
 
-/** Unlike other keys, a sort key may contain `desc()`. */
+/** Appends a value in ascending order. Unlike other keys, a sort key may contain `desc()` at any depth. */
 function writeAscending(out: ByteWriter, value: unknown): void {
   if (Array.isArray(value)) {
     out.writeByte(KEY_TAGS.array);
@@ -63,9 +64,9 @@ function writeDescending(out: ByteWriter, value: unknown): void {
 }
 
 /**
- * Reverses the order of the bytes from `start` on. ASCII from 0x10 to 0x7f maps onto itself, so `a` (0x61)
- * becomes 0x2e and `b` becomes 0x2d. A greater byte must now sort first, so it becomes 0x0f and the two
- * hexadecimal digits of its complement. The 0x0f of an inner `desc()` must sort last.
+ * Rewrites the bytes from `start` on so that they sort in the opposite order. The range 0x10 to 0x7f is mirrored, so
+ * `a` (0x61) becomes 0x2e and `b` becomes 0x2d. A greater byte must now sort first, so it becomes 0x0f and the two
+ * hexadecimal digits of its complement. A 0x0f from an inner `desc()` must sort last, so it becomes `AFTER_ASCII`.
  */
 function mirror(out: ByteWriter, start: number): void {
   const { bytes, length } = out;

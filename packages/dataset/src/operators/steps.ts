@@ -24,6 +24,7 @@ export function flatMap(operator: Operator, f: RowFunction): Step {
   return (push, task) => withWarmUp(f, task, (row) => each(row, task.context, push));
 }
 
+/** Passes a step's first rows to the host's `warmUpSpread` if `f` spreads an object, which makes `f` faster. */
 function withWarmUp(f: RowFunction, { warmUpSpread }: Task, step: Push): Push {
   if (warmUpSpread === undefined || !/\{\s*\.\.\./.test(String(f))) return step;
   let rows = 0;
@@ -40,7 +41,7 @@ export function filter(operator: Operator, f: RowFunction): Step {
   return createStep(operator.bind(f));
 }
 
-/** The choice depends only on the seed and on the value of the key, which is encoded as for a join. */
+/** The step of `sample()`. Whether it keeps a row depends only on the seed and on the key, encoded as for a join. */
 export function keyFilter(operator: Operator, { key, fraction, seed }: KeyFilterNode): Step {
   const keyOf = keyGetterOf(operator, key);
   const encodeKey = createKeyEncoder(operator);

@@ -1,5 +1,5 @@
-// The two steps of `tryMap`. The first gives an outcome for each row, which is stored. The second takes
-// one kind of outcome.
+// The two steps of `tryMap()`. `tryMap` produces an outcome for each row, and the outcomes are stored. `outcome` then
+// extracts either the accepted or the rejected rows.
 import { describeThrown, InvalidValueError, isLispingError } from '@lisping/core';
 import { wellFormed, type RejectedRow } from '../logical/rejected.ts';
 import type { OutcomeNode, TryMapNode } from '../logical/nodes.ts';
@@ -8,7 +8,7 @@ import type { Step } from './task.ts';
 
 type Outcome = [result: unknown] | RejectedRow<unknown>;
 
-/** What one call of the function gives. */
+/** The result of one call of the user's function, or the reason why it threw. */
 type Attempt = { readonly result: unknown } | { readonly reason: string };
 
 export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
@@ -27,7 +27,7 @@ export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
   return (push, task) => {
     const pushResult = (result: unknown): void => push([result] satisfies Outcome);
     return (row) => {
-      const tried = call(row, task.context) as Attempt; // `call` only watches `attempt`
+      const tried = call(row, task.context) as Attempt; // `call` returns the result of `attempt`
       if ('result' in tried) return operator.pass(tried.result, pushResult);
       task.report('rejectedRecords', 1);
       if (warns)
@@ -45,10 +45,13 @@ export function outcome({ keeps }: OutcomeNode): Step {
   };
 }
 
-/** These depend on the stack and the memory of the host. */
+/** Matches the errors for an exhausted stack or memory, which depend on the host and not on the row. */
 const EXHAUSTED = /^(?:Maximum call stack size exceeded|Array buffer allocation failed)/;
 
-/** False for a mistake in the program or its arguments, and for anything that depends on the host. */
+/**
+ * Returns true if an error should reject the row, and false if it should fail the run. A mistake in the program or
+ * its arguments fails the run, and so does any error that depends on the host.
+ */
 function isAboutRow(thrown: unknown): boolean {
   if (isLispingError(thrown)) return thrown instanceof InvalidValueError;
   if (thrown instanceof RangeError) return !EXHAUSTED.test(thrown.message);
@@ -62,7 +65,7 @@ function reasonOf(thrown: unknown): string {
   return typeof thrown === 'string' ? thrown : describeThrown(thrown);
 }
 
-/** V8 quotes code in some messages, and the bundle for another host may spell that code differently. */
+/** Removes the source code that V8 quotes in some messages, because that code may differ between the hosts' bundles. */
 function withoutCode(message: string): string {
   return message
     .replace(/^.* is not (a function|a constructor|iterable).*$/s, 'A value is not $1')

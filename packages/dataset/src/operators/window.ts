@@ -1,4 +1,5 @@
-// Adds the columns of `window()` to the rows of a sorted group. It holds only as many rows as `lag` and `lead` reach.
+// Adds the columns of `window()` to the rows of a sorted group. Only as many rows are buffered as the offsets of
+// `lag` and `lead` require.
 import { describeValue } from '@lisping/core';
 import type { WindowColumn } from '../logical/expressions.ts';
 import { isObject } from './grouping.ts';
@@ -6,13 +7,16 @@ import { getterOf, type Getter } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
 import { addToSum, emptySum, sumOf } from './sum.ts';
 
-/** A row of a group, with the text by which `sortBy` has ordered it. */
+/** A row of a group, with its encoded sort key. */
 export interface SortedRow {
   readonly row: unknown;
   readonly sortKey: string;
 }
 
-/** Gives the value of a column for each row of one group in turn. `ahead(0)` is that row, and the others follow it. */
+/**
+ * Computes a window column, and is called once per row of a group, in order. `ahead(0)` is the current row, and
+ * `ahead(n)` is the nth row after it.
+ */
 type Column = (ahead: Lookahead) => unknown;
 type Lookahead = (offset: number) => SortedRow | undefined;
 
@@ -36,7 +40,7 @@ export function createWindow(
       return queue.at(offset);
     };
     for (let current = ahead(0); current !== undefined; queue.shift(), current = ahead(0)) {
-      // A function of another column may still get the row as it was.
+      // Add the columns to a copy, because the selectors of other columns must see the original row.
       const result = copyOf(operator, current.row);
       for (const { name, valueOf } of opened) {
         if (Object.hasOwn(result, name)) throw takenError(operator, name);
@@ -122,7 +126,7 @@ function takenError(operator: Operator, name: string): Error {
   return operator.error('LISPING_E_JOB_SHAPE', message, 'Rename the window column.');
 }
 
-/** Unlike `Array.shift`, it takes constant time at any length. */
+/** A FIFO queue. Unlike `Array.shift`, its `shift` takes amortized constant time at any length. */
 class Queue<T> {
   #items: T[] = [];
   #start = 0;

@@ -1,5 +1,5 @@
 // Gives a join the alternatives among which the driver chooses at run time, as in Spark's adaptive query
-// execution (ADR 66). First a trial collects one side. What follows depends on the side that has fit:
+// execution (ADR 66). A trial pass first collects one side. The strategy depends on which side fits in memory:
 //
 //   small side   inner join                      left, semi or anti join
 //   other        a step in the tasks of `left`   the same
@@ -19,15 +19,16 @@ import {
 
 export interface JoinAlternatives {
   readonly trial: ShufflePass;
-  /** The inputs of the shuffle. None of them is read if the join is a broadcast. */
+  /** The inputs of the shuffle join, for each side. None of them is read if the driver chooses a broadcast. */
   readonly shuffled: readonly (readonly Branch[])[];
-  /** The branches that then give the join's rows in place of its pass. */
+  /** The branches that produce the join's rows, in place of the shuffle pass, if the driver chooses a broadcast. */
   readonly broadcast: readonly Branch[];
 }
 
 /**
- * `sides` give the rows of the two sides. They are copied into every alternative. Exactly one copy of each
- * runs to its end, so all copies keep their counters.
+ * Plans the trial, the shuffle and the broadcasts of an adaptive join. The branches in `sides`, which produce the
+ * rows of each side, are copied into every alternative. Exactly one copy of each branch runs to completion, so no
+ * copy is marked as repeated.
  */
 export function planAlternatives(
   join: JoinNode,
@@ -43,7 +44,7 @@ export function planAlternatives(
   const collected = [when('left', encoded('left')), when('other', encoded('other'))];
   const trial = shufflePass({ ...common, kind: 'trial', isExact }, collected);
 
-  /** Streams one side past a table of the other. */
+  /** Returns the branches of a broadcast join that streams one side past a hash table of the other. */
   const probing = (streamed: JoinSide, type: Join['type']): Branch[] => {
     const measured = streamed === 'left' ? 'other' : 'left';
     const node: BroadcastJoinNode = { ...common, kind: 'broadcastJoin', type, measured };
@@ -66,6 +67,7 @@ export function planAlternatives(
   return { trial, shuffled: [left, other], broadcast };
 }
 
+/** Returns true if either side of a join can be broadcast. Otherwise only `other` can. */
 export function isSymmetric({ type }: Join): boolean {
   return type === 'inner';
 }

@@ -1,5 +1,5 @@
-// Adds the steps that copy rows. A copy drops unused columns before a row is encoded. It also validates
-// rows that only some ways to run a join would encode, so that an invalid row fails in all of them.
+// Adds the `copy` steps. A copy drops unused columns before a row is encoded. A copy also validates rows that only
+// some join strategies would encode, so that an invalid row fails with every strategy.
 import { WHOLE, type JoinSide, type Projection } from '@lisping/core';
 import type { Join, Node } from '../logical/nodes.ts';
 import { withSteps, type Branch, type FusedStep } from './pass.ts';
@@ -10,12 +10,15 @@ export function pruning(node: Node): FusedStep[] {
   return projection === WHOLE ? [] : [copying(node, projection)];
 }
 
-/** Returns a branch whose rows, which are those of `node`, are as if they had been stored. */
+/**
+ * Appends a copy to a branch that produces the rows of `node`, if the user's code may have created those rows. The
+ * rows are then validated and normalized as if they had been stored.
+ */
 export function validated(branch: Branch, node: Node, projection: Projection): Branch {
   return hasUsersRows(branch) ? withSteps(branch, [copying(node, projection)]) : branch;
 }
 
-/** Returns a branch with one side of a join, ready for a shuffle: both pruned and validated. */
+/** Prepares a branch with one side of a join for a shuffle, by pruning and validating its rows. */
 export function joinInput(branch: Branch, join: Join, side: JoinSide): Branch {
   const projection = projectionOfSide(join, side);
   if (projection === WHOLE) return validated(branch, join[side], projection);
@@ -31,7 +34,7 @@ function copying(parent: Node, projection: Projection): FusedStep {
   return { node, isRepeated: false, side: null };
 }
 
-/** Whether the user's code may have created the rows. Any others survive an encoding unchanged. */
+/** Returns true if the user's code may have created a branch's rows. Other rows are unchanged by encoding. */
 function hasUsersRows({ source, steps }: Branch): boolean {
   const creator = steps.findLast(({ node }) => ['map', 'flatMap', 'copy'].includes(node.kind));
   if (creator !== undefined) return creator.node.kind !== 'copy';

@@ -18,9 +18,12 @@ export type Block = readonly (Pass | Loop)[];
 export type Pass = MapOnlyPass | ShufflePass;
 
 interface BasePass {
-  /** Null if the pass is intermediate. */
+  /** The output that the pass writes, or null if the pass is intermediate. */
   readonly output: WriteNode | null;
-  /** For an output whose parts would otherwise follow its input. These passes are in no block. */
+  /**
+   * The auxiliary passes that the driver can run instead, to repartition an output whose number of parts would
+   * otherwise be determined by the input.
+   */
   readonly finalShuffle?: FinalShuffle<Pass> | undefined;
 }
 
@@ -36,13 +39,13 @@ export interface ShufflePass extends BasePass {
   readonly inputs: readonly (readonly Branch[])[];
   /** The steps in the reduce tasks, after the shuffle. */
   readonly steps: readonly FusedStep[];
-  /** For a total sort: the pass with the keys from which it takes the ranges of its parts. It is in no block. */
+  /** For a total sort: the auxiliary pass that samples the keys, from which the range of each part is chosen. */
   readonly sample: Pass | null;
-  /** For a join that the driver may replace by a broadcast. These passes are in no block. */
+  /** For an adaptive join: the auxiliary passes with which the driver can replace the shuffle by a broadcast. */
   readonly join: JoinPasses | null;
 }
 
-/** As in `AdaptiveJoin`. */
+/** The auxiliary passes of an adaptive join. `AdaptiveJoin` in core documents the fields. */
 export interface JoinPasses {
   readonly trial: ShufflePass;
   readonly standIn: MapOnlyPass | null;
@@ -50,23 +53,24 @@ export interface JoinPasses {
   readonly fixedShare: number | undefined;
 }
 
-/** The work of the map tasks of one input. */
+/** One input of a pass: a source, and the steps that its map tasks apply to the source's rows. */
 export interface Branch {
   readonly source: Source;
   readonly steps: readonly FusedStep[];
-  /** It runs only if the driver has made these choices. */
+  /** The branch runs only if the driver has made all these choices. `small` is the side that fit, or null if none. */
   readonly choices: readonly { readonly join: JoinNode; readonly small: JoinSide | null }[];
 }
 
-/** `isRepeated` is as in `FusedStep`. */
+/** Where a branch reads its rows: an input, an earlier pass or a loop variable. For `isRepeated`, see `FusedStep`. */
 export type Source =
   | { readonly kind: 'input'; readonly node: SourceNode; readonly isRepeated: boolean }
   | { readonly kind: 'pass'; readonly pass: Pass }
   | { readonly kind: 'variable'; readonly variable: VariableNode };
 
+/** A step that runs inside the map or reduce tasks of a pass. */
 export interface FusedStep {
   readonly node: StepNode;
-  /** Another branch computes the same rows, and has their counters and warnings. */
+  /** Another branch computes the same rows and reports their counters and warnings, so this step must not. */
   readonly isRepeated: boolean;
   /** For a broadcast join: the pass with the rows that each task loads. */
   readonly side: Pass | null;
@@ -76,7 +80,7 @@ export interface Loop {
   readonly kind: 'loop';
   readonly node: LoopNode;
   readonly body: Block;
-  /** The passes with the rows of the node's members of the same names. */
+  /** `initial`, `next` and `changes` are the passes that store the rows of the same fields of `node`. */
   readonly initial: Pass;
   readonly next: Pass;
   readonly changes: Pass | null;
@@ -112,17 +116,17 @@ export function repeated({ source, steps, choices }: Branch): Branch {
   };
 }
 
-/** Whether a branch runs if the driver broadcasts nothing. Users see only these. */
+/** Returns true if a branch runs when the driver broadcasts no adaptive join. Users see only the default branches. */
 export function isDefault({ choices }: Branch): boolean {
   return choices.every(({ small }) => small === null);
 }
 
-/** Leaves out the copies, which the user has not written. */
+/** Returns the steps that the user wrote, without the internal `copy` steps. */
 export function visibleSteps(steps: readonly FusedStep[]): FusedStep[] {
   return steps.filter(({ node }) => node.kind !== 'copy');
 }
 
-/** A pass that is in no block, with the pass of a block that it serves. */
+/** A pass that belongs to no block, and runs only if the driver chooses it. `main` is the pass that it serves. */
 export interface AuxiliaryPass {
   readonly pass: Pass;
   readonly role: PassRole;
@@ -159,7 +163,10 @@ export function branchesOf(pass: Pass): readonly Branch[] {
   return pass.kind === 'shuffle' ? pass.inputs.flat() : pass.branches;
 }
 
-/** Returns the nodes that first give the records of each input. A program may `read` an input several times. */
+/**
+ * Returns the first source node of each input. A program may `read` an input several times, but only the first read
+ * counts its records.
+ */
 export function firstReadsOf(passes: readonly Pass[]): ReadonlySet<SourceNode> {
   const first = new Map<string | SourceNode, SourceNode>();
   for (const { source } of passes.flatMap(branchesOf)) {
@@ -170,7 +177,10 @@ export function firstReadsOf(passes: readonly Pass[]): ReadonlySet<SourceNode> {
   return new Set(first.values());
 }
 
-/** Returns the node that a pass is named after: its shuffle, or else its last one. A copy has none. */
+/**
+ * Returns the node that a pass is named after: its shuffle, or else the last step or the source of its first branch.
+ * Returns undefined for a pass that only copies stored rows.
+ */
 export function mainNodeOf(pass: Pass): Node | undefined {
   if (pass.kind === 'shuffle') return pass.shuffle;
   const [branch] = pass.branches;
@@ -178,7 +188,7 @@ export function mainNodeOf(pass: Pass): Node | undefined {
   return visibleSteps(branch?.steps ?? []).at(-1)?.node ?? source;
 }
 
-/** Returns the passes whose output the tasks of a pass read whole. */
+/** Returns the passes whose output the tasks of `pass` load as side files: broadcast tables and a sort's sample. */
 export function sidesOf(pass: Pass): Pass[] {
   const inMap = branchesOf(pass).flatMap(({ steps }) => steps.map(({ side }) => side));
   const inReduce =

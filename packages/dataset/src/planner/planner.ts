@@ -43,7 +43,7 @@ import {
   type ShufflePass,
 } from './pass.ts';
 
-/** Takes a plan to which the rules have been applied. */
+/** Cuts a plan into passes and loops. The rules must already have been applied to the plan. */
 export function planPasses(plan: Plan): Block {
   const planner = new Planner(plan);
   for (const write of plan) planner.addOutput(write);
@@ -56,6 +56,7 @@ interface ReduceChain {
   readonly steps: readonly StepNode[];
 }
 
+/** The shuffle pass of an adaptive join, and the branches that produce the same rows after a broadcast. */
 interface AdaptivePlan {
   readonly pass: ShufflePass & { readonly join: JoinPasses };
   readonly broadcast: readonly Branch[];
@@ -65,13 +66,15 @@ class Planner {
   readonly program: (Pass | Loop)[] = [];
   readonly #uses: ReadonlyMap<Node, number>;
   readonly #variables: LoopVariables;
+  /** The pass that stores the rows of each node. */
   readonly #stored = new Map<Node, Pass>();
+  /** The pass that collects the rows of each node in one part, for a broadcast. */
   readonly #storedInOnePart = new Map<Node, Pass>();
-  /** The branches with the rows of each join that its user computes itself after a broadcast. */
+  /** Caches the results of `#branchesOfAdaptive`, so that each join is planned only once. */
   readonly #fused = new Map<Node, readonly Branch[]>();
   /** The `fixedShare` of each join that has one. See `AdaptiveJoin`. */
   readonly #fixedShares = new Map<JoinNode, number>();
-  /** The sources and the steps for which a branch already has the counters. */
+  /** The nodes that an earlier branch runs. A repeated node must not increment its counters again. */
   readonly #counted: (SourceNode | StepNode)[] = [];
   /** The loops whose bodies are being planned, outermost first. */
   readonly #openLoops: { readonly variable: VariableNode; readonly body: (Pass | Loop)[] }[] = [];
@@ -83,7 +86,7 @@ class Planner {
 
   addOutput(output: WriteNode): void {
     const joins = this.#joinsLeadingTo(output.parent);
-    // One task may hold the tables of all these joins.
+    // One task may hold the broadcast tables of all these joins, so they share the memory limit equally.
     for (const { join } of joins) this.#fixedShares.set(join, 1 / joins.length);
     const [last] = joins;
     if (last === undefined) {
@@ -95,8 +98,8 @@ class Planner {
   }
 
   /**
-   * Lists the adaptive joins of a chain such as `a.join(b).map(f).join(c)` that ends in a node, last first.
-   * Each comes with the steps after it. No other node uses their rows.
+   * Lists the adaptive joins of a chain such as `a.join(b).map(f).join(c)` that ends in `node`, last join first, each
+   * with the steps that follow it. The chain stops at a node that has more than one consumer.
    */
   #joinsLeadingTo(node: Node): { join: JoinNode; steps: readonly StepNode[] }[] {
     const chain = this.#reduceChainOf(node);
@@ -114,7 +117,9 @@ class Planner {
     return shufflePass(inByteOrder('write', node, { isInOnePart: false }), [branches]);
   }
 
-  /** Returns null unless a node is a shuffle, or a step that can run in the reduce of one. */
+  /**
+   * Returns the shuffle in whose reduce tasks `node` can run, with the steps up to `node`, or null if there is none.
+   */
   #reduceChainOf(node: Node): ReduceChain | null {
     if (isShuffle(node)) return { shuffle: node, steps: [] };
     if (!isStep(node)) return null;
@@ -133,6 +138,7 @@ class Planner {
     return { ...shufflePass(shuffle, inputs), steps: fused, sample };
   }
 
+  /** Returns the pass that samples the keys of a total sort, from the sort's `sampledRead` if it has one. */
   #samplePass(sort: TotalSortNode): Pass {
     const pass = this.#storingPass({ ...sort, kind: 'sample' });
     const { sampledRead: node } = sort;
@@ -160,14 +166,14 @@ class Planner {
     };
   }
 
-  /** Returns a pass that stores the rows of `node`, which are those of a join after some steps. */
+  /** Returns a pass that stores the rows of `node`, which is an adaptive `join` followed by `steps`. */
   #storingJoin(node: Node, join: JoinNode, steps: readonly StepNode[]): ShufflePass {
     const { pass, broadcast } = this.#planAdaptive(join, steps);
     const standIn = mapOnlyPass(broadcast.map((branch) => withSteps(branch, pruning(node))));
     return { ...withPruning(pass, node), join: { ...pass.join, standIn } };
   }
 
-  /** Returns a pass that writes the rows of a join after some steps, with no other shuffle if it can. */
+  /** Returns a pass that runs an adaptive `join` and `steps`, and writes `output` with no extra shuffle if possible. */
   #writingJoin(output: WriteNode, join: JoinNode, steps: readonly StepNode[]): ShufflePass {
     const { pass, broadcast } = this.#planAdaptive(join, steps);
     const standIn = { ...mapOnlyPass(broadcast), output };
@@ -175,7 +181,10 @@ class Planner {
     return { ...pass, output, join: { ...pass.join, standIn, orderingStandIn } };
   }
 
-  /** Returns the branches for a join whose rows are stored only if it is a shuffle. */
+  /**
+   * Returns the branches that produce the rows of `node`, which is an adaptive `join` followed by `steps`. One branch
+   * reads the output of the shuffle pass. The others run the broadcast join in the consumer's own map tasks.
+   */
   #branchesOfAdaptive(node: Node, join: JoinNode, steps: readonly StepNode[]): Branch[] {
     const known = this.#fused.get(node);
     if (known !== undefined) return known.map(repeated);
@@ -190,7 +199,7 @@ class Planner {
     return branches;
   }
 
-  /** Returns what map tasks must do to get the rows of a node. */
+  /** Returns the branches that produce the rows of a node in map tasks, and plans any passes that they read. */
   #branches(node: Node): Branch[] {
     const chain = this.#reduceChainOf(node);
     if (chain !== null && isAdaptiveJoin(chain.shuffle) && this.#isUsedOnce(node))
@@ -208,7 +217,10 @@ class Planner {
     return branches.map((branch) => withSteps(branch, [step]));
   }
 
-  /** Rows that a loop does not change are computed once, and stored before the loop. */
+  /**
+   * Returns the branches that give `user` the rows of its parent `node`. Loop-invariant rows are computed once, and
+   * stored before the loop.
+   */
   #branchesFor(user: Node, node: Node): Branch[] {
     const isInvariant = node.kind !== 'variable' && this.#isInOuterBlock(node, user);
     return isInvariant ? [branchReading(this.#store(node))] : this.#branches(node);
@@ -222,7 +234,7 @@ class Planner {
     };
   }
 
-  /** Returns the pass whose output is the rows of a node. It is planned only once. */
+  /** Returns the pass that stores the rows of a node, and plans that pass on first use. */
   #store(node: Node): Pass {
     const pass = this.#stored.get(node) ?? this.#planStorage(node);
     this.#stored.set(node, pass);
@@ -237,6 +249,7 @@ class Planner {
     return pass;
   }
 
+  /** Returns a new pass that stores the rows of a node, without adding the pass to a block. */
   #storingPass(node: Node): Pass {
     const chain = this.#reduceChainOf(node);
     if (chain === null)
@@ -245,7 +258,7 @@ class Planner {
     return withPruning(this.#shufflePass(chain), node);
   }
 
-  /** Returns a pass that has the rows of a node in one part, in a fixed order. */
+  /** Returns a pass that stores the rows of a node in one part and in a deterministic order, for a broadcast. */
   #storeInOnePart(node: Node): Pass {
     const chain = this.#reduceChainOf(node);
     if (chain !== null && isGlobalAggregate(chain.shuffle)) return this.#store(node);
@@ -261,7 +274,8 @@ class Planner {
     const body: (Pass | Loop)[] = [];
     this.#openLoops.push({ variable: node.variable, body });
     let next = this.#store(node.next);
-    // The driver carries over the output of a pass of this body, and not that of another loop.
+    // The driver can carry only the output of a pass directly in this body to the next round. If `next` is stored
+    // elsewhere, such as in another loop, add a pass that copies it.
     if (!body.includes(next)) {
       next = mapOnlyPass([branchReading(next)]);
       body.push(next);
@@ -281,7 +295,7 @@ class Planner {
     );
   }
 
-  /** Whether `user` depends on a loop that its parent `node` does not depend on. */
+  /** Returns true if `node` is loop-invariant: its consumer `user` depends on a loop variable that `node` does not. */
   #isInOuterBlock(node: Node, user: Node): boolean {
     return this.#variables.of(node).size < this.#variables.of(user).size;
   }
@@ -290,7 +304,7 @@ class Planner {
     return this.#uses.get(node) === 1;
   }
 
-  /** Returns whether an earlier branch already has the counters. */
+  /** Records that a branch runs `node`. Returns true if an earlier branch already runs it and reports its counters. */
   #markCounted(node: SourceNode | StepNode): boolean {
     const isKnown = this.#counted.some((counted) => countsAlike(counted, node));
     if (!isKnown) this.#counted.push(node);
@@ -298,6 +312,7 @@ class Planner {
   }
 }
 
+/** Returns true if running both nodes would increment the same counters twice. */
 function countsAlike(a: Node, b: Node): boolean {
   // The two results of `tryRead` parse the same records.
   if (a.kind === 'read' && b.kind === 'read') return a.call === b.call && a.columns === b.columns;
@@ -305,17 +320,20 @@ function countsAlike(a: Node, b: Node): boolean {
   return a === b || ('f' in a && 'f' in b && a.call === b.call && a.f === b.f);
 }
 
-/** Drops what a shuffle does not need of the rows of its parent number `at`. */
+/** Adds to a branch the copy, if any, that prunes or validates the rows of the shuffle's parent at index `at`. */
 function asInputOf(shuffle: ShuffleNode, at: number, branch: Branch): Branch {
   if (shuffle.kind === 'join') return joinInput(branch, shuffle, at === 0 ? 'left' : 'other');
-  // The other shuffles encode whole rows, or none.
+  // The other shuffles need no pruning: they either encode whole rows, or encode no rows at all.
   return shuffle.kind === 'byteOrder' ? withSteps(branch, pruning(shuffle.parent)) : branch;
 }
 
-/** Returns undefined if the driver can give the pass itself the right number of reduce tasks. */
+/**
+ * Returns the auxiliary passes with which the driver can repartition the output of `pass` into the right number of
+ * parts. Returns undefined if the driver can do that by setting the number of reduce tasks of `pass` itself.
+ */
 function finalShuffleFor(pass: Pass, output: WriteNode): FinalShuffle<Pass> | undefined {
   if (pass.kind === 'map-only') return { store: null, write: orderingPass(output, pass.branches) };
-  // The size of its input says nothing about the number of its groups.
+  // The input size of an aggregate or a `distinct` does not predict its number of groups, and so its output size.
   const hasGroups =
     groupsByKey(pass.shuffle) &&
     !hasOneReduce(pass.shuffle) &&
@@ -331,12 +349,12 @@ function orderingPass(output: WriteNode, branches: readonly Branch[]): ShufflePa
   return { ...shufflePass(shuffle, [branches]), output };
 }
 
-/** Drops the unused parts of the rows of `node`, which a pass stores. */
+/** Adds to a pass that stores the rows of `node` a last step that drops their unused parts. */
 function withPruning(pass: ShufflePass, node: Node): ShufflePass {
   return { ...pass, steps: [...pass.steps, ...pruning(node)] };
 }
 
-/** `purpose` is shown in place of a method. */
+/** Returns a node that sorts the rows of `parent` by their bytes. Users see `purpose` in place of a method name. */
 function inByteOrder(
   purpose: string,
   parent: Node,

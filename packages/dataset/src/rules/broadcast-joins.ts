@@ -1,7 +1,7 @@
 // join(left, other)  →  broadcastJoin(left, other)
 //
-// This applies if the user has asked for it, and to a cross join, which has no key to shuffle by. The
-// driver may choose a broadcast for other joins, among the alternatives that the planner gives them.
+// The rule applies to a join with `broadcast: true`, and to a cross join, which has no key to shuffle by. The driver
+// may still broadcast other joins at run time (planner/adaptive-join.ts).
 import type { Plan } from '../logical/nodes.ts';
 import { transformUp } from '../logical/traverse.ts';
 

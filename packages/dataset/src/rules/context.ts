@@ -2,10 +2,10 @@
 import type { FunctionAnalyzer } from '@lisping/core';
 
 export interface RuleContext {
-  /** Present only where a run is planned, so a rule that uses it must not change what tasks do. */
+  /** Analyzes the user's functions. Tasks have no analyzer, so a rule that uses it must not change what tasks do. */
   readonly analyzer?: FunctionAnalyzer | undefined;
-  /** Absent if the optimizer is off. It gives the same answers in every task. */
+  /** Returns what a function observes of a row, with the same answers in every task. Absent if the optimizer is off. */
   readonly projectionOf?: FunctionAnalyzer['projectionOf'] | undefined;
-  /** As in `ProgramHost`. */
+  /** Only the first rows of each output are needed, as in `lisping head`. */
   readonly isPreview?: boolean | undefined;
 }

@@ -16,7 +16,7 @@ import { warnOfDroppedRows } from './warn-of-dropped-rows.ts';
 
 type Rule = (plan: Plan, context: RuleContext) => Plan;
 
-/** Each runs once, in this order. */
+/** Each rule runs once, in this order. */
 const RULES: readonly Rule[] = [
   removeEmptyLoops,
   warnOfDroppedRows,
@@ -28,7 +28,7 @@ const RULES: readonly Rule[] = [
   sortOutputs,
   removeUnusedSorts,
   skipSortAfterTop,
-  // It comes after those, since an unused sort would need whole rows.
+  // Pruning must follow `removeUnusedSorts`, because even an unused sort needs whole rows.
   pruneColumns,
   skipCaches,
 ];

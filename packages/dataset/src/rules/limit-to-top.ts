@@ -1,7 +1,7 @@
 // limit(sort(rows))  →  sort(top(rows))
 //
-// Each map task of a `top` keeps only n rows, so the others are never shuffled. The new sort says that
-// the result has an order. Later rules remove it in most plans.
+// Each map task of a `top` keeps only n rows, so the other rows are never shuffled. The new sort records that the
+// result is ordered. In most plans, a later rule removes that sort.
 import { assert } from '@lisping/core';
 import type { Plan } from '../logical/nodes.ts';
 import { transformUp } from '../logical/traverse.ts';

@@ -1,6 +1,7 @@
 // read  →  read, of only the columns that the program can observe
 //
-// It also notes the observed part of every node's rows, so that passes shuffle and store only that (ADR 65).
+// The rule also sets the `projection` of every node, so that passes shuffle and store only the observed part of each
+// row (ADR 65).
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Node, Plan, ReadNode } from '../logical/nodes.ts';
 import { Projections } from '../logical/projections.ts';
@@ -28,7 +29,10 @@ export function pruneColumns(plan: Plan, { projectionOf }: RuleContext): Plan {
   });
 }
 
-/** All users of a `read` get the same columns, because only one of them reports its warnings. */
+/**
+ * Narrows a `read` to the columns that any of its consumers observes, or records which operator needs whole rows. All
+ * consumers get the same columns, because only one of them reports the read's warnings.
+ */
 function narrow(read: ReadNode, observed: Projections): ReadNode {
   const projection = observed.of(read);
   if (projection !== WHOLE) return onlyColumns(read, projection);
@@ -38,13 +42,14 @@ function narrow(read: ReadNode, observed: Projections): ReadNode {
   return { ...read, needsAllColumns: observed.findCauseOfWhole(read) };
 }
 
+/** Returns a `read` of only the columns in `projection`, or the same `read` if it cannot be narrowed. */
 function onlyColumns(read: ReadNode, projection: Projection): ReadNode {
   const { prunable, select } = read.format.table ?? {};
   if (prunable === undefined || !select || projection === WHOLE) return read;
   const used = prunable.filter((name) => projection.has(name));
-  // If the program names only columns that do not exist, its error should show those that do.
+  // If the program names only columns that do not exist, keep all columns so that the error can list them.
   if (used.length === 0 && projection.size > 0) return read;
-  // Even a count reads one column, so that a file of another table is still an error.
+  // Read at least one column, even for a count, so that a file with the wrong schema is still an error.
   const columns = used.length > 0 ? used : prunable.slice(0, 1);
   return columns.length === prunable.length ? read : { ...read, format: select(columns), columns };
 }

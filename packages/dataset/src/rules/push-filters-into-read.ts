@@ -1,4 +1,4 @@
-// filter(read)  →  filter(read, which knows of the filter)
+// filter(read)  →  filter(read, with the filter recorded in its `uses`)
 //
 // The driver can then skip the partitions that the filters reject (partition-filters.ts). The filters
 // stay in the plan, so that tasks, which run without this rule, have the same passes.

@@ -1,6 +1,6 @@
 // select(read)  →  read, of only those columns
 //
-// A format with a schema then skips the other columns. Other users of the `read` still get them all.
+// A format with a schema then skips the other columns. Other consumers of the `read` still get all columns.
 import { isLispingError, withSite, type InputFormat } from '@lisping/core';
 import type { Plan, SelectNode } from '../logical/nodes.ts';
 import { transformUp } from '../logical/traverse.ts';

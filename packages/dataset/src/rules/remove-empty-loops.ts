@@ -1,6 +1,6 @@
 // loop(initial, 0 rounds)  →  union(initial)
 //
-// The rows of a loop have no order, even if it has no round. The union keeps it that way.
+// The result of a loop is unordered, even with 0 rounds. The union hides any order that `initial` has.
 import type { Plan } from '../logical/nodes.ts';
 import { transformUp } from '../logical/traverse.ts';
 

@@ -1,6 +1,7 @@
 // cache  →  copy, in a preview of a program without a shuffle
 //
-// A preview can end early only in the pass that writes, and a cache would read all its input before that.
+// A preview can stop early only in the pass that writes the output. A cache would add an earlier pass, which would
+// read the whole input.
 import { WHOLE } from '@lisping/core';
 import type { Node, Plan } from '../logical/nodes.ts';
 import { isShuffle } from '../logical/properties.ts';

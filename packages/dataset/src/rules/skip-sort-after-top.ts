@@ -1,7 +1,8 @@
 // totalSort(top(rows))  →  top(rows)
 //
-// A `top` gives its rows in order, so its reduce task can write them. That needs the same order, and a
-// `top` without another user: it would otherwise be stored, and a later pass reads stored rows in any order.
+// A `top` produces its rows in order, so its reduce task can write them directly. The rule applies only if both nodes
+// have the same order and the `top` has no other consumer. A shared `top` is stored, and a later pass reads stored
+// rows in any order.
 import type { Plan } from '../logical/nodes.ts';
 import { countUses, parentsOf, transformUp } from '../logical/traverse.ts';
 

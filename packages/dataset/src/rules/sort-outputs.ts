@@ -1,7 +1,7 @@
 // write(steps(sort(rows)))  →  write(steps(totalSort(rows)))
 //
-// The steps are those that keep the order. The output gets copies of them, so that their other users do
-// not wait for a sort.
+// The rule applies if all the steps preserve order. The output gets its own copies of the steps, so that their other
+// consumers do not depend on the sort.
 import type { Node, Plan } from '../logical/nodes.ts';
 import { keepsOrder, sourceOfOrder } from '../logical/properties.ts';
 

@@ -1,13 +1,13 @@
 // tryRead or tryMap  →  the same, with a warning for each rejected row, if the program does not use those rows
 //
-// A mistake in a schema or a function could otherwise drop most rows without a word.
+// A mistake in a schema or a function could otherwise drop most rows silently.
 import { warningOfRejected } from '../logical/rejected.ts';
 import type { Node, Plan } from '../logical/nodes.ts';
 import { nodesOf, transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
 export function warnOfDroppedRows(plan: Plan, { isPreview }: RuleContext): Plan {
-  // A preview shows one result, and another may use the rejected rows.
+  // A preview may compile only one of the outputs, and another output may use the rejected rows.
   if (isPreview === true) return plan;
   const keeping = nodesOf(plan).filter((node) => 'keeps' in node && node.keeps === 'rejected');
   const calls = new Set(keeping.map(({ call }) => call));

@@ -8,14 +8,17 @@ import type { JobOutput } from './output/job-output.ts';
 import type { ClientRunner, PassOutcome, PassRequest } from './pass-runner.ts';
 
 const CONCURRENCY = 4;
-/** The client has the memory of the smaller kind of task. */
+/**
+ * The remedy when a pass on the client runs out of memory. It names both kinds of container, because the
+ * client's memory budget is that of the smaller kind.
+ */
 const MEMORY_REMEDY = `request larger containers, as in ${['map', 'reduce'].map((kind) => MORE_MEMORY.replace('KIND', kind)).join(' ')}`;
 
 interface ClientOptions {
-  /** Its parts are local files. */
+  /** The local engine, whose parts are local files. */
   readonly engine: Engine;
   readonly files: Pick<FileSystem, 'create'>;
-  /** Creates the target of a pass, which may write no file. */
+  /** Creates the target directory of a pass, which must exist even if the pass writes no file. */
   readonly createDirectory: (location: string) => Promise<void>;
   readonly compress: 'gzip' | undefined;
   readonly namingOf: JobOutput['namingOf'];
@@ -24,7 +27,10 @@ interface ClientOptions {
   readonly stop: AbortSignal;
 }
 
-/** The first pass runs on YARN, so that a run on a small sample still tests the cluster. */
+/**
+ * Returns true if the pass should run on the client: it is a dataset pass that reads at most `localBytes`. The
+ * first pass always runs on YARN, so that a run on a small sample still tests the cluster.
+ */
 export function belongsOnClient(
   { step, kind, files, sideFiles }: PassPlan,
   localBytes: number,
@@ -46,7 +52,8 @@ export class ClientPasses implements ClientRunner {
       stop,
       () => new LispingError('LISPING_E_INTERRUPTED', 'Interrupted during a pass on the client'),
     );
-    // A task may be in a loop. It writes only local files, and the owner of the engine ends it.
+    // On a kill, stop waiting for the pass, since a task may be in an infinite loop. The task writes only local
+    // files, and the engine's owner terminates it.
     const { parts, counters, discard } = await watch
       .race(engine.runPass(plan, onProgress))
       .catch((error: unknown) => {

@@ -28,7 +28,7 @@ export interface ClusterConfig {
   readonly applicationFields: ApplicationFields;
   /** Application ACLs, as pairs of access type and principals. */
   readonly acls: readonly Variable[];
-  /** `http://host:port` */
+  /** The URL of the job history server: `http://host:port`. */
   readonly historyServer: string;
 }
 
@@ -47,7 +47,10 @@ const MAPREDUCE_CLASS_PATH = `${MAPREDUCE_HOME}/mapreduce/*,${MAPREDUCE_HOME}/ma
 /** Where Hadoop distributions keep the Streaming jar. */
 const TOOLS = `${MAPREDUCE_HOME}/tools/lib/*`;
 
-/** The host of the first `resourceManager` URL replaces wildcard addresses such as 0.0.0.0. */
+/**
+ * Extracts the settings of a submission from `configuration`. In the history server's address, a wildcard such
+ * as 0.0.0.0 is replaced by the host of the first `resourceManager` URL.
+ */
 export function readClusterConfig(
   configuration: Configuration | null,
   resourceManager: string,

@@ -18,7 +18,7 @@ import type { OpenRequest } from './resume/open-run.ts';
 import type { CommandRoute, HttpRoute } from './route.ts';
 import { lazyS3 } from './s3.ts';
 
-/** What the user has asked for, and how to reach the user. */
+/** The caller's side of a submission: its options, its kill signal, and a callback for messages to the user. */
 export interface Caller {
   readonly options: SubmitOptions;
   /** Aborts when the submission is killed. */
@@ -26,7 +26,7 @@ export interface Caller {
   readonly onNote: (text: string) => void;
 }
 
-/** The cluster of a submission, and what it is to run. */
+/** The cluster connections, the program and the output path of a submission. */
 export interface Context extends Caller {
   readonly route: HttpRoute | CommandRoute;
   readonly launcher: Launcher;
@@ -37,7 +37,10 @@ export interface Context extends Caller {
   readonly createWorkspace: OpenRequest['createWorkspace'];
   readonly home: PathContext;
   readonly program: Program;
-  /** An absolute HDFS path. For an output in S3, it is an unused one beside the directories of runs. */
+  /**
+   * The absolute HDFS path of the output. For an output in S3, an unused path in the user's staging directory,
+   * next to which the run directories are created.
+   */
   readonly output: string;
   /** The bucket of an output in S3. */
   readonly bucket: S3FileSystem | null;

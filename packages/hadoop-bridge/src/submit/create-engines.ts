@@ -1,4 +1,4 @@
-// Creates the engine of a submission from its two runners of passes: YARN and the client.
+// Creates the engine of a submission from its two pass runners: YARN and the client.
 import { existsSync, readFileSync } from 'node:fs';
 import { splitPathList } from '@lisping/core';
 import type { ResolvedInputs } from '@lisping/driver';
@@ -22,7 +22,7 @@ interface EngineSetup extends Destination, Pick<EngineOptions, 'memory' | 'node'
 export interface Engines {
   /** The engine that the driver calls. */
   readonly engine: SubmissionEngine;
-  /** Its runner for the passes on YARN, which knows their state. */
+  /** The engine's runner for passes on YARN, which tracks the state of the current application. */
   readonly yarn: HadoopEngine;
 }
 
@@ -80,7 +80,7 @@ function createYarnRunner(context: Context, setup: EngineSetup): HadoopEngine {
   });
 }
 
-/** Returns null if every pass must run on YARN. */
+/** Creates the runner for small passes on the client. Returns null if every pass must run on YARN. */
 function createClientRunner(
   { options, fileSystems, createDirectory, bucket, stop, onNote }: Context,
   { output: { s3Output, isInPlace, namingOf }, memory }: EngineSetup,

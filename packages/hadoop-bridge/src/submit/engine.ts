@@ -46,7 +46,7 @@ import type { PassOutcome, PassRequest, YarnRunner } from './pass-runner.ts';
 import { prepareSideFiles } from './side-files.ts';
 import type { CacheEntry, StreamingInput, StreamingJob } from './streaming-job.ts';
 
-/** The origin of the cluster's files in a plan. */
+/** The prefix that turns an absolute path in the cluster's HDFS into a location. */
 export const CLUSTER = 'hdfs://';
 
 const CONCURRENCY = 8;
@@ -60,9 +60,12 @@ export interface EngineOptions {
   /** The absolute paths and patterns of each input of the program. */
   readonly patterns: ReadonlyMap<string, readonly string[]>;
   readonly settings: RunSettings;
-  /** The output directory, if it is in S3. The target of a pass then gets the pending upload of each file. */
+  /**
+   * The output directory, if it is in S3. Tasks then upload their files, and write to the pass's target only a
+   * receipt for each pending upload.
+   */
   readonly s3Output: string | undefined;
-  /** Hadoop writes `_SUCCESS` in the output. */
+  /** Whether Hadoop writes `_SUCCESS` in the output. */
   readonly marksSuccess: boolean;
   /** A hidden directory for temporary files, which need not exist. */
   readonly work: string;
@@ -83,11 +86,14 @@ export interface EngineOptions {
 }
 
 export class HadoopEngine implements YarnRunner {
-  /** The applications of this client that YARN has accepted, in the order of the passes. */
+  /**
+   * The applications that this client has adopted, or has submitted and YARN has accepted, in the order of the
+   * passes.
+   */
   readonly applications: string[] = [];
-  /** The directory `work` may exist. */
+  /** Whether this engine may have created the directory `work`. */
   usesWork = false;
-  /** How far the latest pass has come. */
+  /** The progress of the latest pass. */
   progress: JobProgress = 'not accepted';
   /** The latest pass, until it has succeeded. */
   running: RunningPass | null = null;
@@ -182,7 +188,8 @@ export class HadoopEngine implements YarnRunner {
     const s3Output = s3Root && [s3Root, directory].filter(Boolean).join('/');
     const inS3 = [s3Output ?? '', ...plan.files.map(({ location }) => location)].filter(isS3);
     const naming = directory === null ? DEFAULT_NAMING : this.#options.namingOf(directory);
-    // Hadoop names a part after its own number for the task, and adds no suffix for a format.
+    // Tasks write their own files where Hadoop's output format cannot: it writes one file per task to HDFS,
+    // names the file after Hadoop's own task number, and adds no format suffix.
     const writesFiles =
       writesArchives ||
       naming.suffix !== '' ||
@@ -235,7 +242,11 @@ export class HadoopEngine implements YarnRunner {
     };
   }
 
-  /** Lets Hadoop read the input if one of its modes serves all of it, and else writes a manifest. */
+  /**
+   * Returns the input of the Streaming job. Hadoop reads the files itself if one input mode handles all of them
+   * and Hadoop can produce the planned splits. Otherwise, this method writes a manifest, and the tasks read the
+   * files.
+   */
   async #inputOf(plan: PassPlan): Promise<StreamingInput> {
     const { launcher, hdfs, patterns } = this.#options;
     const { step, splits, splitBytes } = plan;
@@ -265,14 +276,16 @@ export class HadoopEngine implements YarnRunner {
       recursive,
       manifest: null,
     };
-    // A mapper tells its input by the path of its file.
+    // A mapper identifies its input by the path of its file, so each path must have only one input and base
+    // path.
     const fileOfPath = new Map(files.map((file) => [file.path, file]));
     const isAmbiguous = files.some(({ path, basePath, input: number }) => {
       const other = fileOfPath.get(path);
       return other?.input !== number || other.basePath !== basePath;
     });
     if (mode !== 'manifest' && !isAmbiguous && !files.some(({ path }) => isS3(path))) {
-      // Hadoop needs a file to create the task of a `source`, and rejects an empty compressed one.
+      // Substitute empty placeholder files: Hadoop needs a file to create the task of a `source`, and rejects
+      // an empty compressed file.
       const standIns: string[] = [];
       const readable = files.map((file, at) => {
         if (!isSource(file) && (file.size > 0 || compressionOf(file.path) === null)) return file;
@@ -296,16 +309,21 @@ export class HadoopEngine implements YarnRunner {
   }
 }
 
+/** Returns how the pass's input reaches its mappers. A split with several files needs a manifest. */
 function modeOf({ inputs, splits }: PassPlan): InputMode {
   if (splits.some(({ rest }) => rest !== undefined)) return 'manifest';
   return inputModeOf({ inputs: inputs.filter(({ isActive }) => isActive) });
 }
 
-/** `onHadoop` are the files of the plan, with the paths that its tasks get. */
+/**
+ * Maps the Hadoop path of a file to its planned path, base path and input, for each file whose Hadoop path
+ * alone does not give them. `onHadoop` has the files of the plan, with the paths that Hadoop's tasks see.
+ */
 function aliasesOf(plan: PassPlan, onHadoop: readonly InputFile[]): ChildSettings['aliases'] {
   const aliases = plan.files.flatMap(({ path, basePath, input }, at) => {
     const hadoopPath = onHadoop[at]?.path ?? path;
-    // A job may have very many files, and uses the base path only for `column=value` directories.
+    // Omit the base path where possible, since there may be very many files. A `job()` needs the base path only
+    // if it has `column=value` directories.
     const usesBase = basePath !== undefined && (plan.kind === 'dataset' || basePath.includes('='));
     if (path === hadoopPath && !usesBase && input === 0) return [];
     return [[hadoopPath, { path, ...(usesBase && { basePath }), input }] as const];

@@ -4,7 +4,7 @@ import { isS3 } from '@lisping/io';
 
 const CLEANUP_FAILED = 'HDFS is not responding. Hidden files may remain next to the output.';
 
-/** The latest pass that was started. */
+/** Where a submission was when it was interrupted: its latest application, and any pass on the client. */
 export interface Position {
   /** The latest application that was sent to YARN. It may be running even if YARN never replied. */
   readonly application: string | null;
@@ -14,9 +14,9 @@ export interface Position {
 
 /** The state of a submission after it was killed. */
 export type Interruption =
-  /** The application may still be running, for this reason. */
+  /** The application may still be running. `reason` says why the kill failed. */
   | { readonly kind: 'not killed'; readonly reason: string; readonly resumeHint: string | null }
-  /** The job had succeeded before. */
+  /** The job had succeeded before the kill. */
   | { readonly kind: 'succeeded'; readonly output: string }
   | { readonly kind: 'killed'; readonly isCleanedUp: boolean; readonly resumeHint: string | null };
 

@@ -37,7 +37,7 @@ import type { StreamingInput, StreamingJob } from './streaming-job.ts';
 import { checkMemory, checkQueue } from './yarn-checks.ts';
 
 export interface RunningPass {
-  /** Resolves when the job succeeds; to null if its counters are unavailable. */
+  /** Resolves to the job's counters when the job succeeds, or to null if the counters are unavailable. */
   readonly counters: Promise<readonly HadoopCounter[] | null>;
   /** Whether the job was submitted and is not known to have ended. */
   mayRun(): boolean;
@@ -47,7 +47,10 @@ export interface RunningPass {
 
 /** Progress callbacks of a pass. */
 interface PassEvents {
-  /** Over HTTP, the submission waits for it. The `hadoop` command cannot be made to wait. */
+  /**
+   * Called when the application has an id. Over HTTP, the application is submitted only after the promise has
+   * resolved. The `hadoop` command cannot be made to wait.
+   */
   readonly onAllocated: (application: string) => Promise<void>;
   readonly onSubmitted: (application: string) => void;
   readonly onAccepted: (application: string) => void;
@@ -56,11 +59,14 @@ interface PassEvents {
 }
 
 export interface Launcher {
-  /** The size of the largest container in MB, if it is known. */
+  /** The maximum container size in MB, or infinity if it is unknown. */
   readonly memoryMax: number;
-  /** Hadoop refuses an output directory that exists, so Lisping cannot claim it first. */
+  /**
+   * Whether Hadoop creates the output directory and refuses an existing one, so that Lisping cannot claim it
+   * first.
+   */
   readonly createsOutput: boolean;
-  /** Hadoop's map task i reads line i of a manifest. */
+  /** Whether Hadoop's map task i is guaranteed to read line i of a manifest. */
   readonly keepsTaskOrder: boolean;
   readonly historyServer: Service;
   readonly resourceManager: ResourceManager | null;
@@ -80,7 +86,7 @@ interface AttachOptions extends Pick<PassEvents, 'onProgress'> {
 
 interface Clients {
   readonly hdfs: Hdfs;
-  /** The options of `hdfs`. */
+  /** The options with which `hdfs` was created. */
   readonly hdfsOptions: HdfsOptions;
 }
 
@@ -108,7 +114,7 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
       checkQueue(queue, await resourceManager.queues());
       checkMemory(configuration, memoryMax);
     },
-    computesSplits: async () => true, // Lisping writes them for Hadoop
+    computesSplits: async () => true, // Lisping writes the split files itself
     async prepare(job, events) {
       const application =
         unused ?? (await retryWhileUnreachable(() => resourceManager.newApplication()));
@@ -175,7 +181,7 @@ function runThroughCommand(
     input,
     fileSystem: cluster.fileSystem,
     onSubmitted: (application) => {
-      events.onAllocated(application).catch(() => undefined); // the log's next append fails too
+      events.onAllocated(application).catch(() => undefined); // the log's next append reports the failure
       events.onSubmitted(application);
     },
     onTrackingUrl: events.onTrackingUrl,
@@ -198,11 +204,11 @@ function runThroughCommand(
 /**
  * What the client knows about an application.
  *
- * - `preparing`: its files are being staged, and YARN has not been asked to run it.
- * - `submitted`: it may be running, even if the request seems to fail.
- * - `accepted`: YARN has accepted it.
- * - `ended`: it has ended after YARN accepted it.
- * - `not accepted`: it was killed or rejected before YARN accepted it.
+ * - `preparing`: the application's files are being staged, and YARN has not been asked to run it.
+ * - `submitted`: the application may be running, even if the request seems to fail.
+ * - `accepted`: YARN has accepted the application.
+ * - `ended`: the application has ended after YARN accepted it.
+ * - `not accepted`: the application was killed or rejected before YARN accepted it.
  */
 type ApplicationState = 'preparing' | 'submitted' | 'accepted' | 'ended' | 'not accepted';
 
@@ -320,7 +326,10 @@ function attachOverHttp(
   };
 }
 
-/** A master that is still running would recreate the staging directory to write its history. */
+/**
+ * Waits for the application master's container to exit, and ignores cluster errors. A master that is still
+ * running would recreate the staging directory to write its history.
+ */
 async function waitForMasterExit(
   resourceManager: ResourceManager,
   application: string,
@@ -333,7 +342,10 @@ async function waitForMasterExit(
   }
 }
 
-/** A container counts as exited once its shell has, but the JVM's last writes can still arrive. */
+/**
+ * The delay between deletions of a staging directory. YARN reports a container as exited once its shell has
+ * exited, but the JVM's last writes can still arrive.
+ */
 const QUIET_MS = 500;
 const DELETE_ATTEMPTS = 10;
 
@@ -354,6 +366,7 @@ function reportProgress(
   onProgress({ phase, tasks: { done, total }, bytes: UNKNOWN, fraction });
 }
 
+/** Returns the counters of an application that has succeeded, and throws if it has failed or was killed. */
 async function outcomeOf(
   historyServer: Service,
   application: string,
@@ -367,7 +380,10 @@ async function outcomeOf(
   throw new LispingError('LISPING_E_HADOOP_JOB', message, { cause });
 }
 
-/** The job has succeeded, so a history server failure only means that there are no counters. */
+/**
+ * Fetches the counters of a successful job. Returns null if the history server fails, since the job is
+ * unaffected.
+ */
 async function countersFrom(
   historyServer: Service,
   application: string,

@@ -6,8 +6,9 @@ import type { Properties } from './http/job-xml.ts';
 const ZLIB_LEVEL = 'zlib.compress.level';
 
 /**
- * Returns the properties for a job. The first of `sites` that sets one decides it. The codec is left
- * to the cluster: Hadoop's default is zlib, which needs no native library.
+ * Returns the properties that compress map output, unless one of `sites` disables compression. For each
+ * property, the first site that sets it wins. The codec is left to the cluster: Hadoop's default is zlib, which
+ * needs no native library.
  */
 export function mapOutputCompression(sites: readonly (Configuration | null)[]): Properties {
   const configured = (name: string): string | undefined =>

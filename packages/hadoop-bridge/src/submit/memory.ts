@@ -14,7 +14,7 @@ const SORT_MB = 100; // Hadoop's default size of the map-side sort buffer
 type Side = 'map' | 'reduce';
 
 export interface TaskMemory {
-  /** For `--max-old-space-size`. */
+  /** Node's heap size for each kind of task, as passed to `--max-old-space-size`. */
   readonly nodeHeapMb: Readonly<Record<Side, number>>;
   readonly properties: Properties;
 }
@@ -34,7 +34,10 @@ export function requestedMemory(configuration: Configuration | null, side: Side)
   });
 }
 
-/** Grows a container, up to `containerMax` MB, if it would leave too little memory for Node. */
+/**
+ * Returns Node's heap sizes, and the Hadoop properties that size the containers and the JVM's heap. A container
+ * that would leave too little memory for Node is enlarged, up to `containerMax` MB.
+ */
 export function taskMemory(configuration: Configuration | null, containerMax: number): TaskMemory {
   const [map, reduce] = (['map', 'reduce'] as const).map((side) =>
     sideMemory(configuration, side, containerMax),
@@ -82,7 +85,10 @@ function heapOf(container: number): number {
   return Math.ceil(container * HEAP_RATIO);
 }
 
-/** The JVM only pipes and sorts lines, so its heap does not need to grow with the container. */
+/**
+ * Returns the heap that the task's JVM needs, in MB. The JVM only pipes and sorts lines, so its heap does not
+ * need to grow with the container.
+ */
 function heapNeeded(configuration: Configuration | null): number {
   const sort = Number(configuration?.get('mapreduce.task.io.sort.mb') ?? SORT_MB);
   return Math.max(heapOf(CONTAINER_MB), 2 * sort || 0);
@@ -97,7 +103,7 @@ function parseMaxHeap(options: string): number | null {
   return Math.ceil(Number(digits) * (UNIT_MB[unit.toLowerCase()] ?? 1 / 1024 ** 2));
 }
 
-/** Returns the memory for data that every task has, whether it maps or reduces. */
+/** Returns the memory budget for a task's data, in bytes, based on the smaller of the map and reduce heaps. */
 export function dataBytesOfTask({ nodeHeapMb: { map, reduce } }: TaskMemory): number {
   return dataBytesOf(Math.min(map, reduce) * 2 ** 20);
 }

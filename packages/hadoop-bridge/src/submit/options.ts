@@ -12,11 +12,11 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, Overwr
   readonly outline: ProgramOutline;
   /** Returns the program of `outline`, which reads from `files`. */
   readonly connect: (files: FileSystems) => Program;
-  /** Absent to run every pass on YARN. */
+  /** How to run small passes on the client. If absent, every pass runs on YARN. */
   readonly local?: LocalPasses | undefined;
   /** Continues the run whose data an earlier submission has left. */
   readonly resume?: boolean | undefined;
-  /** The command line that does so, for hints. */
+  /** The command line that resumes this run, for use in hints. */
   readonly resumeCommand?: string | undefined;
   readonly settings: RunSettings;
   /** The bundle that contains all passes. */
@@ -41,9 +41,12 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, Overwr
 
 /** How the client runs the small passes of a dataset. */
 export interface LocalPasses {
-  /** The most that such a pass reads. */
+  /** The maximum input size, including side files, of a pass that runs on the client. */
   readonly bytes: number;
-  /** Returns an engine whose parts are local files. The caller ends its tasks after `kill`. */
+  /**
+   * Returns an engine whose parts are local files. After `Submission.kill`, the caller must stop the engine's
+   * tasks.
+   */
   readonly engine: (options: {
     readonly memoryBytes: number;
     readonly signal: AbortSignal;
@@ -63,7 +66,7 @@ export type SubmitEvent =
   /** The application is being sent to YARN, and may be running from now on. */
   | { readonly kind: 'submitted'; readonly application: string }
   | { readonly kind: 'accepted'; readonly application: string }
-  /** The application of an earlier client may be running, and is now followed. */
+  /** This client has attached to an earlier client's application, which may still be running. */
   | { readonly kind: 'adopted'; readonly application: string }
   | { readonly kind: 'progress'; readonly progress: RunProgress }
   | { readonly kind: 'note'; readonly text: string };

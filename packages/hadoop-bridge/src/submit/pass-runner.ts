@@ -1,20 +1,20 @@
-// What the two places that can run a pass of a submission have in common: YARN and the client.
+// The interfaces of the two runners that can run a pass of a submission: YARN and the client.
 import type { Counters } from '@lisping/core';
 import type { OnProgress, PassPlan } from '@lisping/driver';
 
-/** A pass that is to run. */
+/** A request to run a pass. */
 export interface PassRequest {
   readonly plan: PassPlan;
-  /** The location of a new directory for its parts. */
+  /** The location of a new directory for the pass's parts. */
   readonly target: string;
   readonly onProgress: OnProgress;
 }
 
 /** A pass that has succeeded, and whose parts are in its target. */
 export interface PassOutcome {
-  /** Null if the client has run it. */
+  /** The id of the pass's YARN application, or null if the pass ran on the client. */
   readonly application: string | null;
-  /** Null if Hadoop has returned none. */
+  /** The counters of the pass, or null if Hadoop has returned none. */
   readonly counters: Counters | null;
 }
 
@@ -23,14 +23,17 @@ export interface ClientRunner {
 }
 
 export interface YarnRunner {
-  /** YARN gets the application after `onAllocated`. */
+  /**
+   * Runs a pass as a YARN application, and calls `onAllocated` with the application id. Over HTTP, the
+   * application is submitted only after `onAllocated` has resolved. The `hadoop` command does not wait for it.
+   */
   runPass(
     request: PassRequest,
     onAllocated: (application: string) => Promise<void>,
   ): Promise<PassOutcome>;
   /**
-   * Waits for an application that an earlier client has submitted, or kills it. Returns null if it
-   * has ended without a result that can be used.
+   * Waits for an application that an earlier client has submitted. The `hadoop` command cannot follow an
+   * application, and kills it instead. Returns null if the application has ended without a usable result.
    */
   adopt(application: string, onProgress: OnProgress): Promise<PassOutcome | null>;
 }

@@ -1,5 +1,5 @@
-// Checks before the upload for the problems that Hadoop would report only after it. The checks run
-// concurrently, and a failure is reported in the order in which they are listed.
+// Checks, before anything is uploaded, for problems that Hadoop would report only later. The checks run
+// concurrently. If several fail, the error of the one listed first is reported.
 import { splitPathList, LispingError } from '@lisping/core';
 import { ambiguousPathError, isS3, localFileSystem, OutputCommitter } from '@lisping/io';
 import { reducesOf, resolveInputs, validateInputs, type ResolvedInputs } from '@lisping/driver';
@@ -28,14 +28,17 @@ interface OutputCheck {
   readonly reduces: number;
 }
 
-/** Checks what needs no cluster. */
+/** Runs the checks that need no connection to the cluster. */
 export function checkOptions(options: SubmitOptions): void {
   assertNotReserved(options.properties);
   assertRouteServesS3(options.via, options);
   validateInputs(options.outline, { command: 'submit', inputs: options.inputs });
 }
 
-/** Tries out the directory of `--fetch`, so that it does not fail after the job has run. */
+/**
+ * Opens the committer for the directory of `--fetch`, and tests that files can be staged for it, so that the
+ * download does not fail after the job has run. Returns null without `--fetch`.
+ */
 export async function openFetch(fetch: string | null): Promise<OutputCommitter | null> {
   if (fetch === null) return null;
   const committer = await OutputCommitter.open(localFileSystem, fetch, { mode: 'unsupported' });
@@ -93,14 +96,14 @@ export async function checkCluster(context: Context): Promise<ResolvedInputs> {
 /** @throws LISPING_E_USAGE if a comma-separated list is also the name of a file. */
 async function checkLists(hdfs: Hdfs, inputs: readonly string[], home: PathContext): Promise<void> {
   for (const input of inputs) {
-    // A name in HDFS cannot contain the colon of a second URI.
+    // A list with a second URI cannot be a file name, because names in HDFS cannot contain a colon.
     if (isS3(input) || splitPathList(input).length === 1 || /,.*:/s.test(input)) continue;
     const status = await statusOrNull(hdfs, toClusterPath(input, home)).catch(() => null);
     if (status !== null) throw ambiguousPathError(input);
   }
 }
 
-/** Hadoop would expand `${...}` in the path, and read or write a different file. */
+/** Throws if the path contains `${...}`. Hadoop would expand the variable, and read or write a different file. */
 function assertNoVariables(what: 'input' | 'output', path: string): void {
   const [variable] = /\$\{[^}$ ]+\}/.exec(path) ?? [];
   if (variable === undefined) return;
@@ -109,6 +112,8 @@ function assertNoVariables(what: 'input' | 'output', path: string): void {
 }
 
 /**
+ * Checks the output path, write access to it, and the quotas of the output and staging directories.
+ *
  * @throws LISPING_E_HDFS_QUOTA, LISPING_E_HDFS_DENIED or another HDFS error.
  */
 export async function checkOutput(check: OutputCheck): Promise<void> {
@@ -142,7 +147,7 @@ function ancestors(path: string): string[] {
   return directories;
 }
 
-/** Checks every ancestor, because any of them can have a quota. */
+/** Checks that the quotas of all ancestors of `path` leave some space, and room for `names` files and directories. */
 async function checkQuota({ probe }: OutputCheck, path: string, names: number): Promise<void> {
   const directories = ancestors(path);
   const quotas = await Promise.all(directories.map((each) => probe.quotaOf(each)));

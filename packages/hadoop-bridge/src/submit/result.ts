@@ -31,7 +31,7 @@ export interface SubmitResult extends Omit<RunSummary, 'inputRecords' | 'passes'
 /** The members of a result that do not describe the output. */
 export type SubmitSummary = Omit<SubmitResult, 'output' | 'via' | 'parts' | 'partitions'>;
 
-/** Adds to a summary where each pass has run. `places` has one entry for each pass of the summary. */
+/** Returns the summary with the place where each pass ran. `places` has one entry for each pass of the summary. */
 export function withPlaces(summary: RunSummary, places: readonly PassPlace[]): SubmitSummary {
   const passes = summary.passes.map((pass, step) => {
     const place = places[step];
@@ -52,7 +52,7 @@ function applicationsOf(passes: readonly SubmittedPass[]): string[] {
   return passes.flatMap(({ application }) => application ?? []);
 }
 
-/** Points to the logs of a warning's pass, if its description did not fit into Hadoop's counters. */
+/** Adds `yarn logs` commands to the hint of a warning whose full description did not fit into Hadoop's counters. */
 function withLogsHint(warning: Warning, passes: readonly SubmittedPass[]): Warning {
   // An abandoned trial has the index of its join, but its warnings were discarded.
   const ofPass = passes.filter(

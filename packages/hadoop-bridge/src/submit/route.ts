@@ -32,9 +32,9 @@ import type { Properties } from './http/job-xml.ts';
 export type Via = 'http' | 'cli';
 
 export interface RouteOptions {
-  /** Null to choose automatically. */
+  /** The route to use, or null to choose automatically. */
   readonly via: Via | null;
-  /** `http://host:port`, several separated by commas, or null to read them from HADOOP_CONF_DIR. */
+  /** The ResourceManager as `http://host:port`, or several separated by commas. Null to read HADOOP_CONF_DIR. */
   readonly resourceManager: string | null;
   /** NameNode web URLs. Empty to read them from the cluster's configuration. */
   readonly nameNodes: readonly string[];
@@ -47,7 +47,7 @@ export interface RouteOptions {
   readonly environment: NodeJS.ProcessEnv;
 }
 
-/** Adds the options of the wait for a ResourceManager failover. */
+/** `RouteOptions`, plus the options for waiting during a ResourceManager failover. */
 interface RouteRequest extends RouteOptions, Pick<YarnOptions, 'onWait' | 'failoverTimeoutMs'> {
   readonly stop?: AbortSignal;
 }
@@ -61,14 +61,14 @@ interface RouteBase {
   readonly nameNodes: readonly string[];
   /** The user that the job runs as. Kerberos overrides the one in the options. */
   readonly user: string;
-  /** Set if the NameNode seems to belong to a different cluster. */
+  /** A warning if the NameNode seems to belong to a different cluster, and otherwise null. */
   readonly warning: string | null;
 }
 
 export interface HttpRoute extends RouteBase {
   readonly via: 'http';
   readonly resourceManager: ResourceManager;
-  /** The id for the first pass. Allocating it proved that the REST API accepts submissions. */
+  /** The application id for the first pass. Allocating the id proved that the REST API accepts submissions. */
   readonly application: NewApplication;
 }
 
@@ -104,8 +104,9 @@ export async function findRoute(options: RouteRequest): Promise<HttpRoute | Comm
 }
 
 /**
- * Do not fall back if an explicitly named ResourceManager is unreachable: the `hadoop` command may
- * be configured for a different cluster, where the user does not want the job to run.
+ * Returns true if the `hadoop` command may be tried after the HTTP route has failed with `error`. There is no
+ * fallback if an explicitly named ResourceManager is unreachable: the command may be configured for a different
+ * cluster, where the user does not want the job to run.
  */
 export function canFallBackToCommand(
   { resourceManager }: Pick<RouteOptions, 'resourceManager'>,
@@ -124,7 +125,7 @@ async function httpRoute(
 ): Promise<HttpRoute> {
   if (url === null) throw noClusterError(options);
   const resourceManager = createResourceManager({ ...options, resourceManager: url }, options.stop);
-  // In this order, because the configuration names the peers to fail over to.
+  // Fetch the configuration first, because it names the ResourceManagers to fail over to.
   const remote = await resourceManager.configuration();
   const [application, ofNameNode] = await Promise.all([
     resourceManager.newApplication(),
@@ -140,7 +141,10 @@ async function httpRoute(
   return { ...known, warning, via: 'http', resourceManager, application };
 }
 
-/** Prefers the ResourceManager's configuration, if reachable, because it is more complete. */
+/**
+ * Builds the route through the `hadoop` command. If the ResourceManager is reachable, its configuration is
+ * preferred to the local one, because it is more complete.
+ */
 async function commandRoute(
   options: RouteRequest,
   command: string | null,
@@ -160,7 +164,10 @@ async function commandRoute(
   return { ...known, warning, via: 'cli', command };
 }
 
-/** Otherwise the preflight would check one cluster and the job would run on another. */
+/**
+ * Throws if the given ResourceManager and the `hadoop` command use different file systems. The preflight would
+ * then check one cluster, and the job would run on another.
+ */
 function assertSameCluster(remote: Configuration | null, local: Configuration | null): void {
   if (mayShareFileSystem(remote, local)) return;
   const [named, ofCommand] = [remote, local].map((each) => each?.get('fs.defaultFS'));
@@ -170,7 +177,10 @@ function assertSameCluster(remote: Configuration | null, local: Configuration | 
   });
 }
 
-/** Returns null if no NameNode was given or its /conf is not accessible. */
+/**
+ * Fetches the first given NameNode's configuration. Returns null if none was given, or its /conf is not
+ * accessible.
+ */
 async function configurationOfNameNode({
   nameNodes: [url],
   user,
@@ -185,8 +195,8 @@ async function configurationOfNameNode({
 }
 
 /**
- * If the NameNode belongs to another cluster, the job will not find its staged files. This is only
- * a warning, because one file system can go by several host names or a nameservice id.
+ * Returns a warning if the NameNode seems to belong to another cluster, where the job would not find its staged
+ * files. This is not an error, because one file system can go by several host names or a nameservice id.
  */
 function mismatchWarning(
   ofCluster: Configuration | null,
@@ -217,7 +227,8 @@ async function routeBase(
 ): Promise<Omit<RouteBase, 'warning'>> {
   const configuration = new Map([...(ofCluster ?? []), ...Object.entries(properties)]);
   const configured = nameNodeUrls(configuration, null);
-  // A member of the nameservice stands for all of them, so that the job survives a failover.
+  // If the given NameNodes belong to the nameservice, add its other members, so that the job survives a
+  // failover.
   const areMembers = given.every((each) => configured.includes(each));
   const nameNodes = areMembers ? [...new Set([...given, ...configured])] : given;
   if (nameNodes.length === 0) throw unknownNameNode(environment);

@@ -13,8 +13,8 @@ import { keepOrAbort, type OwnedRun } from './resume/keep-or-abort.ts';
 import { createRun, findRun, type OpenRequest } from './resume/open-run.ts';
 
 /**
- * Checks that the output can be written. Call it before the inputs are resolved, since it may repair a table
- * that the job also reads.
+ * Opens the output, and checks that it can be written. Call this function before the inputs are resolved, since
+ * it may repair a table that the job also reads.
  */
 export async function openOutput(context: Context): Promise<OpenOutput> {
   const { options, route, launcher, hdfs, fileSystems: files, output, bucket } = context;
@@ -52,7 +52,7 @@ function withNothingToResumeHint(error: unknown): unknown {
 /** Where the passes of a submission write. */
 export interface Destination {
   readonly output: JobOutput;
-  /** Null if Hadoop commits the only pass in place. */
+  /** The run's directory, or null if Hadoop commits the only pass in place. */
   readonly run: OwnedRun | null;
 }
 

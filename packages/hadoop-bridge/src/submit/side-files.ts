@@ -5,13 +5,16 @@ import { isS3, readAll, splitOrigin, type FileRef, type FileSystem } from '@lisp
 import type { CacheEntry, ShippedFile } from './streaming-job.ts';
 
 interface SideFiles {
-  /** For each name, the file name in a task's working directory. */
+  /** Maps the name of each side file to its file name in a task's working directory. */
   readonly linkNames: Readonly<Record<string, string>>;
   readonly files: readonly ShippedFile[];
   readonly links: readonly CacheEntry[];
 }
 
-/** Hadoop keeps the cache as a comma-separated list of URIs, which it does not escape reliably. */
+/**
+ * Matches the paths that the distributed cache can link in place. Hadoop stores the cache as a comma-separated
+ * list of URIs, which it does not escape reliably.
+ */
 const SAFE_PATH = /^[\w./=@-]+$/;
 
 export async function prepareSideFiles(

@@ -15,16 +15,19 @@ export interface CacheEntry {
   readonly path: string;
 }
 
-/** The planned input of a pass. All paths are absolute HDFS paths, or with a manifest also URLs in S3. */
+/** The planned input of a pass. All paths are absolute HDFS paths. With a manifest, they may also be S3 URLs. */
 export interface StreamingInput {
   readonly files: readonly InputFile[];
   readonly splits: readonly Split[];
-  /** The size that the user asked for, or null. */
+  /** The split size, or null if the block size decides. */
   readonly splitBytes: number | null;
-  /** The paths and patterns that expand to `files`, if there are such. */
+  /** The paths and patterns that expand to exactly `files`, or null if the files must be listed one by one. */
   readonly paths: readonly string[] | null;
   readonly recursive: boolean;
-  /** The file that Hadoop reads in place of the input, with the offset of each task's line. */
+  /**
+   * The manifest: a file with one line per split, which Hadoop reads in place of the input. Each map task then
+   * reads its split itself. `offsets` has the byte offset of each task's line. Null if Hadoop reads the input.
+   */
   readonly manifest: { readonly path: string; readonly offsets: readonly number[] } | null;
 }
 
@@ -41,7 +44,10 @@ export interface StreamingJob {
   readonly archives: readonly CacheEntry[];
   /** The YARN queue, or null to let the cluster choose. */
   readonly queue: string | null;
-  /** A result of `FileSystems.delegate`. It is secret, and travels apart from the configuration. */
+  /**
+   * The S3 credentials from `FileSystems.delegate`. They are secret, so they are kept out of the job
+   * configuration.
+   */
   readonly s3Credentials?: string | undefined;
   readonly input: StreamingInput;
   /** An absolute HDFS path. */

@@ -33,7 +33,7 @@ export interface PassPlace {
   readonly ranOn: 'yarn' | 'client';
   /** The id of its YARN application, or null on the client. */
   readonly application: string | null;
-  /** Whether `resume` has taken its result from an earlier submission. */
+  /** Whether a resumed run has reused the pass's result from an earlier submission. */
   readonly reused: boolean;
 }
 
@@ -41,31 +41,31 @@ export interface SubmissionEngineOptions {
   readonly program: Program;
   readonly files: FileSystems;
   readonly yarn: YarnRunner;
-  /** Null to run every pass on YARN. */
+  /** The runner for small passes and their maximum input size, or null to run every pass on YARN. */
   readonly client: { readonly runner: ClientRunner; readonly localBytes: number } | null;
-  /** Null for the only pass of a run that Hadoop commits in place. */
+  /** The log of the run, or null if Hadoop commits the run's only pass in place. */
   readonly log: RunLog | null;
   /** The location that the last passes write to. */
   readonly output: string;
   /** An unused location for intermediate output. */
   readonly work: string;
   readonly taskMemoryBytes: number;
-  /** A pass starts, or an application of an earlier client is followed. */
+  /** Called when a pass starts, or when this client attaches to an earlier client's application. */
   readonly onPass: (plan: PassPlan, ranOn: PassPlace['ranOn']) => void;
   readonly onNote: (text: string) => void;
 }
 
 export class SubmissionEngine implements Engine {
-  /** One for each pass that has succeeded, in order. */
+  /** Where each successful pass ran, in order. */
   readonly places: PassPlace[] = [];
-  /** What those passes have written to the output. */
+  /** What the successful passes have written to the output. */
   readonly outputs: WrittenOutput[] = [];
   readonly taskMemoryBytes: number;
   readonly #options: SubmissionEngineOptions;
 
   constructor(options: SubmissionEngineOptions) {
     this.#options = options;
-    // The driver chooses its joins by this figure, and must repeat its choices when it resumes.
+    // The driver chooses join strategies by the task memory, and must repeat its choices in a resumed run.
     this.taskMemoryBytes = options.log?.start.taskMemoryBytes ?? options.taskMemoryBytes;
   }
 
@@ -74,7 +74,8 @@ export class SubmissionEngine implements Engine {
     try {
       return await this.#reuseOrRun(plan, onProgress);
     } catch (error) {
-      // A client that has taken over deletes files and kills applications, which causes other errors.
+      // A client that takes over the run deletes files and kills applications, which causes misleading errors
+      // here. Report the takeover instead.
       throw log !== null && (await log.ownership()) === 'lost' ? log.takenError() : error;
     }
   }
@@ -87,7 +88,8 @@ export class SubmissionEngine implements Engine {
     this.places.push({ ranOn, application, reused: earlier !== undefined });
     if (plan.directory !== null) this.outputs.push(this.#writtenBy(plan, plan.directory));
     if (counters === null) onNote(NO_COUNTERS_NOTE);
-    // The driver may have discarded the parts of a reused pass. Only reused passes have then read them.
+    // The parts of a reused pass may already be deleted. That is safe: all passes that read them are then
+    // reused too.
     return {
       parts: parts.map((file) => ({ file })),
       counters: counters ?? {},
@@ -97,7 +99,10 @@ export class SubmissionEngine implements Engine {
     };
   }
 
-  /** Takes the result of the application that an earlier client has submitted for this pass, if it succeeds. */
+  /**
+   * Waits for the application that an earlier client has submitted for this pass, and returns its result.
+   * Returns undefined if there is no such application, or if it has no usable result.
+   */
   async #adopt(plan: PassPlan, onProgress: OnProgress): Promise<FinishedStep | undefined> {
     const { yarn, log, onPass } = this.#options;
     const submitted = log?.submitted(plan);
@@ -128,7 +133,10 @@ export class SubmissionEngine implements Engine {
     return await this.#finish(plan, target, outcome);
   }
 
-  /** The log has the result before the driver discards the input of the pass. */
+  /**
+   * Verifies the input and the parts of a successful pass, and logs its result. The result must be in the log
+   * before the driver discards the pass's input.
+   */
   async #finish(plan: PassPlan, target: string, outcome: PassOutcome): Promise<FinishedStep> {
     const { files, log } = this.#options;
     // Hadoop opens a file by its path, and would not notice that a commit has replaced it.
@@ -163,7 +171,10 @@ export class SubmissionEngine implements Engine {
   }
 }
 
-/** The driver sizes the output of a dataset by the rows that its earlier passes have counted. */
+/**
+ * Returns the warning for a pass without counters. For an intermediate pass of a dataset, the hint adds that
+ * the parts may differ, because the driver chooses their number from the row counts of earlier passes.
+ */
 function noCountersWarning({ independentOfSplits, directory }: PassPlan): Warning {
   const warning = createWarning('LISPING_W_NO_COUNTERS', NO_COUNTERS_NOTE);
   if (!independentOfSplits || directory !== null) return warning;

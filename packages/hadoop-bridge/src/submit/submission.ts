@@ -24,14 +24,14 @@ import { openOutput, setUpOutput, type Destination } from './set-up-output.ts';
 
 /** How long an interruption waits for the cleanup if YARN has not received the job yet. */
 const CLEANUP_TIMEOUT_MS = 10_000;
-/** How long it waits after a kill. The ApplicationMaster writes the job history before it exits. */
+/** How long an interruption waits after a kill. The ApplicationMaster writes the job history before it exits. */
 const KILL_TIMEOUT_MS = 60_000;
 
-/** How far a submission has come. A failed one stays in the state in which it has failed. */
+/** The progress of a submission. A failed submission stays in the state in which it has failed. */
 type State =
-  /** It is looking for the cluster, and has no connections. */
+  /** The submission is choosing its route to the cluster, and has no connections to close. */
   | { readonly kind: 'routing' }
-  /** It is checking the input and the output. No pass has started. */
+  /** The submission is checking the input and the output. No pass has started. */
   | { readonly kind: 'preparing'; readonly context: Context }
   | Running
   /** The output is complete, and no failure or kill may remove it. */
@@ -50,10 +50,11 @@ interface Running extends Destination, Engines {
  */
 export class Submission {
   /**
-   * If a preflight check fails, this rejects before anything is uploaded, with LISPING_E_HDFS_EXISTS,
-   * LISPING_E_HDFS_MISSING, LISPING_E_HDFS_QUOTA, LISPING_E_YARN or similar. If a task fails, it rejects with the
-   * task's own error, such as LISPING_E_JOB_THREW with the source position and the record. Failing that, it rejects
-   * with an error derived from Hadoop's diagnostics, or with LISPING_E_HADOOP_JOB.
+   * The result of the run. If a preflight check fails, the promise rejects before anything is uploaded, with
+   * LISPING_E_HDFS_EXISTS, LISPING_E_HDFS_MISSING, LISPING_E_HDFS_QUOTA, LISPING_E_YARN or similar. If a task
+   * fails, the promise rejects with the task's own error, such as LISPING_E_JOB_THREW with the source position
+   * and the record. If the task has reported none, the error is derived from Hadoop's diagnostics, or is
+   * LISPING_E_HADOOP_JOB.
    */
   readonly result: Promise<SubmitResult>;
   readonly #stop = new AbortController();
@@ -90,12 +91,12 @@ export class Submission {
     return this.#state.kind === 'running' && this.#state.output.isInPlace;
   }
 
-  /** Says how to resume the run and how to delete its data. Returns null if it has no data to keep. */
+  /** Returns a hint on how to resume the run and how to delete its data, or null if the run has no data to keep. */
   resumeHint(): string | null {
     return this.#state.kind === 'running' ? hintToResume(this.#state.run, this.mayRun()) : null;
   }
 
-  /** Closes the connections, and cancels this client's delegation token. A running application goes on. */
+  /** Closes the connections, and cancels this client's delegation token. A running application continues. */
   async detach(): Promise<void> {
     this.#isDetached = true;
     if (this.#state.kind === 'routing') return;
@@ -209,18 +210,18 @@ export class Submission {
   }
 }
 
-/** Finds the way to the cluster, and reports it. */
+/** Chooses the route to the cluster, HTTP or the `hadoop` command, and reports it to the caller. */
 async function chooseRoute({ options, stop, onNote }: Caller): Promise<Context['route']> {
   const { environment = process.env, onEvent } = options;
   const finding = findRoute({ ...options, environment, onWait: onNote, stop });
-  // Nothing has to be cleaned up yet, so a kill need not wait for a silent server or KDC.
+  // Nothing has to be cleaned up yet, so a kill need not wait for an unresponsive server or KDC.
   const killed = once(stop, 'abort').then(() => {
     throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted before the job was submitted');
   });
   const route = await Promise.race([finding, killed]);
   onEvent({ kind: 'route', via: route.via, reason: route.reason });
   assertRouteServesS3(route.via, options);
-  // The summary has this warning too, but it may explain a failure.
+  // Report the warning now, since it may explain a failure. The summary repeats it only if the run succeeds.
   if (route.warning !== null) onNote(route.warning);
   return route;
 }

@@ -5,7 +5,7 @@ import type { Queue } from '../yarn/resource-manager.ts';
 import { requestedMemory } from './memory.ts';
 
 /**
- * Does nothing if the scheduler does not list its queues.
+ * Checks that the queue exists and is running. Does nothing if the scheduler does not list its queues.
  *
  * @throws LISPING_E_YARN if the queue does not exist or is stopped.
  */
@@ -24,7 +24,8 @@ export function checkQueue(wanted: string | null, queues: readonly Queue[] | nul
 }
 
 /**
- * Catches an oversized request now. The application master would fail the job half a minute later.
+ * Checks that each task fits in a container. Otherwise, the application master would fail the job half a minute
+ * after the submission.
  *
  * @throws LISPING_E_YARN if a task requests more than the maximum container size.
  */

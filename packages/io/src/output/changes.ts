@@ -30,11 +30,11 @@ export interface PartitionChanges {
   readonly added: number;
   /** The number of partitions whose old rows the run has replaced. */
   readonly replaced: number;
-  /** The number of partitions that the run has deleted, and written no rows to. */
+  /** The number of partitions that the run has deleted without writing new rows to them. */
   readonly removed: number;
   /** The number of partitions that are unchanged. */
   readonly kept: number;
-  /** The replaced partitions, and the replaced members of `outputs()` that have none, in order. */
+  /** The replaced partitions, and the replaced unpartitioned members of `outputs()`, sorted by path. */
   readonly replacedDirectories: readonly ReplacedDirectory[];
 }
 
@@ -42,9 +42,9 @@ export interface PartitionChanges {
 export interface ReplacedDirectory {
   /** The path within the output, such as `day=2026-03-02`. */
   readonly directory: string;
-  /** The size of its old files. */
+  /** The total size of the directory's old files. */
   readonly bytesBefore: number;
-  /** The size of its new files. */
+  /** The total size of the directory's new files. */
   readonly bytesAfter: number;
 }
 
@@ -60,9 +60,9 @@ export interface CommitRequest {
 interface Replacement {
   /** The files and directories to remove. */
   readonly removed: readonly string[];
-  /** The files in those. */
+  /** All files in `removed`. */
   readonly oldFiles: readonly StoredFile[];
-  /** The number of partitions outside them. */
+  /** The number of existing partitions that the commit keeps. */
   readonly kept: number;
 }
 
@@ -72,7 +72,8 @@ const SUMMARY_FILES = ['_metadata', '_common_metadata'];
 const NO_REPLACEMENT: Replacement = { removed: [], oldFiles: [], kept: 0 };
 
 /**
- * The caller holds the table's lock, so that the result stays valid.
+ * Returns the changes that a commit must make, the old files that it replaces, and a summary for the user. The
+ * caller holds the table's lock, so that the result stays valid.
  *
  * @throws `LISPING_E_OUTPUT_EXISTS` if the mode does not allow the commit.
  */
@@ -117,7 +118,10 @@ async function findReplacement(files: Listing, request: CommitRequest): Promise<
   }
 }
 
-/** Replaces the partitions that are named, or else those that get rows, and each output that has none. */
+/**
+ * Returns what the modes `named` and `written` replace: the named partitions or the partitions that get rows,
+ * respectively, and every unpartitioned output.
+ */
 async function replaceSome(files: Listing, request: CommitRequest): Promise<Replacement> {
   const { location, load, staged } = request;
   const { layouts, named } = load;
@@ -171,7 +175,10 @@ async function replacePartitions(
   return { removed: partitions, oldFiles: oldFiles.flat(), kept: 0 };
 }
 
-/** The output directory itself may hold the lock, so only its entries are removed. */
+/**
+ * Returns the replacement of everything in `directory`. For the output directory itself (''), only its entries
+ * are removed, because it may hold the lock.
+ */
 async function replaceWhole(
   files: Listing,
   { location, load }: CommitRequest,
@@ -190,8 +197,9 @@ async function replaceWhole(
 }
 
 /**
- * Returns the outermost paths of the staged files that are unused once `removed` is gone. It asks the
- * file system, because an undo deletes these paths, and a disk may ignore the case of names.
+ * Returns the paths to publish: for each staged file, the shortest prefix of its path that does not exist once
+ * `removed` is gone. Each path is checked on the file system, because an undo deletes these paths, and a disk
+ * may be case-insensitive.
  */
 async function findAdded(
   files: Listing,
@@ -219,8 +227,8 @@ async function findAdded(
 }
 
 /**
- * Returns the summary files above the changed paths, which the commit would make stale. They are relative to
- * the table. Readers list the table's files if they find none.
+ * Returns the Parquet summary files in the ancestors of the changed paths, relative to the table. The commit
+ * would make these files stale, so it deletes them. Without a summary file, readers list the table's files.
  */
 export async function findSummaryFiles(
   files: Listing,

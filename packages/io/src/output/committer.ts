@@ -35,7 +35,7 @@ interface Job<Area> {
  * Writes one output directory. Call `setupJob`, then `commitTask` any number of times, also
  * concurrently, and then `commitJob`. After any failure, call `abortJob` once no other call is running.
  *
- * Only `commitJob` changes the output. It takes effect whole or not at all, even if the process dies.
+ * Only `commitJob` changes the output. The commit is atomic, even if the process dies.
  *
  * @example
  * const committer = await OutputCommitter.open(files, 'sales', { mode: 'written' });
@@ -51,7 +51,8 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   #job: Job<Area> | null = null;
 
   /**
-   * Recovers from an interrupted commit to the same table, and checks the output. It creates nothing.
+   * Returns a committer for `location`, after recovering any interrupted commit to the same table and checking
+   * the existing output. Does not create the output or the staging area.
    *
    * @throws `LISPING_E_OUTPUT_EXISTS` if the mode does not allow the commit, `LISPING_E_TABLE_FORMAT`,
    * `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
@@ -74,8 +75,8 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   }
 
   /**
-   * Checks that the run fits the table, and creates the staging area, which exists until the job has ended.
-   * A caller may bring its own as `area`.
+   * Checks that the run's output fits the table, and creates the staging area, which exists until the job has
+   * ended. The caller may pass its own staging area as `area`.
    *
    * @throws The errors of `Load.plan`.
    */
@@ -91,14 +92,14 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     return this.#currentJob().load.namingOf(directory);
   }
 
-  /** Adds the files of a task's successful attempt. */
+  /** Stages the files of a task's successful attempt. */
   async commitTask(files: readonly OutputFile[]): Promise<void> {
     for (const file of files) await this.#currentJob().staging.add(file);
   }
 
   /**
-   * Publishes the staged files, and `_SUCCESS`. Returns null unless the output has partitions, or the
-   * mode is one that replaces them.
+   * Publishes the staged files and `_SUCCESS`, and returns how the partitions have changed. Returns null if the
+   * output has no partitions and the mode is not a form of `--overwrite-partitions`.
    *
    * @throws The errors of `open` and `setupJob`, since another process may have changed the output meanwhile,
    * `LISPING_E_OTHER_PARTITION`, or `LISPING_E_INPUT_CHANGED` if the run would undo another commit.
@@ -112,7 +113,8 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       await load.checkStaged(staged, staging.isAtomic ? staging.directory : null);
       if (staging.isAtomic) await load.checkWritten(staged, staging.directory);
       const request = { location: this.#location, mode, load, staged };
-      // A rename is exclusive by itself. A new partition needs the lock, because its table may change.
+      // A new table needs no lock, because only one rename can create it. A new partition needs the lock,
+      // because other runs may be changing its table.
       if (this.#target.output === '' && (await this.#tryCreate(job, request)))
         return summarizeCreation(request);
       const lock = new TableLock(this.#files, this.#target, this.#options);
@@ -129,6 +131,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     this.#job = null;
   }
 
+  /** Recovers an interrupted commit to the table, and runs the checks that do not depend on the program. */
   async #prepare(): Promise<void> {
     const files = this.#files;
     const location = this.#location;
@@ -149,12 +152,17 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
 
   async #planLoad(setup: JobSetup): Promise<Load> {
     const load = await Load.plan(this.#files, this.#location, this.#options, setup);
-    // A commit may have moved aside the file or the partition whose name the load must follow.
+    // A concurrent commit may have moved to its backup the file or partition from which the load takes its
+    // naming. In that case, this check throws, and the caller plans again.
     if (isLoad(this.#options.mode))
       await assertNoCommit(this.#files, this.#target.table, [this.#target.output], INTENT);
     return load;
   }
 
+  /**
+   * Commits while holding the table's lock: with one rename for a new partition, and otherwise through the
+   * journal.
+   */
   async #commitLocked(
     job: Job<Area>,
     request: CommitRequest,
@@ -181,7 +189,10 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     return summary;
   }
 
-  /** Creates the output with one rename. Returns false if it exists, or if there is no such rename. */
+  /**
+   * Creates the output with one rename. Returns false if the output exists, or the staging area has no atomic
+   * rename.
+   */
   async #tryCreate({ staging, load }: Job<Area>, { staged }: CommitRequest): Promise<boolean> {
     const exists = async (location: string): Promise<boolean> =>
       (await this.#files.status(location)) !== null;
@@ -203,7 +214,10 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     }
   }
 
-  /** The output may be a member of the `outputs()` of another run, whose table is further up. */
+  /**
+   * Throws `UnfinishedCommitError` if a commit in an ancestor directory affects this table. The output may be a
+   * member of another run's `outputs()`, and that run keeps its lock and intent in the ancestor.
+   */
   async #assertNoOuterCommit(): Promise<void> {
     const outer = ancestorsOf(this.#target.table).slice(1);
     await Promise.all(
@@ -213,7 +227,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     );
   }
 
-  /** Runs `action`. If the commit of another run is in its way, it waits or recovers, and starts again. */
+  /** Runs `action`. If another run's commit blocks the action, waits for or recovers that commit, and retries. */
   #betweenCommits<T>(action: () => Promise<T>): Promise<T> {
     return asOutputErrors(this.#location, () =>
       retryAfterCommits(action, (table) => this.#recover({ table, output: '' })),

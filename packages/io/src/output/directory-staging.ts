@@ -26,8 +26,8 @@ export function directoryStaging(
 }
 
 /**
- * Returns the word in the name of a workspace that tells which output it belongs to. Only the last name of a
- * local path counts, since containers mount one directory at different paths.
+ * Returns the hash in a workspace's name that identifies its output. For a local path, only the last component
+ * is hashed, since containers may mount one directory at different paths.
  */
 export function workspaceTag(output: string): string {
   const path = canonical(output);

@@ -19,18 +19,21 @@ import type { LockOptions, TableLock } from './lock.ts';
 import { COMMIT_PREFIX, INTENT, readRecord, repairCommand, SUCCESS } from './table.ts';
 import { CONCURRENCY, listFiles } from './tree.ts';
 
-/** The changes to an output directory. The paths are relative to it, and exclude its `_SUCCESS`. */
+/** The changes to an output directory. The paths are relative to that directory, and exclude its `_SUCCESS`. */
 export interface Changes {
   /** The files and directories to remove, including those that are replaced. */
   readonly removed: readonly string[];
-  /** The files and directories to publish. Once `removed` is gone, they are unused, and their parents exist. */
+  /**
+   * The files and directories to publish. Once `removed` is gone, each path is unused, and its parent exists.
+   */
   readonly added: readonly string[];
-  /** Every old and new file in those. */
+  /** Every old file in `removed`, and every new file in `added`. */
   readonly files: readonly string[];
-  /** Further files to remove, which are relative to the table. */
+  /** The Parquet summary files to remove, such as `_metadata`. These paths are relative to the table. */
   readonly summaryFiles: readonly string[];
 }
 
+/** The record that a commit writes before it changes anything, and from which recovery works. */
 interface Intent extends Changes {
   readonly id: string;
   /** The path of the output directory within the table. */
@@ -54,8 +57,8 @@ export class Journal {
   }
 
   /**
-   * Applies `changes` to the directory `output` of the table. After a failure, it recovers at once. `verify`
-   * is called when the new files are in place, and undoes the commit if it throws.
+   * Applies `changes` to the directory `output` of the table, and runs recovery at once if a step fails.
+   * `verify` is called when the new files are in place. If `verify` throws, the commit is undone.
    *
    * @throws The error of the file system if the commit was undone, or `LISPING_E_TABLE_INCOMPLETE` if
    * the recovery has failed too.
@@ -104,8 +107,9 @@ export class Journal {
     return 'undone';
   }
 
+  /** Moves `_SUCCESS` and the removed paths into the backup (steps 2 and 3). */
   async #backUp(intent: Intent): Promise<void> {
-    // This creates the backup's directory. Recovery deletes it, so that a late move fails.
+    // This marker creates the backup directory. Recovery deletes the directory, so that a delayed move fails.
     await this.#mark(intent, 'backup/started');
     await this.#moveIfExists(this.#inOutput(intent, SUCCESS), this.#backupOf(intent, 'success'));
     await inParallel(CONCURRENCY, this.#removedBy(intent), ([index, location]) =>
@@ -114,6 +118,7 @@ export class Journal {
     await this.#mark(intent, 'backed-up');
   }
 
+  /** Finishes a commit that has the marker `committed` (step 6). */
   async #complete(intent: Intent): Promise<void> {
     const backup = this.#inCommit(intent, 'backup');
     const failure = await this.#tryDelete(backup);
@@ -125,13 +130,15 @@ export class Journal {
     await this.#end(intent);
   }
 
+  /** Rolls back a commit: deletes the published files, and restores the backup. */
   async #undo(intent: Intent): Promise<void> {
     await this.#assertNoOtherFiles(intent);
     if (await this.#isMarked(intent, 'backed-up')) {
       await inParallel(CONCURRENCY, intent.added, (path) =>
         this.#files.delete(this.#inOutput(intent, path)),
       );
-      // Old files are about to return, and a second recovery must not take them for new ones.
+      // The old files are restored next. Without the marker, a second recovery does not delete them as new
+      // files.
       await this.#files.delete(this.#inCommit(intent, 'backed-up'));
     }
     await inParallel(CONCURRENCY, this.#removedBy(intent), ([index, location]) =>
@@ -141,13 +148,19 @@ export class Journal {
     await this.#end(intent);
   }
 
-  /** The markers go last, since an intent without them would be undone. */
+  /**
+   * Deletes the intent, and then the commit's directory with its markers. The order matters, since recovery
+   * would undo an intent that has no markers.
+   */
   async #end(intent: Intent): Promise<void> {
     await this.#files.delete(childOf(this.#table, INTENT));
     await this.#tryDelete(this.#inCommit(intent, ''));
   }
 
-  /** Files that are no longer needed must not block the table, as they would if another user owns one. */
+  /**
+   * Deletes `location`, and returns the error instead of throwing it. Obsolete files that cannot be deleted,
+   * for example because another user owns them, must not block the table.
+   */
   async #tryDelete(location: string): Promise<LispingError | null> {
     try {
       await this.#files.delete(location);
@@ -158,7 +171,10 @@ export class Journal {
     }
   }
 
-  /** Other programs ignore the lock, and may have written to the table since the crash. */
+  /**
+   * Throws if a changed directory has a file that the intent does not list, which the undo could delete. Other
+   * programs ignore the lock, and may have written to the table since the crash.
+   */
   async #assertNoOtherFiles(intent: Intent): Promise<void> {
     const known = new Set(intent.files);
     const paths = new Set([...intent.removed, ...intent.added]);
@@ -191,6 +207,7 @@ export class Journal {
     });
   }
 
+  /** Returns the error to report when a commit has failed with `error`, and its recovery with `cause`. */
   #incompleteError(error: unknown, cause: unknown): unknown {
     if (!isLispingError(error) || !isLispingError(cause)) return error;
     if (cause.code === 'LISPING_E_OUTPUT_TAKEN') return cause;
@@ -228,7 +245,10 @@ export class Journal {
     return childOf(this.#table, childOf(COMMIT_PREFIX + id, path));
   }
 
-  /** A backup is named after its index, so that no reader takes it for a partition. */
+  /**
+   * Returns the backup location of a removed path. The name is an index, so no reader mistakes it for a
+   * partition.
+   */
   #backupOf(intent: Intent, index: number | 'success'): string {
     return this.#inCommit(intent, `backup/${index}`);
   }
@@ -236,7 +256,10 @@ export class Journal {
 
 type Marker = 'backup/started' | 'backed-up' | 'committed';
 
-/** Recovery deletes what the intent names, so no path in it may lead out of the table. */
+/**
+ * Returns true if `path` is a relative path with no empty, `.` or `..` component. Recovery deletes the paths in
+ * the intent, so none may lead out of the table.
+ */
 function isRelative(path: unknown): path is string {
   return typeof path === 'string' && path.split('/').every((name) => !/^\.{0,2}$/.test(name));
 }

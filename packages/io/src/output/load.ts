@@ -1,9 +1,10 @@
-// Checks that a run may replace what it is about to, and that its files fit the rest of the table (ADR 76).
-// Each check comes as early as possible:
+// Checks that a run is allowed to replace the files that its commit deletes, and that its new files fit the
+// rest of the table (ADR 76). A file is "rewritten" if the run both reads and replaces it. Each check runs as
+// early as possible:
 //
 //   `plan`          before the first task   the table's last partition, and the files known to be rewritten
 //   `checkStaged`   after the last task     the partitions that got rows, and their files that the run has read
-//   `checkWritten`  then                    the new files, if the output declares no columns
+//   `checkWritten`  after `checkStaged`     the new files, if the output declares no columns
 //   `checkCommit`   under the table's lock  lost updates, the last partition again, and the other replaced files
 import { LispingError, type FileSchema } from '@lisping/core';
 import {
@@ -38,7 +39,7 @@ import { holdsData, type StoredFile } from './tree.ts';
 
 /** What a run is about to write, and what it reads. */
 export interface JobSetup {
-  /** [default: one output without partitions] */
+  /** The outputs of the program. [default: one output without partitions] */
   readonly layouts?: readonly OutputLayout[];
   readonly input?: RunInput | undefined;
   /** Other locations that the commit must not delete, such as the job file. */
@@ -51,26 +52,27 @@ export type LoadOptions = OverwriteRules & FitOptions;
 interface CheckedOutput {
   readonly layout: OutputLayout;
   readonly fit: TableFit;
-  /** The run leaves none of the table's files. */
+  /** Whether the commit replaces all of the table's files. */
   readonly replacesTable: boolean;
 }
 
-/** One run's change to one output directory. */
+/** A load: one run's change to one output directory, with the checks that the change must pass. */
 export class Load {
   readonly layouts: readonly OutputLayout[];
-  /** Null unless the mode is `named`. */
+  /** The partitions that the user has named, or null unless the mode is `named`. */
   readonly named: NamedPartitions | null;
   readonly #files: FileSystem;
   readonly #location: string;
   readonly #target: TableOutput;
   readonly #options: LoadOptions;
   readonly #outputs: CheckedOutput[] = [];
-  /** By the directory of the output. */
+  /** The naming of each output's files, by the output's directory. */
   readonly #namings = new Map<string, PartNaming>();
+  /** The part of the run's input that lies in its output. Null unless the run reads a table that it loads into. */
   #own: OwnInput | null = null;
 
   /**
-   * Runs the checks that need no task. It writes nothing.
+   * Creates a load, and runs the checks that are possible before the first task. Writes nothing.
    *
    * @throws `LISPING_E_TABLE_MISMATCH`, `LISPING_E_OUTPUT_EXISTS` if the table has other partition columns or
    * foreign files, `LISPING_E_USAGE`, or `LISPING_E_FILE` if the commit would delete an input.
@@ -106,11 +108,15 @@ export class Load {
     return this.#namings.get(directory) ?? DEFAULT_NAMING;
   }
 
-  /** Returns whether the run reads a directory that it replaces whole. `plan` has checked that it reads all of it. */
+  /**
+   * Returns true if the run reads from `directory`, which the commit replaces whole. In that case, `plan` has
+   * checked that the input covers the entire directory.
+   */
   readonly rewrites = (directory: string): boolean => this.#own?.reaches(directory) ?? false;
 
   /**
-   * Runs the checks that need the list of staged files. `directory` holds those, or is null if they cannot be read.
+   * Runs the checks that need the list of staged files. `directory` holds the staged files, or is null if they
+   * cannot be read before the commit, as in S3.
    *
    * @throws `LISPING_E_OTHER_PARTITION` or `LISPING_E_TABLE_MISMATCH`.
    */
@@ -124,8 +130,8 @@ export class Load {
   }
 
   /**
-   * Checks that an output which declares no columns has kept those of the files that the run rewrites.
-   * `directory` holds the staged files.
+   * For each output that declares no columns, checks that the new files still have all columns of the rewritten
+   * files. `directory` holds the new files.
    */
   async checkWritten(staged: readonly ListedFile[], directory: string): Promise<void> {
     for (const { layout, fit } of this.#outputs)
@@ -133,8 +139,8 @@ export class Load {
   }
 
   /**
-   * Runs the checks that depend on the current state of the table. The caller holds its lock, unless it
-   * creates the table.
+   * Runs the checks that depend on the current state of the table. The caller holds the table's lock, unless
+   * the commit creates the table.
    *
    * @throws `LISPING_E_INPUT_CHANGED` or `LISPING_E_TABLE_MISMATCH`.
    */
@@ -144,7 +150,7 @@ export class Load {
     for (const { layout, fit, replacesTable } of this.#outputs) {
       const keptFile = replacesTable ? null : await fit.checkTable();
       if (keptFile !== null) fit.checkCompression(keptFile);
-      // The files that the run has read are checked already.
+      // `#checkRewritten` has already checked the files that the run has read.
       const unread = filesOf(layout, refilled).filter(({ path }) => !this.#own?.read.has(path));
       if (this.#options.overwriteSchema !== true) await fit.checkReplaced(unread);
     }
@@ -176,7 +182,11 @@ export class Load {
     await this.#checkRewritten([]);
   }
 
-  /** Notes the state of everything that a run which reads its own table may replace. */
+  /**
+   * Protects a table that the run also reads. In the mode `files`, throws if the input has a file in the
+   * output. Otherwise, takes a snapshot of the files that the commit may replace, and checks that the input
+   * covers each directory in `whole` that the run reads from.
+   */
   async #protect(
     own: OwnInput,
     whole: readonly string[],
@@ -194,7 +204,7 @@ export class Load {
     this.#own = own;
   }
 
-  /** Compares one output with a file of its table, from which it also takes its naming. */
+  /** Compares one output with a sample file of its table, and derives the output's naming from the table. */
   async #planOutput(
     layout: OutputLayout & { readonly schema: FileSchema },
     partitions: readonly string[],
@@ -207,7 +217,8 @@ export class Load {
     const replacesTable = isWhole && keptFile === null;
     if (replacesTable && !this.rewrites(mode === 'all' ? '' : layout.directory)) return;
     const existing = filesOf(layout, this.#own?.existing ?? []);
-    // The file that stands for the table. `--overwrite-schema` frees the output only from files that it replaces.
+    // Choose a sample file of the table. `--overwrite-schema` skips the comparison with replaced files, but not
+    // with kept files.
     let sample = keptFile;
     if (!overwriteSchema) sample ??= await fit.checkOneOf(existing);
     if (sample !== null) fit.checkCompression(sample);
@@ -226,7 +237,10 @@ export class Load {
     this.#outputs.push({ layout, fit, replacesTable });
   }
 
-  /** Under `all`, a member of `outputs()` that the program reads, but no longer writes, would lose every column. */
+  /**
+   * Throws if the commit may delete an existing file that belongs to none of the program's outputs. In the mode
+   * `all`, a member of `outputs()` that the program reads, but no longer writes, would lose every column.
+   */
   #assertNoOutputDropped(): void {
     if (this.#options.overwriteSchema === true) return;
     const dropped = this.#own?.existing.find(({ path }) => !layoutOf(path, this.layouts));
@@ -242,7 +256,8 @@ export class Load {
     const own = this.#own;
     if (own === null) return;
     const isWritten = this.#createPartitionTest(staged);
-    // The snapshot has only files that are replaced, except for the partitions under `written`.
+    // Every file in the snapshot is replaced, except in the mode `written`, which keeps partitions that get no
+    // rows.
     const isReplaced = (file: StoredFile): boolean =>
       this.#options.mode !== 'written' || isWritten(file);
     const rewritten = own.existing.filter((file) => own.read.has(file.path) && isReplaced(file));
@@ -257,7 +272,10 @@ export class Load {
       await fit.checkRewritten(filesOf(layout, rewritten), ({ path }) => own.parses(path));
   }
 
-  /** Returns a test for the old files that share a partition with one of `others`, or that have no partition. */
+  /**
+   * Returns a predicate that is true for a file that shares a partition with one of `others`, or has no
+   * partition.
+   */
   #createPartitionTest(others: readonly ListedFile[]): (file: ListedFile) => boolean {
     const keyOf = (partition: string): string => partitionKey(partition, this.layouts);
     const keys = new Set(
@@ -269,7 +287,7 @@ export class Load {
     };
   }
 
-  /** Returns the directories whose files the commit replaces, whichever rows the run writes. */
+  /** Returns the directories whose files the commit replaces entirely, regardless of which rows the run writes. */
   #replacedWhole(): string[] {
     const { mode } = this.#options;
     if (mode === 'files' || mode === 'all') return [''];

@@ -1,5 +1,6 @@
-// The lock of a table: a file that one process creates exclusively, and that names this process. It has
-// no timeout. Another process breaks it only if the owner is provably dead, or if the user says so.
+// The lock of a table: a file that one process creates exclusively, and that identifies this process. The lock
+// has no timeout. Another process breaks the lock only if the owner is provably dead, or the user declares it
+// dead.
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -26,7 +27,7 @@ import {
   type TableOutput,
 } from './table.ts';
 
-/** How long a run waits for the commit of another. */
+/** How long a run waits for another run's commit. */
 export const COMMIT_WAIT_MS = 120_000;
 const POLL_MS = 250;
 const RELEASE_ATTEMPTS = 3;
@@ -34,14 +35,14 @@ const RELEASE_ATTEMPTS = 3;
 interface ProcessId {
   readonly host: string;
   readonly pid: number;
-  /** Process ids are comparable only if this is equal. */
+  /** The PID namespace. Two process ids are comparable only if their namespaces are equal. */
   readonly pidNamespace: string;
 }
 
 /** What a lock needs from the operating system. Tests replace it. */
 export interface Processes {
   readonly current: ProcessId;
-  /** Takes a process id in the current namespace. */
+  /** Returns true if a process with this id exists in the current PID namespace. */
   isAlive(pid: number): boolean;
   /** Creates a liveness socket, which `close` deletes. Returns null unless the location is on a local disk. */
   listen(location: string): Promise<LivenessSocket | null>;
@@ -50,7 +51,7 @@ export interface Processes {
 }
 
 export interface LockOptions extends RepairFlags {
-  /** Ends a wait for the lock, which then throws the reason. */
+  /** Cancels a wait for the lock. The wait then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /** Receives a message for the user before a wait, and after a recovery. */
   readonly onNotice?: ((message: string) => void) | undefined;
@@ -59,15 +60,15 @@ export interface LockOptions extends RepairFlags {
 
 /** The content of a lock file. */
 interface Owner extends ProcessId {
-  /** Unique to one attempt to hold the lock. */
+  /** A random id, which is unique to one attempt to hold the lock. */
   readonly id: string;
-  /** The directory of the table that the owner changes. */
+  /** The path, within the table, of the output that the owner changes. */
   readonly output: string;
   /** Whether the table has a liveness socket with the same id. */
   readonly hasSocket: boolean;
 }
 
-/** The owner of a lock that is not known to have ended. */
+/** A lock owner whose process is running, or may be. */
 interface Holder extends Owner {
   readonly state: Exclude<OwnerState, 'ended'>;
 }
@@ -87,9 +88,9 @@ export class LockWatcher {
   }
 
   /**
-   * Calls `findObstacle` until it returns null.
+   * Polls `findObstacle` until it returns null.
    *
-   * @throws `LISPING_E_TABLE_LOCKED` if it still returns a process after `waitMs`.
+   * @throws `LISPING_E_TABLE_LOCKED` if `findObstacle` still returns a holder after `waitMs`.
    */
   async waitWhile(waitMs: number, findObstacle: () => Promise<Holder | null>): Promise<void> {
     const { signal, onNotice } = this.#options;
@@ -97,7 +98,7 @@ export class LockWatcher {
     for (let polls = 0; ; polls++) {
       const holder = await findObstacle();
       if (holder === null) return;
-      // Requests take time too, and the sleeps of a test take none.
+      // Use the clock, because requests take time too, but also count polls, because tests replace `sleep`.
       const waitedMs = Math.max(polls * POLL_MS, performance.now() - began);
       if (waitedMs >= waitMs) throw this.#lockedError(holder);
       if (polls === 0) onNotice?.(`Waiting for ${describe(holder)} to unlock ${this.#table}`);
@@ -106,12 +107,13 @@ export class LockWatcher {
     }
   }
 
-  /** Returns null if the table is unlocked, or if the owner of its lock has ended. */
+  /** Returns the owner of the table's lock, or null if the table is unlocked or the owner's process has ended. */
   async findHolder(): Promise<Holder | null> {
     const owner = await this.readOwner(childOf(this.#table, LOCK));
     return owner && (await this.unlessEnded(owner));
   }
 
+  /** Reads a lock file, or returns null if there is none. Malformed fields get placeholders, such as `unknown`. */
   async readOwner(location: string): Promise<Owner | null> {
     const record = await readRecord(this.#files, location);
     if (record === null) return null;
@@ -127,6 +129,7 @@ export class LockWatcher {
     };
   }
 
+  /** Returns `owner` with its state, or null if its process has ended or the user has declared it dead. */
   async unlessEnded(owner: Owner): Promise<Holder | null> {
     const state = await this.#stateOf(owner);
     return state === 'ended' ? null : { ...owner, state };
@@ -142,7 +145,8 @@ export class LockWatcher {
     const socket = hasSocket ? await this.processes.probe(this.socketOf(id)) : 'unknown';
     if (socket === 'listening') return 'running';
     if (socket !== 'unknown') return 'ended';
-    // A process with the same id proves nothing, since ids and namespaces are reused.
+    // A live process with the same pid does not prove that the owner is alive: pids and namespace ids are
+    // reused.
     const isVisible = namespace === this.processes.current.pidNamespace;
     return isVisible && !this.processes.isAlive(pid) ? 'ended' : 'unknown';
   }
@@ -179,11 +183,12 @@ export class TableLock {
   /**
    * Runs `action` while this process holds the lock.
    *
-   * @throws `LISPING_E_TABLE_LOCKED` if another process still holds it after `waitMs`.
+   * @throws `LISPING_E_TABLE_LOCKED` if another process still holds the lock after `waitMs`.
    */
   async hold<T>(waitMs: number, action: () => Promise<T>): Promise<T> {
     const watcher = this.#watcher;
-    // The socket outlasts the lock, so a lock whose socket is missing has no owner.
+    // The socket is opened before the lock and closed after it, so a missing socket means that the owner has
+    // ended.
     const socket = await watcher.processes.listen(watcher.socketOf(this.#self.id));
     this.#self = { ...this.#self, hasSocket: socket !== null };
     try {
@@ -195,13 +200,16 @@ export class TableLock {
     }
   }
 
-  /** Returns whether an entry of the table is a guard or a socket that no process needs. Call it in `hold`. */
+  /**
+   * Returns true if an entry of the table is a guard lock (see `#tryBreak`), or the liveness socket of a dead
+   * process. Call this method only inside `hold`.
+   */
   async isLeftover(name: string): Promise<boolean> {
     if (!name.startsWith(SOCKET_PREFIX)) return name.startsWith(`${LOCK}-`);
     return (await this.#watcher.processes.probe(childOf(this.#table, name))) === 'refused';
   }
 
-  /** @throws `LISPING_E_OUTPUT_TAKEN` if the user has declared this process dead. */
+  /** @throws `LISPING_E_OUTPUT_TAKEN` if this process has lost the lock, as after `lisping repair --take-over`. */
   async assertHeld(): Promise<void> {
     if ((await this.#watcher.readOwner(this.#location))?.id === this.#self.id) return;
     const message = `Another process has taken over ${this.#table} during the commit`;
@@ -210,11 +218,14 @@ export class TableLock {
     });
   }
 
-  /** Returns null once the lock is acquired, or else the process that is in the way. */
+  /**
+   * Tries to acquire a lock, breaking it if its owner is dead. Returns null on success, or else the blocking
+   * holder.
+   */
   async #tryAcquire(location: string): Promise<Holder | null> {
     for (;;) {
       await this.#files.createExclusive(location, Buffer.from(JSON.stringify(this.#self)));
-      // The lock's content names the winner. The result of the create is wrong after a lost response.
+      // Read the lock to learn who has won. After a lost response, `createExclusive` may wrongly return false.
       const owner = await this.#watcher.readOwner(location);
       if (owner === null) continue;
       if (owner.id === this.#self.id) return null;
@@ -225,8 +236,9 @@ export class TableLock {
   }
 
   /**
-   * Deletes the lock of a dead owner. Of two processes that did so at once, the slower could delete the
-   * new lock of the faster. So a second lock, which is named after the dead owner, guards the deletion.
+   * Deletes the lock of a dead owner. If two processes did so at once, the slower one could delete the faster
+   * one's new lock. So a guard lock, named after the dead owner, protects the deletion. Returns the holder of
+   * the guard lock if that is another process, and otherwise null.
    */
   async #tryBreak(location: string, dead: Owner): Promise<Holder | null> {
     const guard = `${location}-${dead.id}`;
@@ -239,7 +251,10 @@ export class TableLock {
     }
   }
 
-  /** A failure is ignored: the lock then stays until this process has ended, like after a crash. */
+  /**
+   * Deletes the lock at `location` if this process owns it. If all retries fail, the lock stays, and another
+   * process can break it once this process has ended, as after a crash.
+   */
   async #release(location: string): Promise<void> {
     for (let attempt = 0; attempt < RELEASE_ATTEMPTS; attempt++) {
       try {

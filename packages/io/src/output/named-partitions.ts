@@ -7,7 +7,7 @@ import { childOf, prefixesOf } from '../location.ts';
 import { layoutOf, partitionKey, partitionOfFile, type OutputLayout } from './partitions.ts';
 
 export class NamedPartitions {
-  /** The names, as Lisping spells them. */
+  /** The named partitions, normalized by `partitionKey`. */
   readonly keys: ReadonlySet<string>;
   readonly #layouts: readonly OutputLayout[];
 
@@ -19,12 +19,15 @@ export class NamedPartitions {
     this.#layouts = layouts;
   }
 
-  /** Returns the named directory that a partition is or lies in, as `partition` spells it. */
+  /**
+   * Returns the prefix of the path `partition` that the user has named, which may be the whole path, or
+   * undefined.
+   */
   find(partition: string): string | undefined {
     return prefixesOf(partition).find((path) => this.keys.has(partitionKey(path, this.#layouts)));
   }
 
-  /** Returns the first file of each partition that is not named, in order. */
+  /** Returns the first staged file of each partition that the user has not named, sorted by path. */
   findOthers(staged: readonly ListedFile[]): ListedFile[] {
     const others = new Map<string, ListedFile>();
     for (const file of staged.toSorted((a, b) => compareStrings(a.path, b.path))) {
@@ -36,7 +39,10 @@ export class NamedPartitions {
   }
 }
 
-/** `row` is the first row of the first partition, if it can be read. */
+/**
+ * Returns the error for rows in partitions that the user has not named. `others` has one file of each such
+ * partition, and `row` is the first row of the first file, if that file can be read.
+ */
 export function otherPartitionError(
   others: readonly ListedFile[],
   row: string | undefined,

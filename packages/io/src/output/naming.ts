@@ -1,14 +1,17 @@
-// Names the files of a load as its table does, since other readers find them by patterns such as
-// `*/*.csv`, and a metastore knows each partition by its path.
+// Names the new files of a load like the table's existing files, since other readers find files by patterns
+// such as `*/*.csv`, and a metastore identifies each partition by its path.
 import { childOf, prefixesOf } from '../location.ts';
 import { partitionKey, type OutputLayout } from './partitions.ts';
 import { nameOf } from './table.ts';
 
-/** How to name the files of one output. It is plain data, since tasks on Hadoop name their own files. */
+/** How to name the files of one output. The naming is plain data, since tasks on Hadoop name their own files. */
 export interface PartNaming {
-  /** What follows the number of a text part, such as `.csv`. The suffix of its compression comes after it. */
+  /** The suffix after the number of a text part, such as `.csv`. A compression suffix comes after this one. */
   readonly suffix: string;
-  /** The table's name for each directory that Lisping would spell otherwise, such as `month=03` for `month=3`. */
+  /**
+   * Maps Lisping's spelling of a directory to the table's, where they differ: for example, `month=3` to
+   * `month=03`.
+   */
   readonly spellings: Readonly<Record<string, string>>;
 }
 
@@ -17,7 +20,7 @@ export const DEFAULT_NAMING: PartNaming = { suffix: '', spellings: {} };
 
 const COMPRESSION_SUFFIX = /\.(gz|deflate|bz2|lz4|snappy|zst)$/i;
 
-/** Returns the two suffixes of a name such as `part-0.c000.csv.gz`. Each may be empty. */
+/** Returns the format and compression suffixes of a name such as `part-0.c000.csv.gz`. Each may be empty. */
 export function suffixesOf(path: string): { format: string; compression: string } {
   const name = nameOf(path);
   const [compression = ''] = COMPRESSION_SUFFIX.exec(name) ?? [];
@@ -25,7 +28,7 @@ export function suffixesOf(path: string): { format: string; compression: string 
   return { format, compression: compression.toLowerCase() };
 }
 
-/** Returns the `spellings` of an output from the paths of its partitions, which start with its directory. */
+/** Returns the `spellings` of an output. Each path in `partitions` starts with `layout.directory`. */
 export function findSpellings(
   layout: OutputLayout,
   partitions: readonly string[],
@@ -40,7 +43,7 @@ export function findSpellings(
   return Object.fromEntries([...spellings].filter(([own, path]) => own !== path));
 }
 
-/** Returns the table's spelling of a directory. A new partition goes below the parents that exist. */
+/** Returns the table's spelling of a directory. A new partition takes the spelling of its existing parents. */
 export function respell(directory: string, { spellings }: PartNaming): string {
   const known = prefixesOf(directory).findLast((prefix) => Object.hasOwn(spellings, prefix));
   if (known === undefined) return directory;

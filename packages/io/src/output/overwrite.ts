@@ -22,9 +22,9 @@ export type OverwriteMode = 'unsupported' | 'nothing' | 'files' | 'written' | 'n
 /** What the user allows a commit to do. */
 export interface OverwriteRules {
   readonly mode: OverwriteMode;
-  /** In the mode `named`: paths below the output, such as `sales/month=2026-03`. */
+  /** In the mode `named`: the partitions to replace, as paths below the output, such as `sales/month=2026-03`. */
   readonly namedPartitions?: readonly string[] | undefined;
-  /** In the mode `all`: a run that reads the table may change its columns. */
+  /** In the mode `all`: whether a run that reads the table may change the table's columns. */
   readonly overwriteSchema?: boolean | undefined;
 }
 
@@ -36,11 +36,13 @@ export interface OverwriteOptions {
    */
   readonly overwrite?: boolean | undefined;
   /**
-   * Loads into a table, which may exist, and which the run may also read. It takes precedence over `overwrite`.
+   * Loads into a table, which may already exist, and which the run may also read. Takes precedence over
+   * `overwrite`.
    *
-   * An array such as `['day=2026-03-01']` replaces exactly those partitions, even by no rows. A row for any
-   * other fails the run. `written` replaces each partition that gets rows, and keeps the others. Neither appends
-   * to a partition, and both replace an output without partitions whole. `all` replaces the whole table.
+   * An array such as `['day=2026-03-01']` replaces exactly those partitions, even if the run writes no rows to
+   * them. A row for any other partition fails the run. `written` replaces each partition that gets rows, and
+   * keeps the others. Neither form appends to a partition, and both replace an unpartitioned output entirely.
+   * `all` replaces the whole table.
    */
   readonly overwritePartitions?: 'written' | 'all' | readonly string[] | undefined;
   /**
@@ -67,15 +69,15 @@ export function isLoad(mode: OverwriteMode): boolean {
   return mode === 'all' || keepsPartitions(mode);
 }
 
-/** The data files of Lisping, Hadoop, Spark and Hive. */
+/** Matches the names of the data files of Lisping, Hadoop, Spark and Hive. */
 const PART = /^(part-([mr]-)?\d{5,}(-[\da-f-]{36}\S*|(\.\w+)*)|\d{6}_\d+(_copy_\d+)?(\.\w+)*)$/;
-/** The data files of other writers, such as DuckDB and Arrow. */
+/** Matches the names of the data files of other writers, such as DuckDB and Arrow. */
 const DATA_FILE = /^data_?\d*\.\w+|\.(parquet|orc|avro)$/;
-/** The files that writers put beside the data. */
+/** Matches the names of the metadata files that writers put beside the data. */
 const METADATA = /^(_SUCCESS|_metadata|_common_metadata|\..+\.crc|.+_\$folder\$)$/;
 const HADOOP_DIRECTORY = /^(_temporary|_logs)$/;
 
-/** `partition` is one that the table has. */
+/** Returns the hint that explains `--overwrite-partitions`. `partition` is an existing partition, for the example. */
 function partitionsHint(partition: string): string {
   const example = partition.replace(/=[^/]*$/, '=VALUE');
   return `To load one partition, name it: \`--overwrite-partitions ${example}\`. For a backfill, \`--overwrite-partitions written\` replaces each partition that gets rows. A replaced partition loses its old rows: nothing is appended. To delete every old partition instead, pass \`--overwrite-partitions all\`.`;
@@ -91,7 +93,7 @@ export function isNamedLikeData(path: string): boolean {
 }
 
 /**
- * Checks as much as is known before the job file is loaded.
+ * Checks that `mode` allows a commit to `location`, as far as that can be known before the job file is loaded.
  *
  * @throws `LISPING_E_OUTPUT_EXISTS` if `mode` does not allow a commit to `location`.
  */
@@ -134,16 +136,19 @@ async function overwriteHint(files: Listing, location: string, top: Directory): 
 }
 
 interface ReplaceableOptions {
-  /** Whether to refuse the partitions below `top`, to list them, or to skip those that need no check. */
+  /**
+   * What to do with partitions below `top`: throw, list their files, or skip them if `top` is known to be a
+   * table.
+   */
   readonly partitions: 'refuse' | 'list' | 'skip';
-  /** The run's input covers the directory, which shows that its files are a table, whatever their names. */
+  /** Whether the run's input covers the directory. If so, its files count as table data, whatever their names. */
   readonly isRewritten?: boolean | undefined;
 }
 
 /**
- * Lists the files in the directory `top` of an output, which a commit is to replace whole. They must
- * be job output, so that a mistyped path deletes nothing. A partition may hold any files if it is `top`
- * itself, or if `top` has a `_SUCCESS`.
+ * Lists the files in the directory `top` of an output, which a commit will replace entirely. The files must be
+ * job output, so that a mistyped path deletes nothing. A partition may hold any files if it is `top` itself, if
+ * `top` has a `_SUCCESS`, or if `isRewritten` is set.
  *
  * @throws `LISPING_E_OUTPUT_EXISTS`, or the errors of `assertNotNested`.
  */
@@ -179,8 +184,9 @@ export async function listReplaceable(
 }
 
 /**
- * Other subdirectories than partitions belong to the output only if it has a `_SUCCESS` and they have
- * none. Otherwise, a directory that holds the outputs of several runs could be deleted.
+ * Throws unless `directory` holds only the output of one run. A subdirectory that is not a partition belongs to
+ * the output only if the top directory has a `_SUCCESS` and the subdirectory has none. Without this rule, a
+ * directory that holds the outputs of several runs could be deleted.
  */
 function assertJobOutput(location: string, directory: Directory, isTop: boolean): void {
   const other = directory.files.find(({ path }) => !isJobOutput(path));
@@ -214,9 +220,10 @@ function refuse(location: string, reason: string): never {
 }
 
 /**
- * Checks a directory of an output that a commit may change.
+ * Checks that a directory that a commit may change is not a separate table: one with a transaction log, such as
+ * Delta Lake, or a subdirectory with its own lock or intent.
  *
- * @throws `LISPING_E_TABLE_FORMAT`, or `UnfinishedCommitError` if it has a commit of its own.
+ * @throws `LISPING_E_TABLE_FORMAT`, or `UnfinishedCommitError` if the subdirectory has its own commit.
  */
 export async function assertNotNested(
   files: Listing,

@@ -1,5 +1,5 @@
-// Protects a table from a run that reads it and writes it back (ADR 76). Such a run must not delete rows
-// that it has not seen: those that another run commits meanwhile, and those outside its input paths.
+// Protects a table from a run that reads it and writes it back (ADR 76). Such a run must not delete rows that
+// it has not read: rows that another run commits meanwhile, and rows outside the run's input paths.
 import { resolve, sep } from 'node:path';
 import { isLispingError, isUrl, LispingError, shellQuote } from '@lisping/core';
 import { inputChangedError } from '../errors.ts';
@@ -12,14 +12,14 @@ const RUN_AGAIN = 'This run has changed nothing. Run it again, so that it reads 
 
 /** What a run reads. */
 export interface RunInput {
-  /** Its input paths and patterns, as locations. */
+  /** The run's input paths and patterns, as locations. */
   readonly paths: readonly string[];
   readonly files: readonly FileRef[];
-  /** The directories that the run has not entered, since its filters reject all their rows. */
+  /** The directories that partition pruning has skipped, since the program's filters reject all their rows. */
   readonly skipped: readonly string[];
-  /** The locations of the text files that it reads as columns. */
+  /** The locations of the text files that the run reads as columns. */
   readonly parsed?: ReadonlySet<string>;
-  /** Finds the files again, as they are now. With `all`, it skips no directory. */
+  /** Lists the input files again, in their current state. With `all`, includes the `skipped` directories. */
   findAgain(which: 'unskipped' | 'all'): Promise<readonly FileRef[]>;
 }
 
@@ -30,13 +30,16 @@ export class OwnInput {
   readonly #files: Listing;
   readonly #location: string;
   readonly #input: RunInput;
-  /** The paths that the run has named, read or skipped. */
+  /** The paths in the output that the run names as input, reads, or skips because of a filter. */
   readonly #reached: string[];
   #covered: Promise<ReadonlyMap<string, FileRef>> | undefined;
   /** The files that the commit may replace, as they were before the first task. */
   #snapshot: ReadonlyMap<string, StoredFile> = new Map();
 
-  /** Returns null unless the run reads its output, even if that has no files yet. */
+  /**
+   * Returns the run's own input, or null if the run does not read its output. An input path inside the output
+   * counts even if it has no files yet.
+   */
   static async find(files: Listing, location: string, input: RunInput): Promise<OwnInput | null> {
     const own = new OwnInput(files, location, input);
     // A filter may have skipped the only directories through which the input leads into the output.
@@ -71,11 +74,12 @@ export class OwnInput {
     return [...this.#snapshot.values()];
   }
 
-  /** Lists the directories that the commit may replace, for `assertNoLostUpdate`. */
+  /** Records the data files in `directories`, which the commit may replace, for `assertNoLostUpdate`. */
   async takeSnapshot(directories: readonly string[]): Promise<void> {
     const found = (await listFiles(this.#files, this.#location, directories)).filter(holdsData);
     const unread = found.filter(({ path }) => !this.read.has(path));
-    // Another run may have committed a file after the input was listed. Leaving it out makes it a conflict.
+    // Another run may have committed a file after the input was listed. The snapshot omits such a file, so that
+    // `assertNoLostUpdate` reports a conflict.
     const current = this.#byPath(unread.length > 0 ? await this.#input.findAgain('unskipped') : []);
     const known = found.filter(({ path }) => this.read.has(path) || !current.has(path));
     this.#snapshot = new Map(known.map((file) => [file.path, file]));
@@ -116,10 +120,11 @@ export class OwnInput {
   }
 
   /**
-   * The caller holds the table's lock, unless it creates the table.
+   * Checks that the commit would not undo another run's commit. The caller holds the table's lock, unless the
+   * commit creates the table.
    *
-   * @throws `LISPING_E_INPUT_CHANGED` if a file that the run has read or is about to replace is not the one
-   * that it has seen.
+   * @throws `LISPING_E_INPUT_CHANGED` if a file that the run has read has changed, or if a data file in
+   * `replaced` differs from the snapshot.
    */
   async assertNoLostUpdate(replaced: readonly StoredFile[]): Promise<void> {
     await assertUnchanged(this.#files, [...this.read.values()]).catch((error: unknown) => {
@@ -136,6 +141,7 @@ export class OwnInput {
     });
   }
 
+  /** Returns the files that lie in the output, by their relative paths. */
   #byPath(files: readonly FileRef[]): Map<string, FileRef> {
     const relativize = createRelativizer(this.#location);
     return new Map(
@@ -165,7 +171,10 @@ export function createRelativizer(directory: string): (location: string) => stri
   };
 }
 
-/** On the local disk, any directory may hold a symbolic link into another. */
+/**
+ * Returns true if two directories may contain the same file. That is always possible for two local directories,
+ * since either may hold a symbolic link into the other.
+ */
 function mayShareFiles(a: string, b: string): boolean {
   if (!isUrl(a) && !isUrl(b)) return true;
   return canonical(a).startsWith(canonical(b)) || canonical(b).startsWith(canonical(a));

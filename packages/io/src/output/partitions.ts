@@ -15,11 +15,11 @@ import { readDirectory, walkTree, type Directory } from './tree.ts';
 
 /** One output of a program: its only one, or a member of `outputs()`. */
 export interface OutputLayout {
-  /** Relative to the output directory of the run. */
+  /** The directory of this output, relative to the output directory of the run. */
   readonly directory: string;
-  /** Empty if the output has no partitions. */
+  /** The partition columns, outermost first. Empty if the output has no partitions. */
   readonly partitionBy: readonly PartitionColumn[];
-  /** Absent if the files are not to be compared with those of the table. */
+  /** The schema of the output's files. If absent, the files are not compared with the table's files. */
   readonly schema?: FileSchema | undefined;
 }
 
@@ -43,7 +43,7 @@ export function partitionOfFile(path: string): string | null {
   return depth === 0 ? null : directories.slice(0, depth).join('/');
 }
 
-/** Returns one text for all spellings of a partition's path, such as `month=3` and `month=03`. */
+/** Returns the normalized path of a partition, which is equal for all spellings, such as `month=3` and `month=03`. */
 export function partitionKey(
   path: string,
   layouts: readonly OutputLayout[],
@@ -57,7 +57,8 @@ export function partitionKey(
 }
 
 /**
- * Without the type of a column, `month=3` may be the same partition as `month=03`, or another.
+ * Checks that no new partition may be another spelling of a kept partition. If a column's type is unknown,
+ * `month=3` and `month=03` may or may not be the same partition.
  *
  * @throws `LISPING_E_OUTPUT_EXISTS` if a partition that is `added` may be one that is `kept`.
  */
@@ -129,7 +130,7 @@ async function listPartitionsOf(
     level = next.flat().sort(compareStrings);
     for (const path of level) assertValueFits(location, path, column);
   }
-  // The first partition that has data shows whether the table has further columns.
+  // The first partition that has data shows whether the table has more partition columns than the output.
   for (const path of level) {
     const directory = await readDirectory(files, location, path);
     await assertNotNested(files, location, directory);
@@ -139,7 +140,10 @@ async function listPartitionsOf(
   return layout.partitionBy.length === 0 ? [] : level;
 }
 
-/** A value of another type may stand for a partition that the run writes, which would then exist twice. */
+/**
+ * Throws if the value of an existing partition does not fit the column's type. The run could otherwise write
+ * the same partition under another name, and the partition would exist twice.
+ */
 function assertValueFits(location: string, path: string, column: PartitionColumn): void {
   const value = parsePartitionName(nameOf(path))?.value ?? null;
   if (fitsPartitionColumn(value, column)) return;
@@ -150,9 +154,9 @@ function assertValueFits(location: string, path: string, column: PartitionColumn
 }
 
 /**
- * Checks the directories above the members of `outputs()`.
+ * Checks that the directories above the members of `outputs()` hold no partitions or part files of their own.
  *
- * @throws `LISPING_E_OUTPUT_EXISTS` if one of them is itself a table.
+ * @throws `LISPING_E_OUTPUT_EXISTS` if one of the directories is itself a table.
  */
 async function assertHoldsMembers(
   files: Listing,
@@ -170,8 +174,8 @@ async function assertHoldsMembers(
 }
 
 /**
- * Checks that `directory`, which is `depth` partitions below the top of its output, is divided by the
- * next column of `layout`, or by none if there is no next.
+ * Checks that `directory`, which is `depth` levels below the top of its output, is partitioned by the column
+ * `layout.partitionBy[depth]`, or is not partitioned if there is no such column.
  */
 function assertColumn(
   location: string,

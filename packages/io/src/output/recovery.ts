@@ -1,5 +1,5 @@
-// What a process does about the commit of another: it waits for one that is running. A writer also
-// completes or undoes one whose process has ended, and a reader refuses the table.
+// Handles the commits of other processes. Readers and writers both wait for a running commit. If the committing
+// process has died, a writer completes or undoes the commit, and a reader refuses the table.
 import { isLispingError, LispingError } from '@lisping/core';
 import type { FileSystem } from '../file-system.ts';
 import { childOf } from '../location.ts';
@@ -8,10 +8,10 @@ import { COMMIT_WAIT_MS, LockWatcher, TableLock, type LockOptions } from './lock
 import { UnfinishedCommitError } from './table-checks.ts';
 import { COMMIT_PREFIX, INTENT, LOCK, readRecord, type TableOutput } from './table.ts';
 
-/** The number of commits in a row that one action waits for. */
+/** The maximum number of consecutive commits that one action waits for. */
 const COMMITS_AWAITED_MAX = 100;
 
-/** Runs `action`. If a commit is in its way, it calls `settle` with that table, and starts again. */
+/** Runs `action`. If an unfinished commit blocks the action, calls `settle` with that commit's table, and retries. */
 export async function retryAfterCommits<T>(
   action: () => Promise<T>,
   settle: (table: string) => Promise<unknown>,
@@ -56,7 +56,8 @@ export async function waitForCommit(
 }
 
 /**
- * Waits for the lock of a table if it has one, and then completes or undoes an interrupted commit.
+ * Completes or undoes an interrupted commit, after waiting for the table's lock. Does nothing if the table has
+ * neither a lock nor an intent.
  *
  * @throws `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
  */
@@ -80,7 +81,10 @@ export async function recoverTable(
   }
 }
 
-/** Completes or undoes an interrupted commit, and deletes what ended commits have left. */
+/**
+ * Completes or undoes an interrupted commit, and deletes the leftovers of earlier commits. The caller holds
+ * `lock`.
+ */
 export async function recoverLocked(
   files: FileSystem,
   table: string,

@@ -1,5 +1,5 @@
-// Repairs a table on the user's command: it recovers an interrupted commit, and deals with the workspaces
-// that runs have left.
+// Implements `lisping repair`: recovers an interrupted commit, deletes the workspaces of dead runs, and lists
+// the workspaces whose runs may be dead.
 import { compareStrings, LispingError } from '@lisping/core';
 import { asOutputErrors } from '../errors.ts';
 import type { FileSystem, FoundWorkspace } from '../file-system.ts';
@@ -8,7 +8,10 @@ import type { LockOptions } from './lock.ts';
 import { recoverTable } from './recovery.ts';
 import { commandOn, tableOf } from './table.ts';
 
-/** A person is waiting, most likely for the id of a lock whose owner has ended. */
+/**
+ * How long a repair waits for the lock. The timeout is short, because the user most likely needs the resulting
+ * error, which has the lock id for `--take-over`.
+ */
 const REPAIR_WAIT_MS = 10_000;
 
 export interface RepairOptions extends LockOptions {
@@ -28,15 +31,15 @@ export interface RepairResult {
 interface LeftWorkspace {
   readonly id: string;
   readonly location: string;
-  /** The time since it was created or last changed, or null if that is unknown. */
+  /** The time since the workspace was created or last changed, or null if unknown. */
   readonly ageSeconds: number | null;
-  /** The command line that deletes it. */
+  /** The command line that deletes the workspace. */
   readonly command: string;
 }
 
 /**
- * Completes or undoes an interrupted commit to the table that `location` belongs to, and unlocks it. It
- * also deletes the workspaces of dead runs.
+ * Completes or undoes an interrupted commit to the table that `location` belongs to, unlocks the table, and
+ * deletes the workspaces of dead runs.
  *
  * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_USAGE`, `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
  */
@@ -85,7 +88,7 @@ function describeLeft(
     id,
     location,
     ageSeconds: modifiedMs && Math.max(0, Math.round((Date.now() - modifiedMs) / 1000)),
-    // The id of an upload may start with a dash.
+    // The flag uses `=`, because the id of an S3 upload may start with a dash.
     command: commandOn(output, ['repair', output, `--delete-workspace=${id}`], nameNode),
   };
 }

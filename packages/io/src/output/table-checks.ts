@@ -1,5 +1,5 @@
-// Refuses directories whose files are not the rows of their table: those of a table format with its
-// own log, and those in the middle of a commit.
+// Refuses directories whose files may not match the table's committed rows: tables with their own transaction
+// log, such as Delta Lake, and tables in the middle of a commit.
 import { errorCode, LispingError } from '@lisping/core';
 import type { FileSystem, Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
@@ -8,7 +8,7 @@ import { nameOf, readRecord, repairCommand, type RepairFlags } from './table.ts'
 
 export type Access = 'read' | 'write';
 
-/** The entry that marks the root of a table, and what it shows the table to be. */
+/** Maps each entry that marks the root of a table format to a description of that format. */
 const MARKERS = {
   _delta_log: 'a Delta Lake table',
   '.hoodie': 'a Hudi table',
@@ -17,7 +17,7 @@ const MARKERS = {
 };
 /** The names that Iceberg's catalogs give to the files in `metadata`. */
 const ICEBERG_METADATA = /^(v\d+|(\d+-)?[\da-f-]{36})(\.gz)?\.metadata\.json(\.gz)?$/;
-/** The directories of Hive's transactional tables. The group is the first write id. */
+/** Matches the directories of Hive's transactional tables. The capture group is the first write id. */
 const HIVE_DIRECTORY = /^(?:base|(?:delete_)?delta(?=_\d+_\d))_(\d+)(?:_v?\d+)*$/;
 const HIVE_ID_DIGITS = 7;
 const HIVE_FILE = /^(bucket_\d+|\d{6}_\d+|_orc_acid_version|_metadata_acid)/;
@@ -30,8 +30,9 @@ const HINTS: Readonly<Record<Access, string>> = {
 };
 
 /**
- * `names` are the entries of `directory`. Without them, the markers are looked up one by one, which
- * also works in a directory that is very large or may not be listed.
+ * Checks that `directory` is not managed by a table format, such as Delta Lake or Iceberg. `names` are the
+ * entries of `directory`. Without `names`, the markers are looked up one by one, which also works if the
+ * directory is very large or the user may not list it.
  *
  * @throws `LISPING_E_TABLE_FORMAT` if `directory` is the root of a table that has a transaction log.
  */
@@ -62,7 +63,10 @@ export async function assertNoTableFormat(
   }
 }
 
-/** A name such as `base_2025` is not enough. Hive pads its ids, and has its own names for files. */
+/**
+ * Returns true if `location` is a base or delta directory of a transactional Hive table. A name such as
+ * `base_2025` is not enough: the id must have Hive's seven digits, or a file must have one of Hive's names.
+ */
 async function isHiveTransaction(files: Listing, location: string): Promise<boolean> {
   const [, id] = HIVE_DIRECTORY.exec(nameOf(location)) ?? [];
   const entries = id === undefined ? null : await files.list(location);
@@ -71,7 +75,8 @@ async function isHiveTransaction(files: Listing, location: string): Promise<bool
 }
 
 /**
- * `marker` is the name of the lock or the intent. Both say which directory of the table is changing.
+ * Checks that no commit to the table `directory` overlaps `paths`. `marker` is the name of the file to read:
+ * the lock or the intent. Both files record which output of the table is changing.
  *
  * @throws `UnfinishedCommitError` if a commit to `directory` affects one of the `paths` below it.
  */
@@ -88,7 +93,7 @@ export async function assertNoCommit(
     throw new UnfinishedCommitError(directory);
 }
 
-/** A commit to `table` is in the way. `recovery.ts` waits for it, and tries again. */
+/** Thrown when an unfinished commit to `table` blocks an operation. `retryAfterCommits` retries on this error. */
 export class UnfinishedCommitError extends LispingError {
   readonly table: string;
 
@@ -100,7 +105,10 @@ export class UnfinishedCommitError extends LispingError {
   }
 }
 
-/** A user may have access to a directory, but not to those above it. */
+/**
+ * Returns the result of `operation`, or null if permission is denied. A user may have access to a directory,
+ * but not to its ancestors.
+ */
 async function unlessDenied<T>(operation: Promise<T>): Promise<T | null> {
   try {
     return await operation;

@@ -1,5 +1,5 @@
-// Compares one output of a load with the files of its table (ADR 76). `@lisping/formats/fit` knows the
-// formats. This module chooses the files, and words the errors.
+// Compares one output of a load with the files of its table (ADR 76). `@lisping/formats/fit` does the
+// comparison for each format. This module chooses the files to compare, and builds the errors.
 import { posix } from 'node:path';
 import { compareStrings, errorCode, LispingError, type FileSchema } from '@lisping/core';
 import type { Fate, Fit, Misfit } from '@lisping/formats/fit';
@@ -13,7 +13,10 @@ import { columnsInPath, partitionOfFile, type OutputLayout } from './partitions.
 import { commandOn, nameOf, type RepairFlags, type TableOutput } from './table.ts';
 import { holdsData, listFiles, readDirectory, type StoredFile } from './tree.ts';
 
-/** Limits the memory for the properties of JSON, whose names may be data, such as the ids of users. */
+/**
+ * The maximum number of JSON property names to track. The limit bounds memory, since names may be data, such as
+ * user ids.
+ */
 const PROPERTIES_MAX = 100_000;
 
 const REWRITE = '`--overwrite-partitions all --overwrite-schema`';
@@ -34,21 +37,23 @@ export interface FitOptions extends RepairFlags {
   readonly compress?: 'gzip' | undefined;
 }
 
-/** The formats take long to load, and a run that creates its output does not need them. */
+/** Imports the formats on demand. They are slow to load, and a run that creates its output does not need them. */
 const loadFormats = () => import('@lisping/formats/fit');
 
+/** Checks that one output has the format, columns and compression of its table's existing files. */
 export class TableFit {
   readonly #files: FileSystem;
   readonly #target: TableOutput;
   readonly #layout: OutputLayout;
   readonly #schema: FileSchema;
   readonly #options: FitOptions;
+  /** The partition columns, whose values are in directory names rather than in the files. */
   readonly #inPath: readonly string[];
-  /** The results so far, so that each version of a file is read once for each purpose. */
+  /** A cache of comparisons, so that each version of a file is read only once for each `Fate`. */
   readonly #results = new Map<string, Fit>();
   /** The paths that `checkRewritten` has checked. */
   readonly #rewritten = new Set<string>();
-  /** If the output declares no columns: those of the rewritten files, each with a file that has it. */
+  /** The columns of the rewritten files, each mapped to a file that has it. Empty if the output declares columns. */
   readonly #oldColumns = new Map<string, FileRef>();
 
   constructor(
@@ -66,10 +71,11 @@ export class TableFit {
   }
 
   /**
-   * Compares the output with a file of the table's last partition, which usually has the newest columns.
-   * If the output is itself a partition, it takes the file from another. Returns null if there is none.
+   * Compares the output with a file of the table's last partition, which usually has the newest columns, and
+   * returns that file. If the output is itself a partition, the file comes from another partition. Returns null
+   * if there is no file to compare with.
    *
-   * @throws `LISPING_E_TABLE_MISMATCH`, like all the methods that check.
+   * @throws `LISPING_E_TABLE_MISMATCH`, like the other `check` methods.
    */
   async checkTable(): Promise<FileRef | null> {
     const steps = [this.#target.output, this.#layout.directory]
@@ -95,7 +101,10 @@ export class TableFit {
     await requestAll([...partitions.values()], (files) => this.checkOneOf(files));
   }
 
-  /** Compares the output with the last of `files` that says anything about its table, and returns that file. */
+  /**
+   * Compares the output with the last data file in `files` that is not empty, corrupt or being replaced.
+   * Returns that file, or null if there is none.
+   */
   async checkOneOf(files: readonly StoredFile[], fate: Fate = 'replaced'): Promise<FileRef | null> {
     for (const { ref } of candidatesAmong(files)) {
       const fit = await this.#check(ref, fate).catch((error: unknown) => {
@@ -110,7 +119,8 @@ export class TableFit {
 
   /**
    * Compares the output with every file that the run reads and replaces. If the output declares no columns,
-   * it notes those of the files for `checkWritten`. `isParsed` says whether the run reads a text file as columns.
+   * records the files' columns for `checkWritten`. `isParsed` returns whether the run reads a text file as
+   * columns.
    */
   async checkRewritten(
     files: readonly StoredFile[],
@@ -129,7 +139,10 @@ export class TableFit {
     }
   }
 
-  /** Checks that the files of an output without declared columns have all those of the rewritten files. */
+  /**
+   * Checks that the new files have every column of the rewritten files. Does nothing if the output declares
+   * columns.
+   */
   async checkWritten(written: AsyncIterable<FileRef>): Promise<void> {
     if (this.#oldColumns.size === 0) return;
     const { missingColumn, visitColumns } = await loadFormats();
@@ -171,7 +184,10 @@ export class TableFit {
     );
   }
 
-  /** Returns the last of `files` if it has the output's format, whatever its columns. */
+  /**
+   * Returns the last data file in `files` if it has the output's format, whatever its columns, and otherwise
+   * null.
+   */
   async findSameFormat(files: readonly StoredFile[]): Promise<FileRef | null> {
     const file = candidatesAmong(files)[0]?.ref;
     if (file === undefined) return null;
@@ -179,7 +195,11 @@ export class TableFit {
     return typeof fit === 'object' && fit.kind === 'format' ? null : file;
   }
 
-  /** Handles the columns that no schema compares: those in a file's path, and all if the output declares none. */
+  /**
+   * Handles the columns of a rewritten file that the schema comparison misses. If the output declares columns,
+   * checks that the output keeps the file's partition columns. Otherwise, records the file's columns in
+   * `#oldColumns`.
+   */
   async #checkUndeclared({ path, ref }: StoredFile): Promise<void> {
     const schema = this.#schema;
     if (schema.format === 'text') return;
@@ -203,8 +223,9 @@ export class TableFit {
   }
 
   /**
-   * Yields the files of each partition below `path`, last first. Each step is the name of a directory. One that
-   * has a `=` stands for any value of its column.
+   * Yields the files of each partition below `path`, in descending order of partition name, and skips the
+   * output's own partition. Each of `steps` names the directory at one level. A step with a `=` matches any
+   * value of its column.
    */
   async *#walkPartitions(path: string, steps: readonly string[]): AsyncGenerator<StoredFile[]> {
     const { table, output } = this.#target;
@@ -253,7 +274,10 @@ export class TableFit {
   }
 }
 
-/** Returns the files that may stand for a partition, last first. It may also hold a note or a manifest. */
+/**
+ * Returns the files that can serve as a partition's sample, in descending order of path. Files that are named
+ * like data are preferred, since a partition may also hold a README or a manifest.
+ */
 function candidatesAmong(files: readonly StoredFile[]): StoredFile[] {
   const all = sortedByPath(files.filter(holdsData)).reverse();
   const parts = all.filter(({ path }) => isNamedLikeData(path));

@@ -3,7 +3,7 @@
 //   _lisping.lock         the process that may change the table (lock.ts)
 //   _lisping.socket-ID    on a local disk, shows whether that process is alive
 //   _lisping.intent       the changes of a commit that has not ended (journal.ts)
-//   _lisping.commit-ID/   how far that commit has come, and the files that it replaces
+//   _lisping.commit-ID/   that commit's progress markers, and the files that it replaces
 //
 // Hadoop, Hive and Spark skip these names. None of them outlasts the commit.
 import { errorCode, isUrl, parseJson, shellQuote } from '@lisping/core';
@@ -21,11 +21,14 @@ export const COMMIT_PREFIX = '_lisping.commit-';
 export interface TableOutput {
   /** The location of the table. */
   readonly table: string;
-  /** The path of the output within it: '', or partitions such as `year=2026/month=3`. */
+  /** The path of the output within the table: '', or partitions such as `year=2026/month=3`. */
   readonly output: string;
 }
 
-/** Commits to `sales` and to `sales/day=1` change the same files, so they belong to one table. */
+/**
+ * Returns the table that `location` belongs to: the nearest directory, from `location` upward, that is not a
+ * partition. Commits to `sales` and to `sales/day=1` can change the same files, so both belong to one table.
+ */
 export function tableOf(location: string): TableOutput {
   const table = ancestorsOf(location).find(({ directory }) => !isPartition(nameOf(directory)));
   if (table === undefined || table.path === '') return { table: location, output: '' };
@@ -37,7 +40,7 @@ export function isPartition(name: string): boolean {
   return !name.startsWith('.') && parsePartitionName(name) !== null;
 }
 
-/** Returns the last name of a path. */
+/** Returns the last component of a path. */
 export function nameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
@@ -78,11 +81,11 @@ export async function readRecord(
 export interface RepairFlags {
   /** The ids of lock owners that the user has declared dead. */
   readonly takeOver?: readonly string[] | undefined;
-  /** The NameNode of a table in HDFS, if the user has named it. */
+  /** The NameNode of a table in HDFS, if the user has specified one. */
   readonly nameNode?: string | undefined;
 }
 
-/** Returns the command that repairs a table. A hint ends with it, on a line of its own. */
+/** Returns the command that repairs a table. Hints put this command last, on a line of its own. */
 export function repairCommand(
   table: string,
   { takeOver = [], nameNode }: RepairFlags = {},
@@ -91,7 +94,7 @@ export function repairCommand(
   return commandOn(table, ['repair', table, ...flags], nameNode);
 }
 
-/** Returns a command line of `lisping` that works on `location`, with the NameNode if that is in HDFS. */
+/** Returns a `lisping` command line with the arguments `words`. Adds `--namenode` if `location` is in HDFS. */
 export function commandOn(
   location: string,
   words: readonly string[],

@@ -8,14 +8,14 @@ import { isInternal } from './table.ts';
 /** The number of file operations in flight. */
 export const CONCURRENCY = 16;
 
-/** A file of an output that exists. */
+/** A file in an existing output. */
 export interface StoredFile extends ListedFile {
-  /** The version that the listing has seen. */
+  /** The version of the file at the time of the listing. */
   readonly ref: FileRef;
 }
 
 export interface Directory {
-  /** Relative to the top of the tree, like the paths of its entries. */
+  /** The directory's path, relative to the top of the tree, like the paths in `files` and `subdirectories`. */
   readonly path: string;
   /** The names of all entries, including the internal ones. */
   readonly names: readonly string[];
@@ -39,7 +39,10 @@ export async function readDirectory(files: Listing, top: string, path = ''): Pro
   return { path, names: entries.map(({ name }) => name), files: found, subdirectories };
 }
 
-/** Lists the directories `paths` below `top`, and then those that `visit` returns for each. */
+/**
+ * Walks a tree breadth-first, starting at `paths` below `top`. `visit` returns the subdirectories to descend
+ * into.
+ */
 export async function walkTree(
   files: Listing,
   top: string,

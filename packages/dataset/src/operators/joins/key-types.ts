@@ -1,15 +1,15 @@
-// Finds the keys of a join that have different types, which TypeScript cannot see in a file without a
-// schema. Each task looks at all of its keys, but only a few examples need to meet in one place.
+// Detects join keys whose types differ between the two sides, which TypeScript cannot do for a file without a schema.
+// Each task checks all of its keys, but only one example of each type needs to be compared with the other side.
 import { isDecimal, type JoinSide } from '@lisping/core';
 
-/** What one side has had at one position in its keys. Each map gives the first key that showed it. */
+/** The types that one side has had at one position in its keys. Each map holds the first key seen as an example. */
 class Position {
   readonly types = new Map<ValueType, unknown>();
-  /** The lengths of the arrays. */
+  /** The lengths of the arrays seen at this position. */
   readonly lengths = new Map<number, unknown>();
   readonly items: Position[] = [];
 
-  /** Notes a `value` within `key`, and returns whether it shows something new. */
+  /** Records `value`, which is a part of `key`. Returns true if it has a type or an array length not seen before. */
   add(value: unknown, key: unknown): boolean {
     if (!Array.isArray(value)) return addOnce(this.types, scalarTypeOf(value), key);
     let isNew = addOnce(this.lengths, value.length, key);
@@ -36,17 +36,17 @@ type ValueType = 'integer' | 'float' | 'Decimal' | 'string' | 'boolean' | 'date'
 const NUMERIC: ReadonlySet<ValueType> = new Set(['integer', 'float', 'Decimal']);
 const NEVER_MATCH = 'which never match';
 
-/** The types of the keys of a join so far. No key is or contains null. */
+/** Tracks the key types seen on each side of a join. Callers must not add a key that is or contains null. */
 export class JoinKeyTypes {
   readonly #sides = { left: new Position(), other: new Position() };
   readonly #hasFixedLength: boolean;
 
-  /** `hasFixedLength` says that one of the two keys is a list of columns. */
+  /** `hasFixedLength` is true if either side's key is a list of columns. */
   constructor(hasFixedLength: boolean) {
     this.#hasFixedLength = hasFixedLength;
   }
 
-  /** Returns whether the key shows something new. Adding only such keys gives the same mismatches. */
+  /** Records a key, and returns true if it has a new type or array length. Those keys alone reveal every mismatch. */
   add(side: JoinSide, key: unknown): boolean {
     return this.#sides[side].add(key, key);
   }
@@ -65,7 +65,7 @@ function findMismatch(
   other: Position,
   hasFixedLength: boolean,
 ): Mismatch | undefined {
-  // Arrays such as paths vary in length. If those of `other` do, the length is not part of the type.
+  // Arrays such as paths vary in length. If the arrays of `other` do, a different length is not a mismatch.
   const comparesLengths = hasFixedLength || other.lengths.size === 1;
   let found = findConflict(left.types, other.types, conflictOfTypes);
   if (comparesLengths)
@@ -90,7 +90,10 @@ function findConflict<K>(
   return undefined;
 }
 
-/** Numeric types compare by exact value. A float is rarely exactly the decimal that it prints as. */
+/**
+ * Describes why keys of two types fail to match, or returns null if the types are compatible. Numeric types compare
+ * by exact value, so a float rarely equals the Decimal that prints the same.
+ */
 function conflictOfTypes(a: ValueType, b: ValueType): string | null {
   if (a === b) return null;
   if (!NUMERIC.has(a) || !NUMERIC.has(b)) return NEVER_MATCH;

@@ -1,13 +1,13 @@
-// Estimates quantiles with DDSketch (Masson, Rim and Lee, 2019), which counts values in buckets of a bounded
-// relative width. A bucket is named by the leading bits of a double, so no logarithm can differ between hosts.
-// Buckets are never collapsed, which would depend on the order of rows.
+// Estimates quantiles with DDSketch (Masson, Rim and Lee, 2019), which counts values in buckets of a bounded relative
+// width. A bucket's index is the leading bits of a double, and not a logarithm, which could differ between hosts.
+// Buckets are never collapsed, because the result would then depend on the order of rows.
 import type { Aggregate } from '../aggregate.ts';
 import type { Getter } from '../keys.ts';
 import { asMeasurement, interpolate } from './exact.ts';
 
-/** The middle of a bucket differs from its values by at most 2^-7, or 0.78%. */
+/** The mantissa bits in a bucket's index. With 6, a bucket's midpoint is within 2^-7, or 0.78%, of its values. */
 const FRACTION_BITS = 6;
-/** The upper word of a double has 20 bits of its fraction. */
+/** The bits to drop from the upper word of a double, which has 20 bits of the mantissa. */
 const DROPPED_BITS = 20 - FRACTION_BITS;
 
 /** The counts by bucket, the extreme values, which are null until there is a value, and the number of buckets. */
@@ -47,13 +47,14 @@ function addCount(sketch: Sketch, bucket: number, count: number): void {
   counts[bucket] = (before ?? 0) + count;
 }
 
+/** Extends the minimum and the maximum of a sketch to include `value`. */
 function including(sketch: Sketch, value: number): Sketch {
   sketch[1] = Math.min(sketch[1] ?? value, value);
   sketch[2] = Math.max(sketch[2] ?? value, value);
   return sketch;
 }
 
-/** The buckets have the order of their values. Bucket 0 holds only 0. */
+/** Returns the index of a value's bucket. Indexes are ordered like their values, and bucket 0 holds only 0. */
 function bucketOf(value: number): number {
   bits.setFloat64(0, Math.abs(value));
   return Math.sign(value) * ((bits.getUint32(0) >>> DROPPED_BITS) + 1);

@@ -1,20 +1,26 @@
 // Estimates the number of distinct values with HyperLogLog (Flajolet et al., 2007), and the estimator of Ertl
 // ("New cardinality estimation algorithms for HyperLogLog sketches", 2017), which needs no table of corrections.
-// A sketch depends only on the set of its values. No library has one that is a valid row.
+// A sketch depends only on the set of its values. No library is used, because the sketch must be a valid row.
 import { mix32 } from '@lisping/core';
 import type { Aggregate } from '../aggregate.ts';
 import { KeyBuffer, textOf } from '../encoding.ts';
 import type { Getter } from '../keys.ts';
 
-/** The standard error is 1.04 / √REGISTERS, or 0.81%. */
+/** The hash bits that select a register. The standard error is 1.04 / √REGISTERS, or 0.81%. */
 const INDEX_BITS = 14;
 const REGISTERS = 2 ** INDEX_BITS;
 const RANK_BITS = 32;
-/** Up to this many distinct hashes are kept as they are, which takes less memory and gives their exact number. */
+/**
+ * The most distinct hashes that a sparse sketch lists. The list is counted exactly, and is smaller than the
+ * registers.
+ */
 const HASHES_MAX = 1024;
 const HASH_BYTES = 16;
 
-/** Either the sorted hashes, or the registers. A hash has the index of its register above the bits for its rank. */
+/**
+ * A sparse sketch is a sorted list of hashes, and a dense sketch is the registers. The upper `INDEX_BITS` of a hash
+ * select its register, and the lower `RANK_BITS` determine its rank.
+ */
 type Sketch = number[] | Uint8Array;
 
 export function approxCountDistinct(get: Getter): Aggregate<Sketch> {
@@ -36,7 +42,7 @@ export function approxCountDistinct(get: Getter): Aggregate<Sketch> {
   };
 }
 
-/** Two multiplicative hashes with different constants, each with MurmurHash3's finalizer. */
+/** Returns a 46-bit hash, from two multiplicative hashes with different constants and MurmurHash3's finalizer. */
 function longHashOf(text: string): number {
   let high = 0x811c_9dc5;
   let low = 0x9e37_79b9;
@@ -49,6 +55,7 @@ function longHashOf(text: string): number {
   return (mix32(high) >>> (32 - INDEX_BITS)) * 2 ** RANK_BITS + (mix32(low) >>> 0);
 }
 
+/** Adds a hash to a sketch. Converts a sparse sketch to registers once it exceeds `HASHES_MAX`. */
 function withHash(sketch: Sketch, hash: number): Sketch {
   if (!Array.isArray(sketch)) {
     const index = Math.floor(hash / 2 ** RANK_BITS);
@@ -68,7 +75,10 @@ function withHash(sketch: Sketch, hash: number): Sketch {
     : sketch;
 }
 
-/** Ertl's correction for full registers is left out, since they need about 2^46 values. */
+/**
+ * Estimates the number of distinct values. Ertl's correction for saturated registers is omitted, because saturating
+ * them takes about 2^46 values.
+ */
 function estimate(registers: Uint8Array): number {
   const counts = Array.from({ length: RANK_BITS + 2 }, () => 0);
   for (const rank of registers) counts[rank] = (counts[rank] ?? 0) + 1;

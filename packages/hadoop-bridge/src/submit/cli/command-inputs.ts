@@ -14,14 +14,14 @@ import type { StreamingInput } from '../streaming-job.ts';
 
 /** Half of the 1 MiB that macOS allows for a command line. Linux allows 2 MiB. */
 const ARGUMENT_BYTES_MAX = 512 * 1024;
-/** `-input`, two terminators and two pointers. */
+/** The overhead of each path on the command line: `-input`, two string terminators and two `argv` pointers. */
 const BYTES_PER_INPUT = 24;
 const HIDDEN_ON_HADOOP = /\/[_.][^/]*$/;
 
 export interface CommandInput {
   /** HDFS paths and patterns. */
   readonly paths: readonly string[];
-  /** One size for all files, or null for their block sizes. */
+  /** The split size for all files, or null to split each file by its block size. */
   readonly splitBytes: number | null;
 }
 
@@ -53,8 +53,8 @@ export async function commandInput(
 }
 
 /**
- * Hadoop treats `**` as `*`, and its wildcards enter hidden directories. It also hides `_name=value`,
- * and reads unfinished uploads.
+ * Returns true if Hadoop would expand `paths` to the same files as Lisping. Unlike Lisping, Hadoop treats `**`
+ * as `*`, lets wildcards enter hidden directories, hides `_name=value`, and reads unfinished uploads.
  */
 async function expandAlike(hdfs: FileSystem, paths: readonly string[]): Promise<boolean> {
   const differs = (path: string): boolean => isHidden(path) !== HIDDEN_ON_HADOOP.test(path);

@@ -8,7 +8,7 @@ export interface OutputEvents {
   readonly onApplicationId: (application: string) => void;
   readonly onAccepted: (application: string) => void;
   readonly onTrackingUrl: (url: string) => void;
-  /** In percent. */
+  /** Receives the progress of the map and reduce phases, in percent. */
   readonly onProgress: (map: number, reduce: number) => void;
 }
 
@@ -21,7 +21,7 @@ export interface CommandOutput {
   end(): string | null;
 }
 
-/** The command prints display names. These are the counters' real names. */
+/** Maps the display names that the command prints to the counters' real names. */
 const NAMES: Readonly<Record<string, string>> = {
   'Map input records': 'MAP_INPUT_RECORDS',
   'Reduce input records': 'REDUCE_INPUT_RECORDS',

@@ -27,7 +27,7 @@ export interface CommandSubmission {
   readonly onSubmitted: (application: string) => void;
   readonly onAccepted: (application: string) => void;
   readonly onTrackingUrl: (url: string) => void;
-  /** In percent. */
+  /** Receives the progress of the map and reduce phases, in percent. */
   readonly onProgress: (map: number, reduce: number) => void;
 }
 
@@ -64,13 +64,16 @@ export function submitThroughCommand(command: string, submission: CommandSubmiss
 const EXIT_TIMEOUT_MS = 5_000;
 const POLL_MS = 50;
 
-/** By default, a kill would retry an unreachable ResourceManager for 15 minutes. */
+/**
+ * The connection timeouts for a kill. By default, Hadoop would retry an unreachable ResourceManager for 15
+ * minutes.
+ */
 const SHORT_TIMEOUTS: Properties = {
   'yarn.resourcemanager.connect.max-wait.ms': '15000',
   'yarn.resourcemanager.connect.retry-interval.ms': '1000',
 };
 
-/** Without this property, the command would default to running the job locally. */
+/** Makes the command run the job on YARN. By default, the command would run the job locally. */
 const ON_YARN: Properties = { 'mapreduce.framework.name': 'yarn' };
 
 const ONE_LINE_PER_TASK = 'org.apache.hadoop.mapred.lib.NLineInputFormat';
@@ -79,16 +82,17 @@ class RunningCommand {
   readonly #command: string;
   readonly #submission: CommandSubmission;
   #child: ChildProcess | null = null;
-  /** The command has exited and all its output has been read. */
+  /** Whether the command has exited and all its output has been read. */
   #hasExited = false;
   /** The application id, which the command prints before YARN accepts the job. */
   #allocatedId: string | null = null;
+  /** The application id, once YARN has accepted the job. */
   #application: string | null = null;
   #splits: number | null = null;
   #killed: Promise<void> | null = null;
-  /** A kill was requested before the id was known. Kill the job as soon as it appears. */
+  /** Whether a kill was requested before the id was known. The job is then killed as soon as YARN accepts it. */
   #killWhenAccepted = false;
-  /** A kill failed, so the job may be running. */
+  /** Whether the latest kill failed, so that the job may be running. */
   #killFailed = false;
   #hasEnded = false;
 
@@ -137,7 +141,10 @@ class RunningCommand {
     }
   }
 
-  /** Terminating the command is not enough, because it may have submitted the job already. */
+  /**
+   * Terminates the command unless YARN has accepted the job, and then kills the job if it has an id.
+   * Terminating the command is not enough, because it may have submitted the job already.
+   */
   async #killCommandAndJob(): Promise<void> {
     if (this.#application === null) this.#terminateCommand();
     for (let waited = 0; waited < EXIT_TIMEOUT_MS; waited += POLL_MS) {
@@ -227,13 +234,13 @@ class RunningCommand {
     });
   }
 
-  /** Signals the whole process group, because `hadoop` may be a wrapper script. */
+  /** Sends SIGTERM to the command's whole process group, because `hadoop` may be a wrapper script. */
   #terminateCommand(): void {
     const { pid } = this.#child ?? {};
     try {
       if (pid !== undefined && !this.#hasExited) process.kill(-pid, 'SIGTERM');
     } catch {
-      // It has already exited, or belongs to another user.
+      // The process has already exited, or belongs to another user.
     }
   }
 
@@ -253,7 +260,7 @@ export function killIfRunning(
   return killJob(command, application, properties, /Could not find job|has already/);
 }
 
-/** The command has not failed if it prints something that matches `harmless`. */
+/** Kills a job with the `hadoop` command. A failure is ignored if the command's stdout matches `harmless`. */
 async function killJob(
   command: string,
   application: string,
@@ -311,7 +318,10 @@ function definitions(properties: Properties): string[] {
   return Object.entries(properties).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
 }
 
-/** Hadoop's split size is `max(minsize, min(bytes / maps, blockSize))`. */
+/**
+ * Returns the properties that make Hadoop use `splitBytes` as the split size, or the block size if that is
+ * null. Hadoop's split size is `max(minsize, min(bytes / maps, blockSize))`.
+ */
 function splitProperties(splitBytes: number | null, inputBytes: number): Properties {
   const [maps, minsize] =
     splitBytes === null
@@ -323,12 +333,15 @@ function splitProperties(splitBytes: number | null, inputBytes: number): Propert
   };
 }
 
-/** `-files` takes URIs and cannot handle a space, even an escaped one. */
+/** Returns a temporary directory whose path is safe in a URI. `-files` cannot handle a space, even an escaped one. */
 function uriSafeTmpdir(): string {
   return /^[\w./~-]+$/.test(tmpdir()) ? tmpdir() : '/tmp';
 }
 
-/** Java decodes arguments in the locale's charset, which under cron or ssh is often ASCII. */
+/**
+ * Returns the process environment with a UTF-8 locale. Java decodes arguments in the locale's charset, which
+ * under cron or ssh is often ASCII.
+ */
 async function javaEnvironment(): Promise<NodeJS.ProcessEnv> {
   const isUtf8 = await promisify(execFile)('locale', ['charmap']).then(
     ({ stdout }) => stdout.trim() === 'UTF-8',
@@ -337,7 +350,10 @@ async function javaEnvironment(): Promise<NodeJS.ProcessEnv> {
   return isUtf8 ? process.env : { ...process.env, LC_ALL: 'C.UTF-8' };
 }
 
-/** Distributions keep the jar in share/hadoop/tools/lib, which is not on the class path. */
+/**
+ * Returns the path of the Hadoop Streaming jar: HADOOP_STREAMING_JAR if set, or else a jar on the class path or
+ * in share/hadoop/tools/lib. Distributions keep the jar in that directory, which is not on the class path.
+ */
 async function streamingJar(command: string): Promise<string> {
   const given = process.env['HADOOP_STREAMING_JAR'];
   if (given !== undefined && given !== '') return given;

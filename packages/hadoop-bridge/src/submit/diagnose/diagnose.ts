@@ -17,9 +17,12 @@ import type { Service } from '../../yarn/rest.ts';
 import { findSymptom, MORE_MEMORY, type SymptomMatch } from './symptoms.ts';
 import { findLastException, summarizeLog } from './log-excerpt.ts';
 
-/** Thousands of tasks may have failed for the same reason, so a few are enough. */
+/**
+ * The maximum number of failed tasks to examine. Thousands may have failed for the same reason, so a few are
+ * enough.
+ */
 const FAILED_TASKS_MAX = 5;
-/** One failure can kill thousands of tasks. This limits the requests for their attempts. */
+/** The maximum number of tasks whose attempts are fetched. One failure can kill thousands of tasks. */
 const REQUESTS_MAX = 100;
 
 /** A failed job, and the servers to query about it. */
@@ -34,7 +37,7 @@ export interface FailedJob {
 
 interface FailedTask {
   readonly task: Task;
-  /** In the order they were created. */
+  /** The task's failed attempts, in the order in which they were created. */
   readonly attempts: readonly TaskAttempt[];
 }
 
@@ -94,7 +97,7 @@ async function diagnoseTask(
   const diagnostics = (attempts.at(-1)?.diagnostics ?? '').split('\n');
   const found = findSymptom([...diagnostics, ...log]);
   if (found?.symptom.code === 'LISPING_E_INPUT_READ') {
-    const file = findInputFile(await fetchLog(attempts.at(-1)!, 'syslog', service)); // never empty
+    const file = findInputFile(await fetchLog(attempts.at(-1)!, 'syslog', service)); // `attempts` is never empty
     return symptomError(found, file === null ? where : `${where} on ${file}`, task.kind);
   }
   const position = log
@@ -126,7 +129,7 @@ function symptomError(
   });
 }
 
-/** The errors that need another hint on a cluster than in a local run, by their cause. */
+/** The hints that replace a task error's own hint on a cluster, by the cause of the error. */
 const CLUSTER_HINTS: Record<NonNullable<TaskFailure['cause']>, string> = {
   'missing-file':
     'Cluster nodes cannot read files on this machine. Ship the file with --file NAME=PATH, and read it at context.file(NAME).',

@@ -14,13 +14,19 @@ import { S3_SECRET_NAME } from '../../streaming/plan.ts';
 
 const PRINCIPAL = 'yarn.resourcemanager.principal';
 
-/** Without this filter, the application master answers YARN's proxy with 401. */
+/**
+ * The extra job properties on a kerberized cluster. Without this filter, the application master answers YARN's
+ * proxy with 401.
+ */
 export const SECURE_JOB_PROPERTIES: Readonly<Record<string, string>> = {
   'hadoop.http.filter.initializers':
     'org.apache.hadoop.yarn.server.webproxy.amfilter.AmFilterInitializer',
 };
 
-/** Without a configuration that says so, it depends on whether `server` has asked for a ticket. */
+/**
+ * Returns true if the cluster uses Kerberos. If the configuration does not say, returns whether this session
+ * has authenticated to `server` with Kerberos.
+ */
 export function isKerberized(configuration: Configuration, server: string): boolean {
   const fallback = principalAt(server) === null ? 'simple' : 'kerberos';
   return (
@@ -29,8 +35,8 @@ export function isKerberized(configuration: Configuration, server: string): bool
 }
 
 /**
- * Returns a new token for one application, or null if the cluster has no Kerberos.
- * `resourceManager` is its web URL.
+ * Returns a new HDFS delegation token for one application, or null if the cluster has no Kerberos.
+ * `resourceManager` is the ResourceManager's web URL.
  *
  * @throws LISPING_E_CONFIG if the configuration lacks the ResourceManager's principal.
  */
@@ -58,8 +64,8 @@ export async function getApplicationToken(
 }
 
 /**
- * The `credentials` of a submission: the token, a key with which reducers sign their fetches, and the
- * credentials for S3. YARN gives them to the containers in a private file.
+ * Returns the `credentials` of a submission: the delegation token, the key with which reducers sign their
+ * shuffle fetches, and the credentials for S3. YARN gives them to the containers in a private file.
  */
 export function credentialsOf(token: string | null, s3: string | undefined): object {
   const secrets = [{ key: 'MapReduceShuffleToken', value: randomBytes(8).toString('base64url') }];

@@ -49,7 +49,7 @@ export function buildJobProperties(options: PropertiesOptions): Properties {
   };
 }
 
-/** Streaming expects its command lines to be form-encoded. */
+/** Form-encodes a command line, as Streaming expects. */
 function formEncoded(line: string): string {
   return encodeURIComponent(line).replaceAll('%20', '+');
 }

@@ -62,7 +62,7 @@ export async function waitUntilEnded(tracked: TrackedApplication): Promise<Appli
   }
 }
 
-/** Best effort: the application master may not be up yet, or may have exited. */
+/** Reports the job's progress, and ignores errors: the application master may not be up yet, or may have exited. */
 async function reportProgress(
   { resourceManager, application }: TrackedApplication,
   onProgress: (progress: JobProgress) => void,
@@ -103,8 +103,8 @@ export async function retryWhileUnreachable<T>(action: () => Promise<T>): Promis
 }
 
 /**
- * Repeats the kill request until the application has ended or `isOver`, because a failover can lose
- * a request that was accepted. On timeout, throws if the last request failed.
+ * Repeats the kill request until the application has ended or `isOver` returns true, because a failover can
+ * lose a request that was accepted. On timeout, throws if the last request failed.
  */
 export async function killWithRetry(
   { resourceManager, application }: TrackedApplication,
@@ -130,7 +130,7 @@ export function lostContactError(application: string, cause: LispingError): Lisp
   });
 }
 
-/** YARN acknowledged the submission but has no record of the application. */
+/** Returns the error for an application that was submitted, but of which YARN has no record. */
 export function unknownApplicationError(application: string): LispingError {
   const message = `YARN received ${application} but has no record of it`;
   return new LispingError('LISPING_E_YARN', message, {
@@ -138,7 +138,7 @@ export function unknownApplicationError(application: string): LispingError {
   });
 }
 
-/** YARN failed the application before accepting it. */
+/** Returns the error for an application that YARN failed before accepting it. */
 export function rejectedError(application: string, diagnostics: string): LispingError {
   const reason = inOneLine(diagnostics);
   return new LispingError(
@@ -151,7 +151,7 @@ export function rejectedError(application: string, diagnostics: string): Lisping
 const RENEWAL_HINT =
   "YARN could not renew the job's HDFS token. Check yarn.resourcemanager.principal, and that --namenode names this cluster's NameNodes and not a gateway. Or use --via cli.";
 
-/** A user, another program or YARN itself killed the application. */
+/** Returns the error for an application that a user, another program or YARN itself killed. */
 export function killedError(application: string, diagnostics: string): LispingError {
   const reason = inOneLine(diagnostics);
   return new LispingError(

@@ -108,13 +108,14 @@ const LOOKUPS = 16;
 /** Converts the planned splits, with the hosts of their data as locality hints. */
 async function fileSplits({ job: { input }, hdfs, cluster }: HttpSubmission): Promise<FileSplit[]> {
   const { files, splits, manifest } = input;
-  // A task with several files is placed near the first.
+  // A split with several files gets the locality hints of its first file.
   const firsts = new Set(splits.map(({ file }) => files[file]));
   const hosts = await inParallel(LOOKUPS, files, async (file) =>
     firsts.has(file) && file.size > 0 && !isS3(file.path) ? await hostsOf(hdfs, file) : null,
   );
   return splits.map(({ file, start, length }, task) => {
-    // A split gets the line that starts just after its first byte, and the first split gets line 0.
+    // With a manifest, each task gets a one-byte split just before its line: Hadoop's line reader skips to the
+    // first line that starts after a split's first byte. The split at offset 0 reads line 0.
     const { path, ...range } =
       manifest === null
         ? { path: files[file]!.path, start, length }

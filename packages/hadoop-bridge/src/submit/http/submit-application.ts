@@ -17,7 +17,7 @@ const POLL_MS = 300;
 const SENDS_MAX = 3;
 
 interface SendOptions {
-  /** Whether the ResourceManagers save applications, so that each knows all that have started. */
+  /** Whether ResourceManager recovery is enabled, so that after a failover YARN knows every started application. */
   readonly isRecoverable: boolean;
   readonly isKilled: () => boolean;
   /** Called when YARN has received the application. */
@@ -25,9 +25,9 @@ interface SendOptions {
 }
 
 /**
- * Returns the status once YARN has accepted or failed the application, or the error if YARN
- * definitely does not have it. If a failover lost the application, sends it again. That cannot run
- * the job twice: YARN starts an application only after saving it, and ignores an id that it knows.
+ * Submits the application. Returns its status once YARN has accepted or failed it, or an error if YARN
+ * definitely does not have it. If a failover lost the application, resubmits it. A resubmission cannot run the
+ * job twice: YARN starts an application only after persisting it, and ignores an id that it already knows.
  *
  * @throws LISPING_E_NETWORK if the outcome is unknown, so the job may be running.
  */
@@ -47,7 +47,7 @@ export async function submitApplication(
   }
 }
 
-/** Returns null if YARN has received the application. */
+/** Sends the submission once. Returns null if YARN has received the application, and otherwise the error. */
 async function send(tracked: TrackedApplication, body: object): Promise<LispingError | null> {
   try {
     return await tracked.resourceManager.submit(body);

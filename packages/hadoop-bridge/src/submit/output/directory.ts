@@ -60,7 +60,7 @@ export function removeQuietly(hdfs: Hdfs, path: string): Promise<void> {
   return ignoreFileErrors(hdfs.delete(path, { recursive: true }));
 }
 
-/** An error of a cleanup must not mask the failure that led to it. */
+/** Awaits `cleanup`, and ignores any `LispingError`. A failed cleanup must not mask the failure that led to it. */
 export async function ignoreFileErrors(cleanup: Promise<unknown>): Promise<void> {
   try {
     await cleanup;
@@ -69,7 +69,10 @@ export async function ignoreFileErrors(cleanup: Promise<unknown>): Promise<void>
   }
 }
 
-/** Hadoop itself, and the claim of an output, report an existing directory as an error of HDFS. */
+/**
+ * Rethrows `error`, converting `LISPING_E_OUTPUT_EXISTS` to `LISPING_E_HDFS_EXISTS`. An existing output then
+ * has the same error code whether the committer, `claimOutput` or Hadoop itself finds it.
+ */
 export function inHdfs(error: unknown): never {
   if (!isLispingError(error) || error.code !== 'LISPING_E_OUTPUT_EXISTS') throw error;
   throw new LispingError('LISPING_E_HDFS_EXISTS', error.message, {

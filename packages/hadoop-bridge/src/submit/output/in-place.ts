@@ -1,5 +1,5 @@
-// Commits a new directory in HDFS that a single pass writes without partitions. Hadoop's own committer
-// writes it, so the client need not outlive the job (ADR 23).
+// Commits a new, unpartitioned output directory in HDFS that a single pass writes. Hadoop's own committer does
+// the commit, so the client need not outlive the job (ADR 23).
 import { parentOf, temporaryPathIn } from '@lisping/hdfs';
 import { DEFAULT_NAMING } from '@lisping/io';
 import { CLUSTER } from '../engine.ts';

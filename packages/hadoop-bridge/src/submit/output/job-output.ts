@@ -7,7 +7,10 @@ import type { FoundParts, StoredPart } from './parts.ts';
 
 /** An output that has passed the committer's checks. Nothing has been written yet. */
 export interface OpenOutput {
-  /** The directory in HDFS next to which, or else in which, a run keeps its files. */
+  /**
+   * The HDFS location next to which a run creates its directory. As a fallback, the directory is created inside
+   * it.
+   */
   readonly runsNear: string;
   /** Lets Hadoop commit the output of a single pass. Returns null if only the client can commit it. */
   setUpInPlace(layouts: readonly OutputLayout[]): Promise<JobOutput | null>;
@@ -15,6 +18,7 @@ export interface OpenOutput {
   setUp(setup: JobSetup, log: RunLog): Promise<JobOutput>;
 }
 
+/** An output that is set up, so that passes can write to it. */
 export interface JobOutput {
   /** The HDFS path that the last passes write to. */
   readonly directory: string;
@@ -22,10 +26,11 @@ export interface JobOutput {
   readonly work: string;
   /** The output directory in S3, if the tasks upload their files. */
   readonly s3Output?: string;
+  /** Whether Hadoop's own committer commits the output, rather than the client. */
   readonly isInPlace: boolean;
   /** Returns how the files of the output in `directory` must be named. */
   readonly namingOf: (directory: string) => PartNaming;
-  /** Takes the parts in `directory`, and returns those in the output, in order. */
+  /** Commits `parts`, which the passes have written to `directory`. Returns the committed parts, sorted by name. */
   commit(parts: FoundParts): Promise<CommittedOutput>;
   /** Removes what the job has written. No pass may be running. */
   abort(progress: JobProgress): Promise<void>;
@@ -36,7 +41,7 @@ export interface CommittedOutput {
   readonly partitions: PartitionChanges | null;
 }
 
-/** How far the last pass has come. */
+/** The progress of the latest pass on YARN. */
 export type JobProgress = 'not accepted' | 'accepted' | 'succeeded';
 
 export interface HdfsOutput {
@@ -45,6 +50,6 @@ export interface HdfsOutput {
   /** The absolute path of the output. */
   readonly path: string;
   readonly configuration: Configuration;
-  /** The launcher rejects an output that exists. */
+  /** Whether Hadoop creates the output directory and refuses an existing one. See `Launcher.createsOutput`. */
   readonly launcherCreatesOutput: boolean;
 }

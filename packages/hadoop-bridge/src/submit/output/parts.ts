@@ -37,13 +37,13 @@ const READ_BYTES_MAX = 256 * 1024 * 1024;
 
 /** What one pass has written to the output. */
 export interface WrittenOutput {
-  /** Relative to the output. */
+  /** The directory that the pass has written to, relative to the output. */
   readonly directory: string;
-  /** The number of parts, or null if its tasks wrote files in subdirectories. */
+  /** The number of parts, or null if the pass's tasks wrote files in subdirectories. */
   readonly count: number | null;
   /** The file to commit if the tasks have written none. */
   readonly emptyFile: EmptyFile | null;
-  /** The format of its files. */
+  /** The format of the pass's files. */
   readonly format:
     | TextFormat
     | { readonly kind: 'binary'; readonly countRecords: (file: FileRef) => Promise<number> };
@@ -52,7 +52,7 @@ export interface WrittenOutput {
 interface ReadPartsOptions {
   /** The URL of the output directory. */
   readonly output: string;
-  /** Receives a copy of the parts. */
+  /** The committer of the `--fetch` directory, which receives a copy of the parts, or null. */
   readonly fetch: OutputCommitter | null;
   /** Aborts the download and removes the partial copy. */
   readonly stop: AbortSignal;
@@ -79,7 +79,7 @@ function isFetchFailure({ code }: LispingError, output: string): boolean {
   return code !== 'LISPING_E_INTERRUPTED' && code !== 'LISPING_E_HADOOP_JOB';
 }
 
-/** Points out that the job succeeded, so that the user does not rerun it. */
+/** Returns a download error that points out that the job succeeded, so that the user does not rerun it. */
 function fetchError(error: LispingError, output: string): LispingError {
   const { code, message, hint } = error;
   const text = `The job succeeded and its output is complete in ${isS3(output) ? 'S3' : 'HDFS'}, but fetching it failed. ${message}`;
@@ -164,7 +164,10 @@ export async function listParts(
   return found.flat();
 }
 
-/** Lisping sets the output compression, but a cluster can override it. */
+/**
+ * Checks that each part has the expected suffix. Lisping sets the output compression, but a cluster can
+ * override it.
+ */
 function assertCompression(
   parts: readonly FileRef[],
   suffix: string,
@@ -179,7 +182,10 @@ function assertCompression(
   });
 }
 
-/** Hadoop writes exactly one part per task, even an empty one. */
+/**
+ * Checks that `output` has the expected number of parts. Hadoop writes exactly one part per task, even an empty
+ * one.
+ */
 export function assertPartCount(output: string, found: number, count: number): void {
   if (found === count) return;
   const text = `Found ${found} parts in ${output}, but the job wrote ${count}`;
@@ -199,7 +205,8 @@ async function readPart(
     format.kind === 'text'
       ? createRecordCounter(format)
       : { add() {}, count: () => format.countRecords(file) };
-  // The local committer reads this once.
+  // This generator updates the hash and the record count, so it must run only once. The local committer does
+  // not retry.
   const content = async function* (): AsyncGenerator<Uint8Array, void> {
     const gunzip = name.endsWith('.gz')
       ? createGunzip().on('data', (chunk: Buffer) => records.add(chunk))
@@ -226,7 +233,8 @@ async function* chunksOf(files: Files, file: FileRef): AsyncGenerator<Uint8Array
     yield* files.read(file, { start: 0, length: file.size });
   } catch (error) {
     if (!isLispingError(error)) throw error;
-    // The file is not an input, so the file system's own error says more.
+    // The part is not an input, so "input changed" would mislead. Report the file system's underlying error
+    // instead.
     const isChanged = error.code === 'LISPING_E_INPUT_CHANGED';
     const { code, message, hint } = isChanged && isLispingError(error.cause) ? error.cause : error;
     const text = `Cannot read ${file.path}: ${message}`;

@@ -1,4 +1,5 @@
-// Commits an output in S3. Tasks upload their files and leave receipts in HDFS (ADR 52).
+// Commits an output in S3. Tasks upload their files, but leave the uploads pending, and write a receipt for
+// each upload to HDFS. The client completes the uploads at the commit (ADR 52).
 import { LispingError, parseJson } from '@lisping/core';
 import { asOutputFile } from '@lisping/driver';
 import {
@@ -59,7 +60,8 @@ export async function openS3Output(
           return { parts: await locateParts(bucket, staging.directory, parts), partitions };
         },
         async abort() {
-          // Only the receipts tell the uploads of this run from those of another.
+          // Abort the uploads that have receipts. Nothing else distinguishes this run's uploads from another
+          // run's.
           const addUploads = async (): Promise<void> => {
             for (const upload of await readReceipts(files, await listParts(files, receipts, true)))
               staging.addUpload(upload);

@@ -7,7 +7,10 @@ import type { FileRef } from '@lisping/io';
 const CHANGES_LISTED = 5;
 const DIGEST_LENGTH = 16;
 
-/** Maps the user's name for each thing to a digest, since a parameter or variable may be a secret. */
+/**
+ * Maps a label for each setting and input, such as `--param day`, to a digest of its value. Values are not
+ * stored, since a parameter or variable may be a secret.
+ */
 export type RunIdentity = Readonly<Record<string, string>>;
 
 export interface RunDescription {
@@ -44,7 +47,10 @@ function digestOfFile({ location, size, version, basePath }: FileRef): string {
   return digestOf([location, size, version, basePath]);
 }
 
-/** Returns clauses such as `--param day has changed`. It is empty if the runs are the same. */
+/**
+ * Returns the differences between two runs, such as `--param day has changed`, or an empty array if there are
+ * none.
+ */
 export function changesBetween(before: RunIdentity, after: RunIdentity): string[] {
   return Object.keys({ ...before, ...after }).flatMap((name) => {
     if (before[name] === after[name]) return [];

@@ -3,7 +3,7 @@ import { isLispingError, type ErrorCode } from '@lisping/core';
 import { resumeHint, type ResumeCommands } from './open-run.ts';
 import type { RunLog } from './run-log.ts';
 
-/** A run that fails with one of these would fail again, or be refused, if it were resumed. */
+/** The errors that are not worth resuming from: the resumed run would fail again, or be refused. */
 const FINAL_ERRORS: readonly ErrorCode[] = [
   'LISPING_E_STRICT',
   'LISPING_E_ITERATIONS',
@@ -24,9 +24,9 @@ export interface OwnedRun {
 /** A run that has failed. */
 interface Failure {
   readonly error: unknown;
-  /** Null if Hadoop commits the output in place, so that the run has no directory. */
+  /** The run's directory, or null if it has none because Hadoop commits the output in place. */
   readonly run: OwnedRun | null;
-  /** An application may still be running, so no file may be deleted. */
+  /** Whether an application may still be running, in which case no file may be deleted. */
   readonly mayRun: boolean;
   /** Deletes everything that the run has written. */
   readonly abort: () => Promise<void>;
@@ -35,7 +35,7 @@ interface Failure {
 interface Settled {
   /** The error to report. */
   readonly error: unknown;
-  /** Null if the directory was deleted, or another client has taken it over. */
+  /** The run's directory, or null if it was deleted or another client has taken it over. */
   readonly run: OwnedRun | null;
 }
 
@@ -50,7 +50,7 @@ export async function keepOrAbort(failure: Failure): Promise<Settled> {
   return { error, run: null };
 }
 
-/** Says how to resume a run and how to delete its data. Returns null if it has no data to keep. */
+/** Returns a hint on how to resume a run and how to delete its data, or null if the run has no data to keep. */
 export function hintToResume(run: OwnedRun | null, mayRun: boolean): string | null {
   if (run === null || run.log.isPublishing) return null;
   const { log, commands } = run;
@@ -60,7 +60,8 @@ export function hintToResume(run: OwnedRun | null, mayRun: boolean): string | nu
 
 function isWorthResuming({ error, run, mayRun }: Failure): boolean {
   if (mayRun) return true;
-  // A resumed run may fail at once, as under a new `strict`, before it has adopted its application.
+  // Always keep a resumed run. It may fail early, for example under a newly added `strict`, before it has
+  // adopted the earlier client's application, which may still be running.
   if (run?.log.isResumed === true) return true;
   return !isLispingError(error) || !FINAL_ERRORS.includes(error.code);
 }

@@ -8,19 +8,25 @@ import { RunLog, type RunStart } from './run-log.ts';
 
 export interface OpenRequest extends RunStart, ResumeCommands {
   readonly files: FileSystem;
-  /** Creates the private directory `name` next to `near` or else in it, and returns its location. */
+  /**
+   * Creates the private directory `name` next to `near`, or inside `near` as a fallback, and returns its
+   * location.
+   */
   readonly createWorkspace: (near: string, name: string) => Promise<string>;
   /** The location of the output. */
   readonly output: string;
-  /** The output if it is in HDFS, or else an unused location there. */
+  /**
+   * The HDFS location next to which the run directory is created: the output, or an unused path for an output
+   * in S3.
+   */
   readonly near: string;
-  /** Different runs may write to the output at the same time, as those that add partitions do. */
+  /** Whether different runs may write to the output concurrently, as runs that replace only some partitions may. */
   readonly isShared: boolean;
   readonly resume: boolean;
   readonly onNote: (text: string) => void;
 }
 
-/** What a hint needs to give commands. */
+/** The values from which hints build their command lines. */
 export interface ResumeCommands {
   /** The command line of this submission with `--resume`, if it has one. */
   readonly resumeCommand?: string | undefined;
@@ -28,7 +34,8 @@ export interface ResumeCommands {
 }
 
 /**
- * Returns the log of the run to resume, which this client then owns, or null to start a new run.
+ * Returns the log of the run to resume, which this client then owns, or null if the caller must start a new
+ * run.
  *
  * @throws `LISPING_E_USAGE` if the run to resume differs, `LISPING_E_HDFS_EXISTS` if another run is in
  * the way, or `LISPING_E_TABLE_INCOMPLETE` if a run has stopped during its commit.
@@ -44,7 +51,7 @@ export async function findRun(request: OpenRequest): Promise<RunLog | null> {
 
 interface EarlierRun {
   readonly log: RunLog;
-  /** How this submission differs from it. */
+  /** How this submission differs from the earlier run. */
   readonly changes: readonly string[];
 }
 
@@ -73,7 +80,10 @@ async function resumeClosest(
   return log;
 }
 
-/** A new run may only start beside a different one, and only if it adds partitions. */
+/**
+ * Throws if an unfinished earlier run blocks a new run. The new run may start only if the output is shared and
+ * the two runs differ. In that case, the user gets a note instead.
+ */
 function assertNotInTheWay({ log, changes }: EarlierRun, request: OpenRequest): void {
   const { output, isShared, nameNode, onNote } = request;
   const isSame = changes.length === 0;
@@ -89,7 +99,11 @@ function assertNotInTheWay({ log, changes }: EarlierRun, request: OpenRequest): 
   });
 }
 
-/** @throws `LISPING_E_HDFS_EXISTS` if another client has just done the same. */
+/**
+ * Creates the directory and the log of a new run.
+ *
+ * @throws `LISPING_E_HDFS_EXISTS` if another client has just created the same run.
+ */
 export async function createRun(request: OpenRequest): Promise<RunLog> {
   const { files, output, identity, taskMemoryBytes, isShared } = request;
   const name = prefixOf(output) + (isShared ? `-${digestOf(identity)}` : '');
@@ -102,7 +116,7 @@ export async function createRun(request: OpenRequest): Promise<RunLog> {
   });
 }
 
-/** Says how to continue a run, and how to delete it. Each command is on a line of its own. */
+/** Returns a hint on how to resume a run and how to delete it. Each command is on a line of its own. */
 export function resumeHint(log: RunLog, commands: ResumeCommands): string {
   const { resumeCommand } = commands;
   const resume =
@@ -141,7 +155,7 @@ async function readRuns({ files, output, near }: OpenRequest): Promise<RunLog[]>
   return logs.flat().filter((log) => log !== null);
 }
 
-/** The runs of other users may be unreadable. */
+/** Turns a permission error into null, and rethrows any other error. The runs of other users may be unreadable. */
 function noneIfDenied(error: unknown): null {
   if (!isDenied(error)) throw error;
   return null;

@@ -4,7 +4,7 @@
 //   CLIENT/work/        the intermediate output of the passes that one client has started
 //   CLIENT/output/      the staged output, under the id of the run's first client
 //
-// A client that resumes the run appends an entry. The next append of the previous client then fails.
+// A client that resumes the run appends an entry. This fences the previous client, whose next append fails.
 import { randomBytes } from 'node:crypto';
 import { compareStrings, isLispingError, LispingError } from '@lisping/core';
 import type { PassPlan } from '@lisping/driver';
@@ -24,7 +24,10 @@ const CONCURRENCY = 8;
 
 export interface RunStart {
   readonly identity: RunIdentity;
-  /** That of the first client's engine. */
+  /**
+   * The task memory of the first client's engine. A resumed run reuses it, so that the driver chooses the same
+   * joins.
+   */
   readonly taskMemoryBytes: number;
 }
 
@@ -35,11 +38,11 @@ export interface SubmittedStep {
 
 export interface FinishedStep extends PassOutcome {
   readonly target: string;
-  /** Empty if the pass has written to the output. */
+  /** The intermediate parts of the pass. Empty if the pass has written to the output. */
   readonly parts: readonly FileRef[];
 }
 
-/** `plan` is a digest. */
+/** An event in the log of a run. `plan` is the digest of a pass's plan. */
 type Event =
   | ({ readonly kind: 'started' } & RunStart)
   | { readonly kind: 'resumed' }
@@ -58,10 +61,13 @@ export class RunLog {
   readonly #client: string;
   /** Entry i is the file `log/i`. */
   readonly #entries: Entry[];
-  /** Appends happen in order, and none after one has failed. */
+  /**
+   * The latest append. Each append is chained to the previous one, so they run in order, and stop after a
+   * failure.
+   */
   #appended: Promise<void> = Promise.resolve();
 
-  /** Returns null if another client has created the log first. */
+  /** Creates the log of a new run. Returns null if another client has created the log first. */
   static async create(
     files: FileSystem,
     directory: string,
@@ -72,7 +78,7 @@ export class RunLog {
     return (await log.#write(0, first)) ? log : null;
   }
 
-  /** Returns null if `directory` has no log. Call `takeOver` before any other change. */
+  /** Reads an earlier run's log, or returns null if `directory` has none. Call `takeOver` before changing the run. */
   static async read(files: FileSystem, directory: string): Promise<RunLog | null> {
     const listed = (await files.list(childOf(directory, 'log'))) ?? [];
     const count = listed.filter(({ name }) => /^\d+$/.test(name)).length;
@@ -104,7 +110,7 @@ export class RunLog {
     return childOf(this.directory, this.start.client);
   }
 
-  /** An unused location. No application of another client writes to it. */
+  /** The location for this client's intermediate output. No application of another client writes to it. */
   get work(): string {
     return childOf(this.directory, `${this.#client}/work`);
   }
@@ -117,27 +123,39 @@ export class RunLog {
     return this.#ofKind('finished').length;
   }
 
-  /** The commit has begun to move the staged files, and deletes them if it is undone. */
+  /**
+   * Whether the commit has begun to move the staged files. The run can then no longer be resumed, since undoing
+   * the commit deletes those files.
+   */
   get isPublishing(): boolean {
     return this.#ofKind('publishing').length > 0;
   }
 
-  /** The latest application, unless the log has its result. It may be running. */
+  /** The latest submitted application, unless it has finished or was abandoned. The application may be running. */
   get pending(): EntryOf<'submitted'> | undefined {
     const last = this.#entries.findLast(({ kind }) => kind !== 'resumed');
     return last?.kind === 'submitted' ? last : undefined;
   }
 
-  /** @throws `LISPING_E_USAGE` if the step has run with another plan. */
+  /**
+   * Returns the logged result of the step `plan.step`, or undefined if that step has not finished.
+   *
+   * @throws `LISPING_E_USAGE` if the step has run with another plan.
+   */
   finished(plan: PassPlan): FinishedStep | undefined {
     return assertSamePlan(this.#ofKind('finished')[plan.step], plan);
   }
 
-  /** Takes the first plan that has not finished, and throws like `finished`. */
+  /**
+   * Returns the pending application, if any. `plan` must be the plan of the first step that has not finished.
+   *
+   * @throws `LISPING_E_USAGE` if the application was submitted with another plan.
+   */
   submitted(plan: PassPlan): SubmittedStep | undefined {
     return assertSamePlan(this.pending, plan);
   }
 
+  /** Makes this client the owner of the run, and fences the previous client. */
   takeOver(): Promise<void> {
     return this.#append({ kind: 'resumed' });
   }
@@ -146,7 +164,7 @@ export class RunLog {
     return this.#append({ kind: 'submitted', plan: digestOfPlan(plan), ...step });
   }
 
-  /** The pending application has ended, and its files will be deleted. */
+  /** Records that the pending application has ended without a usable result, and that its files will be deleted. */
   recordAbandoned(): Promise<void> {
     return this.#append({ kind: 'abandoned' });
   }
@@ -165,7 +183,10 @@ export class RunLog {
       await ignoreFileErrors(this.#files.delete(this.directory));
   }
 
-  /** Whether this client is the last that has appended to the log. That is unknown if HDFS fails. */
+  /**
+   * Returns `owned` if this client was the last to append to the log, `lost` if another client has resumed or
+   * deleted the run, and `unknown` if the log cannot be read.
+   */
   async ownership(): Promise<'owned' | 'lost' | 'unknown'> {
     try {
       const next = await this.#read(this.#entries.length);
@@ -178,7 +199,7 @@ export class RunLog {
     }
   }
 
-  /** The error of a client that has lost the ownership. */
+  /** Returns the error to throw when this client has lost ownership of the run. */
   takenError(): LispingError {
     const message = `Another client has resumed or deleted the run in ${splitOrigin(this.directory)[1]}`;
     return new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
@@ -197,16 +218,20 @@ export class RunLog {
     return this.#appended;
   }
 
-  /** The directory may have been deleted, and even created again by a new run. */
+  /**
+   * Returns true if the last known entry still exists, and is from the same client. The directory may have been
+   * deleted, and even created again by a new run.
+   */
   async #isIntact(): Promise<boolean> {
     const last = await this.#read(this.#entries.length - 1);
     return last?.client === this.#entries.at(-1)?.client;
   }
 
+  /** Creates the entry `index`. Returns false if another client has created that entry first. */
   async #write(index: number, entry: Entry): Promise<boolean> {
     const bytes = Buffer.from(JSON.stringify(entry));
     if (await this.#files.createExclusive(entryAt(this.directory, index), bytes)) return true;
-    // The result of the create is wrong after a lost response.
+    // After a lost response, `createExclusive` may wrongly return false, so check who wrote the entry.
     return (await this.#read(index))?.client === this.#client;
   }
 
@@ -241,7 +266,10 @@ function digestOfPlan({ index, files, splits, reduces, parameters, sideFiles }: 
   return digestOf([index, files, splits, reduces, values, sideFiles]);
 }
 
-/** The identity of the run misses a program that builds other passes each time it is loaded. */
+/**
+ * Returns `step`, and throws if it was logged with a different plan. The run's identity does not detect
+ * reordered inputs, or a program that builds different passes each time it is loaded.
+ */
 function assertSamePlan<Step extends { readonly plan: string }>(
   step: Step | undefined,
   plan: PassPlan,

@@ -12,7 +12,8 @@ export function loggedStaging<Area extends StagingArea>(area: Area, log: RunLog)
       await area.publish(path);
     },
     async discard() {
-      // The journal relies on it once files are published, and no client takes over such a run.
+      // Once publishing has begun, always discard: the commit's journal relies on the discard to stop delayed
+      // publish requests, and no other client can take over the run.
       if (log.isPublishing || (await log.ownership()) === 'owned') await area.discard();
       await log.delete();
     },
