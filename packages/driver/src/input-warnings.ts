@@ -15,15 +15,18 @@ export function withoutLinkedCopies(
 ): FileRef[] {
   const absolute = ({ location }: FileRef): string =>
     isUrl(location) ? location : resolve(location);
-  const reals = files.map((file, at) =>
-    memory.holds(file) ? at : isUrl(file.location) ? file.location : canonical(file.location),
-  );
+  const identify = (file: FileRef, at: number): string | number => {
+    if (memory.holds(file)) return at;
+    return isUrl(file.location) ? file.location : canonical(file.location);
+  };
+  const identities = files.map(identify);
   const chosen = new Map<string | number, FileRef>();
   for (const [at, file] of files.entries())
-    if (!chosen.has(reals[at]!) || reals[at] === absolute(file) + sep) chosen.set(reals[at]!, file);
+    if (!chosen.has(identities[at]!) || identities[at] === absolute(file) + sep)
+      chosen.set(identities[at]!, file);
   const messages: string[] = [];
   const kept = files.filter((file, at) => {
-    const other = chosen.get(reals[at]!)!;
+    const other = chosen.get(identities[at]!)!;
     if (other === file) return true;
     const isSamePath = absolute(other) === absolute(file);
     messages.push(
@@ -67,18 +70,21 @@ export function mixedInputWarnings(
   files: ReadonlyMap<string, readonly FileRef[]>,
   { inputs: [given, other] }: InputRequest,
 ): Warning[] {
-  const [[name, found] = ['', []], second] = files;
-  if (name === '' || second || other || typeof given !== 'string' || splitName(given, true)[0])
-    return [];
+  const [only] = files;
+  const isOneUnnamedPath =
+    typeof given === 'string' && other === undefined && !splitName(given, true)[0];
+  if (only === undefined || files.size > 1 || !isOneUnnamedPath) return [];
+  const [name, found] = only;
+  if (name === '') return [];
   const named = found.filter(({ path }) => basename(path).startsWith(name));
-  const stranger = found.find((file) => !named.includes(file));
+  const otherFile = found.find((file) => !named.includes(file));
   if (
     named.length !== 1 ||
-    stranger === undefined ||
+    otherFile === undefined ||
     basename(named[0]!.path).split('.')[0] !== name
   )
     return [];
-  const message = `The input "${name}" includes ${stranger.path}, and not only ${named[0]!.path}`;
+  const message = `The input "${name}" includes ${otherFile.path}, and not only ${named[0]!.path}`;
   const hint = `Pass \`--input ${name}=${named[0]!.path}\` for that file, or \`--input ${name}=${given}\` for all.`;
   return [createWarning('LISPING_W_MIXED_INPUT', message, hint)];
 }

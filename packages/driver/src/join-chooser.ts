@@ -192,10 +192,10 @@ export class JoinChooser {
     const sides = { left: this.#describe(join, 'left'), other: this.#describe(join, 'other') };
     for (const name of smallerFirst(join, (each) => sides[each].bytes)) {
       const side = sides[name];
-      const limitBytes = this.#limitFor(sides[oppositeOf(name)]);
-      if (this.#isHopeless(side, limitBytes)) continue;
+      const limitBytes = this.#hostLimitFor(sides[oppositeOf(name)]);
+      if (this.#shouldSkipTrial(side, limitBytes)) continue;
       if (isLoadable(side.stored)) return { side: name, table: side.stored };
-      const outcome = await this.#try(side, join.trial, limitBytes, runTrial);
+      const outcome = await this.#runTrial(side, join.trial, limitBytes, runTrial);
       if (outcome !== 'too large') return outcome;
     }
     return 'too large';
@@ -216,7 +216,7 @@ export class JoinChooser {
       (side) => bytesOfSide(side) <= EXACT_TRIAL_BYTES_MAX,
     );
     for (const side of candidates) {
-      const outcome = await this.#tryExactly(side, join.trial, limitBytes, runTrial);
+      const outcome = await this.#runExactTrial(side, join.trial, limitBytes, runTrial);
       if (outcome === 'too large') continue;
       this.#fixedJoins.add(index);
       return outcome;
@@ -226,9 +226,9 @@ export class JoinChooser {
     // on every host. The strategy then cannot affect the output, so the host limit applies.
     const [smaller] = candidates;
     if (directory !== null || smaller === undefined) return 'too large';
-    const hostLimitBytes = this.#limitFor(this.#describe(join, oppositeOf(smaller)));
+    const hostLimitBytes = this.#hostLimitFor(this.#describe(join, oppositeOf(smaller)));
     if (hostLimitBytes <= limitBytes) return 'too large';
-    return await this.#tryExactly(smaller, join.trial, hostLimitBytes, runTrial);
+    return await this.#runExactTrial(smaller, join.trial, hostLimitBytes, runTrial);
   }
 
   /**
@@ -273,7 +273,7 @@ export class JoinChooser {
    * Returns the host limit, given the side that would be streamed past the table: the size of the largest table that
    * fits in the memory of that side's tasks, and is faster to broadcast than to shuffle.
    */
-  #limitFor({ inputs, bytes, tasks }: Side): number {
+  #hostLimitFor({ inputs, bytes, tasks }: Side): number {
     const free = this.#budgetBytes - this.#loadedBytes(inputs);
     // Every task loads the whole table, so with many small tasks a shuffle is faster.
     const worthwhile =
@@ -291,7 +291,7 @@ export class JoinChooser {
   }
 
   /** Returns true if a side is known or expected to exceed the host limit, or if no trial can measure it. */
-  #isHopeless({ name, inputs, bytes, stored }: Side, limitBytes: number): boolean {
+  #shouldSkipTrial({ name, inputs, bytes, stored }: Side, limitBytes: number): boolean {
     if (limitBytes <= 0 || !this.#hasCounters) return true;
     if (stored?.tableBytes !== undefined) return stored.tableBytes > limitBytes;
     if (bytes > (this.#abandoned.get(this.#keyOf(name)) ?? Infinity) * RETRY_SHARE) return true;
@@ -300,7 +300,7 @@ export class JoinChooser {
   }
 
   /** Runs a trial that is not exact: the tasks share the host limit, and their counters show whether the side fits. */
-  async #try(
+  async #runTrial(
     side: Side,
     trial: PassOutline,
     limitBytes: number,
@@ -327,7 +327,7 @@ export class JoinChooser {
    * Runs an exact trial. Each map task may collect the whole limit, so the splits do not affect the result. An empty
    * output means that the side does not fit, so no counters are needed, but an empty side counts as too large.
    */
-  async #tryExactly(
+  async #runExactTrial(
     side: JoinSide,
     trial: PassOutline,
     limitBytes: number,

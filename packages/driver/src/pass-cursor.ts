@@ -151,7 +151,7 @@ export class PassCursor {
     if (output === undefined) this.#skipped.add(index);
     else this.#skipped.delete(index);
     this.#runs.set(index, (this.#runs.get(index) ?? 0) + 1);
-    this.#index = loops.find((loop) => this.#repeats(loop, endsLoop))?.first ?? this.#index + 1;
+    this.#index = this.#nextIndex(loops, endsLoop);
 
     const around = loopsAround(this.#passes, this.#index);
     const remaining = this.#passes.slice(
@@ -173,8 +173,17 @@ export class PassCursor {
     }
   }
 
+  /** Finishes a round of the loops that end with the current pass, and returns the index of the next pass. */
+  #nextIndex(loops: readonly PassLoop[], endsLoop: EndsLoop): number {
+    for (const loop of loops) {
+      const repeats = this.#finishRound(loop, endsLoop);
+      if (repeats) return loop.first;
+    }
+    return this.#index + 1;
+  }
+
   /** Ends a round, and returns whether another follows. */
-  #repeats(loop: PassLoop, endsLoop: EndsLoop): boolean {
+  #finishRound(loop: PassLoop, endsLoop: EndsLoop): boolean {
     const rounds = (this.#rounds.get(loop) ?? 0) + 1;
     const changes = loop.changes === null ? null : this.#latest.get(loop.changes)!;
     const isLast = rounds === loop.rounds;

@@ -52,7 +52,8 @@ function reducesOfPass(
   wanted: number | null,
   sized: number,
 ): number {
-  if ((passes.length > 1 || independentOfSplits || hasReduce) && reduces !== null) return reduces;
+  const isSingleMapOnlyJob = passes.length === 1 && !independentOfSplits && !hasReduce;
+  if (reduces !== null && !isSingleMapOnlyJob) return reduces;
   if (independentOfSplits && wanted === 0)
     throw new LispingError(
       'LISPING_E_USAGE',

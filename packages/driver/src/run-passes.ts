@@ -6,6 +6,7 @@ import {
   LispingError,
   rejectWarnings,
   withInstructions,
+  type AdaptiveJoin,
   type PassOutline,
   type Warning,
 } from '@lisping/core';
@@ -178,8 +179,12 @@ class Run {
     if (finalShuffle !== undefined && this.#sizer.needsFinalShuffle(outline))
       return [finalShuffle.store, finalShuffle.write].filter((each) => each !== null);
     if (outline.inputs.some((input) => this.#cursor.isActive(input))) return [outline];
-    if (!join?.standIn) return [];
-    const { standIn, orderingStandIn } = join;
+    return join === undefined ? [] : this.#standInsFor(join);
+  }
+
+  /** Returns the pass that runs in place of a join after a broadcast, or none if later passes compute its rows. */
+  #standInsFor({ standIn, orderingStandIn }: AdaptiveJoin<PassOutline>): PassOutline[] {
+    if (standIn === null) return [];
     if (orderingStandIn === null) return [standIn];
     const needsShuffle =
       this.#sizer.needsFinalShuffle(standIn) || !this.#chooser.hasFixedOrder(standIn);

@@ -131,10 +131,10 @@ export class BudgetedEngine implements Engine {
       },
     });
     const tasks = await this.#runPhases(plan, runner);
-    const isSpoiled = headRows !== undefined && this.isPartial;
-    const goesOn = tasks !== null && !isSpoiled && (observer.finish?.(files) ?? true);
+    const isIncomparable = headRows !== undefined && this.isPartial;
+    const shouldContinue = tasks !== null && !isIncomparable && (observer.finish?.(files) ?? true);
     return {
-      parts: goesOn ? runner.partsOf(tasks).map((file) => ({ file })) : null,
+      parts: shouldContinue ? runner.partsOf(tasks).map((file) => ({ file })) : null,
       counters: watchers.reportUnbundled(runner.counters, locate, files),
       isPartial: this.isPartial,
       // Delete synchronously: a pending file system request would be reported as the job's unfinished async work.
@@ -246,8 +246,8 @@ export class BudgetedEngine implements Engine {
   #noteInput(name: string, coverage: Coverage): void {
     const known = this.inputs.get(name);
     // Of two passes with the same share, keep the one with more rows: a trial may have stopped at its quota.
-    const isLess = known === undefined || coverage.share < known.share;
-    if (isLess || (coverage.share === known.share && coverage.rows > known.rows))
+    const hasLowerCoverage = known === undefined || coverage.share < known.share;
+    if (hasLowerCoverage || (coverage.share === known.share && coverage.rows > known.rows))
       this.inputs.set(name, coverage);
   }
 

@@ -1,6 +1,6 @@
 // Implements `lisping submit` over the core of `submit()`, adding progress, Ctrl-C and the summary.
 import { isLispingError, shellQuote } from '@lisping/core';
-import { Submission } from '@lisping/hadoop-bridge';
+import type { Submission } from '@lisping/hadoop-bridge';
 import type { SubmitOptions } from '../api/submit/options.ts';
 import { JobSubmission } from '../api/submit/submission.ts';
 import { beforeDoubleDash, type CommandIO } from '../lifecycle.ts';

@@ -117,14 +117,12 @@ export function outlinePass(
   const { origins, alternatives, join: _, finalShuffle: __, sample: ___, ...links } = job.links;
   const inputs = origins.map((origin, at): InputOutline => {
     const { source, input } = withInput(job, at);
-    const splitting = input?.planSplits === undefined ? 'bytes' : 'format';
     const alternative = alternatives?.[at];
     if (source !== null) return { origin: null, alternative, splitting: 'none' };
-    const whole = input?.csv?.scanSplits ? 'scan' : 'none';
     return {
       origin,
       alternative,
-      splitting: input?.splittable === false ? whole : splitting,
+      splitting: splittingOf(input),
       csvObstacles: input?.csv?.splitObstacles,
       compressionRatio: input?.compressionRatio,
       hasPartitions: kind === 'dataset' || Boolean(input?.table?.select),
@@ -154,6 +152,11 @@ export function outlinePass(
     writesArchives: isOutputFormat(output) && output.archived !== undefined,
     header: isOutputFormat(output) && !output.archived ? output.openOutput().header : '',
   };
+}
+
+function splittingOf(input: AnyJob['input']): InputOutline['splitting'] {
+  if (input?.splittable === false) return input.csv?.scanSplits ? 'scan' : 'none';
+  return input?.planSplits === undefined ? 'bytes' : 'format';
 }
 
 function fileSchemaOf(output: AnyJob['output']): FileSchema {

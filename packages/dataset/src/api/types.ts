@@ -157,8 +157,8 @@ export interface Dataset<out T> {
    * contains null matches nothing. If any two keys of the two datasets differ in type, the run warns with
    * `LISPING_W_JOIN_KEY_TYPES`. Numbers and bigints are one type.
    *
-   * The rows of `other` that share a key must fit in memory, or the run fails with
-   * `LISPING_E_JOIN_MEMORY`. The rows of this dataset are streamed.
+   * The rows of `other` that share a key are buffered, and spill to disk if they do not fit in memory.
+   * The rows of this dataset are streamed.
    */
   join<U, const K extends JoinKey<T>>(
     other: Dataset<U>,

@@ -10,7 +10,7 @@ import {
 } from '@lisping/core';
 import type { Aggregation, JoinKey } from './expressions.ts';
 import type { BroadcastJoinNode, JoinNode, Node, Plan, TotalSortNode } from './nodes.ts';
-import { isAdaptiveJoin, isStep, streamedParent, usesOnlyKeys } from './properties.ts';
+import { isAdaptiveJoin, isStep, streamedParent, isSemiOrAntiJoin } from './properties.ts';
 import { sampledPartOf } from './sampled-part.ts';
 import { nodesOf, parentsOf } from './traverse.ts';
 
@@ -129,7 +129,7 @@ export class Projections {
     // must stay whole, because pruning would change the order.
     const isOrdered = this.#orderedByWrite.has(join) && !isAdaptiveJoin(join);
     const sortsLeft = isOrdered && join.kind === 'join';
-    if (usesOnlyKeys(join)) return [sortsLeft ? WHOLE : unionOf(result, leftKey), otherKey];
+    if (isSemiOrAntiJoin(join)) return [sortsLeft ? WHOLE : unionOf(result, leftKey), otherKey];
     return [
       sortsLeft ? WHOLE : unionOf(projectionAt(result, 0), leftKey),
       isOrdered ? WHOLE : unionOf(projectionAt(result, 1), otherKey),
@@ -188,6 +188,7 @@ function isWholeAt(projection: Projection, path: Path): boolean {
  */
 function pathInResult(node: Node, at: number, path: Path): Path {
   if (node.kind === 'map') return [];
-  const makesPairs = (node.kind === 'join' || node.kind === 'broadcastJoin') && !usesOnlyKeys(node);
+  const makesPairs =
+    (node.kind === 'join' || node.kind === 'broadcastJoin') && !isSemiOrAntiJoin(node);
   return makesPairs ? [at, ...path] : path;
 }

@@ -66,7 +66,7 @@ export function isAdaptiveJoin(node: Node): node is JoinNode & { readonly strate
 }
 
 /** Returns true for a semi or anti join, which needs only the keys of `other`, and produces left rows, not pairs. */
-export function usesOnlyKeys({ type }: Join): boolean {
+export function isSemiOrAntiJoin({ type }: Join): boolean {
   return type === 'semi' || type === 'anti';
 }
 

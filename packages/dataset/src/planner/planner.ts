@@ -131,7 +131,7 @@ class Planner {
 
   #shufflePass({ shuffle, steps }: ReduceChain): ShufflePass {
     const inputs = parentsOf(shuffle).map((parent, at) =>
-      this.#branchesFor(shuffle, parent).map((branch) => asInputOf(shuffle, at, branch)),
+      this.#branchesOfParent(shuffle, parent).map((branch) => asInputOf(shuffle, at, branch)),
     );
     const sample = shuffle.kind === 'totalSort' ? this.#samplePass(shuffle) : null;
     const fused = steps.map((step) => this.#fuse(step));
@@ -153,8 +153,8 @@ class Planner {
    * rows if the driver skips that pass.
    */
   #planAdaptive(join: JoinNode, steps: readonly StepNode[]): AdaptivePlan {
-    const left = this.#branchesFor(join, join.left);
-    const other = this.#branchesFor(join, join.other);
+    const left = this.#branchesOfParent(join, join.left);
+    const other = this.#branchesOfParent(join, join.other);
     const fixedShare = this.#fixedShares.get(join);
     const isExact = fixedShare !== undefined;
     const { trial, shuffled, broadcast } = planAlternatives(join, { left, other }, { isExact });
@@ -210,19 +210,19 @@ class Planner {
       return [branchFrom({ kind: 'input', node, isRepeated: this.#markCounted(node) })];
     if (node.kind === 'variable') return [branchFrom({ kind: 'variable', variable: node })];
     if (node.kind === 'union')
-      return node.parents.flatMap((parent) => this.#branchesFor(node, parent));
+      return node.parents.flatMap((parent) => this.#branchesOfParent(node, parent));
     assert(isStep(node), 'the rules have replaced every other node');
-    const branches = this.#branchesFor(node, streamedParent(node));
+    const branches = this.#branchesOfParent(node, streamedParent(node));
     const step = this.#fuse(node);
     return branches.map((branch) => withSteps(branch, [step]));
   }
 
   /**
-   * Returns the branches that give `user` the rows of its parent `node`. Loop-invariant rows are computed once, and
+   * Returns the branches that give `consumer` the rows of its parent `node`. Loop-invariant rows are computed once, and
    * stored before the loop.
    */
-  #branchesFor(user: Node, node: Node): Branch[] {
-    const isInvariant = node.kind !== 'variable' && this.#isInOuterBlock(node, user);
+  #branchesOfParent(consumer: Node, node: Node): Branch[] {
+    const isInvariant = node.kind !== 'variable' && this.#isInOuterBlock(node, consumer);
     return isInvariant ? [branchReading(this.#store(node))] : this.#branches(node);
   }
 
@@ -295,9 +295,9 @@ class Planner {
     );
   }
 
-  /** Returns true if `node` is loop-invariant: its consumer `user` depends on a loop variable that `node` does not. */
-  #isInOuterBlock(node: Node, user: Node): boolean {
-    return this.#variables.of(node).size < this.#variables.of(user).size;
+  /** Returns true if `node` is loop-invariant: its consumer `consumer` depends on a loop variable that `node` does not. */
+  #isInOuterBlock(node: Node, consumer: Node): boolean {
+    return this.#variables.of(node).size < this.#variables.of(consumer).size;
   }
 
   #isUsedOnce(node: Node): boolean {

@@ -9,7 +9,7 @@ import {
 } from '@lisping/hdfs';
 import { CLUSTER } from '../submit/engine.ts';
 import { toClusterPath, toClusterPaths, type PathContext } from '../submit/hdfs-location.ts';
-import { inHdfs } from '../submit/output/directory.ts';
+import { rethrowAsHdfsExists } from '../submit/output/directory.ts';
 import { checkOutput } from '../submit/preflight.ts';
 import { checkReadable, checkWritable } from './hdfs-checks.ts';
 
@@ -51,7 +51,9 @@ export async function checkOutputPath(
   const path = toClusterPath(output, paths);
   const probe = createWriteProbe({ ...paths.hdfs, nameNodes, user });
   try {
-    await assertWritable(hdfsFileSystem(hdfs), CLUSTER + path, 'unsupported').catch(inHdfs);
+    await assertWritable(hdfsFileSystem(hdfs), CLUSTER + path, 'unsupported').catch(
+      rethrowAsHdfsExists,
+    );
     await checkOutput({ probe, output: path, staging, reduces: 1 });
     await checkWritable(hdfs, parentOf(path));
   } finally {

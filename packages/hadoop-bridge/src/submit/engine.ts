@@ -41,7 +41,7 @@ import type { Launcher, RunningPass } from './launcher.ts';
 import type { TaskMemory } from './memory.ts';
 import { SHIPPED_NODE } from './node-archive.ts';
 import { checkRecordsRead, jobCounters, type HadoopCounter } from './output/counters.ts';
-import type { JobOutput, JobProgress } from './output/job-output.ts';
+import type { JobOutput, PassState } from './output/job-output.ts';
 import type { PassOutcome, PassRequest, YarnRunner } from './pass-runner.ts';
 import { prepareSideFiles } from './side-files.ts';
 import type { CacheEntry, StreamingInput, StreamingJob } from './streaming-job.ts';
@@ -94,7 +94,7 @@ export class HadoopEngine implements YarnRunner {
   /** Whether this engine may have created the directory `work`. */
   usesWork = false;
   /** The progress of the latest pass. */
-  progress: JobProgress = 'not accepted';
+  passState: PassState = 'not accepted';
   /** The latest pass, until it has succeeded. */
   running: RunningPass | null = null;
   readonly #options: EngineOptions;
@@ -108,14 +108,14 @@ export class HadoopEngine implements YarnRunner {
     onAllocated: (application: string) => Promise<void>,
   ): Promise<PassOutcome> {
     const { launcher, onSubmitted, onAccepted, onTrackingUrl } = this.#options;
-    this.progress = 'not accepted';
+    this.passState = 'not accepted';
     const start = await launcher.prepare(await this.#streamingJob(plan, splitOrigin(target)[1]), {
       onAllocated,
       onSubmitted,
       onTrackingUrl,
       onAccepted: (application) => {
         this.applications.push(application);
-        this.progress = 'accepted';
+        this.passState = 'accepted';
         onAccepted(application);
       },
       onProgress,
@@ -146,7 +146,7 @@ export class HadoopEngine implements YarnRunner {
 
   #succeeded(counters: readonly HadoopCounter[] | null): PassOutcome {
     this.running = null;
-    this.progress = 'succeeded';
+    this.passState = 'succeeded';
     if (counters !== null) checkRecordsRead(counters);
     return {
       application: this.applications.at(-1) ?? null,
@@ -248,9 +248,19 @@ export class HadoopEngine implements YarnRunner {
    * files.
    */
   async #inputOf(plan: PassPlan): Promise<StreamingInput> {
-    const { launcher, hdfs, patterns } = this.#options;
-    const { step, splits, splitBytes } = plan;
-    const mode = modeOf(plan);
+    const input = this.#describeInput(plan);
+    const { files } = input;
+    const needsManifest =
+      modeOf(plan) === 'manifest' ||
+      hasAmbiguousPaths(files) ||
+      files.some(({ path }) => isS3(path));
+    const direct = needsManifest ? null : await this.#tryDirectInput(input, plan.step);
+    return direct ?? { ...input, manifest: await this.#writeManifest(plan) };
+  }
+
+  /** Returns the input with the paths that Hadoop knows, and without a manifest. */
+  #describeInput(plan: PassPlan): PlannedInput {
+    const { patterns, settings } = this.#options;
     const files = plan.files.map((file) => ({
       ...file,
       path: isS3(file.location) ? file.location : splitOrigin(file.location)[1],
@@ -262,51 +272,60 @@ export class HadoopEngine implements YarnRunner {
       return origin === null || part === undefined ? [] : [escapeName(parentOf(part.path))];
     });
     const recursive =
-      this.#options.settings.recursive ||
+      settings.recursive ||
       plan.inputs.some(({ origin, hasPartitions }) => hasPartitions && origin?.input !== undefined);
     const readsParts = plan.inputs.some(
       ({ origin, isActive }) => isActive && origin?.pass !== undefined,
     );
-    const input = {
+    return {
       files,
-      splits,
-      splitBytes,
+      splits: plan.splits,
+      splitBytes: plan.splitBytes,
       // The directory of an earlier pass may have empty parts, which a dataset does not read.
       paths: plan.independentOfSplits && readsParts ? null : paths,
       recursive,
       manifest: null,
     };
-    // A mapper identifies its input by the path of its file, so each path must have only one input and base
-    // path.
-    const fileOfPath = new Map(files.map((file) => [file.path, file]));
-    const isAmbiguous = files.some(({ path, basePath, input: number }) => {
-      const other = fileOfPath.get(path);
-      return other?.input !== number || other.basePath !== basePath;
-    });
-    if (mode !== 'manifest' && !isAmbiguous && !files.some(({ path }) => isS3(path))) {
-      // Substitute empty placeholder files: Hadoop needs a file to create the task of a `source`, and rejects
-      // an empty compressed file.
-      const standIns: string[] = [];
-      const readable = files.map((file, at) => {
-        if (!isSource(file) && (file.size > 0 || compressionOf(file.path) === null)) return file;
-        standIns.push(this.#reserveWorkPath(`empty-${step}-${at}`));
-        return { ...file, path: standIns.at(-1)! };
-      });
-      const direct = {
-        ...input,
-        files: readable,
-        paths: standIns.length === 0 ? input.paths : null,
-      };
-      if (await launcher.computesSplits(direct)) {
-        await inParallel(CONCURRENCY, standIns, (path) => hdfs.create(path, new Uint8Array(0)));
-        return direct;
-      }
-    }
-    const lines = splits.map((split, task) => ({ task, slices: slicesOf(split, plan.files) }));
-    const { bytes, offsets } = encodeManifest(lines);
-    const { path } = await hdfs.create(this.#reserveWorkPath(`manifest-${step}`), bytes);
-    return { ...input, manifest: { path, offsets } };
   }
+
+  /** Returns the input as Hadoop can read it without a manifest, or null if Hadoop would compute other splits. */
+  async #tryDirectInput(input: PlannedInput, step: number): Promise<StreamingInput | null> {
+    const { launcher, hdfs } = this.#options;
+    // Hadoop needs a file to create the task of a `source`, and rejects an empty compressed file. An empty
+    // placeholder stands for either.
+    const placeholders: string[] = [];
+    const files = input.files.map((file, at) => {
+      if (!isSource(file) && (file.size > 0 || compressionOf(file.path) === null)) return file;
+      const path = this.#reserveWorkPath(`empty-${step}-${at}`);
+      placeholders.push(path);
+      return { ...file, path };
+    });
+    const direct = { ...input, files, paths: placeholders.length === 0 ? input.paths : null };
+    if (!(await launcher.computesSplits(direct))) return null;
+    await inParallel(CONCURRENCY, placeholders, (path) => hdfs.create(path, new Uint8Array(0)));
+    return direct;
+  }
+
+  async #writeManifest({ step, splits, files }: PassPlan): Promise<StreamingInput['manifest']> {
+    const lines = splits.map((split, task) => ({ task, slices: slicesOf(split, files) }));
+    const { bytes, offsets } = encodeManifest(lines);
+    const { path } = await this.#options.hdfs.create(
+      this.#reserveWorkPath(`manifest-${step}`),
+      bytes,
+    );
+    return { path, offsets };
+  }
+}
+
+type PlannedInput = Omit<StreamingInput, 'files'> & Pick<PassPlan, 'files'>;
+
+/** Returns true if a path belongs to several inputs or base paths. A mapper knows only the path of its file. */
+function hasAmbiguousPaths(files: PassPlan['files']): boolean {
+  const fileOfPath = new Map(files.map((file) => [file.path, file]));
+  return files.some(({ path, basePath, input }) => {
+    const other = fileOfPath.get(path);
+    return other?.input !== input || other.basePath !== basePath;
+  });
 }
 
 /** Returns how the pass's input reaches its mappers. A split with several files needs a manifest. */

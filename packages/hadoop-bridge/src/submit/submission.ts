@@ -199,7 +199,7 @@ export class Submission {
       return { ...committed, summary: withPlaces(summary, engine.places) };
     } catch (error) {
       if (this.#state.kind === 'succeeded') throw error;
-      const abort = (): Promise<void> => output.abort(yarn.progress);
+      const abort = (): Promise<void> => output.abort(yarn.passState);
       const settled = await keepOrAbort({ error, run: running.run, mayRun: this.mayRun(), abort });
       this.#state = { ...running, run: settled.run };
       throw settled.error;

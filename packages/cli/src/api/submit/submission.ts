@@ -2,7 +2,7 @@
 // when the signal aborts.
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { isLispingError, LispingError } from '@lisping/core';
+import { isLispingError, type LispingError } from '@lisping/core';
 import { CallerWatch, withSettings, type InputArgument, type WithSettings } from '@lisping/driver';
 import { interruptedEarly, Submission, type SubmitResult } from '@lisping/hadoop-bridge';
 import { Planner } from '@lisping/runtime';
@@ -36,13 +36,14 @@ export class JobSubmission {
   /** Call it once. See the public `submit`. `jobOutput` receives what the job file prints. */
   async run(jobOutput: NodeJS.WritableStream = process.stdout): Promise<SubmitResult> {
     const { signal } = this.#options;
-    const watch = new CallerWatch(signal, interruptedEarly);
+    const withReason = (error: LispingError): LispingError => error.with({ cause: signal?.reason });
+    const watch = new CallerWatch(signal, () => withReason(interruptedEarly()));
     try {
       return await watch.race(this.#submit(watch, jobOutput));
     } catch (error) {
       if (!watch.stopped.aborted) throw error;
       const interruption = (await this.onCluster?.interrupt()) ?? interruptedEarly();
-      throw watch.hasCallbackFailed ? error : interruption.with({ cause: signal?.reason });
+      throw watch.hasCallbackFailed ? error : withReason(interruption);
     } finally {
       watch.close();
       await this.#planner.close();

@@ -121,7 +121,7 @@ test.each([
   ],
 ] as const)('states %s once, and marks it in the timeline', (code, detail, expected) => {
   const message = `Broken: ${detail}`;
-  const timeline = [{ at: 0, node: 'checker', text: message, isViolation: true }];
+  const timeline = [{ at: 0, node: 'checker', text: message, isViolation: true, title: 'Broken' }];
   const fault = { at: 0, kind: 'cancel', target: 'client' } as const;
   const reply = {
     verdict: 'failed',

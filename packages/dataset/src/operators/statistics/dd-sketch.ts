@@ -17,6 +17,9 @@ type Sketch = [
   max: number | null,
   buckets: number,
 ];
+const MIN = 1;
+const MAX = 2;
+const BUCKETS = 3;
 const BUCKET_BYTES = 64;
 
 const bits = new DataView(new ArrayBuffer(8));
@@ -43,14 +46,14 @@ export function approxQuantile(get: Getter, q: number): Aggregate<Sketch> {
 function addCount(sketch: Sketch, bucket: number, count: number): void {
   const [counts] = sketch;
   const before = counts[bucket];
-  if (before === undefined) sketch[3]++;
+  if (before === undefined) sketch[BUCKETS]++;
   counts[bucket] = (before ?? 0) + count;
 }
 
 /** Extends the minimum and the maximum of a sketch to include `value`. */
 function including(sketch: Sketch, value: number): Sketch {
-  sketch[1] = Math.min(sketch[1] ?? value, value);
-  sketch[2] = Math.max(sketch[2] ?? value, value);
+  sketch[MIN] = Math.min(sketch[MIN] ?? value, value);
+  sketch[MAX] = Math.max(sketch[MAX] ?? value, value);
   return sketch;
 }
 

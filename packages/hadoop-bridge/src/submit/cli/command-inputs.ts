@@ -31,7 +31,7 @@ export async function commandInput(
   input: StreamingInput,
 ): Promise<CommandInput | null> {
   const { files, splits } = input;
-  // Unlike Lisping, Hadoop splits a bzip2 file.
+  // Unlike Lisping, Hadoop splits a bzip2 file. Without its extension, `planSplits` does too.
   const asHadoop = files.map((file) =>
     compressionOf(file.path) === 'bzip2' ? { ...file, path: '' } : file,
   );

@@ -87,9 +87,9 @@ class RunningCommand {
   /** The application id, which the command prints before YARN accepts the job. */
   #allocatedId: string | null = null;
   /** The application id, once YARN has accepted the job. */
-  #application: string | null = null;
+  #acceptedId: string | null = null;
   #splits: number | null = null;
-  #killed: Promise<void> | null = null;
+  #pendingKill: Promise<void> | null = null;
   /** Whether a kill was requested before the id was known. The job is then killed as soon as YARN accepts it. */
   #killWhenAccepted = false;
   /** Whether the latest kill failed, so that the job may be running. */
@@ -110,7 +110,7 @@ class RunningCommand {
     try {
       const files = job.files.map(({ name, bytes }) => writeFile(join(directory, name), bytes));
       const [jar] = await Promise.all([streamingJar(this.#command), ...files]);
-      if (this.#killed !== null) {
+      if (this.#pendingKill !== null) {
         throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted before the job was submitted');
       }
       return await this.#runCommand(['jar', jar, ...argumentsOf(this.#submission, directory)]);
@@ -121,21 +121,21 @@ class RunningCommand {
   }
 
   mayRun(): boolean {
-    return this.#applicationId() !== null && !this.#hasEnded;
+    return this.#possiblyRunningId() !== null && !this.#hasEnded;
   }
 
   /** The id of the application if YARN has it, or may have it. */
-  #applicationId(): string | null {
-    return this.#application ?? (this.#killFailed ? this.#allocatedId : null);
+  #possiblyRunningId(): string | null {
+    return this.#acceptedId ?? (this.#killFailed ? this.#allocatedId : null);
   }
 
   async kill(): Promise<void> {
-    this.#killed ??= this.#killCommandAndJob();
+    this.#pendingKill ??= this.#killCommandAndJob();
     try {
-      await this.#killed;
+      await this.#pendingKill;
       this.#killFailed = false;
     } catch (error) {
-      this.#killed = null; // allow another attempt
+      this.#pendingKill = null; // allow another attempt
       this.#killFailed = true;
       throw error;
     }
@@ -146,12 +146,12 @@ class RunningCommand {
    * Terminating the command is not enough, because it may have submitted the job already.
    */
   async #killCommandAndJob(): Promise<void> {
-    if (this.#application === null) this.#terminateCommand();
+    if (this.#acceptedId === null) this.#terminateCommand();
     for (let waited = 0; waited < EXIT_TIMEOUT_MS; waited += POLL_MS) {
-      if (this.#child === null || this.#hasExited || this.#application !== null) break;
+      if (this.#child === null || this.#hasExited || this.#acceptedId !== null) break;
       await sleep(POLL_MS);
     }
-    const application = this.#application ?? this.#allocatedId;
+    const application = this.#acceptedId ?? this.#allocatedId;
     this.#killWhenAccepted = application === null;
     if (application !== null) await this.#killJob(application);
   }
@@ -165,7 +165,7 @@ class RunningCommand {
         onSubmitted(application);
       },
       onAccepted: (application) => {
-        this.#application = application;
+        this.#acceptedId = application;
         onAccepted(application);
         if (this.#splitCountError() !== null) this.kill().catch(() => this.#terminateCommand());
         else if (this.#killWhenAccepted) this.#killJob(application).catch(() => undefined);
@@ -186,7 +186,7 @@ class RunningCommand {
     ]);
     this.#hasExited = true;
     // The command failed in mid-submission. YARN may have the job, with no client to watch it.
-    const isOrphaned = exit !== 0 && this.#application === null && this.#allocatedId !== null;
+    const isOrphaned = exit !== 0 && this.#acceptedId === null && this.#allocatedId !== null;
     if (isOrphaned) await this.kill().catch(() => undefined);
     const isKilled = await this.#isKilled();
     this.#hasEnded = exit === 0 || isKilled || output.end() !== null;
@@ -197,7 +197,7 @@ class RunningCommand {
   }
 
   async #isKilled(): Promise<boolean> {
-    const killing = this.#killed?.then(
+    const killing = this.#pendingKill?.then(
       () => true,
       () => false,
     );
@@ -207,7 +207,7 @@ class RunningCommand {
   #splitCountError(): LispingError | null {
     const maps = this.#submission.job.input.splits.length;
     if (this.#splits === null || this.#splits === maps) return null;
-    const more = this.mayRun() ? `, and ${this.#applicationId()} may still be running` : '';
+    const more = this.mayRun() ? `, and ${this.#possiblyRunningId()} may still be running` : '';
     const message = `Expected ${maps} splits, but the hadoop command created ${this.#splits}${more}`;
     return new LispingError('LISPING_E_HADOOP_JOB', message, {
       hint: 'The input changed during submission, or this Hadoop version splits differently. Use --via http, or a different --split-bytes.',
@@ -216,7 +216,7 @@ class RunningCommand {
 
   #failure(output: CommandOutput, exit: string): LispingError {
     const message = output.firstError() ?? exit;
-    const application = this.#applicationId();
+    const application = this.#possiblyRunningId();
     if (application === null) {
       return new LispingError(
         'LISPING_E_YARN',
@@ -246,7 +246,7 @@ class RunningCommand {
 
   async #killJob(application: string): Promise<void> {
     // A job that YARN has not accepted may never have reached it.
-    const harmless = this.#application === null ? /Could not find job/ : null;
+    const harmless = this.#acceptedId === null ? /Could not find job/ : null;
     await killJob(this.#command, application, this.#submission.job.properties, harmless);
   }
 }

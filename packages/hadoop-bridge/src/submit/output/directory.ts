@@ -73,7 +73,7 @@ export async function ignoreFileErrors(cleanup: Promise<unknown>): Promise<void>
  * Rethrows `error`, converting `LISPING_E_OUTPUT_EXISTS` to `LISPING_E_HDFS_EXISTS`. An existing output then
  * has the same error code whether the committer, `claimOutput` or Hadoop itself finds it.
  */
-export function inHdfs(error: unknown): never {
+export function rethrowAsHdfsExists(error: unknown): never {
   if (!isLispingError(error) || error.code !== 'LISPING_E_OUTPUT_EXISTS') throw error;
   throw new LispingError('LISPING_E_HDFS_EXISTS', error.message, {
     hint: error.hint,

@@ -1,7 +1,7 @@
 // Opens an output in HDFS, and chooses how it is committed.
 import { OutputCommitter, tableOf, type CommitterOptions } from '@lisping/io';
 import { CLUSTER } from '../engine.ts';
-import { inHdfs } from './directory.ts';
+import { rethrowAsHdfsExists } from './directory.ts';
 import { setUpInPlace } from './in-place.ts';
 import type { HdfsOutput, OpenOutput } from './job-output.ts';
 import { setUpStaged } from './staged.ts';
@@ -11,7 +11,9 @@ export async function openHdfsOutput(
   options: CommitterOptions,
 ): Promise<OpenOutput> {
   const location = CLUSTER + output.path;
-  const committer = await OutputCommitter.open(output.files, location, options).catch(inHdfs);
+  const committer = await OutputCommitter.open(output.files, location, options).catch(
+    rethrowAsHdfsExists,
+  );
   return {
     runsNear: location,
     async setUpInPlace(layouts) {

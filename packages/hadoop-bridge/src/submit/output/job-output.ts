@@ -33,7 +33,7 @@ export interface JobOutput {
   /** Commits `parts`, which the passes have written to `directory`. Returns the committed parts, sorted by name. */
   commit(parts: FoundParts): Promise<CommittedOutput>;
   /** Removes what the job has written. No pass may be running. */
-  abort(progress: JobProgress): Promise<void>;
+  abort(progress: PassState): Promise<void>;
 }
 
 export interface CommittedOutput {
@@ -42,7 +42,7 @@ export interface CommittedOutput {
 }
 
 /** The progress of the latest pass on YARN. */
-export type JobProgress = 'not accepted' | 'accepted' | 'succeeded';
+export type PassState = 'not accepted' | 'accepted' | 'succeeded';
 
 export interface HdfsOutput {
   readonly hdfs: Hdfs;

@@ -5,7 +5,7 @@ import { directoryStaging, splitOrigin, type JobSetup, type OutputCommitter } fr
 import { CLUSTER } from '../engine.ts';
 import type { RunLog } from '../resume/run-log.ts';
 import { loggedStaging } from '../resume/staging.ts';
-import { inHdfs } from './directory.ts';
+import { rethrowAsHdfsExists } from './directory.ts';
 import type { HdfsOutput, JobOutput } from './job-output.ts';
 import { locateParts } from './locate-parts.ts';
 
@@ -17,7 +17,7 @@ export async function setUpStaged(
 ): Promise<JobOutput> {
   // The staging directory is not created here, since the `hadoop` command refuses one that exists.
   const staging = loggedStaging(directoryStaging(files, CLUSTER + path, log.staging), log);
-  await committer.setupJob(setup, staging).catch(inHdfs);
+  await committer.setupJob(setup, staging).catch(rethrowAsHdfsExists);
   return {
     directory: splitOrigin(staging.directory)[1],
     work: splitOrigin(log.work)[1],
@@ -25,7 +25,7 @@ export async function setUpStaged(
     namingOf: (directory) => committer.namingOf(directory),
     async commit(parts) {
       await committer.commitTask(parts.empty.map(asOutputFile));
-      const partitions = await committer.commitJob().catch(inHdfs);
+      const partitions = await committer.commitJob().catch(rethrowAsHdfsExists);
       return { parts: await locateParts(files, CLUSTER + path, parts), partitions };
     },
     abort: () => committer.abortJob(),
