@@ -118,7 +118,7 @@ function summarize(outputs: readonly SimulationResult['output'][]): SimReply['ou
 /** Labels the record of an error in a shrunk input, whose offsets do not match the file. */
 function reportOf(error: LispingError, { inputs, subject }: SimRequest): ErrorReport {
   const report = error.toJSON();
-  if (inputs.length > 0 || !embedsInput(subject) || report.record === undefined) return report;
+  if (inputs.length > 0 || !embedsInput(subject) || report.record?.kind !== 'record') return report;
   const input = `${report.record.input} (minimized)`;
   return { ...report, record: { ...report.record, input } };
 }

@@ -91,6 +91,17 @@ describe('lisping replay', () => {
     expect(await replay(id, 'throws.ts')).toMatchObject({ error: { code: 'LISPING_E_JOB_THREW' } });
   });
 
+  it('gives a minimized failure of a reduce the same id, and names its task', async () => {
+    const throwing = `map(line, emit) { emit(line, 1); }, reduce(key) { if (key === 'b') throw new Error('no'); },`;
+    writeFileSync(sandbox.file('throws.ts'), jobFile(throwing));
+    const { shrunk } = await sim('throws.ts', '--input', 'in', '--replicas', '3', '--seed', 'a');
+    const id = (shrunk as Json)['replay'];
+    expect(await replay(id, 'throws.ts')).toMatchObject({
+      replay: id,
+      error: { record: { kind: 'key', input: 'reduce-0' } },
+    });
+  });
+
   it('reproduces the last of several schedules', async () => {
     const many = await sim(...JOB_ARGS, '--seed', 's', '--fail-rate', '0.5', '--schedules', '3');
     const { seed, traceHash } = decodeReplayId(String(many['replay']));

@@ -204,9 +204,19 @@ function fail(error: LispingError): never {
 }
 
 function causeOf(error: LispingError): TaskFailure['cause'] {
-  if (errorCode(error.cause) === 'ENOENT') return 'missing-file';
+  if (isCausedByMissingFile(error)) return 'missing-file';
   if (error.code === 'LISPING_E_JOB_LOAD') return 'loading';
   return readsIntermediate && error.record?.kind === 'record' ? 'intermediate-record' : undefined;
+}
+
+/** Returns true if the chain of causes has an `ENOENT`. The job may have wrapped it in an error of its own. */
+function isCausedByMissingFile(error: Error): boolean {
+  const seen = new Set<Error>();
+  for (let each: unknown = error; each instanceof Error && !seen.has(each); each = each.cause) {
+    if (errorCode(each) === 'ENOENT') return true;
+    seen.add(each);
+  }
+  return false;
 }
 
 /**

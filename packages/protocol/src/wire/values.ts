@@ -63,7 +63,8 @@ export const taskErrorSchema: Schema<TaskError> = exact(
     ),
     record: v.exactOptional(
       v.object({
-        kind: v.picklist(['record', 'key']),
+        // The journal of an earlier build may hold an error without a kind.
+        kind: v.optional(v.picklist(['record', 'key']), 'record'),
         input: prose(4096),
         offset: natural,
         text: prose(4096),

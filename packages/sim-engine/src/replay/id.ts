@@ -17,9 +17,10 @@ const TERMINAL_CHARACTERS_MAX = 50;
 /** Ids are untrusted, and parsed JSON can take 20 times the memory of its text. */
 const INFLATED_MIB_MAX = 32;
 
-/** Encodes a record as a replay id of any length. */
+/** Encodes a record as a replay id of any length. The order in which its fields were set does not matter. */
 export function encodeReplayId(record: ReplayRecord): string {
-  const deflated = deflateRawSync(JSON.stringify(record), { level: 9 });
+  const fields = Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1));
+  const deflated = deflateRawSync(JSON.stringify(Object.fromEntries(fields)), { level: 9 });
   return PREFIX + Buffer.concat([checksumOf(deflated), deflated]).toString('base64url');
 }
 
