@@ -26,7 +26,7 @@ interface Recording {
   /** A hash of the plan, apart from its functions. */
   readonly shape: number;
   /** A hash of the source text of the plan's functions. */
-  readonly text: number;
+  readonly sourceHash: number;
   /** For each function, the names of the schema columns that occur in its source text. */
   readonly columns: readonly (readonly string[])[];
   /** The results of `projectionOf`, in the order of the calls. */
@@ -49,8 +49,8 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
   const answers: Entries[] = [];
   const recording: Recording = {
     shape,
-    text: hashText(functions.join()),
-    columns: functions.map((text) => columns.filter((name) => text.includes(name))),
+    sourceHash: hashText(functions.join()),
+    columns: functions.map((source) => columns.filter((name) => source.includes(name))),
     answers,
   };
   return {
@@ -63,8 +63,8 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
   };
 }
 
-function replay(plan: Plan, text: string, { isRebundled = false }: ProgramHost): Analysis {
-  const recording = JSON.parse(text) as Recording; // written by `record`
+function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost): Analysis {
+  const recording = JSON.parse(json) as Recording; // written by `record`
   const { shape, functions, columns } = outlinePlan(plan);
   // A bundler renames variables and folds expressions, so only the names of properties can be compared.
   // This weaker test misses a function that differs in any other way.
@@ -74,7 +74,7 @@ function replay(plan: Plan, text: string, { isRebundled = false }: ProgramHost):
     );
   const hasSameFunctions = isRebundled
     ? functions.every(readsNoOtherColumn)
-    : hashText(functions.join()) === recording.text;
+    : hashText(functions.join()) === recording.sourceHash;
   if (shape !== recording.shape || !hasSameFunctions) throw otherProgramError();
   const answers = recording.answers.values();
   const projectionOf = (): Projection => {
@@ -82,7 +82,7 @@ function replay(plan: Plan, text: string, { isRebundled = false }: ProgramHost):
     assert(answer !== undefined, 'the same plan asks the same questions, in the same order');
     return toProjection(answer);
   };
-  return { projectionOf, toText: () => text };
+  return { projectionOf, toText: () => json };
 }
 
 /** Returns a hash of a plan without its functions, the source text of each function, and the columns of all schemas. */
@@ -92,8 +92,10 @@ function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns:
   const functions: string[] = [];
   const replace = (name: string, value: unknown): unknown => {
     if (name === 'site' && typeof value === 'string') return null; // a stack trace differs between hosts
+    // A node that is the input of another, and a function, are each replaced by a number.
     if (typeof value !== 'function') return numbers.get(value) ?? value;
-    return functions.push(Function.prototype.toString.call(value));
+    functions.push(Function.prototype.toString.call(value));
+    return functions.length;
   };
   const shape = JSON.stringify(nodes.map(argumentsOf), replace);
   return { shape: hashText(shape), functions, columns: [...new Set(nodes.flatMap(schemaOf))] };

@@ -108,8 +108,9 @@ export class PassCursor {
   }
 
   /** Returns the output that an input with this origin reads, or undefined if the pass was skipped. */
-  outputOf({ pass, carried = -1 }: PassOrigin): Stored | undefined {
-    return this.#carried.get(carried) ?? this.#latest.get(pass);
+  outputOf({ pass, carried }: PassOrigin): Stored | undefined {
+    const previousRound = carried === undefined ? undefined : this.#carried.get(carried);
+    return previousRound ?? this.#latest.get(pass);
   }
 
   /** Records the broadcast side for the join of the current pass, or null for a shuffle. */
@@ -152,7 +153,11 @@ export class PassCursor {
     else this.#skipped.delete(index);
     this.#runs.set(index, (this.#runs.get(index) ?? 0) + 1);
     this.#index = this.#nextIndex(loops, endsLoop);
+    await this.#discardUnneeded();
+  }
 
+  /** Deletes the intermediate output that neither a later pass nor another round of a loop reads. */
+  async #discardUnneeded(): Promise<void> {
     const around = loopsAround(this.#passes, this.#index);
     const remaining = this.#passes.slice(
       Math.min(this.#index, ...around.map(({ first }) => first)),
@@ -160,7 +165,7 @@ export class PassCursor {
     const read = remaining.flatMap(({ inputs, sideFiles, loops: ending = [] }) => [
       ...inputs.flatMap(({ origin }) => origin?.pass ?? []),
       ...Object.values(sideFiles),
-      ...ending.flatMap(({ next, changes }) => [next, changes ?? next]),
+      ...ending.flatMap(({ next, changes }) => (changes === null ? [next] : [next, changes])),
     ]);
     const needed = new Set([
       ...read.map((pass) => this.#latest.get(pass)),
@@ -182,21 +187,26 @@ export class PassCursor {
     return this.#index + 1;
   }
 
-  /** Ends a round, and returns whether another follows. */
+  /**
+   * Ends a round, and returns whether another follows.
+   *
+   * @throws `LISPING_E_ITERATIONS` if the last allowed round still has changes.
+   */
   #finishRound(loop: PassLoop, endsLoop: EndsLoop): boolean {
     const rounds = (this.#rounds.get(loop) ?? 0) + 1;
     const changes = loop.changes === null ? null : this.#latest.get(loop.changes)!;
-    const isLast = rounds === loop.rounds;
-    const isDone = changes === null ? isLast : changes.files.every(({ size }) => size === 0);
-    const ends = isDone || endsLoop({ round: rounds, isLast });
-    if (!ends && !isLast) {
+    const isLastAllowed = rounds === loop.rounds;
+    const isComplete =
+      changes === null ? isLastAllowed : changes.files.every(({ size }) => size === 0);
+    const endsWithoutError = isComplete || endsLoop({ round: rounds, isLast: isLastAllowed });
+    if (!endsWithoutError && !isLastAllowed) {
       this.#rounds.set(loop, rounds);
       this.#carried.set(loop.next, this.#latest.get(loop.next)!);
       return true;
     }
     this.#rounds.delete(loop);
     this.#carried.delete(loop.next);
-    if (ends || changes === null) return false;
+    if (endsWithoutError || changes === null) return false;
     const message = `iterate() has not converged after ${plural(rounds, 'round')}: the last one had ${plural(changes.records, 'change')}`;
     throw withSite(new LispingError('LISPING_E_ITERATIONS', message), loop.site);
   }

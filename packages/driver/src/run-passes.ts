@@ -144,6 +144,7 @@ class Run {
     const stored = storedOutput(step, result);
     const main = this.#cursor.outline;
     const isStandIn = outline.role === 'stand-in';
+    // The output of a stand-in belongs to its main pass, under which `advance` stores it.
     if (!isStandIn) this.#cursor.store(index, stored);
     this.#sizer.notePass(
       isStandIn ? main : outline,
@@ -160,12 +161,17 @@ class Run {
     const chosen = await this.#chooser.choose(join, (trial, quota) => this.#runPass(trial, quota));
     if (chosen === null) return false;
     this.joins.push(chosen);
-    const table = this.#cursor.outputOf({ pass: join.trial.index });
-    for (const pass of this.finished.splice(firstStep))
-      this.finished.push(
-        table?.step === pass.plan.step ? { ...pass, trial: 'collected' } : abandoned(pass),
-      );
+    this.#markTrials(join, firstStep);
     return true;
+  }
+
+  /** Marks each trial since `firstStep` as collected, if its output is the broadcast table, or else as abandoned. */
+  #markTrials(join: AdaptiveJoin<PassOutline>, firstStep: number): void {
+    const table = this.#cursor.outputOf({ pass: join.trial.index });
+    for (const pass of this.finished.splice(firstStep)) {
+      const isTable = table?.step === pass.plan.step;
+      this.finished.push(isTable ? { ...pass, trial: 'collected' } : abandoned(pass));
+    }
   }
 
   /**
@@ -210,6 +216,7 @@ class Run {
       );
       const limited = quota === undefined ? planned : withQuota(planned, quota);
       const plan = { ...limited, tableBytes: this.#chooser.tableBytesOf(outline) };
+      // Only a preview without a reduce stops before the end of its input.
       const readsAll = plan.limit === undefined || plan.hasReduce;
       if (readsAll) this.#warnOfPlan(plan);
       const headers = readsAll ? await sampleHeaders(program, plan) : [];

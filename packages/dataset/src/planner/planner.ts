@@ -295,7 +295,7 @@ class Planner {
     );
   }
 
-  /** Returns true if `node` is loop-invariant: its consumer `consumer` depends on a loop variable that `node` does not. */
+  /** Returns true if `node` is loop-invariant: `consumer` depends on a loop variable that `node` does not. */
   #isInOuterBlock(node: Node, consumer: Node): boolean {
     return this.#variables.of(node).size < this.#variables.of(consumer).size;
   }

@@ -9,12 +9,14 @@ import type { RuleContext } from './context.ts';
 export function warnOfDroppedRows(plan: Plan, { isPreview }: RuleContext): Plan {
   // A preview may compile only one of the outputs, and another output may use the rejected rows.
   if (isPreview === true) return plan;
-  const keeping = nodesOf(plan).filter((node) => 'keeps' in node && node.keeps === 'rejected');
-  const calls = new Set(keeping.map(({ call }) => call));
+  const rejectedReaders = nodesOf(plan).filter(
+    (node) => 'keeps' in node && node.keeps === 'rejected',
+  );
+  const callsWithUsedRejects = new Set(rejectedReaders.map(({ call }) => call));
   return transformUp(plan, (node): Node => {
-    if (calls.has(node.call)) return node;
+    if (callsWithUsedRejects.has(node.call)) return node;
     if (node.kind === 'tryMap') return { ...node, warns: true };
-    if (node.kind !== 'read' || node.keeps === undefined) return node;
-    return { ...node, format: warningOfRejected(node.format) };
+    const isTryRead = node.kind === 'read' && node.keeps !== undefined;
+    return isTryRead ? { ...node, format: warningOfRejected(node.format) } : node;
   });
 }

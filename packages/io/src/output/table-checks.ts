@@ -84,9 +84,9 @@ export async function assertNoCommit(
   files: Pick<FileSystem, 'status' | 'read'>,
   directory: string,
   paths: readonly string[],
-  marker: string,
+  recordName: string,
 ): Promise<void> {
-  const record = await unlessDenied(readRecord(files, childOf(directory, marker)));
+  const record = await unlessDenied(readRecord(files, childOf(directory, recordName)));
   if (record === null) return;
   const output = typeof record['output'] === 'string' ? record['output'] : '';
   if (paths.some((path) => isWithin(path, output) || isWithin(output, path)))
