@@ -1,7 +1,7 @@
 // Compares random programs on random rows with a reference implementation, and with themselves on
 // other engines, with and without the optimizer. LISPING_DATASET_RUNS sets the number of cases of the long test.
 import { crc32 } from 'node:zlib';
-import { csv, jsonLines } from '@lisping/formats';
+import { csv, jsonLines, parquet } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -24,6 +24,7 @@ import {
   RoundedSumError,
   TooManyRowsError,
 } from './support/model.ts';
+import { parquetFile } from './support/parquet-file.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 type Scalar = Exclude<Key, readonly unknown[]>;
@@ -48,6 +49,18 @@ const fromSome = ([a, b]: (Row | null)[]): Row => ({
 const merged = ([a, b]: (Row | null)[]): Row => ({ ...EMPTY, ...a, ...b, n: 1 });
 const EMPTY: Row = { k: null, s: null, n: null, hash: 0 };
 const isOdd = (row: Row): boolean => row.hash % 2 === 1;
+
+/** Filters without a context, which a reader can ask about the values of one column. */
+const FILTERS: ((row: Row) => boolean)[] = [
+  (r) => r.n !== null && r.n > 0,
+  (r) => r.n === null,
+  ({ s }) => s !== 'a',
+  (r) => hashOf(r.k) % 3 > 0,
+  (r) => r.k === null || r.hash > 1,
+  (r) => r.hash % 2 === 0 && r.s !== null,
+  ({ hash, n }) => hash < 3 && n !== 1,
+  (r) => r.hash === 1,
+];
 
 type KeyFunction = (row: Row) => Key;
 const KEYS: KeyFunction[] = [(r) => r.k, (r) => r.n, (r) => [r.s, [r.k]], (r) => r.hash % 2];
@@ -118,6 +131,7 @@ const OPERATORS = {
   narrow: ({ rows }) => rows.map(({ s, hash }) => ({ k: s, s, n: null, hash })),
   spread: ({ rows }) => rows.map((row) => ({ ...row, k: row.n })),
   odd: ({ rows, counted }) => rows.filter((row, c) => counted(c, isOdd(row))),
+  where: ({ rows, pick }) => rows.filter(pick(FILTERS)),
   select: ({ rows }) => rows.select('hash', 'n', 'k', 's'),
   union: ({ rows, other }) => rows.union(other),
   distinct: ({ rows }) => rows.distinct(),
@@ -275,6 +289,16 @@ const tableOf = (k: fc.Arbitrary<Scalar>): fc.Arbitrary<Row[]> =>
     ),
     { maxLength: 16, size: 'max' },
   );
+/** Parquet has no larger integers than 64 bits, and the writer's dictionary does not tell -0 from 0. */
+function storable({ k, s, n, hash }: Row): Row {
+  const stored = typeof k === 'bigint' ? BigInt.asIntN(64, k) : k;
+  return { k: stored === 0 ? 0 : stored, s, n: n === 0 ? 0 : n, hash };
+}
+const layouts = fc.record({
+  groupRows: fc.constantFrom(100, 7, 3),
+  pageBytes: fc.constantFrom(1000, 40, 16, 1),
+  inDictionary: fc.subarray(['k', 's', 'n', 'hash']),
+});
 const engines = fc.record({
   splitBytes: fc.option(fc.integer({ min: 100, max: 900 }), { freq: 3 }),
   memoryBytes: fc.constantFrom(100_000, 3000, 1500, 1),
@@ -287,10 +311,22 @@ const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
     type: fc.constant(type),
     inCsv: tableOf(VALUES[type]),
     inJson: tableOf(VALUES[type]),
+    inParquet: tableOf(VALUES[type]).map((rows) => rows.map(storable)),
     inProgram: tableOf(
       fc.oneof<fc.Arbitrary<Scalar>[]>(VALUES[type], numeric, ...Object.values(VALUES)),
     ),
   }),
+);
+/** Only the first steps after a read give tests to its reader, so many programs begin with some that can. */
+const beginnings = fc.array(
+  fc.record({
+    operator: fc.constantFrom('where', 'where', 'semiJoin', 'join', 'antiJoin', 'select'),
+    from: fc.constant(0),
+    other: fc.nat(6),
+    variant: fc.nat(99),
+    body: fc.constant([]),
+  }),
+  { maxLength: 2 },
 );
 /** Most operators need whole rows, so many programs end with some that do not. */
 const endings = fc
@@ -299,12 +335,15 @@ const endings = fc
     names.map((operator): Step => ({ operator, from: 0, other: 0, variant: 0, body: [] })),
   );
 const cases = fc.record({
-  steps: fc.tuple(stepsOf(0), endings).map((parts) => parts.flat()),
+  steps: fc.tuple(beginnings, stepsOf(0), endings).map((parts): Step[] => parts.flat()),
   sinks: fc.array(fc.record({ from: latest, isPartitioned: fc.nat(3).map((n) => n === 3) }), {
     minLength: 1,
     maxLength: 3,
   }),
   tables: fc.oneof(...tables),
+  layout: layouts,
+  /** The format of the table that the first step reads. */
+  first: fc.constantFrom('parquet', 'parquet', 'csv'),
   reduces: fc.constantFrom(undefined, 2, 3),
   parts: fc.constantFrom(undefined, undefined, 2),
   fixedTableBytes: fc.constantFrom(1e6, 6000, 3000, 1500),
@@ -336,11 +375,12 @@ function linesOf(files: [path: string, text: string][], isSorted: (path: string)
   return lines;
 }
 
-function runModel({ steps, sinks, tables: { inCsv, inJson, inProgram } }: Case) {
+function runModel({ steps, sinks, first, tables: { inCsv, inJson, inParquet, inProgram } }: Case) {
   const counters: Record<string, number> = {};
   const context = { counter: (name: string) => void (counters[name] = (counters[name] ?? 0) + 1) };
   const tried = [...inJson, rowFrom(['dirty', 0, INVALID_LINE, 'Invalid JSON'])];
-  const sources = [inProgram, tried, inJson, inCsv].map((rows) => new Model(context, () => rows));
+  const last = first === 'csv' ? [inParquet, inCsv] : [inCsv, inParquet];
+  const sources = [inProgram, tried, inJson, ...last].map((rows) => new Model(context, () => rows));
   const datasets = apply(steps, sources as never); // a model has the methods of a dataset
   const results = sinks.map(({ from }) => back(datasets, from) as unknown as Model);
   const files = results.flatMap((result, at) =>
@@ -354,14 +394,16 @@ function runModel({ steps, sinks, tables: { inCsv, inJson, inProgram } }: Case) 
   return { lines: linesOf(files, isSorted), isSorted, counters };
 }
 
-async function runDataset({ steps, sinks, tables: given, engine, ...sizes }: Case) {
+async function runDataset({ steps, sinks, first, layout, tables: given, engine, ...sizes }: Case) {
   const schema = { k: `${given.type}?`, s: 'string?', n: 'number?', hash: 'int' } as const;
   const tried = tryRead('dirty', jsonLines({ schema }));
+  const inCsv = read('csv', csv({ schema, header: true, nulls: ['null'] }));
+  const inParquet = read('parquet', parquet({ schema }));
   const datasets = apply(steps, [
     fromRows(given.inProgram),
     tried.rows.union(tried.rejected.map((record) => rowFrom(Object.values(record)))),
     read('json', jsonLines({ schema })),
-    read('csv', csv({ schema, header: true, nulls: ['null'] })),
+    ...(first === 'csv' ? [inParquet, inCsv] : [inCsv, inParquet]),
   ]);
   const format = {
     openOutput: () => ({ header: '', format: (row: unknown) => `${encode(row)}\n` }),
@@ -380,6 +422,13 @@ async function runDataset({ steps, sinks, tables: given, engine, ...sizes }: Cas
   const inputs = {
     dirty: [{ path: 'dirty', bytes: Buffer.from(`${INVALID_LINE}\n${objects.join('')}`) }],
     csv: [`k,s,n,hash\n${records.join('')}`],
+    parquet: [
+      parquetFile(
+        given.inParquet,
+        { k: given.type, s: 'string', n: 'number', hash: 'int' },
+        layout,
+      ),
+    ],
     json: [objects.slice(0, 5).join(''), objects.slice(5).join('')],
   };
   const runs = [];
