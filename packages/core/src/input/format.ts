@@ -2,6 +2,7 @@
 // emits records. The built-in formats are in @lisping/formats.
 import type { Decoder } from '../bytes/utf8-decode.ts';
 import type { DescribeWarning, WarningKind } from '../errors/warnings.ts';
+import type { ColumnTests } from './column-tests.ts';
 
 /**
  * The split that a parser reads, in bytes. The first byte written to the parser is the one at
@@ -42,6 +43,8 @@ export interface FormatContext {
   readonly basePath?: string | undefined;
   /** @internal Present in `tryRead()`. It takes each record that cannot be parsed, and the parser continues. */
   readonly reject?: (record: { offset: number; text: string; reason: string }) => void;
+  /** @internal Lets a columnar format drop rows that the task would drop anyway. */
+  readonly columnTests?: ColumnTests;
   /** Increments a built-in counter, such as `lisping.invalid_utf8_lines`. */
   count(counter: string, n: number): void;
   /** Counts a warning. `describe` is called only for the task's first occurrence of `code`. */

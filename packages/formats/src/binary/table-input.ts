@@ -21,10 +21,16 @@ export interface ColumnsOption {
 /** What to read from one file, and how to make a record of it. */
 export interface FileColumns {
   /** Columns that the file has, with their types in the schema, if there is one. */
-  readonly columns: readonly { readonly name: string; readonly type?: ColumnType }[];
+  readonly columns: readonly {
+    readonly name: string;
+    readonly type?: ColumnType;
+    readonly isNullable?: boolean;
+  }[];
   readonly toRow: ToRow;
   /** The faster way for a columnar format. It needs a schema. */
   readonly toRows?: ToRows;
+  /** Column tests may drop rows unchecked. That needs a schema, and that no malformed record is counted. */
+  readonly mayDropRows?: boolean;
 }
 
 /** `names` are the columns that the file `input` has. */
@@ -75,7 +81,8 @@ function typed(read: readonly Column[], skips: boolean): Project {
     const columns = read.filter(({ name }) => all.includes(name) && !overridden.includes(name));
     const file = { input, names: columns.map(({ name }) => name), all };
     const onMalformed = createMalformedHandler(skips, context);
-    return { columns, ...createRowBuilders(read, file, context, onMalformed) };
+    const mayDropRows = !skips && context.reject === undefined;
+    return { columns, mayDropRows, ...createRowBuilders(read, file, context, onMalformed) };
   };
 }
 

@@ -1,9 +1,10 @@
 // Decodes the pages of a column chunk, one at a time. hyparquet trusts every length, ignores checksums
 // and expands dictionaries, so it decodes only the headers, and the values that have no runs.
 import type { Decoder } from '@lisping/core';
-import type { ColumnMetaData, DecodedArray, Encoding, PageHeader, SchemaElement } from 'hyparquet';
+import type { ColumnMetaData, Encoding, PageHeader, SchemaElement } from 'hyparquet';
 import { decompressBlock } from '../compression/block.ts';
 import { hyparquetColumn, hyparquetDataPage, lz4, zlib } from '../libraries.ts';
+import { ownValues, plainTexts, sharedValues, type PageValues } from './page-values.ts';
 import { LENGTH_BYTES } from './plain.ts';
 import { readRuns } from './runs.ts';
 
@@ -12,7 +13,7 @@ const PAGE_BYTES_MAX = 1024 * 1024 * 1024;
 const PAGE_VALUES_MAX = 32 * 1024 * 1024;
 const LZ4_RATIO_MAX = 256;
 const CODECS = { SNAPPY: 'raw-snappy', GZIP: 'gzip', BROTLI: 'brotli', ZSTD: 'zstd' } as const;
-const BOOLEANS = [false, true];
+const BOOLEANS = sharedValues([false, true]);
 
 /** A column without children. */
 export interface Leaf {
@@ -25,8 +26,8 @@ export interface Leaf {
 
 /** A data page. Its levels and indexes are valid until the next one is read. */
 export interface Page {
-  /** The dictionary, which is the same array in all pages that use it, or else the page's own values. */
-  readonly values: DecodedArray;
+  /** The dictionary, which is the same object in all pages that use it, or else the page's own values. */
+  readonly values: PageValues;
   /** The position in `values` of each value that is not null. */
   readonly indexes: Int32Array;
   /** Empty if the leaf has no such levels. */
@@ -34,20 +35,26 @@ export interface Page {
   readonly definitions: Int32Array;
 }
 
-/** Yields the data pages of a chunk. @throws An `Error` if one is corrupt. */
-export function* pagesOf(bytes: Uint8Array, leaf: Leaf): Generator<Page, undefined> {
+/** A data page of which only the header has been read. */
+export interface StoredPage {
+  /** The number of its values, including nulls. */
+  readonly count: number;
+  /** Decompresses the page, and decodes its levels and indexes. */
+  readonly read: () => Page;
+}
+
+/** Yields the data pages of a chunk. It and their `read` throw an `Error` if a page is corrupt. */
+export function* pagesOf(bytes: Uint8Array, leaf: Leaf): Generator<StoredPage, undefined> {
   const { parquetHeader } = hyparquetColumn();
   const decoder = new PageDecoder(leaf);
   const reader = { view: viewOf(bytes), offset: 0 };
   while (decoder.remaining > 0) {
     const header = parquetHeader(reader);
-    const { type, crc, compressed_page_size: length } = header;
+    const { type, compressed_page_size: length } = header;
     const stored = bytes.subarray(reader.offset, (reader.offset += length));
     if (stored.length !== length) throw corruptPage(leaf, 'is truncated');
-    if (crc !== undefined && zlib().crc32(stored) !== crc >>> 0)
-      throw corruptPage(leaf, 'has a wrong checksum');
-    if (type === 'DICTIONARY_PAGE') decoder.readDictionary(header, stored);
-    else if (type !== 'INDEX_PAGE') yield decoder.readData(header, stored);
+    if (type === 'DICTIONARY_PAGE') decoder.addDictionary(header, stored);
+    else if (type !== 'INDEX_PAGE') yield decoder.addData(header, stored);
   }
 }
 
@@ -60,7 +67,8 @@ class PageDecoder {
   readonly #repetitions = new ReusedArray();
   readonly #definitions = new ReusedArray();
   readonly #indexes = new ReusedArray();
-  #dictionary: DecodedArray | null = null;
+  /** Decodes the dictionary when a page first needs it. */
+  #dictionary: (() => PageValues) | null = null;
   /** The part of the current page that has not been decoded. */
   #rest: Uint8Array = new Uint8Array(0);
 
@@ -72,18 +80,28 @@ class PageDecoder {
     this.#definitionMax = repetitions.filter((each) => each !== 'REQUIRED').length;
   }
 
-  readDictionary(header: PageHeader, stored: Uint8Array): void {
-    const bytes = uncompressed(this.#leaf.meta.codec, stored, header.uncompressed_page_size);
-    const count = this.#checkCount(header.dictionary_page_header?.num_values, 8 * bytes.length);
-    this.#dictionary = decodeValues(bytes, count, 'PLAIN', this.#leaf);
+  addDictionary(header: PageHeader, stored: Uint8Array): void {
+    let values: PageValues | undefined;
+    this.#dictionary = () => (values ??= this.#readDictionary(header, stored));
   }
 
-  readData(header: PageHeader, stored: Uint8Array): Page {
+  addData(header: PageHeader, stored: Uint8Array): StoredPage {
+    const count = this.#checkCount(dataHeaderOf(header)?.num_values, this.remaining);
+    this.remaining -= count;
+    return { count, read: () => this.#readData(header, stored, count) };
+  }
+
+  #readDictionary(header: PageHeader, stored: Uint8Array): PageValues {
+    this.#verifyChecksum(header, stored);
+    const bytes = uncompressed(this.#leaf.meta.codec, stored, header.uncompressed_page_size);
+    const count = this.#checkCount(header.dictionary_page_header?.num_values, 8 * bytes.length);
+    return sharedValues(decodeValues(bytes, count, 'PLAIN', this.#leaf).all());
+  }
+
+  #readData(header: PageHeader, stored: Uint8Array, count: number): Page {
+    this.#verifyChecksum(header, stored);
     const { codec } = this.#leaf.meta;
     const v2 = header.type === 'DATA_PAGE_V2' ? header.data_page_header_v2 : undefined;
-    const ofData = header.type === 'DATA_PAGE' ? header.data_page_header : v2;
-    const count = this.#checkCount(ofData?.num_values, this.remaining);
-    this.remaining -= count;
 
     // In a page of version 2, the levels are not compressed, and the header has their lengths.
     this.#rest = v2 ? stored : uncompressed(codec, stored, header.uncompressed_page_size);
@@ -99,8 +117,13 @@ class PageDecoder {
 
     const present = this.#definitionMax > 0 ? countOf(definitions, this.#definitionMax) : count;
     const indexes = this.#indexes.take(present);
-    const values = this.#readValues(ofData?.encoding ?? 'PLAIN', indexes);
+    const values = this.#readValues(dataHeaderOf(header)?.encoding ?? 'PLAIN', indexes);
     return { values, indexes, repetitions, definitions };
+  }
+
+  #verifyChecksum({ crc }: PageHeader, stored: Uint8Array): void {
+    if (crc !== undefined && zlib().crc32(stored) !== crc >>> 0)
+      throw corruptPage(this.#leaf, 'has a wrong checksum');
   }
 
   #readLevels(max: number, length: number | undefined, out: Int32Array): void {
@@ -110,13 +133,14 @@ class PageDecoder {
   }
 
   /** Fills `indexes`, and returns the values to which they refer. */
-  #readValues(encoding: Encoding, indexes: Int32Array): DecodedArray {
+  #readValues(encoding: Encoding, indexes: Int32Array): PageValues {
     if (encoding.endsWith('_DICTIONARY')) {
       if (this.#dictionary === null) throw corruptPage(this.#leaf, 'has no dictionary');
-      if (indexes.length === 0) return this.#dictionary;
+      const dictionary = this.#dictionary();
+      if (indexes.length === 0) return dictionary;
       const [width = 0] = this.#take(1);
-      readRuns(this.#rest, width, this.#dictionary.length, indexes);
-      return this.#dictionary;
+      readRuns(this.#rest, width, dictionary.length, indexes);
+      return dictionary;
     }
     if (encoding === 'RLE') {
       if (this.#leaf.meta.type !== 'BOOLEAN')
@@ -147,8 +171,13 @@ class PageDecoder {
   }
 }
 
+function dataHeaderOf(header: PageHeader): { num_values: number; encoding: Encoding } | undefined {
+  if (header.type === 'DATA_PAGE') return header.data_page_header;
+  return header.type === 'DATA_PAGE_V2' ? header.data_page_header_v2 : undefined;
+}
+
 /** Saves allocating an array for each page. */
-class ReusedArray {
+export class ReusedArray {
   #array = new Int32Array(0);
 
   take(length: number): Int32Array {
@@ -173,31 +202,19 @@ function decodeValues(
   count: number,
   encoding: Encoding,
   leaf: Leaf,
-): DecodedArray {
+): PageValues {
   const { meta, elements, decode } = leaf;
   if (decode !== null && encoding === 'PLAIN' && meta.type === 'BYTE_ARRAY')
-    return decodeTexts(bytes, count, decode);
+    return plainTexts(bytes, count, decode);
   // hyparquet reads only these members. With an empty path, it expects no levels.
   const header = { num_values: count, encoding };
   const column = { type: meta.type, element: elements.at(-1), schemaPath: [] };
   const { dataPage } = hyparquetDataPage().readDataPage(bytes, header as never, column as never);
   if (dataPage.length !== count || (Array.isArray(dataPage) && dataPage.includes(undefined)))
     throw corruptPage(leaf, 'has a wrong number of values');
-  if (decode === null) return dataPage;
-  return (dataPage as Uint8Array[]).map((each) => decode(each, 0, each.length)); // text is a byte array
-}
-
-/** hyparquet would create a view of each string, which costs as much as decoding it. */
-function decodeTexts(bytes: Uint8Array, count: number, decode: Decoder): string[] {
-  const view = viewOf(bytes);
-  const texts: string[] = [];
-  for (let end = 0; texts.length < count;) {
-    const start = end + LENGTH_BYTES;
-    end = start + view.getUint32(end, true);
-    if (end > bytes.length) throw new Error('a string is longer than its page');
-    texts.push(decode(bytes, start, end));
-  }
-  return texts;
+  if (decode === null) return ownValues(dataPage);
+  const texts = dataPage as Uint8Array[]; // text is a byte array
+  return ownValues(texts.map((each) => decode(each, 0, each.length)));
 }
 
 function corruptPage({ meta }: Leaf, problem: string): Error {

@@ -1,0 +1,26 @@
+// The tests with which a columnar reader drops rows before it builds them (ADR 81). A test only predicts what the
+// task would do: every filter still runs, so keeping a row is always correct.
+
+/**
+ * What a test says about the rows that have one value. `unknown` keeps them, as `accepts` does, but has cost an
+ * exception, which is slow.
+ */
+export type ColumnVerdict = 'accepts' | 'rejects' | 'unknown';
+
+export interface ColumnTest {
+  readonly column: string;
+  /** Takes a value as a row would have it. */
+  readonly judge: (value: unknown) => ColumnVerdict;
+}
+
+export interface ColumnTests {
+  /**
+   * The receiver of the rows that the tests are about. A reader must ignore the tests if it emits to any other
+   * function, because a format that wraps the reader may change its rows.
+   */
+  readonly emit: unknown;
+  /** Returns the tests. It calls the user's filters, so only a reader that uses tests asks for them. */
+  readonly list: () => readonly ColumnTest[];
+  /** Counts rows that the reader has dropped, since they are still input. */
+  readonly onDropped: (rows: number) => void;
+}
