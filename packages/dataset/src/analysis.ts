@@ -12,8 +12,7 @@ import {
 import type { Node, Plan } from './logical/nodes.ts';
 import { nodesOf } from './logical/traverse.ts';
 
-export interface Analysis {
-  readonly projectionOf: FunctionAnalyzer['projectionOf'];
+export interface Analysis extends FunctionAnalyzer {
   /** Serializes the answers so far, for `ProgramFacts.analysis`. */
   readonly toText: () => string;
 }
@@ -31,6 +30,8 @@ interface Recording {
   readonly columns: readonly (readonly string[])[];
   /** The results of `projectionOf`, in the order of the calls. */
   readonly answers: readonly Entries[];
+  /** The results of `mayUseContext`, in the order of the calls. */
+  readonly usesContext: readonly boolean[];
 }
 
 /**
@@ -47,16 +48,23 @@ export function analysisOf(plan: Plan, host: ProgramHost): Analysis | null {
 function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
   const { shape, functions, columns } = outlinePlan(plan);
   const answers: Entries[] = [];
+  const usesContext: boolean[] = [];
   const recording: Recording = {
     shape,
     sourceHash: hashText(functions.join()),
     columns: functions.map((source) => columns.filter((name) => source.includes(name))),
     answers,
+    usesContext,
   };
   return {
     projectionOf(f, result) {
       const answer = analyzer.projectionOf(f, result);
       answers.push(toEntries(answer));
+      return answer;
+    },
+    mayUseContext(f) {
+      const answer = analyzer.mayUseContext(f);
+      usesContext.push(answer);
       return answer;
     },
     toText: () => JSON.stringify(recording),
@@ -76,13 +84,21 @@ function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost):
     ? functions.every(readsNoOtherColumn)
     : hashText(functions.join()) === recording.sourceHash;
   if (shape !== recording.shape || !hasSameFunctions) throw otherProgramError();
-  const answers = recording.answers.values();
-  const projectionOf = (): Projection => {
-    const answer = answers.next().value;
-    assert(answer !== undefined, 'the same plan asks the same questions, in the same order');
-    return toProjection(answer);
+  const nextProjection = answerInOrder(recording.answers);
+  return {
+    projectionOf: () => toProjection(nextProjection()),
+    mayUseContext: answerInOrder(recording.usesContext),
+    toText: () => json,
   };
-  return { projectionOf, toText: () => json };
+}
+
+function answerInOrder<T>(answers: readonly T[]): () => T {
+  const remaining = answers.values();
+  return () => {
+    const answer = remaining.next();
+    assert(answer.done !== true, 'the same plan asks the same questions, in the same order');
+    return answer.value;
+  };
 }
 
 /** Returns a hash of a plan without its functions, the source text of each function, and the columns of all schemas. */

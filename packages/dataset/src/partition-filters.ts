@@ -2,9 +2,8 @@
 // with a probe row that has only the directory's partition columns. A filter that returns false without accessing
 // anything else would return false for every row in that directory.
 import { WHOLE, type InputDirectory, type PartitionFilter, type ProgramHost } from '@lisping/core';
-import type { RowContext } from './api/types.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
-import { TASK_FILES } from './logical/task-files.ts';
+import { Probe } from './operators/probe.ts';
 import { branchesOf, type Pass } from './planner/pass.ts';
 
 type Host = Pick<ProgramHost, 'parameter'>;
@@ -64,9 +63,9 @@ function rejectsRows(
       continue;
     }
     const probe = new Probe(host);
-    const outcome = probe.call(step, probe.rowWith(known));
+    const outcome = probe.call(step.f, probe.rowWith(known));
     if (outcome === 'rejects' && probe.hasReadColumn) {
-      if (probe.call(step, probe.plainRowWith(known)) === 'rejects') return true;
+      if (probe.call(step.f, probe.plainRowWith(known)) === 'rejects') return true;
       if (step.mayUseContext) return false;
     }
     if (probe.hasModifiedRow) return false;
@@ -83,7 +82,7 @@ function rejectsNonRows(steps: readonly LeadingStep[], host: Host): boolean {
   const filters = steps.filter((step) => step.kind === 'filter');
   return NON_ROWS.every((record) => {
     for (const filter of filters) {
-      const outcome = seesOnlyType(filter) ? new Probe(host).call(filter, record) : 'unknown';
+      const outcome = seesOnlyType(filter) ? new Probe(host).call(filter.f, record) : 'unknown';
       if (outcome === 'rejects' || outcome === 'throws') return true;
       if (outcome === 'unknown' && filter.mayUseContext) return false;
     }
@@ -99,102 +98,4 @@ function seesOnlyType({ observes }: LeadingFilter): boolean {
   const isOfNonRow = (name: string): boolean =>
     /^\d+$/.test(name) || ['', 0, []].some((record) => name in Object(record));
   return observes !== WHOLE && ![...observes.keys()].some(isOfNonRow);
-}
-
-/** The result of probing a filter. `unknown` means that the filter accessed something that only a task has. */
-type Outcome = 'accepts' | 'rejects' | 'throws' | 'unknown';
-
-/** Thrown to abort a filter that accesses an unknown value. One instance is reused, because stack traces are slow. */
-const UNKNOWN = new Error('This value is not known while a run is planned');
-
-/** Calls a filter during planning, outside any task, and records what the filter accesses. */
-class Probe {
-  /** The filter has read a column whose value is known. */
-  hasReadColumn = false;
-  /** The filter has tried to modify its row. That is not allowed, and later filters might then see other values. */
-  hasModifiedRow = false;
-  readonly #host: Host;
-  /** The filter has accessed an unknown value. A flag is needed because the filter may catch `UNKNOWN`. */
-  #hasAskedForUnknown = false;
-
-  constructor(host: Host) {
-    this.#host = host;
-  }
-
-  /** Returns a proxy row that has the `known` columns. Any other access aborts the filter. */
-  rowWith(known: ReadonlyMap<string, unknown>): object {
-    const refuse = this.#refuse;
-    const modify = (): never => {
-      this.hasModifiedRow = true;
-      return refuse();
-    };
-    return new Proxy(
-      {},
-      {
-        get: (_, column) => {
-          if (typeof column !== 'string' || !known.has(column)) return refuse();
-          this.hasReadColumn = true;
-          return known.get(column);
-        },
-        defineProperty: modify,
-        deleteProperty: modify,
-        getOwnPropertyDescriptor: refuse,
-        getPrototypeOf: refuse,
-        has: refuse,
-        isExtensible: refuse,
-        ownKeys: refuse,
-        preventExtensions: refuse,
-        set: modify,
-        setPrototypeOf: refuse,
-      },
-    );
-  }
-
-  /** Like `rowWith`, for native code such as `structuredClone` and `util.inspect`, which bypasses a proxy. */
-  plainRowWith(known: ReadonlyMap<string, unknown>): object {
-    return Object.defineProperties(Object.fromEntries(known), {
-      'any other column': { get: this.#refuse, enumerable: true },
-      [Symbol.for('nodejs.util.inspect.custom')]: { value: this.#refuse },
-    });
-  }
-
-  /* oxlint-disable no-restricted-globals, no-restricted-properties -- it guards against their use */
-  call({ f }: LeadingFilter, record: unknown): Outcome {
-    // Treat `Math.random` as unknown. A filter must be pure, but one that samples rows at random must still not skip
-    // whole partitions.
-    const { random } = Math;
-    Math.random = this.#refuse;
-    try {
-      const result = f(record as never, this.#context() as never);
-      if (result instanceof Promise) result.catch(() => {}); // a task reports the async filter as an error
-      if (this.#hasAskedForUnknown) return 'unknown';
-      return result ? 'accepts' : 'rejects';
-    } catch {
-      return this.#hasAskedForUnknown ? 'unknown' : 'throws';
-    } finally {
-      Math.random = random;
-    }
-  }
-  /* oxlint-enable no-restricted-globals, no-restricted-properties */
-
-  #context(): RowContext {
-    const refuse = this.#refuse;
-    const context = {
-      parameter: this.#host.parameter ?? refuse,
-      counter: refuse,
-      get input() {
-        return refuse();
-      },
-      get [TASK_FILES]() {
-        return refuse();
-      },
-    };
-    return context;
-  }
-
-  /** Aborts the filter, which has accessed an unknown value. */
-  readonly #refuse = (): never => {
-    this.#hasAskedForUnknown = true;
-    throw UNKNOWN;
-  };
 }

@@ -84,7 +84,7 @@ test('the local engine gives the right answers', async () => {
   const written = `'${localOutput('parquet.mjs')}/*/*.parquet'`;
   const columns = 'SELECT id, half, name FROM';
   expect(await duckdb(`${columns} ${written} ORDER BY id`)).toEqual(
-    await duckdb(`${columns} (${TRIPS})`),
+    await duckdb(`${columns} (${TRIPS}) WHERE checked = 1`),
   );
   const grouped = `'${localOutput('types.mjs')}/*.parquet'`;
   const typed = Object.keys(TYPED_COLUMNS).map((name) => `"${name}", typeof("${name}")`);

@@ -134,9 +134,14 @@ export default ({ parameter }) => parameter('throws', 'yes') && rows
   .map(([row, { total }]) => inspect({ ...row, total }, { compact: true, breakLength: Infinity }))
   .write(lines());`,
 
-  'parquet.mjs': `import { parquet, read } from 'lisping';
-const schema = { id: 'int', half: 'int', name: 'string' };
-export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema })).write(parquet({ schema }), { partitionBy: ['half'] });`,
+  // A filter and a broadcast each make the reader drop rows. It would fail if it built them, since `checked` is null.
+  'parquet.mjs': `import { fromRows, parquet, read } from 'lisping';
+const schema = { id: 'int', half: 'int', name: 'string', checked: 'int' };
+const known = fromRows([2900]).flatMap((length) => Array.from({ length }, (_, id) => ({ id })));
+export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema }))
+  .filter((trip) => !trip.name.endsWith('7'))
+  .semiJoin(known, 'id', 'id', { broadcast: true })
+  .write(parquet({ schema }), { partitionBy: ['half'] });`,
 
   // Every type crosses the shuffle, in the key if it can, and in the row.
   'types.mjs': `import { mapOf, nullable, parquet, read } from 'lisping';
@@ -200,7 +205,8 @@ export const TYPED_COLUMNS = {
 const typed = Object.entries(TYPED_COLUMNS).map(([name, sql]) => `${sql} AS "${name}"`);
 
 /** The input of `parquet.mjs` and `types.mjs`, which is large enough for two row groups. */
-export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS half, 'n' || id AS name, ${typed.join()} FROM range(3000)`;
+export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS half, 'n' || id AS name,
+  if(id % 10 <> 7 AND id < 2900, 1, NULL) AS checked, ${typed.join()} FROM range(3000)`;
 
 /** Returns the path of each input of a plan, within the directory `in`. */
 export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {

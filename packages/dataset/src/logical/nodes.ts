@@ -115,8 +115,10 @@ export interface OutcomeNode extends UnaryNode<'outcome'> {
   readonly keeps: 'rows' | 'rejected';
 }
 
-interface FilterNode extends UnaryNode<'filter'> {
+export interface FilterNode extends UnaryNode<'filter'> {
   readonly f: RowFunction;
+  /** Present if `f` can observe only these columns, and cannot use its context. Set by `markTestableFilters`. */
+  readonly observedColumns?: readonly string[];
 }
 
 /** The user's `sample()`. Keeps the rows whose key hashes into the lowest `fraction` of the hash range. */

@@ -4,8 +4,8 @@ import type { FunctionAnalyzer } from '@lisping/core';
 export interface RuleContext {
   /** Analyzes the user's functions. Tasks have no analyzer, so a rule that uses it must not change what tasks do. */
   readonly analyzer?: FunctionAnalyzer | undefined;
-  /** Returns what a function observes of a row, with the same answers in every task. Absent if the optimizer is off. */
-  readonly projectionOf?: FunctionAnalyzer['projectionOf'] | undefined;
+  /** The analyzer's answers, which are the same in every task. Absent if the optimizer is off. */
+  readonly analysis?: FunctionAnalyzer | undefined;
   /** Only the first rows of each output are needed, as in `lisping head`. */
   readonly isPreview?: boolean | undefined;
 }

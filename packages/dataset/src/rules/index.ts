@@ -4,6 +4,7 @@ import type { Plan } from '../logical/nodes.ts';
 import { broadcastJoins } from './broadcast-joins.ts';
 import type { RuleContext } from './context.ts';
 import { limitToTop } from './limit-to-top.ts';
+import { markTestableFilters } from './mark-testable-filters.ts';
 import { pruneColumns } from './prune-columns.ts';
 import { pushFiltersIntoRead } from './push-filters-into-read.ts';
 import { pushSelectIntoRead } from './push-select-into-read.ts';
@@ -22,6 +23,7 @@ const RULES: readonly Rule[] = [
   warnOfDroppedRows,
   pushSelectIntoRead,
   pushFiltersIntoRead,
+  markTestableFilters,
   broadcastJoins,
   // These four replace every `limit` and `sort`, which the planner does not accept.
   limitToTop,

@@ -9,9 +9,9 @@ import { readBeneathFilters } from '../logical/sampled-part.ts';
 import { transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
-export function pruneColumns(plan: Plan, { projectionOf }: RuleContext): Plan {
-  if (projectionOf === undefined) return plan;
-  const observed = new Projections(plan, projectionOf);
+export function pruneColumns(plan: Plan, { analysis }: RuleContext): Plan {
+  if (analysis === undefined) return plan;
+  const observed = new Projections(plan, (f, result) => analysis.projectionOf(f, result));
   return transformUp(plan, (node, original): Node => {
     // A loop refers to its variable, which must stay the same object.
     if (node.kind === 'variable') return node;

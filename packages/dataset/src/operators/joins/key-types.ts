@@ -51,6 +51,25 @@ export class JoinKeyTypes {
     return this.#sides[side].add(key, key);
   }
 
+  /**
+   * Returns a function that tells whether the type of a scalar conflicts with a type that one side has had so far.
+   *
+   * @param item - The position of the scalar in a key that is a list, or null if the scalar is the whole key.
+   */
+  createConflictTest(side: JoinSide, item: number | null): (value: unknown) => boolean {
+    const position = item === null ? this.#sides[side] : this.#sides[side].items[item];
+    const seen = [...(position?.types.keys() ?? [])];
+    // The values of a column rarely change their type, so cache the last answer.
+    let lastType: ValueType | undefined;
+    let conflicts = false;
+    return (value) => {
+      const type = scalarTypeOf(value);
+      if (type !== lastType) conflicts = seen.some((each) => conflictOfTypes(type, each) !== null);
+      lastType = type;
+      return conflicts;
+    };
+  }
+
   /** Describes two keys whose types differ, if there are any. */
   describeMismatch(): string | undefined {
     const found = findMismatch(this.#sides.left, this.#sides.other, this.#hasFixedLength);

@@ -1,0 +1,49 @@
+// Derives column tests from the table of a broadcast join, so that a reader drops rows without a match (ADR 81).
+import type { ColumnTest, ColumnVerdict, JoinSide } from '@lisping/core';
+import type { BroadcastJoinNode } from '../../logical/nodes.ts';
+import { createKeyCoder, KeyFilter } from './key-filter.ts';
+import type { JoinKeyTypes } from './key-types.ts';
+import { loadedSideOf, streamedColumnsOf, streamedKeyOf } from './matching.ts';
+
+/** Collects the keys of a table while it is loaded. */
+export class KeyTestBuilder {
+  readonly #columns: readonly string[];
+  readonly #isList: boolean;
+  readonly #loaded: JoinSide;
+  readonly #codeOf = createKeyCoder();
+  /** The codes of the values of each key column. Null after a key of another shape, of which the join must warn. */
+  #codes: number[][] | null;
+
+  constructor(join: BroadcastJoinNode) {
+    this.#columns = streamedColumnsOf(join) ?? [];
+    this.#isList = typeof streamedKeyOf(join) !== 'string';
+    this.#loaded = loadedSideOf(join);
+    this.#codes = this.#columns.map(() => []);
+  }
+
+  /** Adds a valid key without a null. */
+  add(key: unknown): void {
+    const values = this.#isList ? key : [key];
+    if (!Array.isArray(values) || values.length !== this.#columns.length) this.#codes = null;
+    else this.#codes?.forEach((codes, at) => codes.push(this.#codeOf(values[at])));
+  }
+
+  /** Returns a test for each key column. `types` has the types of all keys of the table. */
+  build(types: JoinKeyTypes): ColumnTest[] {
+    const codeOf = this.#codeOf;
+    return (this.#codes ?? []).map((codes, at) => {
+      const filter = new KeyFilter(codes);
+      const conflicts = types.createConflictTest(this.#loaded, this.#isList ? at : null);
+      const judge = (value: unknown): ColumnVerdict => {
+        if (value === null) return 'rejects';
+        try {
+          // A value of the wrong type passes, so that the join warns of it.
+          return filter.mayContain(codeOf(value)) || conflicts(value) ? 'accepts' : 'rejects';
+        } catch {
+          return 'unknown'; // The join reports the invalid key, with its row.
+        }
+      };
+      return { column: this.#columns[at]!, judge };
+    });
+  }
+}

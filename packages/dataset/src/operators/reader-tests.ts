@@ -1,0 +1,170 @@
+// Derives the tests with which a reader drops rows, from the filters and broadcast joins that follow it (ADR 81).
+import {
+  adaptParsers,
+  copyRow,
+  counterOf,
+  WHOLE,
+  type ColumnTest,
+  type ColumnVerdict,
+  type InputFormat,
+  type Statistic,
+} from '@lisping/core';
+import { callError } from '../logical/call.ts';
+import type { BroadcastJoinNode, FilterNode, Node } from '../logical/nodes.ts';
+import { isSemiOrAntiJoin } from '../logical/properties.ts';
+import type { FusedStep } from '../planner/pass.ts';
+import { streamedColumnsOf } from './joins/matching.ts';
+import { Probe } from './probe.ts';
+import type { Task } from './task.ts';
+
+/** So many values of each column are judged twice, to catch a filter that keeps state. */
+const REPEATED_VALUES = 16;
+
+type TestableFilter = FilterNode & { readonly observedColumns: readonly string[] };
+
+/** A step that drops rows by the values that the reader gave them. */
+type TestableStep = TestableFilter | BroadcastJoinNode;
+
+/** The tests for the reader of one branch. A branch runs in one task at a time. */
+export class ReaderTests {
+  readonly #steps: readonly TestableStep[];
+  /** The tests that each join has offered in the current task. */
+  readonly #offered = new Map<Node, readonly ColumnTest[]>();
+  /** The tests of the current task, or null until its reader asks. A reader outside a task gets none. */
+  #tests: readonly ColumnTest[] | null = [];
+
+  /** `steps` are all steps of the branch. */
+  constructor(steps: readonly FusedStep[]) {
+    this.#steps = testableSteps(steps);
+  }
+
+  /** Must be called before the steps of a task are opened. */
+  beginTask(): void {
+    this.#tests = null;
+  }
+
+  /** Forgets the tests, since the tables of the next task may hold other rows. */
+  endTask(): void {
+    this.#offered.clear();
+    this.#tests = [];
+  }
+
+  /** Returns `Task.offerTests` for one of the steps. */
+  receiverFor(step: Node): Task['offerTests'] {
+    if (!this.#steps.some((each) => each === step)) return undefined;
+    return (tests) => {
+      this.#offered.set(step, tests);
+    };
+  }
+
+  /**
+   * Returns a format whose reader gets the tests.
+   *
+   * @param counted - The statistics to which each row of the format adds one.
+   */
+  passTo(format: InputFormat<unknown>, counted: readonly Statistic[]): InputFormat<unknown> {
+    if (this.#steps.length === 0) return format;
+    const list = (): readonly ColumnTest[] => (this.#tests ??= this.#createTests());
+    return adaptParsers(format, ({ emit, context }) => {
+      const onDropped = (rows: number): void => {
+        for (const statistic of counted) context.count(counterOf(statistic), rows);
+      };
+      return { emit, context: { ...context, columnTests: { emit, list, onDropped } } };
+    });
+  }
+
+  /** Creates one test for each column by which some step can decide alone. */
+  #createTests(): ColumnTest[] {
+    const columns = this.#steps.flatMap((step) =>
+      step.kind === 'filter'
+        ? (firstColumnOf(step) ?? [])
+        : (this.#offered.get(step) ?? []).map(({ column }) => column),
+    );
+    return [...new Set(columns)].map((column) => ({ column, judge: this.#createJudge(column) }));
+  }
+
+  /**
+   * Asks the steps in order, as they would get a row. It stops at a filter that cannot decide, because that filter
+   * might have changed the value.
+   */
+  #createJudge(column: string): ColumnTest['judge'] {
+    const judges = this.#steps.flatMap((step) => {
+      if (step.kind === 'filter')
+        return step.observedColumns.includes(column) ? [createFilterJudge(step, column)] : [];
+      const offered = this.#offered.get(step) ?? [];
+      return offered.filter((test) => test.column === column).map(({ judge }) => judge);
+    });
+    if (judges.length === 1) return judges[0]!;
+    return (value) => {
+      for (const judge of judges) {
+        const verdict = judge(value);
+        if (verdict !== 'accepts') return verdict;
+      }
+      return 'accepts';
+    };
+  }
+}
+
+/** Returns the steps that get the rows as they were read, before any step that could count or replace a row. */
+function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
+  const testable: TestableStep[] = [];
+  /** The columns of the last `select`, or null if there has been none. */
+  let selected: readonly string[] | null = null;
+  const areRead = (columns: readonly string[] | null | undefined): boolean =>
+    columns?.every((column) => selected?.includes(column) ?? true) ?? false;
+  for (const { node } of steps) {
+    if (node.kind === 'select' && areRead(node.columns)) {
+      selected = node.columns;
+    } else if (isTestableFilter(node) && areRead(node.observedColumns)) {
+      testable.push(node);
+    } else if (node.kind === 'broadcastJoin' && areRead(streamedColumnsOf(node))) {
+      if (node.type === 'inner' || node.type === 'semi') testable.push(node);
+      // Any other join replaces each row with a pair.
+      if (!isSemiOrAntiJoin(node)) break;
+    } else if (node.kind !== 'copy') {
+      break;
+    }
+  }
+  return testable;
+}
+
+function isTestableFilter(node: Node): node is TestableFilter {
+  return node.kind === 'filter' && node.observedColumns !== undefined;
+}
+
+/** Returns the column that a filter reads first, which is the only one by which it can decide alone. */
+function firstColumnOf({ f, observedColumns }: TestableFilter): string | undefined {
+  const probe = new Probe({});
+  probe.call(f, probe.rowOfColumn(null, observedColumns));
+  return probe.firstUnknownColumn;
+}
+
+/** Returns a function that calls a filter with a row of which only `column` is known. */
+function createFilterJudge(filter: TestableFilter, column: string): ColumnTest['judge'] {
+  const probe = new Probe({});
+  const row = probe.rowOfColumn(column, filter.observedColumns);
+  const judge = (value: unknown): ColumnVerdict => {
+    row[column] = value;
+    const outcome = probe.call(filter.f, row);
+    // The step reports an exception with the whole row. Later steps would get a replaced value.
+    const isDecided =
+      outcome === 'rejects' || (outcome === 'accepts' && Object.is(row[column], value));
+    return isDecided ? outcome : 'unknown';
+  };
+  let judged = 0;
+  return (value) => {
+    if (judged++ >= REPEATED_VALUES) return judge(value);
+    // The filter may modify a Date or bytes, so the first call gets a copy.
+    const first = judge(typeof value === 'object' ? copyRow(value, WHOLE) : value);
+    const second = judge(value);
+    if (first !== second) throw statefulFilterError(filter, column);
+    return second;
+  };
+}
+
+function statefulFilterError({ call }: FilterNode, column: string): Error {
+  const message = `filter() gave two different answers for the same value of "${column}"`;
+  const hint =
+    'A filter must not keep state or draw random numbers. Use distinct() to drop repeated rows, sample() for a random share, and no flag g or y in a regular expression.';
+  return callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
+}

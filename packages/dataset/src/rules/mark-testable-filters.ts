@@ -1,0 +1,29 @@
+// filter(read)  →  filter(read), with the columns that the filter can observe
+//
+// The reader can then ask the filter about the value of one column, and drop the rows that have that value
+// (operators/reader-tests.ts).
+import { NOTHING, WHOLE } from '@lisping/core';
+import type { Node, Plan } from '../logical/nodes.ts';
+import { isSemiOrAntiJoin } from '../logical/properties.ts';
+import { transformUp } from '../logical/traverse.ts';
+import type { RuleContext } from './context.ts';
+
+export function markTestableFilters(plan: Plan, { analysis }: RuleContext): Plan {
+  if (analysis === undefined) return plan;
+  return transformUp(plan, (node) => {
+    if (node.kind !== 'filter' || !followsTable(node.parent)) return node;
+    // A filter that uses its context may count the rows that it drops.
+    if (analysis.mayUseContext(node.f)) return node;
+    const observed = analysis.projectionOf(node.f, NOTHING);
+    if (observed === WHOLE || observed.size === 0) return node;
+    return { ...node, observedColumns: [...observed.keys()] };
+  });
+}
+
+/** Returns true if a node has the rows of a table's `read`, or some of them. */
+function followsTable(node: Node): boolean {
+  if (node.kind === 'read') return node.format.table !== undefined;
+  if (node.kind === 'union') return node.parents.some(followsTable);
+  if (node.kind === 'join') return isSemiOrAntiJoin(node) && followsTable(node.left);
+  return (node.kind === 'filter' || node.kind === 'select') && followsTable(node.parent);
+}
