@@ -135,10 +135,12 @@ export default ({ parameter }) => parameter('throws', 'yes') && rows
   .write(lines());`,
 
   // A filter and a broadcast each make the reader drop rows. It would fail if it built them, since `checked` is null.
+  // The simulator's reference run builds every row, so there the column is nullable.
   'parquet.mjs': `import { fromRows, parquet, read } from 'lisping';
 const schema = { id: 'int', half: 'int', name: 'string', checked: 'int' };
 const known = fromRows([2900]).flatMap((length) => Array.from({ length }, (_, id) => ({ id })));
-export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema }))
+const checked = { yes: 'int', no: 'int?' };
+export default ({ parameter }) => read('trips', parquet({ schema: { ...schema, checked: checked[parameter('throws', 'yes')] } }))
   .filter((trip) => !trip.name.endsWith('7'))
   .semiJoin(known, 'id', 'id', { broadcast: true })
   .write(parquet({ schema }), { partitionBy: ['half'] });`,
