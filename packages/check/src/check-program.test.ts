@@ -29,6 +29,7 @@ const stored = (...files: InputBytes[]): FileRef[] =>
   files.map(({ path, bytes }) => memory.add(path, bytes));
 
 const OPTIONS = {
+  sample: undefined,
   open,
   pass: 0,
   seed: 'a',

@@ -118,6 +118,7 @@ class SamplingEngine implements Engine {
     const { index: pass, reduces, parameters } = plan;
     const options = {
       seed: settings.seed,
+      sample: settings.sample,
       allowsSideEffects: settings.allowsSideEffects,
       env: settings.run.env,
       pass,

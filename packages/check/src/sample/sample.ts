@@ -32,7 +32,7 @@ const SLOW_RECORD_MS = 0.1;
 
 export interface SampleOptions extends Omit<SubjectOptions, 'records'> {
   /** `all` scans and selects every record. */
-  readonly sample?: 'all' | undefined;
+  readonly sample: 'all' | undefined;
   /** Multiplies the limits of the scan. [default: 1] */
   readonly scale?: number;
   /** The time for the pass. A slow job gets a smaller sample. [default: no limit] */
