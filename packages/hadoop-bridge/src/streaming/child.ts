@@ -4,6 +4,7 @@ import { openSync, readFileSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import {
+  causesOf,
   CounterSet,
   errorCode,
   instructionsIn,
@@ -204,19 +205,10 @@ function fail(error: LispingError): never {
 }
 
 function causeOf(error: LispingError): TaskFailure['cause'] {
-  if (isCausedByMissingFile(error)) return 'missing-file';
+  // The job may have wrapped the error in one of its own.
+  if (causesOf(error).some((cause) => errorCode(cause) === 'ENOENT')) return 'missing-file';
   if (error.code === 'LISPING_E_JOB_LOAD') return 'loading';
   return readsIntermediate && error.record?.kind === 'record' ? 'intermediate-record' : undefined;
-}
-
-/** Returns true if the chain of causes has an `ENOENT`. The job may have wrapped it in an error of its own. */
-function isCausedByMissingFile(error: Error): boolean {
-  const seen = new Set<Error>();
-  for (let each: unknown = error; each instanceof Error && !seen.has(each); each = each.cause) {
-    if (errorCode(each) === 'ENOENT') return true;
-    seen.add(each);
-  }
-  return false;
 }
 
 /**
