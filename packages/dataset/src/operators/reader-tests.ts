@@ -17,7 +17,7 @@ import { streamedColumnsOf } from './joins/matching.ts';
 import { Probe } from './probe.ts';
 import type { Task } from './task.ts';
 
-/** So many values of each column are judged twice, to catch a filter that keeps state. */
+/** The number of values of each column that are judged twice, to catch a filter that keeps state. */
 const REPEATED_VALUES = 16;
 
 type TestableFilter = FilterNode & { readonly observedColumns: readonly string[] };
@@ -110,14 +110,14 @@ function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
   const testable: TestableStep[] = [];
   /** The columns of the last `select`, or null if there has been none. */
   let selected: readonly string[] | null = null;
-  const areRead = (columns: readonly string[] | null | undefined): boolean =>
+  const areSelected = (columns: readonly string[] | null | undefined): boolean =>
     columns?.every((column) => selected?.includes(column) ?? true) ?? false;
   for (const { node } of steps) {
-    if (node.kind === 'select' && areRead(node.columns)) {
+    if (node.kind === 'select' && areSelected(node.columns)) {
       selected = node.columns;
-    } else if (isTestableFilter(node) && areRead(node.observedColumns)) {
+    } else if (isTestableFilter(node) && areSelected(node.observedColumns)) {
       testable.push(node);
-    } else if (node.kind === 'broadcastJoin' && areRead(streamedColumnsOf(node))) {
+    } else if (node.kind === 'broadcastJoin' && areSelected(streamedColumnsOf(node))) {
       if (node.type === 'inner' || node.type === 'semi') testable.push(node);
       // Any other join replaces each row with a pair.
       if (!isSemiOrAntiJoin(node)) break;
@@ -146,7 +146,8 @@ function createFilterJudge(filter: TestableFilter, column: string): ColumnTest['
   const judge = (value: unknown): ColumnVerdict => {
     row[column] = value;
     const outcome = probe.call(filter.f, row);
-    // The step reports an exception with the whole row. Later steps would get a replaced value.
+    // If the filter throws, keep the row, so that the step reports the error with it. If the filter assigns the
+    // column, keep the row too, because later steps must see the new value.
     const isDecided =
       outcome === 'rejects' || (outcome === 'accepts' && Object.is(row[column], value));
     return isDecided ? outcome : 'unknown';

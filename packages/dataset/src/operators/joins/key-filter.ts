@@ -3,7 +3,7 @@
 import { hashOf, KeyBuffer } from '../encoding.ts';
 import { canonicalScalar } from '../keys.ts';
 
-/** With so many bits per value, at most about 3% of other values pass. */
+/** With this many bits per value, at most about 3% of other values pass. */
 const BITS_PER_VALUE = 32;
 const INDEX_BITS_MIN = 10;
 /** Limits a filter to 16 MiB. */

@@ -11,8 +11,10 @@ export class KeyTestBuilder {
   readonly #isList: boolean;
   readonly #loaded: JoinSide;
   readonly #codeOf = createKeyCoder();
-  /** The codes of the values of each key column. Null after a key of another shape, of which the join must warn. */
-  #codes: number[][] | null;
+  /** For each key column, the codes of its values. */
+  readonly #codes: readonly number[][];
+  /** Some key does not have one value per column. No row may then be dropped, because the join must warn of it. */
+  #hasOtherShape = false;
 
   constructor(join: BroadcastJoinNode) {
     this.#columns = streamedColumnsOf(join) ?? [];
@@ -24,14 +26,18 @@ export class KeyTestBuilder {
   /** Adds a valid key without a null. */
   add(key: unknown): void {
     const values = this.#isList ? key : [key];
-    if (!Array.isArray(values) || values.length !== this.#columns.length) this.#codes = null;
-    else this.#codes?.forEach((codes, at) => codes.push(this.#codeOf(values[at])));
+    if (!Array.isArray(values) || values.length !== this.#columns.length) {
+      this.#hasOtherShape = true;
+      return;
+    }
+    for (const [at, codes] of this.#codes.entries()) codes.push(this.#codeOf(values[at]));
   }
 
   /** Returns a test for each key column. `types` has the types of all keys of the table. */
   build(types: JoinKeyTypes): ColumnTest[] {
+    if (this.#hasOtherShape) return [];
     const codeOf = this.#codeOf;
-    return (this.#codes ?? []).map((codes, at) => {
+    return this.#codes.map((codes, at) => {
       const filter = new KeyFilter(codes);
       const conflicts = types.createConflictTest(this.#loaded, this.#isList ? at : null);
       const judge = (value: unknown): ColumnVerdict => {
