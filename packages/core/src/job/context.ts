@@ -63,6 +63,22 @@ export interface Context {
   readonly scratchDirectory?: string | undefined;
   /** @internal In a map task: allows the host to skip the rest of the split. */
   readonly skipRest?: (() => void) | undefined;
+  /** @internal In a map task: returns about how many bytes of the split lie before the current record. */
+  readonly bytesRead?: (() => number) | undefined;
+  /** @internal In a map task of a job with a fold: returns the way past the engine's fold table, if there is one. */
+  readonly totalsSink?: (() => TotalsSink | undefined) | undefined;
+}
+
+/**
+ * @internal Takes accumulators that a job has folded in a table of its own, and shuffles them as they are. The job
+ * then emits no values, so its table has the memory that the engine's table would have had.
+ */
+export interface TotalsSink {
+  /** The memory that the job's table may take. */
+  readonly tableBytes: number;
+  write(key: unknown, total: unknown): void;
+  /** Frees the memory of the written accumulators. The job calls it after it has written a full table. */
+  spill(): void;
 }
 
 /** The last argument of `map`. */

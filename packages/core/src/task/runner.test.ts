@@ -359,21 +359,18 @@ describe('runMapTask', () => {
     expect(counters['lisping.map_input_records']).toBe(1);
   });
 
-  test.each([true, false])(
-    'blames a total on the file of its first record (bounded: %s)',
-    (isBounded) => {
-      const fold = {
-        start: () => 0,
-        add: (_: unknown, value: unknown) => (value === 1 ? Symbol() : 0),
-        merge: () => 0,
-      };
-      const one = job({ map: (line, emit) => emit(line, line === 'bad' ? 1 : 0), reduce() {} });
-      const task = start({ ...one, combine: { kind: 'fold', fold, isBounded, isBuiltIn: true } });
-      expect(() => runMapTask(task, filesOf({ a: ['x'], b: ['bad'], c: ['y'] }))).toThrow(
-        expect.objectContaining({ record: expect.objectContaining({ input: 'b' }) }),
-      );
-    },
-  );
+  test('blames a total on the file of its first record', () => {
+    const fold = {
+      start: () => 0,
+      add: (_: unknown, value: unknown) => (value === 1 ? Symbol() : 0),
+      merge: () => 0,
+    };
+    const one = job({ map: (line, emit) => emit(line, line === 'bad' ? 1 : 0), reduce() {} });
+    const task = start({ ...one, combine: { kind: 'fold', fold, isBuiltIn: true } });
+    expect(() => runMapTask(task, filesOf({ a: ['x'], b: ['bad'], c: ['y'] }))).toThrow(
+      expect.objectContaining({ record: expect.objectContaining({ input: 'b' }) }),
+    );
+  });
 
   test('attributes an exception in the input format to the format', () => {
     expect(() => runMapTask(start(), throwing(new Error('bad parser')))).toThrow(

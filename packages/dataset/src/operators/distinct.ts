@@ -1,15 +1,15 @@
 // `distinct` groups rows by a canonical encoding, in which properties are sorted and equal numeric values have one
 // type. A row's "form" is what that encoding loses: the order of its properties and its numeric types. Among equal
 // rows, `distinct` keeps the row with the smallest form, so that the result is deterministic.
-import { ByteWriter, setProperty, type Packing, type RowCodec } from '@lisping/core';
+import { ByteWriter, setProperty, type RowCodec } from '@lisping/core';
 import type { Aggregate } from './aggregate.ts';
-import { SCALAR_PACKING } from './aggregators.ts';
-import { compareUtf8 } from './encoding.ts';
+import { MIN_PACKING } from './aggregators.ts';
+import { compareUtf8, textBytesOf } from './encoding.ts';
 import { folded } from './folds.ts';
-import { createLayouts, isObject, ONE_GROUP } from './grouping.ts';
+import { createLayouts, isObject } from './grouping.ts';
 import { canonicalScalar } from './keys.ts';
 import type { Operator } from './operator.ts';
-import type { MapSide, Shuffle } from './task.ts';
+import type { Shuffle } from './task.ts';
 
 /**
  * The form of a row. If all the row's values are canonical scalars, the form is the rank of its column order (see
@@ -21,22 +21,31 @@ type Form = number | string;
 /** The most columns for which a rank is computed. 18! is the largest factorial that is a safe integer. */
 const RANKED_COLUMNS_MAX = 18;
 
+/** The key of a row: its canonical encoding, with the form that this loses. */
+interface CanonicalRow {
+  readonly bytes: ByteWriter;
+  form: Form;
+}
+
 export function distinct(operator: Operator, codec: RowCodec): Shuffle {
   const restore = createRestorer(codec);
-  const shuffle = folded(operator, {
-    grouping: { ...ONE_GROUP, decode: (key) => codec.fromText(key) },
+  const writeCanonical = createCanonicalWriter(codec);
+  const current: CanonicalRow = { bytes: new ByteWriter(), form: 0 };
+  return folded<CanonicalRow>(operator, {
+    grouping: {
+      keyOf(row) {
+        current.bytes.length = 0;
+        current.form = writeCanonical(current.bytes, row);
+        return current;
+      },
+      encode: ({ bytes }) => ({ key: bytes, form: '' }),
+      identify: ({ bytes }, words) => words.appendBytes(bytes),
+      decode: (key) => codec.fromText(key),
+    },
+    inputOf: (_, { form }) => form,
     aggregates: [SMALLEST_FORM],
     finish: ({ key }, [form], push) => push(restore(key, form as Form)),
   });
-  const open: MapSide['open'] = (emit) => {
-    const key = new ByteWriter();
-    const writeCanonical = createCanonicalWriter(codec);
-    return (row) => {
-      key.length = 0;
-      emit(key, ['', writeCanonical(key, row)]);
-    };
-  };
-  return { ...shuffle, mapSides: [{ open }] };
 }
 
 /** Returns the function that appends the canonical encoding of a row, and returns its form. */
@@ -127,11 +136,12 @@ function smallerForm(a: Form | null, b: Form | null): Form | null {
   return typeof b === 'number' || compareUtf8(b, a) < 0 ? b : a;
 }
 
-const SMALLEST_FORM: Aggregate<Form | null> = {
+const SMALLEST_FORM: Aggregate = {
+  select: (form) => form,
   start: () => null,
-  add: (best, form) => smallerForm(best, form as Form), // `distinct` emits a form in place of the row
+  add: smallerForm,
   merge: smallerForm,
   result: (best) => best,
-  isBounded: true,
-  packing: SCALAR_PACKING as Packing<Form | null>,
+  bytesOf: (best) => (typeof best === 'string' ? textBytesOf(best) : 0),
+  packing: MIN_PACKING,
 };

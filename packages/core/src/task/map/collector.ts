@@ -1,5 +1,5 @@
 // The interface between a map task and the collector that buffers, combines and writes its pairs.
-import type { MapContext } from '../../job/context.ts';
+import type { MapContext, TotalsSink } from '../../job/context.ts';
 import type { FailureTracker } from '../failure-tracker.ts';
 import type { CounterSet } from '../counters.ts';
 import type { Position } from '../position.ts';
@@ -18,6 +18,8 @@ export interface Collector {
   emit(key: unknown, value?: unknown): void;
   /** Emits a key given as a byte range. Null if the key must be passed to `emit` as a subarray. */
   readonly emitRange: EmitRange | null;
+  /** Present if the collector combines with a fold. */
+  readonly totalsSink?: TotalsSink;
   /** Flushes, and returns any retained output: the segments, or the part of a map-only job. */
   finish(): { readonly segments: readonly Segment[]; readonly part: Uint8Array | null };
 }

@@ -37,8 +37,8 @@ export interface MapTask {
   readonly formatContext: FormatContext;
   /** Calls the job's `mapSetup`. */
   start(): void;
-  /** Sets the file of the records that follow. `basePath` is as in `FormatContext`. */
-  beginFile(path: string, basePath: string | undefined): void;
+  /** Sets the file of the records that follow. `basePath` is as in `FormatContext`, and `start` as in `MapInput`. */
+  beginFile(path: string, basePath: string | undefined, start?: number): void;
   /** Maps one record. */
   readonly record: OnRecord<unknown>;
   /** Whether the job has asked to skip the rest of the split. `record` then does nothing. */
@@ -85,6 +85,9 @@ export function beginMapTask(
   const failures = new FailureTracker(position, config.onLate);
   let readsFileName = false;
   let skipsRest = false;
+  let fileStart = 0;
+  let bytesOfEarlierFiles = 0;
+  const bytesRead = (): number => bytesOfEarlierFiles + Math.max(0, position.offset - fileStart);
   const inputPosition = (): InputPosition => {
     readsFileName = true;
     return { file, offset: position.offset };
@@ -92,9 +95,11 @@ export function beginMapTask(
   const skipRest = (): void => void (skipsRest = true);
   const context = createMapContext(config, counters, failures, inputPosition, {
     skipRest,
+    bytesRead,
     basePath: () => basePath,
+    totalsSink: () => collector.totalsSink,
   });
-  const collector = createCollector(config, { counters, position, failures, context });
+  const collector: Collector = createCollector(config, { counters, position, failures, context });
   const { map, mapSetup, mapCleanup } = job;
   let inputRecords = 0;
   let outputRecords = 0;
@@ -127,7 +132,9 @@ export function beginMapTask(
     start() {
       if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));
     },
-    beginFile(path, base) {
+    beginFile(path, base, start = 0) {
+      bytesOfEarlierFiles = bytesRead();
+      fileStart = start;
       file = position.input = path;
       basePath = base;
       position.offset = 0;

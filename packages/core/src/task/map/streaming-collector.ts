@@ -47,6 +47,11 @@ export function createStreamingCollector(
               flushIfFull();
             }
           : null,
+        totalsSink: {
+          tableBytes: output.combineBytes,
+          write: (key, total) => writer.write(key, total),
+          spill() {},
+        },
         finish() {
           table.drain(writer);
           return finishStreaming(writer);

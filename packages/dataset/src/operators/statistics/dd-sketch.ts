@@ -24,11 +24,12 @@ const BUCKET_BYTES = 64;
 
 const bits = new DataView(new ArrayBuffer(8));
 
-export function approxQuantile(get: Getter, q: number): Aggregate<Sketch> {
+export function approxQuantile(select: Getter, q: number): Aggregate<Sketch> {
   return {
+    select,
     start: () => [{}, null, null, 0],
-    add(sketch, row) {
-      const value = asMeasurement('approxQuantile', get(row));
+    add(sketch, selected) {
+      const value = asMeasurement('approxQuantile', selected);
       if (value === null) return sketch;
       addCount(sketch, bucketOf(value), 1);
       return including(sketch, value);
@@ -38,7 +39,6 @@ export function approxQuantile(get: Getter, q: number): Aggregate<Sketch> {
       return min === null || max === null ? sketch : including(including(sketch, min), max);
     },
     result: (sketch) => quantileOf(sketch, q),
-    isBounded: false, // it gains a bucket for each new magnitude
     bytesOf: ([, , , buckets]) => buckets * BUCKET_BYTES,
   };
 }

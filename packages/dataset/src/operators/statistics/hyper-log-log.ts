@@ -23,12 +23,12 @@ const HASH_BYTES = 16;
  */
 type Sketch = number[] | Uint8Array;
 
-export function approxCountDistinct(get: Getter): Aggregate<Sketch> {
+export function approxCountDistinct(select: Getter): Aggregate<Sketch> {
   const keys = new KeyBuffer();
   return {
+    select,
     start: () => [],
-    add(sketch, row) {
-      const value = get(row);
+    add(sketch, value) {
       return value === null ? sketch : withHash(sketch, longHashOf(textOf(keys.encode(value))));
     },
     merge(left, right) {
@@ -37,7 +37,6 @@ export function approxCountDistinct(get: Getter): Aggregate<Sketch> {
       return left.map((rank, index) => Math.max(rank, right[index] ?? 0));
     },
     result: (sketch) => (Array.isArray(sketch) ? sketch.length : estimate(sketch)),
-    isBounded: false,
     bytesOf: (sketch) => (Array.isArray(sketch) ? sketch.length * HASH_BYTES : REGISTERS),
   };
 }

@@ -1,0 +1,102 @@
+// A hash table that numbers typed keys in the order in which they are added. The groups of an aggregate and the rows
+// of a broadcast lie in arrays under those numbers. It has open addressing, and holds no object per key (ADR 82).
+import { IntList } from './int-list.ts';
+import { FIBONACCI, type TypedKey } from './typed-key.ts';
+
+export const ABSENT = -1;
+
+// A slot is two integers. The first is the key's code. The second is 0 if the slot is empty, and otherwise 1 plus a
+// reference: the key's number if the key is its own code, or else the position of its entry in `#entries`.
+const SLOT_WIDTH = 2;
+const INDEX_BITS_MIN = 6;
+/** Codes that differ only in these low bits get adjacent slots, so that ascending ids seldom miss the cache. */
+const RUN_BITS = 3;
+const RUN_MASK = 2 ** RUN_BITS - 1;
+/** The distance between probes. It leaves a run of adjacent slots at once, and is odd, so it reaches every slot. */
+const PROBE_STEP = 2 ** RUN_BITS + 1;
+/** The memory for the slots of one key. Between a quarter and a half of the slots are in use. */
+const SLOTS_BYTES_PER_KEY = 4 * SLOT_WIDTH * Int32Array.BYTES_PER_ELEMENT;
+
+export class KeyIndex {
+  count = 0;
+  #indexBits = INDEX_BITS_MIN;
+  #slots = new Int32Array(SLOT_WIDTH << INDEX_BITS_MIN);
+  /** For each key that is not its own code: its number, the count of its words, and the words. */
+  readonly #entries = new IntList();
+
+  /** The estimated memory of the keys, including the spare capacity of the arrays. */
+  get bytes(): number {
+    const entryBytes = this.#entries.length * Int32Array.BYTES_PER_ELEMENT;
+    return this.count * SLOTS_BYTES_PER_KEY + 2 * entryBytes;
+  }
+
+  /** Returns the number of a key, or `ABSENT`. */
+  find(key: TypedKey): number {
+    const code = key.code();
+    const slots = this.#slots;
+    for (let slot = this.#firstSlot(code); ; slot = this.#nextSlot(slot)) {
+      const reference = slots[slot + 1]! - 1;
+      if (reference < 0) return ABSENT;
+      if (slots[slot] !== code) continue;
+      if (code >= 0) return reference;
+      if (this.#hasWords(reference, key)) return this.#entries.items[reference]!;
+    }
+  }
+
+  /** Adds a key that is absent, and returns its number. */
+  add(key: TypedKey): number {
+    const number = this.count++;
+    if (2 * this.count > 1 << this.#indexBits) this.#grow();
+    const code = key.code();
+    this.#insert(code, code >= 0 ? number : this.#addEntry(number, key));
+    return number;
+  }
+
+  clear(): void {
+    this.count = 0;
+    this.#slots.fill(0);
+    this.#entries.length = 0;
+  }
+
+  #firstSlot(code: number): number {
+    const run = Math.imul(code >> RUN_BITS, FIBONACCI) >>> (32 - this.#indexBits);
+    return ((run + (code & RUN_MASK)) * SLOT_WIDTH) & (this.#slots.length - 1);
+  }
+
+  #nextSlot(slot: number): number {
+    return (slot + PROBE_STEP * SLOT_WIDTH) & (this.#slots.length - 1);
+  }
+
+  #hasWords(entry: number, { words: { items, length } }: TypedKey): boolean {
+    const entries = this.#entries.items;
+    if (entries[entry + 1] !== length) return false;
+    for (let at = 0; at < length; at++) if (entries[entry + 2 + at] !== items[at]) return false;
+    return true;
+  }
+
+  #addEntry(number: number, { words: { items, length } }: TypedKey): number {
+    const entries = this.#entries;
+    const position = entries.length;
+    entries.push(number);
+    entries.push(length);
+    for (let at = 0; at < length; at++) entries.push(items[at]!);
+    return position;
+  }
+
+  #insert(code: number, reference: number): void {
+    const slots = this.#slots;
+    let slot = this.#firstSlot(code);
+    while (slots[slot + 1] !== 0) slot = this.#nextSlot(slot);
+    slots[slot] = code;
+    slots[slot + 1] = reference + 1;
+  }
+
+  #grow(): void {
+    const old = this.#slots;
+    // Writing first gives each page one fault. A read followed by a write would give it two.
+    this.#slots = new Int32Array(2 * old.length).fill(0);
+    this.#indexBits++;
+    for (let slot = 0; slot < old.length; slot += SLOT_WIDTH)
+      if (old[slot + 1] !== 0) this.#insert(old[slot]!, old[slot + 1]! - 1);
+  }
+}
