@@ -124,17 +124,92 @@ describe('a join', () => {
     const skewed = [file('1,1\n', 15), ...Array.from({ length: 15 }, () => file(''))];
     const joined = table('a').join(table('b'), 'k', 'k');
     const taskPerFile = { ...SMALL, splitBytes: 4096 };
-    expect(await strategiesOf(joined, { a: [many], b: skewed }, taskPerFile)).toEqual([
+    expect(await strategiesOf(joined, { a: [file('1,2\n', 50)], b: skewed }, taskPerFile)).toEqual([
       'abandoned',
       'abandoned',
       'shuffle',
     ]);
   });
 
+  test('merges a small side that many tasks have stored', async () => {
+    const scattered = Array.from({ length: 40 }, () => file('1,1\n'));
+    const options = { ...OPTIMIZED, splitBytes: 4096 };
+    const joined = counted(table('a').semiJoin(table('b'), 'k', 'k'));
+    const { parts, summary } = await runInMemory(joined, { a: [many], b: scattered }, options);
+    expect(parts).toEqual({ 'part-00000': '{"rows":50}\n' });
+    expect(summary.passes.map(({ role }) => role)).toEqual(['trial', 'merge', 'main']);
+  });
+
+  describe('of two sides that are too large to broadcast', () => {
+    const keys = (count: number, step = 1): string =>
+      file(Array.from({ length: count }, (_, k) => `${k * step},${k}\n`).join(''));
+    const inputs = { large: [keys(2000)], medium: [keys(100, 20)] };
+    const [large, medium] = [table('large'), table('medium')];
+
+    test.each<[string, Dataset<unknown>, string | undefined]>([
+      ['join', large.join(medium, 'k', 'k'), 'second'],
+      ['join on two columns', medium.join(large, ['k', 'k'], ['k', 'n']), 'first'],
+      ['semiJoin', large.semiJoin(medium, 'k', 'k'), 'second'],
+      ['leftJoin', medium.leftJoin(large, 'k', 'k'), 'first'],
+      ['antiJoin', medium.antiJoin(large, 'k', 'k'), 'first'],
+      ['leftJoin that keeps the larger side', large.leftJoin(medium, 'k', 'k'), undefined],
+      ['antiJoin that keeps the larger side', large.antiJoin(medium, 'k', 'k'), undefined],
+    ])('shuffles only the rows that may match in a %s', async (_, joined, dataset) => {
+      const program = joined.union(fromRows([]));
+      const { parts, summary } = await runInMemory(program, inputs, SMALL);
+      expect(parts).toEqual((await runInMemory(program, inputs)).parts);
+      expect(summary.joins[0]?.loaded?.dataset).toBe(dataset);
+      const shuffled = summary.passes.find(({ role }) => role === 'main')?.counters[
+        'lisping.map_output_records'
+      ];
+      if (dataset === undefined) expect(shuffled).toBeGreaterThan(2100);
+      else expect(shuffled).toBeLessThan(300);
+      expect(summary.inputRecords).toBe(2100);
+    });
+
+    test('still warns of keys of different types', async () => {
+      const joined = large.join(medium, ({ k }) => String(k) as unknown as number, 'k');
+      const { summary } = await runInMemory(counted(joined), inputs, SMALL);
+      expect(summary).toMatchObject({
+        joins: [{ strategy: 'filter' }],
+        warnings: [{ code: 'LISPING_W_JOIN_KEY_TYPES' }],
+      });
+    });
+
+    test('gives up a filter that rejects few rows', async () => {
+      const matching = '0,0\n'.repeat(5000);
+      const unmatched = '-1,0\n'.repeat(1000);
+      const given = { ...inputs, large: [file(matching + unmatched)] };
+      const { summary } = await runInMemory(
+        counted(large.semiJoin(medium, 'k', 'k')),
+        given,
+        SMALL,
+      );
+      expect(summary.joins).toMatchObject([{ strategy: 'filter' }]);
+      expect(summary.passes.at(-2)?.counters['lisping.map_output_records']).toBeGreaterThan(6100);
+    });
+  });
+
+  test('gives up a trial early, and tries again if the rows of a filter lie together', async () => {
+    let calls = 0;
+    const rows = table('b').filter(({ n }) => (calls++, n === 1));
+    const joined = table('a').leftJoin(rows, 'k', 'k');
+    const a = [file('1,1\n', 9000)];
+    const clustered = file('1,1\n'.repeat(15) + '1,2\n'.repeat(1000));
+    await runInMemory(counted(joined), { a, b: [clustered] }, SMALL);
+    expect(calls).toBeLessThan(1015 + 15);
+    expect(calls).toBeGreaterThan(1015);
+    expect(await strategiesOf(joined, { a, b: [clustered] })).toEqual([
+      'abandoned',
+      'collected',
+      'broadcast second',
+    ]);
+  });
+
   test('leaves room for the tables that its tasks already hold', async () => {
     const twice = table('a').semiJoin(table('b'), 'k', 'k').semiJoin(table('b'), 'n', 'n');
     const strategies = await strategiesOf(twice, { a: [many], b: [file('1,2\n', 20)] });
-    expect(strategies.slice(-2)).toEqual(['broadcast second', 'shuffle']);
+    expect(strategies.slice(-2)).toEqual(['broadcast second', 'filter second']);
   });
 
   test('in a loop does not repeat an abandoned trial', async () => {
@@ -150,7 +225,13 @@ describe('a join', () => {
       { times: 3 },
     );
     const strategies = await strategiesOf(looped, { a: [many] });
-    expect(strategies).toEqual(['abandoned', 'abandoned', 'shuffle', 'shuffle', 'shuffle']);
+    // Only the first round tries to broadcast a side. Each round stores one for its filter.
+    expect(strategies).toEqual([
+      'abandoned',
+      'abandoned',
+      ...Array(3).fill('collected'),
+      ...Array(3).fill('filter second'),
+    ]);
   });
 
   test('does not count the rows of an abandoned trial', async () => {

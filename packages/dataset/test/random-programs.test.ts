@@ -304,7 +304,9 @@ const engines = fc.record({
   memoryBytes: fc.constantFrom(100_000, 3000, 1500, 1),
   parallelism: fc.integer({ min: 1, max: 3 }),
   // A table takes about 250 bytes for each row, and may take half of this.
-  taskMemoryBytes: fc.constantFrom(1e6, 6000, 4000, 2000),
+  // A smaller task gets only a filter.
+  taskMemoryBytes: fc.constantFrom(1e6, 6000, 4000, 2000, 600),
+  isRemote: fc.boolean(),
 });
 const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
   fc.record({

@@ -41,19 +41,20 @@ async function passesOf(
     expect(parts).toEqual(runs[0]?.parts);
     expect(rowsOf(parts)).toEqual(rowsOf(plain.parts));
   }
-  return (runs[0]?.summary.passes ?? []).map(
-    ({ trial, counters }) =>
-      trial ?? ('lisping.reduce_input_records' in counters ? 'shuffle' : 'map'),
-  );
+  return (runs[0]?.summary.passes ?? []).map(({ trial, role, counters }) => {
+    if (role === 'filter') return role;
+    return trial ?? ('lisping.reduce_input_records' in counters ? 'shuffle' : 'map');
+  });
 }
 
 test.each([
   ['join', MANY, FEW, ['collected', 'map']],
   ['join', FEW, MANY, ['abandoned', 'collected', 'map']],
   ['join', MANY, MANY, ['abandoned', 'abandoned', 'shuffle']],
-  ['join', MANY, files(0), ['abandoned', 'abandoned', 'shuffle']],
+  ['join', MANY, files(0), ['abandoned', 'abandoned', 'collected', 'filter', 'shuffle']],
+  ['join', files(30), files(90), ['abandoned', 'abandoned', 'collected', 'filter', 'shuffle']],
   ['leftJoin', MANY, FEW, ['collected', 'map']],
-  ['leftJoin', FEW, MANY, ['abandoned', 'collected', 'shuffle']],
+  ['leftJoin', FEW, MANY, ['abandoned', 'collected', 'filter', 'shuffle']],
   ['antiJoin', MANY, files(4), ['collected', 'map']],
 ] as const)('%s has at most one shuffle: case %#', async (method, left, other, expected) => {
   const joined = a[method as 'join'](b, 'k', 'k');

@@ -27,6 +27,8 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   readonly reduces: number;
   /** In a preview: the engine may end a pass that writes output once the first `limit` records are written. */
   readonly limit?: number | undefined;
+  /** True if a split may begin within a quoted field of a CSV file. See `Engine.runsTentativePasses`. */
+  readonly isTentative?: boolean;
   /** The memory that a map task needs for the tables that the driver has chosen to broadcast, if known. */
   readonly tableBytes?: number | undefined;
   /** The user's parameters, and the `TaskInstructions`. */
@@ -49,6 +51,8 @@ export interface PassResult {
   readonly counters: Counters;
   /** True if the counters cover only a sample of the input, or are unavailable. */
   readonly isPartial?: boolean;
+  /** True if a task of a tentative pass has failed. The pass has then left no output and no running task. */
+  readonly isDiscarded?: true;
   /** The engine's own warnings. The warnings of tasks are encoded in the counters. */
   readonly warnings?: readonly Warning[];
   /** Deletes the intermediate parts. The driver calls this function once no later pass reads them. */
@@ -90,8 +94,10 @@ export interface Engine {
   readonly taskBytesMin?: number | undefined;
   /** The memory that each task has for data. If absent, the driver broadcasts only within the fixed limit. */
   readonly taskMemoryBytes?: number | undefined;
+  /** True if the engine returns `DISCARDED` for the errors for which `isDiscardable` is true. */
+  readonly runsTentativePasses?: boolean | undefined;
   /**
-   * Runs the tasks of a pass. The driver runs one pass at a time, and none after a failure. A returned part can be an
+   * Runs the tasks of a pass. The driver runs one pass at a time, and none after an error. A returned part can be an
    * input file or a side file of a later plan.
    *
    * @throws The error of the first task that fails permanently.

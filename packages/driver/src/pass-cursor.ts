@@ -9,7 +9,7 @@ import {
   statisticsOf,
   withSite,
   type InputOutline,
-  type JoinSide,
+  type Loaded,
   type PassLoop,
   type PassOutline,
   type PassRef,
@@ -50,14 +50,14 @@ export type EndsLoop = (after: { readonly round: number; readonly isLast: boolea
 
 type PassOrigin = { readonly pass: number; readonly carried?: number };
 
-/** The most trials of one join: one for each side, and one more with a higher limit. */
-const TRIALS_MAX = 3;
+/** The most passes that prepare one join: two trials for each side, and then a merge or a filter. */
+const PREPARING_PASSES_MAX = 5;
 
 /** Returns the most passes that a run can take. */
 export function stepsMax(passes: readonly PassOutline[]): number {
   return passes.reduce((sum, { join, finalShuffle, sample }, at) => {
-    const trials = join === undefined ? 0 : TRIALS_MAX;
-    const stepsPerRound = 1 + trials + (sample ? 1 : 0) + (finalShuffle?.store ? 1 : 0);
+    const preparing = join === undefined ? 0 : PREPARING_PASSES_MAX;
+    const stepsPerRound = 1 + preparing + (sample ? 1 : 0) + (finalShuffle?.store ? 1 : 0);
     return sum + loopsAround(passes, at).reduce((runs, { rounds }) => runs * rounds, stepsPerRound);
   }, 0);
 }
@@ -84,8 +84,8 @@ export class PassCursor {
   readonly #stored = new Set<Stored>();
   /** The passes that stored no output the last time that the cursor passed them. */
   readonly #skipped = new Set<number>();
-  /** The broadcast side of each join, or null for a shuffle, by the index of its pass. */
-  readonly #choices = new Map<number, JoinSide | null>();
+  /** What the tasks of each join load, by the index of its pass. */
+  readonly #choices = new Map<number, Loaded>();
 
   constructor(passes: readonly PassOutline[]) {
     this.#passes = passes;
@@ -113,21 +113,21 @@ export class PassCursor {
     return previousRound ?? this.#latest.get(pass);
   }
 
-  /** Records the broadcast side for the join of the current pass, or null for a shuffle. */
-  choose(small: JoinSide | null): void {
-    this.#choices.set(this.#index, small);
+  /** Records the choice for the join of the current pass. */
+  choose(loaded: Loaded): void {
+    this.#choices.set(this.#index, loaded);
   }
 
   /**
    * Returns true if an input is read under the join choices made so far.
    *
-   * @param small - Assumes this choice for the join of the current pass, to inspect a side before it is chosen.
+   * @param assumed - Assumes this choice for the join of the current pass, to inspect a side before it is chosen.
    */
-  isActive({ origin, alternative }: InputOutline, small?: JoinSide): boolean {
+  isActive({ origin, alternative }: InputOutline, assumed?: Loaded): boolean {
     if (origin?.pass !== undefined && this.#skipped.has(origin.pass)) return false;
-    const chosenFor = (join: number): JoinSide | null | undefined =>
-      join === this.#index && small !== undefined ? small : this.#choices.get(join);
-    return (alternative?.choices ?? []).every((choice) => chosenFor(choice.join) === choice.small);
+    const chosenFor = (join: number): Loaded | undefined =>
+      join === this.#index && assumed !== undefined ? assumed : this.#choices.get(join);
+    return (alternative?.choices ?? []).every(({ join, loaded }) => chosenFor(join) === loaded);
   }
 
   /** Sets or removes the output of a pass. */

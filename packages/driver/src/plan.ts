@@ -80,11 +80,19 @@ export function filesOf(
   return output.files;
 }
 
+/** What a run has learned so far. */
+interface RunState {
+  readonly cursor: PassCursor;
+  readonly sizer: OutputSizer;
+  /** The inputs whose remote CSV files may be divided tentatively. */
+  readonly tentativeInputs: ReadonlySet<string>;
+}
+
 /** Plans the pass `outline`, which is the cursor's current pass or one of its auxiliary passes. */
 export async function planPass(
   program: Program,
   outline: PassOutline,
-  { cursor, sizer }: { readonly cursor: PassCursor; readonly sizer: OutputSizer },
+  { cursor, sizer, tentativeInputs }: RunState,
   request: PlanRequest,
   capacity: Capacity,
 ): Promise<PassPlan> {
@@ -97,7 +105,10 @@ export async function planPass(
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
   const maps = readsOnlyStart
     ? planWholeFiles(outline, allFiles)
-    : await planMapTasks(program, outline, allFiles, settings.splitBytes, capacity);
+    : await planMapTasks(program, outline, allFiles, settings.splitBytes, {
+        capacity,
+        tentativeInputs,
+      });
 
   const wanted = isOutput ? (settings.parts ?? settings.reduces) : settings.reduces;
   // An ordering stand-in gets as many parts as its join would have written as a shuffle.

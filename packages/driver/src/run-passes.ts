@@ -13,16 +13,18 @@ import {
 import { emptyFileOf, type EmptyFile } from './empty-file.ts';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
 import { sampleHeaders } from './headers.ts';
-import { JoinChooser, type Quota, type JoinSummary } from './join-chooser.ts';
+import { JoinChooser, type JoinSummary } from './joins/chooser.ts';
+import type { Quota } from './joins/trials.ts';
 import { planPass, type PlanRequest } from './plan.ts';
 import { PassCursor, storedOutput, type EndsLoop, type Stored } from './pass-cursor.ts';
 import type { Program } from './program.ts';
 import { assertPartsApply, OutputSizer } from './sizes.ts';
 import { summarize, type FinishedPass, type RunSummary } from './summary.ts';
+import { tentativeInputsOf } from './tentative.ts';
 import { undividedCsvWarning } from './undivided-csv.ts';
 
 export interface RunRequest extends PlanRequest {
-  /** Overrides the fixed limit of `join-chooser.ts`. Only tests set it, since it affects the output. */
+  /** Overrides the fixed limit of `joins/chooser.ts`. Only tests set it, since it affects the output. */
   readonly fixedTableBytes?: number | undefined;
   /** The warnings from before the first pass, such as those about the job file. */
   readonly warnings: readonly Warning[];
@@ -83,7 +85,7 @@ function assertSideFilesBound({ facts }: Program, { inputs }: RunRequest): void 
 }
 
 class Run {
-  /** The passes that have run, in order. A pass's `step` is its index here. */
+  /** The passes that have run, in order, without the discarded ones. */
   readonly finished: FinishedPass[] = [];
   readonly outputs: PassOutput[] = [];
   /** The joins whose strategy the driver has chosen. */
@@ -96,6 +98,9 @@ class Run {
   readonly #cursor: PassCursor;
   readonly #chooser: JoinChooser;
   readonly #sizer: OutputSizer;
+  /** The inputs whose remote CSV files are divided tentatively, until a pass that reads them is discarded. */
+  readonly #tentativeInputs: Set<string>;
+  readonly #discardedInputs = new Set<string>();
 
   constructor(program: Program, request: RunRequest, engine: Engine) {
     this.#program = program;
@@ -103,10 +108,19 @@ class Run {
     this.#engine = engine;
     this.#cursor = new PassCursor(program.passes);
     this.#sizer = new OutputSizer(request);
+    // An engine that runs one task at a time would gain nothing from more tasks.
+    const guesses = engine.runsTentativePasses === true && engine.parallelism !== 1;
+    this.#tentativeInputs = tentativeInputsOf(
+      guesses ? program.passes : [],
+      request.inputs,
+      request.settings.splitBytes,
+    );
     this.#chooser = new JoinChooser(this.#cursor, request, {
       isOptimized: isOptimized(program),
+      hasCheapPasses: engine.parallelism !== undefined,
       taskMemoryBytes: engine.taskMemoryBytes,
       fixedTableBytes: request.fixedTableBytes,
+      run: (pass, quota) => this.#runPass(pass, quota),
     });
   }
 
@@ -119,23 +133,19 @@ class Run {
       if (outlines.length === 0) this.#sizer.notePass(cursor.outline, undefined);
       let stored: Stored | undefined;
       for (const outline of outlines) {
-        const { step } = cursor;
         const result = await this.#runPass(outline);
         if (result.parts === null) return false;
-        stored = this.#keep(outline, step, { ...result, parts: result.parts });
+        stored = this.#keep(outline, { ...result, parts: result.parts });
       }
       await cursor.advance(stored, this.#request.endsLoop);
     }
     return true;
   }
 
-  /** Records the output of a pass. Returns that output if the pass is intermediate. */
-  #keep(
-    outline: PassOutline,
-    step: number,
-    result: PassResult & Pick<PassOutput, 'parts'>,
-  ): Stored | undefined {
+  /** Records the output of the pass that has just run. Returns that output if the pass is intermediate. */
+  #keep(outline: PassOutline, result: PassResult & Pick<PassOutput, 'parts'>): Stored | undefined {
     const { index, directory, writesArchives } = outline;
+    const step = this.#cursor.step - 1;
     if (directory !== null) {
       const emptyFile = emptyFileOf(outline, directory);
       this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
@@ -158,19 +168,19 @@ class Run {
     const { join } = this.#cursor.outline;
     if (join === undefined) return true;
     const firstStep = this.finished.length;
-    const chosen = await this.#chooser.choose(join, (trial, quota) => this.#runPass(trial, quota));
-    if (chosen === null) return false;
-    this.joins.push(chosen);
-    this.#markTrials(join, firstStep);
+    const choice = await this.#chooser.choose(join);
+    if (choice === null) return false;
+    this.joins.push(choice.summary);
+    this.#markTrials(firstStep, choice.storedAt);
     return true;
   }
 
-  /** Marks each trial since `firstStep` as collected, if its output is the broadcast table, or else as abandoned. */
-  #markTrials(join: AdaptiveJoin<PassOutline>, firstStep: number): void {
-    const table = this.#cursor.outputOf({ pass: join.trial.index });
+  /** Marks each trial since `firstStep` as collected, if it has stored the chosen side, or else as abandoned. */
+  #markTrials(firstStep: number, storedAt: number | undefined): void {
     for (const pass of this.finished.splice(firstStep)) {
-      const isTable = table?.step === pass.plan.step;
-      this.finished.push(isTable ? { ...pass, trial: 'collected' } : abandoned(pass));
+      if (pass.plan.role !== 'trial') this.finished.push(pass);
+      else if (pass.plan.step === storedAt) this.finished.push({ ...pass, trial: 'collected' });
+      else this.finished.push(abandoned(pass));
     }
   }
 
@@ -210,7 +220,7 @@ class Run {
       const planned = await planPass(
         program,
         outline,
-        { cursor, sizer: this.#sizer },
+        { cursor, sizer: this.#sizer, tentativeInputs: this.#tentativeInputs },
         request,
         this.#engine,
       );
@@ -223,19 +233,35 @@ class Run {
       const result = await this.#engine.runPass(plan, (progress) =>
         request.onProgress?.({ job: outline.name, ...(pass && { pass }), ...progress }),
       );
+      cursor.step++;
+      if (result.isDiscarded === true) {
+        this.#stopDividing(plan);
+        return await this.#runPass(outline, quota);
+      }
       const wallMilliseconds = Math.round(performance.now() - began);
       this.finished.push({ plan, result, headers, wallMilliseconds });
-      cursor.step++;
       return result;
     } catch (error) {
       throw isLispingError(error) ? error.with({ pass }) : error;
     }
   }
 
+  /** Leaves the tentatively divided inputs of a discarded pass undivided, for the rest of the run. */
+  #stopDividing({ inputs }: PassPlan): void {
+    for (const { isActive, origin } of inputs) {
+      const name = isActive ? origin?.input : undefined;
+      if (name !== undefined && this.#tentativeInputs.delete(name)) this.#discardedInputs.add(name);
+    }
+  }
+
   #warnOfPlan(plan: PassPlan): void {
     // An engine that runs one task at a time would gain nothing from more tasks.
     if (this.#engine.parallelism === 1 || this.planWarnings.length > 0) return;
-    const warning = undividedCsvWarning(plan, this.#request.settings.splitBytes);
+    const warning = undividedCsvWarning(
+      plan,
+      this.#request.settings.splitBytes,
+      this.#discardedInputs,
+    );
     if (warning === null) return;
     this.planWarnings.push(warning);
     this.#request.onWarning?.(warning);
@@ -243,8 +269,8 @@ class Run {
 }
 
 function withQuota(plan: PassPlan, quota: Quota): PassPlan {
-  const quotaBytes = quota(plan.splits.length);
-  return { ...plan, parameters: withInstructions(plan.parameters, { quotaBytes }) };
+  const instructions = { quota: quota(plan.splits.length) };
+  return { ...plan, parameters: withInstructions(plan.parameters, instructions) };
 }
 
 /** Marks a trial as abandoned, and drops its counters and warnings, since a later pass reads the same rows again. */

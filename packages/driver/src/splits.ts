@@ -4,7 +4,6 @@ import {
   BLOCK_BYTES_DEFAULT,
   compressionOf,
   formatCount,
-  isUrl,
   LispingError,
   OPEN_COST_BYTES,
   packSplits,
@@ -16,15 +15,24 @@ import {
   type PassOutline,
 } from '@lisping/core';
 import { isRowFile } from '@lisping/formats';
-import { MEMORY } from '@lisping/io';
 import type { Engine, PassPlan } from './engine.ts';
 import type { Program } from './program.ts';
+import { isRemote } from './tentative.ts';
 
 type PassFile = PassPlan['files'][number];
 
 /** The properties of an engine that determine how many tasks it can use. */
 export type Capacity = Pick<Engine, 'parallelism' | 'taskBytesMin'>;
 
+/** Which files can be divided although their fields may contain line breaks. */
+interface CsvSplitting {
+  /** True if local files are scanned for the ends of their records. */
+  readonly scans: boolean;
+  /** The inputs whose remote files are divided tentatively. */
+  readonly tentativeInputs: ReadonlySet<string>;
+}
+
+const UNDIVIDED: CsvSplitting = { scans: false, tentativeInputs: new Set() };
 const TASK_BYTES_MIN = 4 * 1024 * 1024;
 /** The most splits that a pass may have, since the driver holds them all in memory. */
 const SPLITS_MAX = 10_000_000;
@@ -40,10 +48,13 @@ export async function planMapTasks(
   outline: PassOutline,
   allFiles: readonly PassFile[],
   requested: number | null,
-  capacity: Capacity,
-): Promise<Pick<PassPlan, 'files' | 'splits' | 'splitBytes'>> {
+  {
+    capacity,
+    tentativeInputs,
+  }: { readonly capacity: Capacity } & Pick<CsvSplitting, 'tentativeInputs'>,
+): Promise<Pick<PassPlan, 'files' | 'splits' | 'splitBytes' | 'isTentative'>> {
   if (!outline.independentOfSplits) {
-    const splits = await divide(program, outline, allFiles, requested, { scans: false });
+    const splits = await divide(program, outline, allFiles, requested, UNDIVIDED);
     return { files: allFiles, splits, splitBytes: requested };
   }
   const files = withoutEmptyParts(allFiles, outline.inputs);
@@ -53,17 +64,20 @@ export async function planMapTasks(
   if (mapsWriteOutput) {
     // Each task writes a part, which must not depend on the engine or on the block size of the input.
     const taskBytes = requested ?? BLOCK_BYTES_DEFAULT;
-    const ranges = await divide(program, outline, files, taskBytes, { scans: false });
+    const ranges = await divide(program, outline, files, taskBytes, UNDIVIDED);
     const splits = packSplits(ranges, files, { taskBytes, keepsOrder });
     return { files, splits, splitBytes: taskBytes };
   }
   const bytes = bytesOf(files);
   const splitBytes = requested ?? evenShare(bytes, capacity);
   const scans = (capacity.parallelism ?? 1) > 1 && splitBytes !== null;
-  const ranges = await divide(program, outline, files, splitBytes, { scans });
+  const ranges = await divide(program, outline, files, splitBytes, { scans, tentativeInputs });
   const cost = bytes + files.length * OPEN_COST_BYTES;
   const taskBytes = requested ?? evenShare(cost, capacity) ?? BLOCK_BYTES_DEFAULT;
-  return { files, splits: packSplits(ranges, files, { taskBytes, keepsOrder }), splitBytes };
+  const splits = packSplits(ranges, files, { taskBytes, keepsOrder });
+  const isGuessed = ({ file, start }: FileRange): boolean =>
+    start > 0 && isRemote(files[file]!) && outline.inputs[files[file]!.input]?.splitting === 'scan';
+  return { files, splits, splitBytes, ...(ranges.some(isGuessed) && { isTentative: true }) };
 }
 
 /**
@@ -121,23 +135,20 @@ export function estimateTasks(files: readonly InputFile[], splitBytes: number | 
   );
 }
 
-/**
- * Divides each file into ranges, as far as its format allows. With `scans`, a local CSV file is scanned to find its
- * record boundaries.
- */
+/** Divides each file into ranges, as far as its format allows. */
 async function divide(
   program: Pick<Program, 'planSplits'>,
   { index: pass, inputs }: PassOutline,
   files: readonly PassFile[],
   splitBytes: number | null,
-  { scans }: { readonly scans: boolean },
+  { scans, tentativeInputs }: CsvSplitting,
 ): Promise<FileRange[]> {
-  const splittingOf = ({ input, location, path }: PassFile): InputOutline['splitting'] => {
-    const { splitting } = inputs[input]!;
-    if (compressionOf(path) !== null || isRowFile(path)) return 'none';
+  const splittingOf = (file: PassFile): InputOutline['splitting'] => {
+    const { splitting, origin } = inputs[file.input]!;
+    if (compressionOf(file.path) !== null || isRowFile(file.path)) return 'none';
     if (splitting !== 'scan') return splitting;
-    const isLocal = !isUrl(location) || location.startsWith(MEMORY);
-    return scans && isLocal ? 'format' : 'none';
+    if (isRemote(file)) return tentativeInputs.has(origin?.input ?? '') ? 'bytes' : 'none';
+    return scans ? 'format' : 'none';
   };
   assertFewEnoughSplits(bytesOf(files.filter((file) => splittingOf(file) !== 'none')), splitBytes);
 

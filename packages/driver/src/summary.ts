@@ -16,7 +16,7 @@ import {
 } from '@lisping/core';
 import type { PassPlan, PassResult } from './engine.ts';
 import { warningsWithHeaders } from './headers.ts';
-import type { JoinSummary } from './join-chooser.ts';
+import type { JoinSummary } from './joins/chooser.ts';
 import type { PlanRequest } from './plan.ts';
 import type { Header } from './program.ts';
 

@@ -20,21 +20,35 @@ const CAUSES = {
     reason: 'a quoted field may contain a line break',
     remedy: 'If no field contains a line break, set `quotedNewlines: false` in csv().',
   },
+  discarded: {
+    reason:
+      'a task failed when the file was divided, as one does if a quoted field spans two splits',
+    remedy: 'Convert the file to Parquet, or read it from a local disk.',
+  },
 };
 
 /**
  * Returns a warning if a large CSV file of the plan is not split, or else null. `splitBytes` is the value of
- * `--split-bytes`. The smaller splits that the driver may choose do not make a file count as large.
+ * `--split-bytes`. The smaller splits that the driver may choose do not make a file count as large. `discardedInputs` are the
+ * inputs with which a tentative pass has failed.
  */
-export function undividedCsvWarning(plan: PassPlan, splitBytes: number | null): Warning | null {
+export function undividedCsvWarning(
+  plan: PassPlan,
+  splitBytes: number | null,
+  discardedInputs: ReadonlySet<string>,
+): Warning | null {
   const divided = new Set(plan.splits.filter(({ start }) => start > 0).map(({ file }) => file));
   const undivided = plan.files.flatMap(({ path, size, blockSize, input }, at) => {
     const { origin, csvObstacles } = plan.inputs[input] ?? {};
     const largeBytes = SPLITS_MIN * (splitBytes ?? blockSize ?? BLOCK_BYTES_DEFAULT);
     if (size < Math.max(largeBytes, BYTES_MIN) || divided.has(at)) return [];
     if (csvObstacles === undefined || origin?.input === undefined) return [];
-    const causes = csvObstacles.map((obstacle) => CAUSES[obstacle]);
-    if (compressionOf(path) !== null) causes.unshift(CAUSES.compression);
+    const isCompressed = compressionOf(path) !== null;
+    const wasDiscarded = discardedInputs.has(origin.input) && !isCompressed;
+    const causes = wasDiscarded
+      ? [CAUSES.discarded]
+      : csvObstacles.map((obstacle) => CAUSES[obstacle]);
+    if (isCompressed) causes.unshift(CAUSES.compression);
     return causes.length === 0 ? [] : [{ path, size, causes }];
   });
   const [first] = undivided;

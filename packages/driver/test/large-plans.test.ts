@@ -72,7 +72,7 @@ async function plan(exported: unknown, table: Table, parts?: number) {
   const { files, requests } = remoteWith(table);
   const compiled = compileProgram(exported, {
     parametersRead: [],
-    readLines: () => expect.unreachable(),
+    readBlocks: () => expect.unreachable(),
     readBytes: () => expect.unreachable(),
     createSpillFile: () => expect.unreachable(),
     memoryBytes: TASK_MEMORY_BYTES,

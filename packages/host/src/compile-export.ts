@@ -17,7 +17,7 @@ import {
 } from '@lisping/core';
 import { watchCallbacks } from './pending-work.ts';
 import { warmUpSpread } from './slow-spread.ts';
-import { createSpillFile, readLines } from './task-files.ts';
+import { createSpillFile, readBlocks } from './task-files.ts';
 
 /** Where the optimizer gets its knowledge of the user's functions. Without either source, it is off. */
 export type Optimizer = Pick<ProgramHost, 'analyzer' | 'analysis' | 'isRebundled'>;
@@ -51,7 +51,7 @@ export function compileExport(
     parametersRead,
     parameter,
     onTask: (context) => void (task = context),
-    readLines,
+    readBlocks,
     readBytes: (path) => readFileSync(path),
     createSpillFile,
     warmUpSpread,

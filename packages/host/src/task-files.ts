@@ -1,18 +1,32 @@
 // The local files of lines that the operators of a dataset read and write within a task.
 import { randomUUID } from 'node:crypto';
-import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, unlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
-import type { Context, SpillFile } from '@lisping/core';
+import { assert, type Context, type SpillFile } from '@lisping/core';
 import { withWriteErrors } from '@lisping/io/errors';
 
 const CHUNK_BYTES = 64 * 1024;
+const BLOCK_BYTES = 1024 * 1024;
+const LF = 0x0a;
 
-export function* readLines(path: string): Generator<string> {
+/** Implements `ProgramHost.readBlocks`. */
+export function* readBlocks(path: string): Generator<Uint8Array> {
   const fd = openSync(path, 'r');
   try {
-    yield* linesOf(fd);
+    const { size } = fstatSync(fd);
+    let blockBytes = BLOCK_BYTES;
+    for (let position = 0; position < size;) {
+      const buffer = Buffer.allocUnsafeSlow(Math.min(blockBytes, size - position));
+      const length = readSync(fd, buffer, { position });
+      assert(length > 0, 'a side file does not shrink while a task reads it');
+      const isLast = position + length === size;
+      const end = isLast ? length : buffer.lastIndexOf(LF, length - 1) + 1;
+      blockBytes = end === 0 ? 2 * blockBytes : BLOCK_BYTES; // a line may be longer than a block
+      if (end > 0) yield new Uint8Array(buffer.buffer, 0, end);
+      position += end;
+    }
   } finally {
     closeSync(fd);
   }

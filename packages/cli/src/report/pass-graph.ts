@@ -39,11 +39,11 @@ export function passGraph(
     const { rounds, records, duration } = passTotals(own);
     const time = [duration, ...rounds].join(' in ');
     if (index === stopped) return { ...node, facts: ['did not succeed', time], status: 'failed' };
-    // A join that has become a broadcast has at most a trial of its own.
+    // A join that has become a broadcast has run only auxiliary passes.
     const isBroadcast =
       outline.join !== undefined &&
       index < (stopped ?? Infinity) &&
-      own.every(({ role }) => role === 'trial');
+      own.every(({ role }) => role === 'trial' || role === 'merge');
     if (isBroadcast)
       return { ...node, facts: ['broadcast', time], status: own.length > 0 ? 'ran' : 'skipped' };
     if (own.length === 0) return { ...node, facts: ['not run'], status: 'skipped' };

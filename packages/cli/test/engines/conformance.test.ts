@@ -59,7 +59,7 @@ async function outcomeOf(
 
 interface Pass {
   readonly name: string;
-  readonly counters: unknown;
+  readonly counters: Readonly<Record<string, number>>;
   readonly trial?: string;
   readonly round?: number;
   readonly ranOn?: string;
@@ -71,7 +71,9 @@ interface Warning {
   readonly pass?: unknown;
 }
 
-const local = new Map<Plan, Awaited<ReturnType<typeof outcomeOf>>>();
+type Outcome = Awaited<ReturnType<typeof outcomeOf>>;
+
+const local = new Map<Plan, Outcome>();
 beforeAll(async () => {
   await duckdb(`COPY (${TRIPS}) TO '${sandbox.file(TRIPS_FILE)}' (ROW_GROUP_SIZE 2048)`);
   for (const plan of ALL) local.set(plan, await outcomeOf(plan, ['run', '--output']));
@@ -175,6 +177,16 @@ test('the local engine writes a small join without a shuffle, in the order of it
   expect(lines.slice(0, 5).sort()).toEqual(cities.map((city) => `ann,0,${city}`).sort());
 });
 
+test('the local engine filters a large side by the keys of the other, and keeps a quoted line break', () => {
+  const { files = {}, passes = [] } = local.get('filtered.mjs') ?? {};
+  expect(passes).toMatchObject([{ trial: 'collected' }, {}, { counters: {} }]);
+  // Of 4,550 notes, only those of a user and the first of each task are shuffled.
+  expect(passes[2]?.counters['lisping.map_output_records']).toBeLessThan(20);
+  const text = Object.values(files).join('');
+  expect(text).toContain(String.raw`{"id":"bob","note":"two lines:\nzoe,"}`);
+  expect(text).toContain('{"id":"zoe","note":null}');
+});
+
 test('the local engine keeps odd values through every kind of shuffle', () => {
   const text = Object.values(local.get('values.mjs')?.files ?? {}).join('');
   expect(text.split('\n')).toHaveLength(5 + 5 * 6 + 1);
@@ -213,13 +225,26 @@ async function killInSecondRound(args: readonly string[], environment: object): 
   expect(await once(child, 'close'), printed).toEqual([null, 'SIGKILL']);
 }
 
+/**
+ * Checks `filtered.mjs` on a file in HDFS: the outcome on YARN, and that of a local run. The tentative pass fails, so
+ * one task reads the file. That changes the counters of the shuffle.
+ */
+async function checkRemoteCsv(onYarn: Outcome, inHdfs: string, env: object): Promise<void> {
+  const onClient = await outcomeOf('filtered.mjs', ['run', '--workers=2', '--output'], inHdfs, env);
+  const { files, parts, warnings = [] } = local.get('filtered.mjs') ?? {};
+  for (const outcome of [onYarn, onClient]) {
+    expect(outcome).toMatchObject({ files, parts, passes: [{ trial: 'collected' }, {}, {}] });
+    expect(outcome.warnings).toEqual([{ code: 'LISPING_W_UNDIVIDED_CSV', count: 1 }, ...warnings]);
+  }
+}
+
 describe.each([
   ['diamond.mjs', 'http', false, 'every pass'],
   ['dataset.mjs', 'http', false, 'every pass, resumed'],
   ['dataset.mjs', 'http', false, 'the first pass'],
   ['joins.mjs', 'http', false, 'every pass'],
-  ['joins.mjs', 'http', false, 'the first pass'],
   ['small-join.mjs', 'http', false, 'every pass'],
+  ['filtered.mjs', 'http', false, 'every pass'],
   ['values.mjs', 'http', false, 'the first pass'],
   ['parquet.mjs', 'http', false, 'every pass'],
   ['types.mjs', 'http', false, 'every pass'],
@@ -266,7 +291,9 @@ describe.each([
         );
       };
       const outcome = await outcomeOf(plan, [...flags, '--fetch'], `${home}/in`, env, checkPlaces);
-      expect(outcome).toEqual(local.get(plan));
+      if (plan === 'filtered.mjs')
+        await checkRemoteCsv(outcome, `hdfs:///user/${cluster.user}/${home}/in`, env);
+      else expect(outcome).toEqual(local.get(plan));
       // Neither the failed attempt nor an intermediate pass has left a file.
       await hdfs('get', home, `copy-${home}`);
       expect(Object.keys(sandbox.readDirectory(`copy-${home}`))).toEqual([

@@ -171,6 +171,14 @@ const events = tryRead('events', jsonLines());
 const tagged = events.rows.tryMap((event) => { const tags = event.tags; return [...tags]; });
 export default ({ parameter }) => parameter('throws', 'yes') && orders.rejected.union(events.rejected).union(tagged.rejected);`,
 
+  // The keys of the users filter the notes before the shuffle. A quoted line break follows the end of their first split.
+  'filtered.mjs': `import { csv, jsonLines, read } from 'lisping';
+const users = read('users', jsonLines({ schema: { id: 'string' } }));
+const notes = read('notes', csv({ header: true, schema: { user: 'string', note: 'string' } }));
+export default ({ parameter }) => parameter('throws', 'yes') && users
+  .leftJoin(notes, 'id', 'user')
+  .map(([{ id }, match]) => ({ id, note: match?.note ?? null }));`,
+
   // It reads one partition of `visits`, and none of `archive`. The others would fail. One task reads its files.
   'partitions.mjs': `import { csv, outputs, read } from 'lisping';
 const format = csv({ header: true, schema: { day: 'int', n: 'int' } });
@@ -213,6 +221,7 @@ export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS hal
 /** Returns the path of each input of a plan, within the directory `in`. */
 export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
   if (plan === 'parquet.mjs' || plan === 'types.mjs') return { trips: 'trips.parquet' };
+  if (plan === 'filtered.mjs') return { users: 'users.jsonl', notes: 'notes.csv' };
   if (plan === 'rejected.mjs') return { orders: 'orders.csv', events: 'events' };
   if (plan === 'empty.mjs') return { sales: 'shop=path/batch=path' };
   if (plan === 'partitions.mjs') return { visits: 'visits', archive: 'visits/day=*' };
@@ -221,10 +230,16 @@ export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
 
 /** Small splits divide the files of a plan, and large ones let a task read several. */
 export function splitBytesOf(plan: keyof typeof PLANS): string {
+  if (plan === 'filtered.mjs') return '2MiB';
   return plan === 'empty.mjs' || plan === 'partitions.mjs' ? '8MiB' : '80';
 }
 
+/** Rows of 1 KiB. The row of `bob` starts 10 bytes before the end of the first split, and its second line is valid CSV. */
+const unmatched = (rows: number): string => `nobody,${'x'.repeat(1016)}\n`.repeat(rows);
+const NOTES = `user,note\n${unmatched(2047)}ann,${'y'.repeat(999)}\nbob,"two lines:\nzoe,"\n${unmatched(2500)}cy,last\n`;
+
 export const INPUTS = {
+  'in/notes.csv': NOTES,
   'in/shop=path/batch=path/day=path/sales.csv': 'batch,day\nfile,file\n',
   'in/shop=path/batch=path/day=second/sales.csv': 'day,batch\nfile,other\n',
   'in/visits/day=1/a.csv': 'n\nnot a number\n',

@@ -15,7 +15,9 @@ import {
 import { TASK_MEMORY_BYTES, checkJobLimits, type JobId } from '@lisping/protocol';
 import {
   allFilesOf,
+  DISCARDED,
   identityOfSettings,
+  isDiscardable,
   isSource,
   type PassPlan,
   type PassResult,
@@ -114,12 +116,18 @@ class Session implements ClusterSession {
     return (inputs, passes) => ({
       parallelism: PARALLELISM,
       taskMemoryBytes: TASK_MEMORY_BYTES,
+      runsTentativePasses: true,
       runPass: async (plan, onProgress) => {
         const transfer = { ...context, connection, jobFile, onProgress };
         checkJobLimits(plan);
         checkTaskCounts(plan.splits.length, plan.reduces);
         if (plan.step === 0) await this.#begin(transfer, { code, inputs, passes });
-        return await this.#runPass(transfer, code, plan);
+        try {
+          return await this.#runPass(transfer, code, plan);
+        } catch (error) {
+          if (this.#state === 'failed' && isDiscardable(plan, error)) return DISCARDED;
+          throw error;
+        }
       },
     });
   }

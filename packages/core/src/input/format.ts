@@ -162,7 +162,8 @@ interface CsvInput {
   /**
    * Finds ranges of an unsplittable file that `open` can parse, by reading most of the file. The driver
    * asks only if that is cheap, and if the splits cannot change the output. It is null if the format
-   * is splittable, or if its dialect or encoding rules that out.
+   * is splittable, or if its dialect or encoding rules that out. If it is not null, `open` also takes
+   * splits at any offset, and fails in one of them if they are wrong.
    */
   readonly scanSplits:
     ((file: { readonly size: number }, splitBytes: number) => Reading<ByteRange[]>) | null;

@@ -4,10 +4,20 @@
 /** `left` is the dataset whose method was called, and `other` is its argument. */
 export type JoinSide = 'left' | 'other';
 
-/** The driver's choice for the join in pass `join`. `small` is the side to broadcast, or null for a shuffle. */
+export function oppositeOf(side: JoinSide): JoinSide {
+  return side === 'left' ? 'other' : 'left';
+}
+
+/**
+ * What the map tasks of a join load into memory: the rows of one side for a broadcast, a filter of one side's keys
+ * before a shuffle, or nothing for a plain shuffle.
+ */
+export type Loaded = JoinSide | `${JoinSide}-keys` | 'nothing';
+
+/** The driver's choice for the join in pass `join`. */
 export interface JoinChoice {
   readonly join: number;
-  readonly small: JoinSide | null;
+  readonly loaded: Loaded;
 }
 
 /** What the driver needs to know about an input of a pass in order to choose a join strategy. */
@@ -20,8 +30,17 @@ export interface InputAlternative {
 
 /** The auxiliary passes of a join. `Pass` is an index in a graph, or an outline. */
 export interface AdaptiveJoin<Pass = number> {
-  /** The pass that collects one side of the join into a single part, unless that side is too large. */
+  /**
+   * The map-only pass that stores one side of the join, unless that side is too large. Other passes find the rows of
+   * the chosen side under its index, whichever pass has stored them.
+   */
   readonly trial: Pass;
+  /** The pass that merges the stored side into one part, if it has too many parts for a broadcast. */
+  readonly merge: Pass;
+  /** The pass that builds a Bloom filter from the keys of the stored side. */
+  readonly filter: Pass;
+  /** Present if the joined rows may reach an output without another shuffle, so that a broadcast affects the output. */
+  readonly fixed: FixedLimit<Pass> | null;
   /**
    * The map-only pass that replaces the join's pass after a broadcast, if the joined rows must be stored or are an
    * output. If null, the tasks that consume the joined rows perform the join themselves.
@@ -32,15 +51,16 @@ export interface AdaptiveJoin<Pass = number> {
    * parts.
    */
   readonly orderingStandIn: Pass | null;
-  /**
-   * The fraction of the fixed limit that the join's broadcast table may use (see `driver/src/join-chooser.ts`). Present
-   * if the joined rows may reach an output without another shuffle, so that the strategy affects the output. The trial
-   * is then exact: it sorts its rows, and writes none if their total size exceeds the quota.
-   */
-  readonly fixedShare: number | undefined;
-  /**
-   * True if either side can be broadcast, as in an inner join. Otherwise the keys of a small left side only filter the
-   * rows of the other side before the shuffle.
-   */
+  /** True if either side can be broadcast, as in an inner join. Otherwise only `other` can. */
   readonly isSymmetric: boolean;
+  /** The sides whose keys may filter the opposite side, because the join drops the unmatched rows of that side. */
+  readonly filteringSides: readonly JoinSide[];
+}
+
+/** The limit for a broadcast that must be chosen alike on every host. See `driver/src/joins/chooser.ts`. */
+export interface FixedLimit<Pass = number> {
+  /** The fraction of the fixed limit that the join's table may use. */
+  readonly share: number;
+  /** The pass that sorts the rows of one side into one part, and writes none if their total size exceeds the quota. */
+  readonly exactTrial: Pass;
 }

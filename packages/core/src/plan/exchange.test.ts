@@ -11,7 +11,7 @@ import {
 test('instructions travel beside the parameters of the user, and never count as unused', () => {
   const instructions = {
     analysis: '[]',
-    quotaBytes: 0,
+    quota: { bytes: 0 },
     sampleSize: { keys: 5, rate: 0.5, keyLength: 9 },
   };
   const parameters = withInstructions({ day: '1' }, instructions);

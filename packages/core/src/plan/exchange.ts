@@ -29,10 +29,18 @@ export function isReservedName(name: string): boolean {
 export interface TaskInstructions {
   /** The `ProgramFacts.analysis` that was computed when the run was planned. Absent if the optimizer is off. */
   readonly analysis?: string | undefined;
-  /** For a trial: the most bytes of table memory that a task may collect. The task stops at this quota. */
-  readonly quotaBytes?: number | undefined;
+  /** For a trial: when a task stops. */
+  readonly quota?: TrialQuota | undefined;
   /** For the pass that samples the keys of a sort: the size of the sample. */
   readonly sampleSize?: SampleSize | undefined;
+}
+
+/** The limits for one map task of a trial, in bytes of table memory. */
+export interface TrialQuota {
+  /** The most that the task may collect. */
+  readonly bytes: number;
+  /** If present, a task that has collected `afterBytes` gives up once it exceeds `perInputByte`. */
+  readonly rate?: { readonly afterBytes: number; readonly perInputByte: number } | undefined;
 }
 
 const ANALYSIS = 'lisping.analysis';
@@ -42,13 +50,13 @@ const SAMPLE = 'lisping.sample';
 /** Adds instructions to the parameters of a pass. */
 export function withInstructions(
   parameters: Parameters,
-  { analysis, quotaBytes, sampleSize }: TaskInstructions,
+  { analysis, quota, sampleSize }: TaskInstructions,
 ): Parameters {
   return {
     ...parameters,
     ...(analysis !== undefined && { [ANALYSIS]: analysis }),
     ...(sampleSize !== undefined && { [SAMPLE]: JSON.stringify(sampleSize) }),
-    ...(quotaBytes !== undefined && { [QUOTA]: String(quotaBytes) }),
+    ...(quota !== undefined && { [QUOTA]: JSON.stringify(quota) }),
   };
 }
 
@@ -67,8 +75,9 @@ export function instructionsOf(context: {
   };
   return {
     analysis: decode(ANALYSIS, String),
-    quotaBytes: decode(QUOTA, Number),
-    sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize), // written by `withInstructions`
+    // `withInstructions` has written these values.
+    quota: decode(QUOTA, (text) => JSON.parse(text) as TrialQuota),
+    sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize),
   };
 }
 
@@ -99,6 +108,8 @@ const PRIVATE_COUNTERS = {
   tableBytes: 'lisping.table_bytes',
   /** The tasks of a trial that have stopped at their quota. */
   stoppedTasks: 'lisping.stopped_tasks',
+  /** The tasks of a trial that have given up before their quota, because they collected rows too fast. */
+  earlyTasks: 'lisping.early_tasks',
   /** The map tasks that have read `context.input` on CSV files whose header defines the columns. */
   tasksReadingFileName: 'lisping.reads_file_name',
 } as const;

@@ -53,7 +53,7 @@ export interface InputOutline {
   readonly alternative?: InputAlternative | undefined;
   /**
    * How a file can be split: not at all (`none`), at any offset (`bytes`), by the input format's `planSplits`
-   * (`format`), or by its `csv.scanSplits` (`scan`).
+   * (`format`), or by its `csv.scanSplits` or else tentatively at any offset (`scan`).
    */
   readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
   /** The reasons why a CSV file cannot be split at an arbitrary offset. Present only for `csv()`. */
@@ -92,6 +92,9 @@ function outlineAuxiliaryPasses(
     join: join && {
       ...join,
       trial: outlineAt(join.trial),
+      merge: outlineAt(join.merge),
+      filter: outlineAt(join.filter),
+      fixed: join.fixed && { ...join.fixed, exactTrial: outlineAt(join.fixed.exactTrial) },
       standIn: optional(join.standIn),
       orderingStandIn: optional(join.orderingStandIn),
     },
@@ -105,7 +108,7 @@ function outlineAuxiliaryPasses(
 
 /** Returns true if the input is read when every adaptive join runs as a shuffle. */
 export function isDefaultInput({ alternative }: InputOutline): boolean {
-  return (alternative?.choices ?? []).every(({ small }) => small === null);
+  return (alternative?.choices ?? []).every(({ loaded }) => loaded === 'nothing');
 }
 
 /** Describes a pass without its auxiliary passes. */

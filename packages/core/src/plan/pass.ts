@@ -6,13 +6,16 @@ import type { FinalShuffle } from './output-parts.ts';
  * The role of a pass. Only a `main` pass is numbered in progress reports and summaries. The others are auxiliary: each
  * serves one main pass, and the driver decides whether it runs.
  *
- * - `trial` tries to collect one side of a join for a broadcast.
+ * - `trial` tries to store one side of a join, for a broadcast or a filter.
+ * - `merge` merges the many parts of such a side for a broadcast.
+ * - `filter` builds a Bloom filter from the keys of such a side.
  * - `sample` samples the keys of a sort.
  * - `stand-in` runs in place of its main pass, for example when a join becomes a broadcast.
  * - `store` does the work of its main pass, and stores the rows for a `final-shuffle`.
  * - `final-shuffle` divides the stored rows into the parts of an output.
  */
-export type PassRole = 'main' | 'trial' | 'sample' | 'stand-in' | 'store' | 'final-shuffle';
+export type PassRole =
+  'main' | 'trial' | 'merge' | 'filter' | 'sample' | 'stand-in' | 'store' | 'final-shuffle';
 
 /**
  * Returns true if a pass is a main pass, or does its work. The other roles only prepare that work, or repartition its

@@ -12,8 +12,8 @@ export interface ProgramHost {
   readonly parameter?: Context['parameter'];
   /** Called when a task starts, so that later calls of `parameter` are recorded in that task's context. */
   readonly onTask?: (context: Context) => void;
-  /** Yields the lines of a local file. */
-  readonly readLines: (path: string) => Iterable<string>;
+  /** Yields a local file in blocks of whole lines. The caller may keep the blocks. */
+  readonly readBlocks: (path: string) => Iterable<Uint8Array>;
   /** Returns the content of a local file. */
   readonly readBytes: (path: string) => Uint8Array;
   /** The memory budget of a task, if its engine sets none. */

@@ -36,8 +36,15 @@ export class RowCodec {
     return new RowWriter(this.#shapes, this.#accelerators.encode, options);
   }
 
+  /** Creates a reader for rows in the order in which they are stored. */
   createReader(): RowReader {
     return new RowReader(this.#shapes, this.#accelerators);
+  }
+
+  /** Creates a reader for rows in any order. It does not decode the text of the following rows in advance. */
+  createRandomReader(): RowReader {
+    const { decodeLatin1: _, ...accelerators } = this.#accelerators;
+    return new RowReader(this.#shapes, accelerators);
   }
 
   /** Decodes the row at `start`, as `RowReader.read` does. */

@@ -30,6 +30,9 @@ function describeArguments(node: Node): string {
     case 'join':
       return describeJoin(node, { isBroadcast: node.strategy === 'broadcast' });
     case 'trial':
+    case 'exactTrial':
+    case 'joinKeys':
+    case 'runtimeFilter':
       return describeJoin(node, { isBroadcast: false });
     case 'broadcastJoin':
       return describeJoin(node, { isBroadcast: true });

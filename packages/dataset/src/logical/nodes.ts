@@ -39,6 +39,8 @@ export type StepNode =
   | KeyFilterNode
   | SelectNode
   | BroadcastJoinNode
+  | RuntimeFilterNode
+  | TrialNode
   | CopyNode;
 
 /** An operator that needs a shuffle, and therefore a map phase and a reduce phase. */
@@ -50,7 +52,8 @@ export type ShuffleNode =
   | TopNode
   | TotalSortNode
   | SampleNode
-  | TrialNode
+  | ExactTrialNode
+  | JoinKeysNode
   | ByteOrderNode;
 
 interface BaseNode<Kind extends string> {
@@ -157,7 +160,7 @@ interface FlatMapGroupsNode extends UnaryNode<'flatMapGroups'> {
   readonly body: GroupBody;
 }
 
-/** The fields shared by all nodes that implement a join: `join`, `broadcastJoin` and `trial`. */
+/** The fields shared by all nodes that implement a join, or a part of one. */
 export interface Join {
   readonly call: MethodCall;
   readonly type: 'inner' | 'left' | 'full' | 'semi' | 'anti';
@@ -238,13 +241,24 @@ interface SampleNode extends UnaryNode<'sample'> {
   readonly order: Order;
 }
 
-/** Tests whether one side of a join fits a broadcast, by collecting its rows in one part up to a memory quota. */
+/** Measures the rows of one side of a join, and ends its task at a quota. */
 export interface TrialNode extends BaseNode<'trial'>, Join {
-  /**
-   * If true, the trial's output is the same on every host: all rows in sorted order, or none if their total size
-   * exceeds the quota.
-   */
-  readonly isExact: boolean;
+  readonly side: JoinSide;
+}
+
+/**
+ * Collects one side of a join in one part. Its output is the same on every host: all rows in sorted order, or none if
+ * their total size exceeds the quota.
+ */
+export interface ExactTrialNode extends BaseNode<'exactTrial'>, Join {}
+
+/** Builds a Bloom filter from the keys of one side of a join. */
+export interface JoinKeysNode extends BaseNode<'joinKeys'>, Join {}
+
+/** Drops rows before the shuffle of a join, if their key is not in the Bloom filter of the opposite side. */
+export interface RuntimeFilterNode extends BaseNode<'runtimeFilter'>, Join {
+  /** The side whose rows are filtered. */
+  readonly side: JoinSide;
 }
 
 /** Copies the `projection` of each row. The copy equals the row that encoding and decoding would produce. */

@@ -116,6 +116,9 @@ export class Projections {
       case 'totalSort':
       case 'sample':
       case 'trial':
+      case 'exactTrial':
+      case 'joinKeys':
+      case 'runtimeFilter':
       case 'copy':
       case 'byteOrder':
         return parentsOf(node).map(() => WHOLE);

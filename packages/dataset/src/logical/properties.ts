@@ -1,5 +1,6 @@
 // What rules and the planner need to know about each kind of node.
-import type { BroadcastJoinNode, Join, JoinNode, Node, ShuffleNode, StepNode } from './nodes.ts';
+import type { JoinSide } from '@lisping/core';
+import type { Join, JoinNode, Node, ShuffleNode, StepNode } from './nodes.ts';
 
 interface StepProperties {
   /** The step preserves the order of sorted rows. No join guarantees that, whatever its strategy. */
@@ -18,6 +19,8 @@ const STEPS: Readonly<Record<StepNode['kind'], StepProperties>> = {
   select: { keepsOrder: true, isOneToOne: true },
   copy: { keepsOrder: true, isOneToOne: true },
   broadcastJoin: { keepsOrder: false, isOneToOne: false },
+  runtimeFilter: { keepsOrder: false, isOneToOne: false },
+  trial: { keepsOrder: false, isOneToOne: false },
 };
 
 interface ShuffleProperties {
@@ -35,7 +38,8 @@ const SHUFFLES: Readonly<Record<ShuffleNode['kind'], ShuffleProperties>> = {
   top: { groupsByKey: false, hasOneReduce: true },
   totalSort: { groupsByKey: false, hasOneReduce: false },
   sample: { groupsByKey: false, hasOneReduce: true },
-  trial: { groupsByKey: false, hasOneReduce: true },
+  exactTrial: { groupsByKey: false, hasOneReduce: true },
+  joinKeys: { groupsByKey: false, hasOneReduce: true },
   byteOrder: { groupsByKey: false, hasOneReduce: false },
 };
 
@@ -49,10 +53,11 @@ export function isShuffle(node: Node): node is ShuffleNode {
 
 /** Returns the parent whose rows pass through a step. */
 export function streamedParent(step: StepNode): Node {
+  if (step.kind === 'trial' || step.kind === 'runtimeFilter') return step[step.side];
   return step.kind === 'broadcastJoin' ? step.left : step.parent;
 }
 
-export function keepsOrder(node: Node): node is Exclude<StepNode, BroadcastJoinNode> {
+export function keepsOrder(node: Node): node is Exclude<StepNode, Join> {
   return isStep(node) && STEPS[node.kind].keepsOrder;
 }
 
@@ -68,6 +73,11 @@ export function isAdaptiveJoin(node: Node): node is JoinNode & { readonly strate
 /** Returns true for a semi or anti join, which needs only the keys of `other`, and produces left rows, not pairs. */
 export function isSemiOrAntiJoin({ type }: Join): boolean {
   return type === 'semi' || type === 'anti';
+}
+
+/** Returns true if a join outputs the rows of `side` that have no match. */
+export function keepsUnmatched({ type }: Join, side: JoinSide): boolean {
+  return side === 'left' ? type !== 'inner' && type !== 'semi' : type === 'full';
 }
 
 /** Returns the node that determines the row order of `node`: itself, or the ancestor before its order-keeping steps. */

@@ -34,6 +34,9 @@ function mapParents(node: Node, replace: (parent: Node) => Node): Node {
     case 'join':
     case 'broadcastJoin':
     case 'trial':
+    case 'exactTrial':
+    case 'joinKeys':
+    case 'runtimeFilter':
       return { ...node, left: replace(node.left), other: replace(node.other) };
     case 'loop':
       return {

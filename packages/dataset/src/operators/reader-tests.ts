@@ -1,8 +1,9 @@
-// Derives the tests with which a reader drops rows, from the filters and broadcast joins that follow it (ADR 81).
+// Derives the tests with which a reader drops rows, from the filters and joins that follow it (ADR 81).
 import {
   adaptParsers,
   copyRow,
   counterOf,
+  oppositeOf,
   WHOLE,
   type ColumnTest,
   type ColumnVerdict,
@@ -10,10 +11,10 @@ import {
   type Statistic,
 } from '@lisping/core';
 import { callError } from '../logical/call.ts';
-import type { BroadcastJoinNode, FilterNode, Node } from '../logical/nodes.ts';
+import type { BroadcastJoinNode, FilterNode, Node, RuntimeFilterNode } from '../logical/nodes.ts';
 import { isSemiOrAntiJoin } from '../logical/properties.ts';
 import type { FusedStep } from '../planner/pass.ts';
-import { streamedColumnsOf } from './joins/matching.ts';
+import { keyColumnsOf, loadedSideOf } from './joins/matching.ts';
 import { Probe } from './probe.ts';
 import type { Task } from './task.ts';
 
@@ -23,7 +24,7 @@ const REPEATED_VALUES = 16;
 type TestableFilter = FilterNode & { readonly observedColumns: readonly string[] };
 
 /** A step that drops rows by the values that the reader gave them. */
-type TestableStep = TestableFilter | BroadcastJoinNode;
+type TestableStep = TestableFilter | BroadcastJoinNode | RuntimeFilterNode;
 
 /** The tests for the reader of one branch. A branch runs in one task at a time. */
 export class ReaderTests {
@@ -117,6 +118,8 @@ function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
       selected = node.columns;
     } else if (isTestableFilter(node) && areSelected(node.observedColumns)) {
       testable.push(node);
+    } else if (node.kind === 'runtimeFilter' && areSelected(keyColumnsOf(node, node.side))) {
+      testable.push(node);
     } else if (node.kind === 'broadcastJoin' && areSelected(streamedColumnsOf(node))) {
       if (node.type === 'inner' || node.type === 'semi') testable.push(node);
       // Any other join replaces each row with a pair.
@@ -126,6 +129,10 @@ function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
     }
   }
   return testable;
+}
+
+function streamedColumnsOf(join: BroadcastJoinNode): readonly string[] | null {
+  return keyColumnsOf(join, oppositeOf(loadedSideOf(join)));
 }
 
 function isTestableFilter(node: Node): node is TestableFilter {

@@ -1,24 +1,30 @@
 // Gives a join the alternatives among which the driver chooses at run time, as in Spark's adaptive query
-// execution (ADR 66). A trial pass first collects one side. The strategy depends on which side fits in memory:
+// execution (ADR 66). A trial pass first stores one side. The strategy depends on what fits in a task's memory:
 //
-//   small side   inner join                      left, semi or anti join
-//   other        a step in the tasks of `left`   the same
-//   left         a step in the tasks of `other`  a shuffle, for which the keys of `left` filter `other`
-//   neither      a shuffle                       a shuffle
-import type { JoinSide } from '@lisping/core';
-import type { BroadcastJoinNode, Join, JoinNode, TrialNode } from '../logical/nodes.ts';
+//   what fits            strategy                                                possible for
+//   the rows of `other`  a step in the tasks of `left`                           every join
+//   the rows of `left`   a step in the tasks of `other`                          an inner join
+//   the keys of a side   a shuffle, before which they filter the opposite side   a join that drops those rows
+//   nothing              a shuffle                                               every join
+import { oppositeOf, type JoinSide, type Loaded } from '@lisping/core';
+import type { Join, JoinNode, StepNode } from '../logical/nodes.ts';
+import { keepsUnmatched } from '../logical/properties.ts';
 import { joinInput, projectionOfSide, validated } from './copies.ts';
 import {
   branchReading,
+  mapOnlyPass,
   shufflePass,
   withSteps,
   type Branch,
-  type FusedStep,
-  type ShufflePass,
+  type JoinPasses,
+  type Pass,
 } from './pass.ts';
 
+const SIDES: readonly JoinSide[] = ['left', 'other'];
+
 export interface JoinAlternatives {
-  readonly trial: ShufflePass;
+  /** The auxiliary passes. They have no stand-in yet. */
+  readonly passes: JoinPasses;
   /** The inputs of the shuffle join, for each side. None of them is read if the driver chooses a broadcast. */
   readonly shuffled: readonly (readonly Branch[])[];
   /** The branches that produce the join's rows, in place of the shuffle pass, if the driver chooses a broadcast. */
@@ -26,48 +32,78 @@ export interface JoinAlternatives {
 }
 
 /**
- * Plans the trial, the shuffle and the broadcasts of an adaptive join. The branches in `sides`, which produce the
- * rows of each side, are copied into every alternative. Exactly one copy of each branch runs to completion, so no
- * copy is marked as repeated.
+ * Plans the auxiliary passes, the shuffle and the broadcasts of an adaptive join. The branches in `sides`, which produce
+ * the rows of each side, are copied into every alternative. Exactly one copy of each branch runs to completion, so no
+ * copy is marked as repeated. `fixedShare` is the `share` of the join's `FixedLimit`, if it has one.
  */
 export function planAlternatives(
   join: JoinNode,
   sides: Readonly<Record<JoinSide, readonly Branch[]>>,
-  { isExact }: Pick<TrialNode, 'isExact'>,
+  fixedShare: number | undefined,
 ): JoinAlternatives {
-  const when = (small: JoinSide | null, branches: readonly Branch[]): Branch[] =>
-    branches.map((branch) => ({ ...branch, choices: [...branch.choices, { join, small }] }));
+  const { strategy: _, ...common } = join;
+  const isSymmetric = join.type === 'inner';
+  const filteringSides = SIDES.filter((side) => !keepsUnmatched(join, oppositeOf(side)));
+
+  const when = (loaded: Loaded, branches: readonly Branch[]): Branch[] =>
+    branches.map((branch) => ({ ...branch, choices: [...branch.choices, { join, loaded }] }));
   const encoded = (side: JoinSide, branches = sides[side]): Branch[] =>
     branches.map((branch) => joinInput(branch, join, side));
-
-  const { strategy: _, ...common } = join;
-  const collected = [when('left', encoded('left')), when('other', encoded('other'))];
-  const trial = shufflePass({ ...common, kind: 'trial', isExact }, collected);
-
-  /** Returns the branches of a broadcast join that streams one side past a hash table of the other. */
-  const probing = (streamed: JoinSide, type: Join['type']): Branch[] => {
-    const measured = streamed === 'left' ? 'other' : 'left';
-    const node: BroadcastJoinNode = { ...common, kind: 'broadcastJoin', type, measured };
-    const probe: FusedStep = { node, isRepeated: false, side: trial };
-    const branches = sides[streamed].map((branch) =>
-      withSteps(validated(branch, join[streamed], projectionOfSide(join, streamed)), [probe]),
+  /** Returns the branches of a side, validated as a shuffle would, and followed by a step that loads `loaded`. */
+  const passing = (side: JoinSide, node: StepNode, loaded: Pass): Branch[] =>
+    sides[side].map((branch) =>
+      followedBy(validated(branch, join[side], projectionOfSide(join, side)), node, loaded),
     );
-    return when(measured, branches);
+
+  const measured = (side: JoinSide): Branch[] =>
+    encoded(side).map((branch) => followedBy(branch, { ...common, kind: 'trial', side }, null));
+  const trial = mapOnlyPass(SIDES.flatMap((side) => when(side, measured(side))));
+  const stored = branchReading(trial);
+  const filter = shufflePass(
+    { ...common, kind: 'joinKeys' },
+    SIDES.map((side) => when(`${side}-keys`, [stored])),
+  );
+  const exactTrial = shufflePass(
+    { ...common, kind: 'exactTrial' },
+    SIDES.map((side) => when(side, encoded(side))),
+  );
+
+  const shuffledSide = (side: JoinSide): Branch[] => {
+    const opposite = oppositeOf(side);
+    const branches = when('nothing', encoded(side));
+    if (filteringSides.includes(side))
+      branches.push(...when(`${side}-keys`, encoded(side, [stored])));
+    if (filteringSides.includes(opposite)) {
+      const filtered = passing(side, { ...common, kind: 'runtimeFilter', side }, filter);
+      branches.push(...when(`${opposite}-keys`, encoded(side, filtered)));
+    }
+    return branches;
+  };
+  const streamedPast = (loaded: JoinSide): Branch[] => {
+    const node = { ...common, kind: 'broadcastJoin', measured: loaded } as const;
+    return when(loaded, passing(oppositeOf(loaded), node, trial));
   };
 
-  const left = when(null, encoded('left'));
-  const other = when(null, encoded('other'));
-  const broadcast = probing('left', join.type);
-  if (isSymmetric(join)) {
-    broadcast.push(...probing('other', join.type));
-  } else {
-    left.push(...when('left', [branchReading(trial)]));
-    other.push(...encoded('other', probing('other', 'semi')));
-  }
-  return { trial, shuffled: [left, other], broadcast };
+  return {
+    passes: {
+      trial,
+      merge: mergePass(join, stored),
+      filter,
+      fixed: fixedShare === undefined ? null : { share: fixedShare, exactTrial },
+      standIn: null,
+      orderingStandIn: null,
+      isSymmetric,
+      filteringSides,
+    },
+    shuffled: SIDES.map(shuffledSide),
+    broadcast: [...streamedPast('other'), ...(isSymmetric ? streamedPast('left') : [])],
+  };
 }
 
-/** Returns true if either side of a join can be broadcast. Otherwise only `other` can. */
-export function isSymmetric({ type }: Join): boolean {
-  return type === 'inner';
+function followedBy(branch: Branch, node: StepNode, side: Pass | null): Branch {
+  return withSteps(branch, [{ node, isRepeated: false, side }]);
+}
+
+function mergePass({ call, other }: Join, stored: Branch): Pass {
+  return shufflePass({ kind: 'byteOrder', call, parent: other, isInOnePart: true }, [[stored]]);
 }

@@ -1,6 +1,6 @@
 // The physical plan. A pass reads branches, may shuffle them, and writes rows. Like the logical plan, it
 // is only data.
-import type { FinalShuffle, JoinSide, PassRole } from '@lisping/core';
+import type { AdaptiveJoin, FinalShuffle, Loaded, PassRole } from '@lisping/core';
 import type {
   JoinNode,
   LoopNode,
@@ -45,20 +45,15 @@ export interface ShufflePass extends BasePass {
   readonly join: JoinPasses | null;
 }
 
-/** The auxiliary passes of an adaptive join. `AdaptiveJoin` in core documents the fields. */
-export interface JoinPasses {
-  readonly trial: ShufflePass;
-  readonly standIn: MapOnlyPass | null;
-  readonly orderingStandIn: ShufflePass | null;
-  readonly fixedShare: number | undefined;
-}
+/** The auxiliary passes of an adaptive join. */
+export type JoinPasses = AdaptiveJoin<Pass>;
 
 /** One input of a pass: a source, and the steps that its map tasks apply to the source's rows. */
 export interface Branch {
   readonly source: Source;
   readonly steps: readonly FusedStep[];
-  /** The branch runs only if the driver has made all these choices. `small` is the side that fit, or null if none. */
-  readonly choices: readonly { readonly join: JoinNode; readonly small: JoinSide | null }[];
+  /** The branch runs only if the driver has made all these choices. */
+  readonly choices: readonly { readonly join: JoinNode; readonly loaded: Loaded }[];
 }
 
 /** Where a branch reads its rows: an input, an earlier pass or a loop variable. For `isRepeated`, see `FusedStep`. */
@@ -72,7 +67,7 @@ export interface FusedStep {
   readonly node: StepNode;
   /** Another branch computes the same rows and reports their counters and warnings, so this step must not. */
   readonly isRepeated: boolean;
-  /** For a broadcast join: the pass with the rows that each task loads. */
+  /** For a broadcast join or a runtime filter: the pass whose output each task loads. */
   readonly side: Pass | null;
 }
 
@@ -116,14 +111,14 @@ export function repeated({ source, steps, choices }: Branch): Branch {
   };
 }
 
-/** Returns true if a branch runs when the driver broadcasts no adaptive join. Users see only the default branches. */
+/** Returns true if a branch runs when every adaptive join is a plain shuffle. Users see only the default branches. */
 export function isDefault({ choices }: Branch): boolean {
-  return choices.every(({ small }) => small === null);
+  return choices.every(({ loaded }) => loaded === 'nothing');
 }
 
-/** Returns the steps that the user wrote, without the internal `copy` steps. */
+/** Returns the steps that the user wrote, without the internal `copy` and `trial` steps. */
 export function visibleSteps(steps: readonly FusedStep[]): FusedStep[] {
-  return steps.filter(({ node }) => node.kind !== 'copy');
+  return steps.filter(({ node }) => node.kind !== 'copy' && node.kind !== 'trial');
 }
 
 /** A pass that belongs to no block, and runs only if the driver chooses it. `main` is the pass that it serves. */
@@ -141,6 +136,9 @@ export function auxiliaryPassesOf(main: Pass): AuxiliaryPass[] {
   return [
     ...withRole('sample', sample),
     ...withRole('trial', join?.trial),
+    ...withRole('trial', join?.fixed?.exactTrial),
+    ...withRole('merge', join?.merge),
+    ...withRole('filter', join?.filter),
     ...withRole('stand-in', join?.standIn),
     ...withRole('stand-in', join?.orderingStandIn),
     ...withRole('store', store),
@@ -185,10 +183,10 @@ export function mainNodeOf(pass: Pass): Node | undefined {
   if (pass.kind === 'shuffle') return pass.shuffle;
   const [branch] = pass.branches;
   const source = branch?.source.kind === 'input' ? branch.source.node : undefined;
-  return visibleSteps(branch?.steps ?? []).at(-1)?.node ?? source;
+  return branch?.steps.findLast(({ node }) => node.kind !== 'copy')?.node ?? source;
 }
 
-/** Returns the passes whose output the tasks of `pass` load as side files: broadcast tables and a sort's sample. */
+/** Returns the passes whose output the tasks of `pass` load as side files: broadcast tables, filters and samples. */
 export function sidesOf(pass: Pass): Pass[] {
   const inMap = branchesOf(pass).flatMap(({ steps }) => steps.map(({ side }) => side));
   const inReduce =

@@ -72,7 +72,7 @@ class Planner {
   readonly #storedInOnePart = new Map<Node, Pass>();
   /** Caches the results of `#branchesOfAdaptive`, so that each join is planned only once. */
   readonly #fused = new Map<Node, readonly Branch[]>();
-  /** The `fixedShare` of each join that has one. See `AdaptiveJoin`. */
+  /** The `share` of each join that has a `FixedLimit`. */
   readonly #fixedShares = new Map<JoinNode, number>();
   /** The nodes that an earlier branch runs. A repeated node must not increment its counters again. */
   readonly #counted: (SourceNode | StepNode)[] = [];
@@ -156,10 +156,8 @@ class Planner {
     const left = this.#branchesOfParent(join, join.left);
     const other = this.#branchesOfParent(join, join.other);
     const fixedShare = this.#fixedShares.get(join);
-    const isExact = fixedShare !== undefined;
-    const { trial, shuffled, broadcast } = planAlternatives(join, { left, other }, { isExact });
+    const { passes, shuffled, broadcast } = planAlternatives(join, { left, other }, fixedShare);
     const fused = steps.map((step) => this.#fuse(step));
-    const passes = { trial, standIn: null, orderingStandIn: null, fixedShare };
     return {
       pass: { ...shufflePass(join, shuffled), steps: fused, join: passes },
       broadcast: broadcast.map((branch) => withSteps(branch, fused)),

@@ -17,6 +17,8 @@ import {
 } from '@lisping/core';
 import {
   commitOutputs,
+  DISCARDED,
+  isDiscardable,
   programOf,
   resolveSettings,
   runPasses,
@@ -40,6 +42,8 @@ interface EngineOptions {
   readonly taskMemoryBytes?: number | undefined;
   /** Hadoop may report none. [default: true] */
   readonly hasCounters?: boolean;
+  /** The input files are as if in S3. [default: false] */
+  readonly isRemote?: boolean;
   /** [default: false] */
   readonly optimize?: boolean;
 }
@@ -49,7 +53,7 @@ export const analyzer = createAnalyzer();
 /** For a program that is compiled, but not run. */
 export const HOST_WITHOUT_FILES: ProgramHost = {
   parametersRead: [],
-  readLines: () => expect.unreachable(),
+  readBlocks: () => expect.unreachable(),
   readBytes: () => expect.unreachable(),
   createSpillFile: () => expect.unreachable(),
   memoryBytes: Infinity,
@@ -89,9 +93,10 @@ export async function runInMemory(
   const stored = new Map<string, Bytes>();
   let created = 0;
   const store = (data: Bytes): FileRef => {
-    const location = `file-${created++}`;
+    const path = `file-${created++}`;
+    const location = options.isRemote === true ? `s3://bucket/${path}` : path;
     stored.set(location, data);
-    return { path: location, location, size: data.all.length, version: '' };
+    return { path, location, size: data.all.length, version: '' };
   };
   const open = ({ location, size }: FileRef) => ({
     size,
@@ -103,8 +108,7 @@ export async function runInMemory(
       yield stored.get(location)!.all.subarray(start, start + length);
     },
   };
-  const readLines = (location: string) =>
-    String(stored.get(location)!.all).split('\n').slice(0, -1);
+  const readBlocks = (location: string) => [stored.get(location)!.all];
   let spilledRows = 0;
   const createSpillFile = (): SpillFile => {
     const lines: string[] = [];
@@ -116,7 +120,7 @@ export async function runInMemory(
   };
   const loader = {
     ...HOST_WITHOUT_FILES,
-    readLines,
+    readBlocks,
     createSpillFile,
     memoryBytes: options.hostMemoryBytes ?? Infinity,
   };
@@ -179,6 +183,14 @@ export async function runInMemory(
     };
   };
 
+  let discarded = 0;
+  const tryPass = (plan: PassPlan): Promise<PassResult> =>
+    runPass(plan).catch((error: unknown) => {
+      if (!isDiscardable(plan, error)) throw error;
+      discarded++;
+      return DISCARDED;
+    });
+
   const add = (file: string | InputBytes): FileRef =>
     typeof file === 'string'
       ? store(new Bytes(file))
@@ -198,7 +210,8 @@ export async function runInMemory(
   const { summary, outputs } = await runPasses(programOf(planned, files), request, {
     parallelism,
     taskMemoryBytes,
-    runPass,
+    runsTentativePasses: true,
+    runPass: tryPass,
   });
   const committed: [string, string][] = [];
   await commitOutputs(outputs!, {
@@ -217,5 +230,13 @@ export async function runInMemory(
   committed.sort(([a], [b]) => (a < b ? -1 : 1));
   /** The directories that a join writes at once. */
   const joined = planned.passes.flatMap(({ links }) => (links.join ? (links.directory ?? []) : []));
-  return { parts: Object.fromEntries(committed), mapOnly, joined, tasks, summary, spilledRows };
+  return {
+    parts: Object.fromEntries(committed),
+    mapOnly,
+    joined,
+    tasks,
+    summary,
+    spilledRows,
+    discarded,
+  };
 }

@@ -40,7 +40,9 @@ export function* scanSplits(
     }
     at += used;
   }
-  return starts.map((start, index) => ({ start, length: (starts[index + 1] ?? size) - start }));
+  // A split begins with the LF before its first record.
+  const cuts = starts.map((start) => Math.max(0, start - 1));
+  return cuts.map((start, index) => ({ start, length: (cuts[index + 1] ?? size) - start }));
 }
 
 /** Returns 1 if a byte occurs an odd number of times, and 0 otherwise. */

@@ -29,14 +29,17 @@ interface ClientOptions {
 
 /**
  * Returns true if the pass should run on the client: it is a dataset pass that reads at most `localBytes`. The
- * first pass always runs on YARN, so that a run on a small sample still tests the cluster.
+ * first pass always runs on YARN, so that a run on a small sample still tests the cluster. So does a
+ * tentative pass, whose file is large enough to divide.
  */
 export function belongsOnClient(
-  { step, kind, files, sideFiles }: PassPlan,
+  { step, kind, files, sideFiles, isTentative }: PassPlan,
   localBytes: number,
 ): boolean {
   const bytes = [...files, ...Object.values(sideFiles)].reduce((sum, { size }) => sum + size, 0);
-  return step > 0 && kind === 'dataset' && localBytes > 0 && bytes <= localBytes;
+  return (
+    step > 0 && kind === 'dataset' && isTentative !== true && localBytes > 0 && bytes <= localBytes
+  );
 }
 
 export class ClientPasses implements ClientRunner {

@@ -1,6 +1,6 @@
 // Opens the output of a submission, and prepares the place to which its passes write.
 import { isLispingError } from '@lisping/core';
-import { outputLayouts, stepsMax, type ResolvedInputs } from '@lisping/driver';
+import { outputLayouts, stepsMax, tentativeInputsOf, type ResolvedInputs } from '@lisping/driver';
 import { keepsPartitions, overwriteRulesOf } from '@lisping/io';
 import type { Context } from './context.ts';
 import { CLUSTER } from './engine.ts';
@@ -67,7 +67,8 @@ export async function setUpOutput(
   const layouts = outputLayouts(passes);
   const request = describeRun(context, opened, inputs, memory);
   const resumed = await findRun(request);
-  const isSinglePass = resumed === null && stepsMax(passes) === 1;
+  const mayRepeat = tentativeInputsOf(passes, inputs, context.options.settings.splitBytes).size > 0;
+  const isSinglePass = resumed === null && stepsMax(passes) === 1 && !mayRepeat;
   const inPlace = isSinglePass ? await opened.setUpInPlace(layouts) : null;
   if (inPlace !== null) return { output: inPlace, run: null };
 

@@ -2,7 +2,9 @@
 // the log of the run has its result (ADR 69, ADR 70).
 import { createWarning, passName, type Warning } from '@lisping/core';
 import {
+  DISCARDED,
   emptyFileOf,
+  isDiscardable,
   type Engine,
   type OnProgress,
   type PassPlan,
@@ -61,6 +63,7 @@ export class SubmissionEngine implements Engine {
   /** What the successful passes have written to the output. */
   readonly outputs: WrittenOutput[] = [];
   readonly taskMemoryBytes: number;
+  readonly runsTentativePasses = true;
   readonly #options: SubmissionEngineOptions;
 
   constructor(options: SubmissionEngineOptions) {
@@ -83,7 +86,9 @@ export class SubmissionEngine implements Engine {
   async #reuseOrRun(plan: PassPlan, onProgress: OnProgress): Promise<PassResult> {
     const { files, log, onNote } = this.#options;
     const earlier = log?.finished(plan) ?? (await this.#adopt(plan, onProgress));
-    const { application, counters, parts, target } = earlier ?? (await this.#run(plan, onProgress));
+    const { application, counters, parts, target, isDiscarded } =
+      earlier ?? (await this.#run(plan, onProgress));
+    if (isDiscarded === true) return DISCARDED;
     const ranOn = application === null ? 'client' : 'yarn';
     this.places.push({ ranOn, application, reused: earlier !== undefined });
     if (plan.directory !== null) this.outputs.push(this.#writtenBy(plan, plan.directory));
@@ -127,10 +132,34 @@ export class SubmissionEngine implements Engine {
       return await this.#finish(plan, target, await client.runner.runPass(request));
     }
     onPass(plan, 'yarn');
-    const outcome = await yarn.runPass(request, async (application) => {
-      await log?.recordSubmitted(plan, { application, target });
-    });
+    let outcome: PassOutcome;
+    try {
+      outcome = await yarn.runPass(request, async (application) => {
+        await log?.recordSubmitted(plan, { application, target });
+      });
+    } catch (error) {
+      if (!isDiscardable(plan, error)) throw error;
+      return await this.#discard(plan, target);
+    }
     return await this.#finish(plan, target, outcome);
+  }
+
+  /** Deletes what a failed tentative pass has written, and logs the failure, so that a resumed run does not repeat it. */
+  async #discard(plan: PassPlan, target: string): Promise<FinishedStep> {
+    const { files, log, onNote } = this.#options;
+    onNote(
+      'A task has failed on a divided CSV file. Running the pass again, with the file undivided',
+    );
+    const discarded = {
+      application: null,
+      counters: {},
+      target,
+      parts: [],
+      isDiscarded: true,
+    } as const;
+    await log?.recordFinished(plan, discarded);
+    await files.delete(target);
+    return discarded;
   }
 
   /**

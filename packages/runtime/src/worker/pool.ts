@@ -38,6 +38,8 @@ export class Pool {
   readonly started: TaskWorker[] = [];
   readonly #start: () => TaskWorker;
   #isStopped = false;
+  /** The loops in which the workers take the tasks of the latest `runAll`. */
+  #working: Promise<void>[] = [];
 
   constructor(size: number, start: () => TaskWorker) {
     this.size = size;
@@ -69,14 +71,21 @@ export class Pool {
         await result;
       }
     };
-    for (let slot = 0; slot < Math.min(slots, count); slot++) {
-      work(slot).catch(() => void (hasFailed = true));
-    }
+    this.#working = Array.from({ length: Math.min(slots, count) }, (_, slot) =>
+      work(slot).catch(() => {
+        hasFailed = true;
+      }),
+    );
     // A worker starts its next task before this loop resumes, so the array is always ahead of it.
     const results: T[] = [];
     for (const result of running) results.push(await result);
     if (results.length < count) throw new Error('The pool has been stopped');
     return results;
+  }
+
+  /** Waits for the tasks that were still running when `runAll` threw. */
+  async idle(): Promise<void> {
+    await Promise.all(this.#working);
   }
 
   async stop(): Promise<void> {

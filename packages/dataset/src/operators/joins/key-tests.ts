@@ -1,55 +1,59 @@
-// Derives column tests from the table of a broadcast join, so that a reader drops rows without a match (ADR 81).
-import type { ColumnTest, ColumnVerdict, JoinSide } from '@lisping/core';
-import type { BroadcastJoinNode } from '../../logical/nodes.ts';
-import { createKeyCoder, KeyFilter } from './key-filter.ts';
+// Derives column tests from the keys of one side of a join, so that the reader of the opposite side drops rows
+// without a match (ADR 81). One Bloom filter holds the codes of whole keys, and of their items if the key is a list.
+import { oppositeOf, type ColumnTest, type ColumnVerdict, type JoinSide } from '@lisping/core';
+import type { Join } from '../../logical/nodes.ts';
+import type { BloomFilter } from '../hashing/bloom-filter.ts';
+import type { IntList } from '../hashing/int-list.ts';
+import { FIBONACCI, TypedKey } from '../hashing/typed-key.ts';
 import type { JoinKeyTypes } from './key-types.ts';
-import { loadedSideOf, streamedColumnsOf, streamedKeyOf } from './matching.ts';
+import { isList, keyColumnsOf, keyOfSide } from './matching.ts';
 
-/** Collects the keys of a table while it is loaded. */
-export class KeyTestBuilder {
-  readonly #columns: readonly string[];
-  readonly #isList: boolean;
-  readonly #loaded: JoinSide;
-  readonly #codeOf = createKeyCoder();
-  /** For each key column, the codes of its values. */
-  readonly #codes: readonly number[][];
-  /** Some key does not have one value per column. No row may then be dropped, because the join must warn of it. */
-  #hasOtherShape = false;
+const scratch = new TypedKey({ numericTypes: 'equal' });
 
-  constructor(join: BroadcastJoinNode) {
-    this.#columns = streamedColumnsOf(join) ?? [];
-    this.#isList = typeof streamedKeyOf(join) !== 'string';
-    this.#loaded = loadedSideOf(join);
-    this.#codes = this.#columns.map(() => []);
-  }
+/** Returns the code of a whole key, or of the item at one position of a list. */
+function codeOf(value: unknown, item: number | null): number {
+  const code = scratch.set(value).code();
+  return item === null ? code : (code + Math.imul(item + 1, FIBONACCI)) | 0;
+}
 
-  /** Adds a valid key without a null. */
-  add(key: unknown): void {
-    const values = this.#isList ? key : [key];
-    if (!Array.isArray(values) || values.length !== this.#columns.length) {
-      this.#hasOtherShape = true;
-      return;
-    }
-    for (const [at, codes] of this.#codes.entries()) codes.push(this.#codeOf(values[at]));
-  }
+/** Returns a function that adds to `codes` those of a key of `side`. The key must be valid, and have no null. */
+export function createCodeCollector(
+  join: Join,
+  side: JoinSide,
+  codes: IntList,
+): (key: unknown) => void {
+  const filtered = oppositeOf(side);
+  const testsItems = isList(keyOfSide(join, filtered)) && keyColumnsOf(join, filtered) !== null;
+  return (key) => {
+    codes.push(codeOf(key, null));
+    if (!testsItems || !Array.isArray(key)) return;
+    for (let at = 0; at < key.length; at++) codes.push(codeOf(key[at], at));
+  };
+}
 
-  /** Returns a test for each key column. `types` has the types of all keys of the table. */
-  build(types: JoinKeyTypes): ColumnTest[] {
-    if (this.#hasOtherShape) return [];
-    const codeOf = this.#codeOf;
-    return this.#codes.map((codes, at) => {
-      const filter = new KeyFilter(codes);
-      const conflicts = types.createConflictTest(this.#loaded, this.#isList ? at : null);
-      const judge = (value: unknown): ColumnVerdict => {
-        if (value === null) return 'rejects';
-        try {
-          // A value of the wrong type passes, so that the join warns of it.
-          return filter.mayContain(codeOf(value)) || conflicts(value) ? 'accepts' : 'rejects';
-        } catch {
-          return 'unknown'; // The join reports the invalid key, with its row.
-        }
-      };
-      return { column: this.#columns[at]!, judge };
-    });
-  }
+/** Returns a test for each key column of `filtered`. `filter` and `types` describe all keys of the opposite side. */
+export function createKeyTests(
+  join: Join,
+  filtered: JoinSide,
+  filter: BloomFilter,
+  types: JoinKeyTypes,
+): ColumnTest[] {
+  const columns = keyColumnsOf(join, filtered) ?? [];
+  const hasItems = isList(keyOfSide(join, filtered));
+  // If some key does not have one item per column, no row may be dropped, because the join must warn of that key.
+  if (hasItems && !types.areLists(oppositeOf(filtered), columns.length)) return [];
+  return columns.map((column, at) => {
+    const item = hasItems ? at : null;
+    const conflicts = types.createConflictTest(oppositeOf(filtered), item);
+    const judge = (value: unknown): ColumnVerdict => {
+      if (value === null) return 'rejects';
+      try {
+        // A value of the wrong type passes, so that the join warns of it.
+        return filter.mayContain(codeOf(value, item)) || conflicts(value) ? 'accepts' : 'rejects';
+      } catch {
+        return 'unknown'; // The join reports the invalid key, with its row.
+      }
+    };
+    return { column, judge };
+  });
 }

@@ -8,15 +8,24 @@ class Position {
   /** The lengths of the arrays seen at this position. */
   readonly lengths = new Map<number, unknown>();
   readonly items: Position[] = [];
+  /** The type of the last scalar, which is in `types` already. */
+  #lastType: ValueType | undefined;
 
   /** Records `value`, which is a part of `key`. Returns true if it has a type or an array length not seen before. */
   add(value: unknown, key: unknown): boolean {
-    if (!Array.isArray(value)) return addOnce(this.types, scalarTypeOf(value), key);
+    if (!Array.isArray(value)) return this.#addScalar(value, key);
     let isNew = addOnce(this.lengths, value.length, key);
     if (isNew) addOnce(this.types, 'array', key);
     for (let at = 0; at < value.length; at++)
       if ((this.items[at] ??= new Position()).add(value[at], key)) isNew = true;
     return isNew;
+  }
+
+  #addScalar(value: unknown, key: unknown): boolean {
+    const type = scalarTypeOf(value);
+    if (type === this.#lastType) return false;
+    this.#lastType = type;
+    return addOnce(this.types, type, key);
   }
 }
 
@@ -49,6 +58,14 @@ export class JoinKeyTypes {
   /** Records a key, and returns true if it has a new type or array length. Those keys alone reveal every mismatch. */
   add(side: JoinSide, key: unknown): boolean {
     return this.#sides[side].add(key, key);
+  }
+
+  /** Returns true if every key of a side so far has been a list of `length` items. */
+  areLists(side: JoinSide, length: number): boolean {
+    const { types, lengths } = this.#sides[side];
+    const isEach = <T>(seen: Map<T, unknown>, wanted: T): boolean =>
+      [...seen.keys()].every((each) => each === wanted);
+    return isEach(types, 'array') && isEach(lengths, length);
   }
 
   /**

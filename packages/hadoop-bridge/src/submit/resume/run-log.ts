@@ -40,6 +40,8 @@ export interface FinishedStep extends PassOutcome {
   readonly target: string;
   /** The intermediate parts of the pass. Empty if the pass has written to the output. */
   readonly parts: readonly FileRef[];
+  /** True for a tentative pass that has failed, and whose target has been deleted. */
+  readonly isDiscarded?: true;
 }
 
 /** An event in the log of a run. `plan` is the digest of a pass's plan. */

@@ -1,8 +1,10 @@
 import { decimal } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { createKeyCoder, KeyFilter } from './key-filter.ts';
+import { BloomFilter } from './bloom-filter.ts';
+import { TypedKey } from './typed-key.ts';
 
-const codeOf = createKeyCoder();
+const typed = new TypedKey({ numericTypes: 'equal' });
+const codeOf = (key: unknown): number => typed.set(key).code();
 
 test.each([
   [[0, -0, 0n, decimal('0.00')]],
@@ -22,7 +24,7 @@ test.each<[string, (n: number) => unknown]>([
 ])('a filter of %s passes all its keys, and few others', (_, keyAt) => {
   const codes = Array.from({ length: 20_000 }, (_code, n) => codeOf(keyAt(n)));
   const given = codes.filter((_code, n) => n % 2 === 0);
-  const filter = new KeyFilter(given);
+  const filter = BloomFilter.of(Int32Array.from(given));
   expect(given.every((code) => filter.mayContain(code))).toBe(true);
   const falsePositives = codes.filter((code) => filter.mayContain(code)).length - given.length;
   expect(falsePositives).toBeLessThan(0.04 * given.length);

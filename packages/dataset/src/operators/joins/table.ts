@@ -1,0 +1,85 @@
+// The table of a broadcast join (ADR 82). It keeps each row as the bytes in which it was stored, and decodes a row only
+// when its key is matched, so the garbage collector has little to trace.
+import type { Block, RowCodec } from '@lisping/core';
+import { IntList } from '../hashing/int-list.ts';
+import { ABSENT, KeyIndex } from '../hashing/key-index.ts';
+import type { TypedKey } from '../hashing/typed-key.ts';
+
+// A row is three integers: the index of its block, its start in that block, and the previous row of its key.
+const BLOCK = 0;
+const START = 1;
+const PREVIOUS = 2;
+// A key is two integers: its last row, and the index of its rows in `#decoded` or one of the two states.
+const KEY_WIDTH = 2;
+const LAST_ROW = 0;
+const DECODED = 1;
+const UNMATCHED = -2;
+const MATCHED_ONCE = -1;
+
+/** The matches of every key in a table that holds no rows. */
+const PRESENT: readonly unknown[] = [null];
+
+export class JoinTable {
+  readonly #reader: ReturnType<RowCodec['createRandomReader']>;
+  readonly #index = new KeyIndex();
+  readonly #blocks: Block[] = [];
+  readonly #rows = new IntList();
+  readonly #keys = new IntList();
+  /** The rows of the keys that have been matched twice. Most keys of a large table are matched once at most. */
+  readonly #decoded: (readonly unknown[])[] = [];
+
+  constructor(codec: RowCodec) {
+    this.#reader = codec.createRandomReader();
+  }
+
+  /** Adds a key without a row, as for a semi join. Returns true if the key is new. */
+  addKey(key: TypedKey): boolean {
+    const isNew = this.#index.find(key) === ABSENT;
+    if (isNew) this.#index.add(key);
+    return isNew;
+  }
+
+  /** Adds the encoded row at `start` in a block. Returns true if its key is new. */
+  addRow(key: TypedKey, block: Block, start: number): boolean {
+    const known = this.#index.find(key);
+    if (known === ABSENT) {
+      this.#keys.push(ABSENT);
+      this.#keys.push(UNMATCHED);
+    }
+    const entry = KEY_WIDTH * (known === ABSENT ? this.#index.add(key) : known);
+    if (this.#blocks.at(-1) !== block) this.#blocks.push(block);
+    const row = this.#rows.length;
+    this.#rows.push(this.#blocks.length - 1);
+    this.#rows.push(start);
+    this.#rows.push(this.#keys.items[entry + LAST_ROW]!);
+    this.#keys.items[entry + LAST_ROW] = row;
+    return known === ABSENT;
+  }
+
+  /** Returns the rows of a key in the order in which they were added, or null if the table does not have the key. */
+  matchesOf(key: TypedKey): readonly unknown[] | null {
+    const number = this.#index.find(key);
+    if (number === ABSENT) return null;
+    if (this.#rows.length === 0) return PRESENT;
+    const keys = this.#keys.items;
+    const entry = KEY_WIDTH * number;
+    const state = keys[entry + DECODED]!;
+    if (state >= 0) return this.#decoded[state]!;
+    const matches = this.#decode(keys[entry + LAST_ROW]!);
+    keys[entry + DECODED] = state === UNMATCHED ? MATCHED_ONCE : this.#decoded.push(matches) - 1;
+    return matches;
+  }
+
+  #decode(lastRow: number): unknown[] {
+    const rows = this.#rows.items;
+    const matches = [this.#decodeRow(lastRow)];
+    for (let row = rows[lastRow + PREVIOUS]!; row !== ABSENT; row = rows[row + PREVIOUS]!)
+      matches.push(this.#decodeRow(row));
+    return matches.length === 1 ? matches : matches.reverse();
+  }
+
+  #decodeRow(row: number): unknown {
+    const rows = this.#rows.items;
+    return this.#reader.read(this.#blocks[rows[row + BLOCK]!]!, rows[row + START]!);
+  }
+}

@@ -1,0 +1,58 @@
+// Describes the two sides of a join before either has been measured.
+import type { AdaptiveJoin, InputOutline, JoinSide, PassOutline } from '@lisping/core';
+import type { PassCursor, Stored } from '../pass-cursor.ts';
+import { filesOf, type PlanRequest } from '../plan.ts';
+import { bytesOf, estimateTasks, withoutEmptyParts } from '../splits.ts';
+
+/** Sizes below this are negligible: smaller sides count as equal, and a smaller table is always worth broadcasting. */
+export const SMALL_BYTES: number = 1024 * 1024;
+/** A left side that can only filter the other side saves less than a broadcast, so it counts this many times its size. */
+const FILTER_PENALTY = 4;
+
+export type Join = AdaptiveJoin<PassOutline>;
+
+/** What is known about one side of a join before a trial. */
+export interface Side {
+  readonly name: JoinSide;
+  readonly inputs: readonly InputOutline[];
+  readonly bytes: number;
+  /** The estimated number of map tasks that read the side. */
+  readonly tasks: number;
+  /** True if a step of the side may drop rows, so that the size of its input says little. */
+  readonly mayDropRows: boolean;
+  /** The output of an earlier pass, if the side consists of exactly that output. */
+  readonly stored: Stored | undefined;
+}
+
+/** Describes a side of the cursor's join by the inputs that its trial would read. */
+export function describeSide(
+  { trial }: Join,
+  name: JoinSide,
+  cursor: PassCursor,
+  request: PlanRequest,
+): Side {
+  const inputs = trial.inputs.filter((input) => cursor.isActive(input, name));
+  const files = inputs.flatMap((each, input) =>
+    filesOf(each, cursor, request.inputs).map((file) => ({ ...file, input })),
+  );
+  const [{ origin, alternative } = {}, another] = inputs;
+  const isCopy = another === undefined && alternative?.steps === 'none';
+  return {
+    name,
+    inputs,
+    bytes: bytesOf(files),
+    tasks: estimateTasks(withoutEmptyParts(files, inputs), request.settings.splitBytes),
+    mayDropRows: inputs.some((input) => input.alternative?.steps === 'any'),
+    stored: isCopy && origin?.pass !== undefined ? cursor.outputOf(origin) : undefined,
+  };
+}
+
+/** Returns the sides in the order in which to try them. */
+export function smallerFirst(
+  { isSymmetric }: Join,
+  bytesOfSide: (side: JoinSide) => number,
+): JoinSide[] {
+  const left = Math.max(bytesOfSide('left'), SMALL_BYTES) * (isSymmetric ? 1 : FILTER_PENALTY);
+  const other = Math.max(bytesOfSide('other'), SMALL_BYTES);
+  return left < other ? ['left', 'other'] : ['other', 'left'];
+}

@@ -1,0 +1,49 @@
+// Tentative passes (ADR 84). A remote CSV file whose fields may contain line breaks is too slow to scan for the ends of
+// its records. The driver divides it at arbitrary offsets instead, and each task starts at the next line. If that line
+// starts within quotes, the preceding task fails. The driver then discards the pass, and repeats it with the file undivided.
+import { isLispingError, isUrl, type ErrorCode, type PassOutline } from '@lisping/core';
+import { MEMORY, type FileRef } from '@lisping/io';
+import type { PassPlan, PassResult } from './engine.ts';
+import type { ResolvedInputs } from './inputs.ts';
+
+/** No smaller file is divided, unless its blocks or `--split-bytes` are smaller. */
+const DIVIDED_BYTES_MIN = 4 * 1024 * 1024;
+/** The errors with the exit code of a failed job that no task has caused. */
+const NOT_OF_A_TASK: readonly ErrorCode[] = ['LISPING_E_CANCELLED', 'LISPING_E_OUTPUT_TAKEN'];
+
+/** The result of a tentative pass in which a task has failed. */
+export const DISCARDED: PassResult = { parts: [], counters: {}, isDiscarded: true };
+
+/** Returns true if an engine must answer this error of a pass with `DISCARDED`. */
+export function isDiscardable({ isTentative }: PassPlan, error: unknown): boolean {
+  return (
+    isTentative === true &&
+    isLispingError(error) &&
+    error.exit === 1 &&
+    !NOT_OF_A_TASK.includes(error.code)
+  );
+}
+
+export function isRemote({ location }: FileRef): boolean {
+  return isUrl(location) && !location.startsWith(MEMORY);
+}
+
+/**
+ * Returns the names of the inputs that have a file which may be divided tentatively. Each causes at most one discarded
+ * pass in a run.
+ */
+export function tentativeInputsOf(
+  passes: readonly PassOutline[],
+  { files }: Pick<ResolvedInputs, 'files'>,
+  splitBytes: number | null,
+): Set<string> {
+  const isLarge = ({ size, blockSize = Infinity }: FileRef): boolean =>
+    size > (splitBytes ?? Math.min(blockSize, DIVIDED_BYTES_MIN));
+  const names = passes
+    .filter(({ independentOfSplits }) => independentOfSplits)
+    .flatMap(({ inputs }) => inputs)
+    .flatMap(({ splitting, origin }) => (splitting === 'scan' ? (origin?.input ?? []) : []));
+  return new Set(
+    names.filter((name) => files.get(name)?.some((file) => isRemote(file) && isLarge(file))),
+  );
+}
