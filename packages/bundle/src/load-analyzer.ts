@@ -4,7 +4,7 @@ import {
   isPipeline,
   notAJobError,
   type CompiledProgram,
-  type FunctionAnalyzer,
+  type SourceAnalyzer,
 } from '@lisping/core';
 import { compileExport } from '@lisping/host';
 
@@ -18,7 +18,7 @@ export interface PlanningOptions {
 export async function loadAnalyzer(
   exported: unknown,
   { optimize }: PlanningOptions,
-): Promise<FunctionAnalyzer | undefined> {
+): Promise<SourceAnalyzer | undefined> {
   if (!optimize || isJob(exported) || isPipeline(exported)) return undefined;
   return (await import('./analysis/index.ts')).createAnalyzer();
 }

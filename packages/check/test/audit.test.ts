@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import { createAnalyzer } from '@lisping/bundle/analysis';
 import { checkProgram, type CheckResult } from '@lisping/check';
-import { NOTHING, type CompiledProgram, type FunctionAnalyzer } from '@lisping/core';
+import { NOTHING, type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
 import { fromRows, outputs, read, type Dataset } from '@lisping/dataset';
 import { resolveSettings } from '@lisping/driver';
 import { csv } from '@lisping/formats';
@@ -18,7 +18,7 @@ const analyzer = createAnalyzer();
 interface Options {
   readonly rows?: number;
   readonly inputs?: readonly string[];
-  readonly analyzer?: FunctionAnalyzer;
+  readonly analyzer?: SourceAnalyzer;
 }
 
 /** `program` stands for a job file: each call has fresh variables. */

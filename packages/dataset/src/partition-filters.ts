@@ -1,30 +1,45 @@
 // Partition pruning: decides which `column=value` directories a program need not read. The user's filters are called
 // with a probe row that has only the directory's partition columns. A filter that returns false without accessing
 // anything else would return false for every row in that directory.
-import { WHOLE, type InputDirectory, type PartitionFilter, type ProgramHost } from '@lisping/core';
+import {
+  assert,
+  WHOLE,
+  type InputDirectory,
+  type PartitionFilter,
+  type PartitionVerdict,
+  type SkipObstacle,
+} from '@lisping/core';
+import type { RowFunction } from './logical/expressions.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
-import { Probe } from './operators/probe.ts';
+import { Probe, type ProbeHost, type Unknown } from './operators/probe.ts';
 import { branchesOf, type Pass } from './planner/pass.ts';
 
-type Host = Pick<ProgramHost, 'parameter'>;
+/**
+ * After a filter has done one of these, none of its answers is trusted. It may have cached the time or a random number,
+ * or have been aborted while it initialized itself from its context.
+ */
+const DISQUALIFYING: readonly Unknown['cause'][] = ['clock', 'random', 'context'];
 
 /** Returns a partition filter, by input name, for each input that has a `LeadingFilter` in every use of its rows. */
 export function createPartitionFilters(
   passes: readonly Pass[],
-  host: Host,
+  host: ProbeHost,
 ): Map<string, PartitionFilter> {
   const reads = passes
     .flatMap(branchesOf)
     .flatMap(({ source }) =>
       source.kind === 'input' && source.node.kind === 'read' ? [source.node] : [],
     );
+  const judge = new DirectoryJudge(host);
   const filters = new Map<string, PartitionFilter>();
   for (const name of new Set(reads.map((read) => read.name))) {
     // A directory is skipped only if every read of the input rejects it. All reads must get the same files, because
     // only one of them reports the warnings.
     const ofInput = [...new Set(reads)].filter((read) => read.name === name);
     if (ofInput.every(isAlwaysFiltered))
-      filters.set(name, (directory) => ofInput.every((read) => rejects(read, directory, host)));
+      filters.set(name, (directory) =>
+        firstObstacle(ofInput, (read) => judge.judge(read, directory)),
+      );
   }
   return filters;
 }
@@ -33,52 +48,86 @@ function isAlwaysFiltered({ uses }: ReadNode): boolean {
   return uses?.every((steps) => steps.some(({ kind }) => kind === 'filter')) ?? false;
 }
 
-/** Returns true if every use of a `read` drops all records below `directory`. */
-function rejects(
-  { format: { table }, uses }: ReadNode,
-  directory: InputDirectory,
-  host: Host,
-): boolean {
-  if (table === undefined || uses === undefined) return false;
-  return uses.every(
-    (steps) =>
-      rejectsRows(steps, table.constantsBelow(directory), host) &&
-      (table.mayHaveNonRows !== true || rejectsNonRows(steps, host)),
-  );
+/** Returns `skip` if that is the verdict on all items. */
+function firstObstacle<T>(
+  items: readonly T[],
+  verdictOn: (item: T) => PartitionVerdict,
+): PartitionVerdict {
+  for (const item of items) {
+    const verdict = verdictOn(item);
+    if (verdict !== 'skip') return verdict;
+  }
+  return 'skip';
 }
 
-/**
- * Returns true if the steps drop every row that has the column values in `constants`, before any step could increment
- * a counter for that row.
- */
-function rejectsRows(
-  steps: readonly LeadingStep[],
-  constants: ReadonlyMap<string, unknown>,
-  host: Host,
-): boolean {
-  let known = constants;
-  for (const step of steps) {
-    if (step.kind === 'select') {
-      known = new Map([...known].filter(([column]) => step.columns.includes(column)));
-      continue;
-    }
-    const probe = new Probe(host);
-    const outcome = probe.call(step.f, probe.rowWith(known));
-    if (outcome === 'rejects' && probe.hasReadColumn) {
-      if (probe.call(step.f, probe.plainRowWith(known)) === 'rejects') return true;
-      if (step.mayUseContext) return false;
-    }
-    if (probe.hasModifiedRow) return false;
-    if ((outcome === 'throws' || outcome === 'unknown') && step.mayUseContext) return false;
+class DirectoryJudge {
+  readonly #host: ProbeHost;
+  readonly #disqualified = new Map<RowFunction, Unknown>();
+
+  constructor(host: ProbeHost) {
+    this.#host = host;
   }
-  return false;
+
+  /** Returns `skip` if every use of a `read` drops all records below `directory`. */
+  judge({ format: { table }, uses, call }: ReadNode, directory: InputDirectory): PartitionVerdict {
+    assert(
+      table !== undefined && uses !== undefined,
+      'only the read of a table has leading filters',
+    );
+    return firstObstacle(uses, (steps) => {
+      const verdict = this.#judgeRows(steps, table.constantsBelow(directory));
+      const mayKeepNonRows =
+        verdict === 'skip' && table.mayHaveNonRows === true && !rejectsNonRows(steps, this.#host);
+      const { site } = steps.find((step) => step.kind === 'filter')?.call ?? call;
+      return mayKeepNonRows ? { cause: 'non-rows', site } : verdict;
+    });
+  }
+
+  /**
+   * Returns `skip` if the steps drop every row that has the column values in `constants`, before any step could
+   * increment a counter for that row.
+   */
+  #judgeRows(
+    steps: readonly LeadingStep[],
+    constants: ReadonlyMap<string, unknown>,
+  ): PartitionVerdict {
+    let known = constants;
+    const obstacles: SkipObstacle[] = [];
+    for (const step of steps) {
+      if (step.kind === 'select') {
+        known = new Map([...known].filter(([column]) => step.columns.includes(column)));
+        continue;
+      }
+      const probe = new Probe(this.#host);
+      const found = this.#disqualified.get(step.f) ?? this.#ask(step, probe, known);
+      if (found === null) return 'skip';
+      obstacles.push({ ...found, site: step.call.site });
+      if (probe.hasModifiedRow || (found.cause !== 'accepts' && step.mayUseContext)) break;
+    }
+    const obstacle = obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0];
+    assert(obstacle !== undefined, 'every use of the rows has a filter');
+    return obstacle;
+  }
+
+  /** Returns null if a filter rejects all rows with the `known` values, and otherwise what it has done. */
+  #ask({ f }: LeadingFilter, probe: Probe, known: ReadonlyMap<string, unknown>): Unknown | null {
+    let outcome = probe.call(f, probe.rowWith(known));
+    if (outcome === 'rejects' && probe.hasReadColumn) {
+      outcome = probe.call(f, probe.plainRowWith(known));
+      if (outcome === 'rejects') return null;
+      if (outcome === 'accepts') return { cause: 'row' }; // native code has looked into the row
+    }
+    const found = probe.unknown ?? { cause: outcome === 'throws' ? 'throws' : 'accepts' };
+    if (DISQUALIFYING.includes(found.cause)) this.#disqualified.set(f, found);
+    return found;
+  }
 }
 
 /** Examples of records that are not objects: a truthy and a falsy value, where possible, of each other JSON type. */
 const NON_ROWS: readonly unknown[] = [null, false, true, 0, 1, '', 'text', Object.freeze([])];
 
 /** Whether the steps drop, or fail on, every record that is not an object. */
-function rejectsNonRows(steps: readonly LeadingStep[], host: Host): boolean {
+function rejectsNonRows(steps: readonly LeadingStep[], host: ProbeHost): boolean {
   const filters = steps.filter((step) => step.kind === 'filter');
   return NON_ROWS.every((record) => {
     for (const filter of filters) {

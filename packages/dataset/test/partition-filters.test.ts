@@ -320,12 +320,12 @@ test('a filter that asks a side file skips nothing, even if it catches errors', 
       return false;
     }
   };
-  const rejectsSecondDay = (f: Filter): boolean | undefined => {
+  const rejectsSecondDay = (f: Filter): boolean => {
     const { partitionFilters } = compileProgram(readRows(FORMATS.csv(SCHEMA)).filter(f), {
       ...HOST_WITHOUT_FILES,
       analyzer,
     });
-    return partitionFilters.get('t')?.({ path: 't/day=2/' }) ?? false;
+    return partitionFilters.get('t')?.({ path: 't/day=2/' }) === 'skip';
   };
   expect([isFirstDay, isListed].map(rejectsSecondDay)).toEqual([true, false]);
 });

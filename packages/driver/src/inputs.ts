@@ -9,6 +9,7 @@ import {
   sideFileError,
   splitPathList,
   type ProgramOutline,
+  type SkipObstacle,
   type Warning,
 } from '@lisping/core';
 import {
@@ -22,11 +23,13 @@ import {
   type RunInput,
   type WalkOptions,
 } from '@lisping/io';
+import { otherTimeZone } from '@lisping/host';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { mixedInputWarnings, outputWarnings, withoutLinkedCopies } from './input-warnings.ts';
 import { NewTables } from './new-tables.ts';
 import type { Program } from './program.ts';
+import type { RunSettings } from './settings.ts';
 import { findUnskipped, type SkippedPartitions } from './skipped-partitions.ts';
 
 export interface ResolvedInputs {
@@ -37,6 +40,8 @@ export interface ResolvedInputs {
   readonly sideFiles: Readonly<Record<string, FileRef>>;
   /** The skipped partitions of each input that has any. */
   readonly skipped?: readonly SkippedPartitions[];
+  /** For each input whose filters have skipped no partition: the most telling reason. */
+  readonly obstacles?: ReadonlyMap<string, SkipObstacle>;
   readonly warnings?: readonly Warning[];
   /** The inputs in the form that the committer needs to protect a table that the run reads. */
   readonly asRunInput?: RunInput;
@@ -53,6 +58,15 @@ interface InputProgram extends ProgramOutline {
 }
 
 /**
+ * Returns a program whose filters skip partitions only if they answer as in tasks on another machine. That needs the
+ * time zone of those tasks.
+ */
+export function withFiltersOfTasks(program: InputProgram, { env }: RunSettings): InputProgram {
+  const isOtherZone = otherTimeZone(env['TZ'] ?? 'UTC') !== null;
+  return isOtherZone ? { ...program, filterPartitions: undefined } : program;
+}
+
+/**
  * Finds the input files and side files of a run, and records their versions. It skips the partitions that the program's
  * filters reject, unless `filterPartitions` is absent.
  *
@@ -66,7 +80,7 @@ export async function resolveInputs(
 ): Promise<ResolvedInputs> {
   const { locate = (path) => path } = request;
   const search = new InputSearch(request, fileSystems);
-  const { bound, files, skipped, paths, warnings } = await search.run(program);
+  const { bound, files, skipped, obstacles, paths, warnings } = await search.run(program);
   const sideFiles: Record<string, FileRef> = {};
   const named = Object.entries(request.settings.files).sort(([a], [b]) => compareStrings(a, b));
   for (const [name, path] of named)
@@ -81,6 +95,7 @@ export async function resolveInputs(
     files,
     sideFiles,
     skipped,
+    obstacles,
     warnings: [
       ...warnings,
       ...mixedInputWarnings(files, request),
@@ -142,6 +157,7 @@ class InputSearch {
     const bound = new Map<string, InputSource[]>();
     const files = new Map<string, FileRef[]>();
     const skipped: SkippedPartitions[] = [];
+    const obstacles = new Map<string, SkipObstacle>();
     const warnings: Warning[] = [];
     const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
       withoutLinkedCopies(found, this.#fileSystems, warnings);
@@ -160,10 +176,11 @@ class InputSearch {
         const found = await findUnskipped(name, { filterPartitions, find, withoutCopies });
         files.set(name, found.unskipped);
         if (found.partitions.locations.length > 0) skipped.push(found.partitions);
+        else if (found.obstacle !== undefined) obstacles.set(name, found.obstacle);
       } else files.set(name, withoutCopies(await find()));
     }
     const paths = this.#locationsOf([...given.values()].flat()).flatMap(splitPathList);
-    return { bound, files, skipped, warnings, paths };
+    return { bound, files, skipped, obstacles, warnings, paths };
   }
 
   async #findFiles(

@@ -10,9 +10,11 @@ import {
   type ByteRange,
   type CompiledProgram,
   type InputDirectory,
+  type PartitionVerdict,
   type ProgramOutline,
 } from '@lisping/core';
 import { firstRecords } from '@lisping/formats/first-records';
+import { observingImpureSources } from '@lisping/host';
 import { requestAll, runReading, type FileRef, type FileSystem } from '@lisping/io';
 import { ReadCache } from './read-cache.ts';
 
@@ -36,8 +38,8 @@ export interface PartitionRequest {
 }
 
 export interface PartitionVerdicts {
-  /** For each requested directory, true if the filter rejects it. */
-  readonly isRejected: readonly boolean[];
+  /** The verdict on each requested directory. */
+  readonly verdicts: readonly PartitionVerdict[];
   /** The `ProgramFacts.parametersRead`, plus the parameters that the filters have read. */
   readonly parametersRead: readonly string[];
 }
@@ -79,9 +81,12 @@ export function programOf(
   return {
     ...outlineProgram(compiled),
     async filterPartitions({ input, directories }) {
-      const rejects = compiled.partitionFilters.get(input);
-      const isRejected = directories.map((directory) => rejects?.(directory) ?? false);
-      return { isRejected, parametersRead: [...new Set(compiled.facts.parametersRead)] };
+      const judge = compiled.partitionFilters.get(input);
+      assert(judge !== undefined, 'the input has a partition filter');
+      const verdicts = observingImpureSources(() =>
+        directories.map((directory) => judge(directory)),
+      );
+      return { verdicts, parametersRead: [...new Set(compiled.facts.parametersRead)] };
     },
     planSplits: ({ pass, files: given }) =>
       requestAll(given, ({ file, splitBytes }) => {

@@ -1,7 +1,12 @@
 // The settings that every command gives to the driver. They are resolved once, and then passed around as one object.
 // The identity of a run, its replay record and the printed commands are all derived from the `SETTINGS` table.
 import { compareStrings, isReservedName, LispingError, RESERVED_PREFIX } from '@lisping/core';
-import { jobEnvironment } from '@lisping/host';
+import {
+  jobEnvironment,
+  newLoadConditions,
+  type JobEnvironment,
+  type LoadConditions,
+} from '@lisping/host';
 
 type Named = Readonly<Record<string, string>>;
 
@@ -51,9 +56,11 @@ export interface RunSettings {
   readonly env: Named;
   readonly optimize: boolean;
   readonly strict: boolean;
+  /** The start of the run, and its seed. It is no option. A run that continues an earlier one takes it over. */
+  readonly loading: LoadConditions;
 }
 
-type SettingName = keyof RunSettings;
+type SettingName = keyof SettingOptions;
 
 interface Setting<Value> {
   /** The flag without its leading dashes. The flag of a boolean setting selects the opposite of the default. */
@@ -82,7 +89,10 @@ const NAMES = Object.keys(SETTINGS) as SettingName[]; // the keys of a literal
  */
 const NOT_IDENTIFYING = ['recursive', 'files', 'strict'] as const;
 
-export type IdentifyingSettings = Omit<RunSettings, (typeof NOT_IDENTIFYING)[number]>;
+export type IdentifyingSettings = Pick<
+  RunSettings,
+  Exclude<SettingName, (typeof NOT_IDENTIFYING)[number]>
+>;
 
 /** The options of a public function, after their settings have been resolved. */
 export type WithSettings<Options> = Omit<Options, SettingName> & { readonly settings: RunSettings };
@@ -94,13 +104,22 @@ export type WithSettings<Options> = Omit<Options, SettingName> & { readonly sett
  */
 export function resolveSettings(options: SettingOptions | Partial<RunSettings> = {}): RunSettings {
   const entries = NAMES.map((name) => [name, options[name] ?? SETTINGS[name].default]);
-  const settings = Object.fromEntries(entries) as RunSettings; // has every name
+  const settings = Object.fromEntries(entries) as Pick<RunSettings, SettingName>; // has every name
   const reserved = Object.keys(settings.parameters).find(isReservedName);
   if (reserved !== undefined) {
     const message = `The parameter "${reserved}" uses the reserved prefix "${RESERVED_PREFIX}"`;
     throw new LispingError('LISPING_E_USAGE', message, { hint: 'Choose another name.' });
   }
-  return { ...settings, env: jobEnvironment(settings.env, {}).passed };
+  const loading = ('loading' in options ? options.loading : undefined) ?? newLoadConditions();
+  return { ...settings, env: jobEnvironment(settings.env, {}).passed, loading };
+}
+
+/** Returns the environment of a run's tasks. `local` has the variables of the user's machine. */
+export function environmentOf(
+  { env, loading }: RunSettings,
+  local: NodeJS.ProcessEnv,
+): JobEnvironment {
+  return { ...jobEnvironment(env, local), loading };
 }
 
 /** Resolves the settings among the options of a public function. Throws as `resolveSettings` does. */

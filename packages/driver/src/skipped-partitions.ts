@@ -1,6 +1,6 @@
 // Finds the files of an input, without the `column=value` directories that the program's filters reject.
 import { posix, resolve, sep } from 'node:path';
-import { isUrl } from '@lisping/core';
+import { isUrl, type SkipObstacle } from '@lisping/core';
 import { canonical, type FileRef, type PartitionSkipper } from '@lisping/io';
 import type { Program } from './program.ts';
 
@@ -24,20 +24,28 @@ interface Search extends Pick<Program, 'filterPartitions'> {
 export async function findUnskipped(
   input: string,
   { filterPartitions, find, withoutCopies }: Search,
-): Promise<{ unskipped: FileRef[]; partitions: SkippedPartitions }> {
+): Promise<{
+  unskipped: FileRef[];
+  partitions: SkippedPartitions;
+  obstacle?: SkipObstacle | undefined;
+}> {
   const locations = new Set<string>();
   let parametersRead: readonly string[] = [];
+  let obstacle: SkipObstacle | undefined;
   const found = await find({
     async rejects(directories) {
-      const verdicts = await filterPartitions({ input, directories });
-      parametersRead = verdicts.parametersRead;
-      return verdicts.isRejected;
+      const answer = await filterPartitions({ input, directories });
+      parametersRead = answer.parametersRead;
+      // Directories are listed from the top down, and a filter may need the column of a deeper one.
+      const obstacles = answer.verdicts.filter((verdict) => verdict !== 'skip');
+      obstacle = obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0] ?? obstacle;
+      return answer.verdicts.map((verdict) => verdict === 'skip');
     },
     onSkipped: (location) => void locations.add(location),
   });
   const partitions = { input, locations: [...locations], parametersRead };
   if (locations.size === 0 || !found.some(isBehindLink))
-    return { unskipped: withoutCopies(found), partitions };
+    return { unskipped: withoutCopies(found), partitions, obstacle };
   // If `day=latest` is a link to `day=5`, its files belong to `day=5`, even if `day=5` is skipped. So remove the
   // duplicates from an unfiltered listing first, and then apply the filter.
   const wanted = new Set(found.map(({ location }) => location));

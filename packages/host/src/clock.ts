@@ -1,4 +1,4 @@
-// Replaces the clock that a job's code sees, to find out whether its output depends on the time.
+// Replaces the clock that a job's code sees.
 
 /** Makes `Date` read the time from `now`, and returns a function that restores it. */
 export function replaceClock(now: () => number): () => void {

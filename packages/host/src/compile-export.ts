@@ -15,6 +15,7 @@ import {
   type LispingError,
   type ProgramHost,
 } from '@lisping/core';
+import { takeImpureSource } from './load-conditions.ts';
 import { watchCallbacks } from './pending-work.ts';
 import { warmUpSpread } from './slow-spread.ts';
 import { createSpillFile, readBlocks } from './task-files.ts';
@@ -55,6 +56,7 @@ export function compileExport(
     readBytes: (path) => readFileSync(path),
     createSpillFile,
     warmUpSpread,
+    takeImpureSource,
     get memoryBytes() {
       return dataBytesOf(getHeapStatistics().heap_size_limit);
     },

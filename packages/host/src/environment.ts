@@ -3,6 +3,7 @@
 // not import esbuild.
 import { CounterSet, LispingError, type Counters } from '@lisping/core';
 import { replaceDefaultLocale } from './default-locale.ts';
+import type { LoadConditions } from './load-conditions.ts';
 
 type Variables = Record<string, string | undefined>;
 /** Finds the position in the user's source at which an error was created. */
@@ -14,6 +15,8 @@ export interface JobEnvironment {
   readonly passed: Readonly<Record<string, string>> & { readonly TZ: string };
   /** The names of the other variables of the user's machine. Their values never leave it. */
   readonly unpassed: readonly string[];
+  /** The conditions under which the program is loaded. Absent in `check`, which varies them. */
+  readonly loading?: LoadConditions | undefined;
 }
 
 /** Adds a warning to `counters` if the job has read unpassed variables since the last call. */
@@ -136,4 +139,11 @@ export function readerOf(read: Error): string {
 export function hasStandardLocale(variables: Readonly<Variables>): boolean {
   const name = variables['LC_ALL'] ?? variables['LC_MESSAGES'] ?? variables['LANG'] ?? 'C';
   return /^(C|POSIX|en_US)(\.|$)/.test(name);
+}
+
+/** Returns this process's time zone, which its threads share, or null if it is `wanted`. */
+export function otherTimeZone(wanted: string): string | null {
+  if (process.env['TZ'] === wanted) return null; // avoids Intl, which is slow to load
+  const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
+  return timeZone === wanted ? null : timeZone;
 }

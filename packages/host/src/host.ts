@@ -3,6 +3,7 @@
 // esbuild.
 import { syncBuiltinESMExports } from 'node:module';
 import { enterEnvironment, type JobEnvironment, type ReportReads } from './environment.ts';
+import { observeCrypto } from './load-conditions.ts';
 import { printSynchronously } from './pending-work.ts';
 import { watchUnbundled, type UnbundledWatcher } from './unbundled.ts';
 
@@ -36,6 +37,7 @@ export const NO_WATCHERS: Watchers = {
 export function prepareHost(jobFile: string | null, options: HostOptions): Watchers {
   printSynchronously();
   const reportReads = enterEnvironment(process, options.environment, options.unexported);
+  observeCrypto();
   options.patch?.();
   const unbundled = watchUnbundled(jobFile); // last, so that it sees the job as the caller
   syncBuiltinESMExports(); // for imports such as `import { env } from 'node:process'`

@@ -17,11 +17,18 @@ export {
   type JobEnvironment,
   jobEnvironment,
   NODE_MAJOR,
+  otherTimeZone,
   readerOf,
   watchReads,
 } from './environment.ts';
 export { type HostOptions, NO_WATCHERS, prepareHost, type Watchers } from './host.ts';
 export { intercept } from './intercept.ts';
+export {
+  Load,
+  type LoadConditions,
+  newLoadConditions,
+  observingImpureSources,
+} from './load-conditions.ts';
 export { waitUntilIdle, watchCallbacks, watchPendingWork } from './pending-work.ts';
 export {
   decodeSourceName,

@@ -10,8 +10,13 @@ import {
   type CompiledPass,
   type CompiledProgram,
 } from '@lisping/core';
-import { programOf as outline, type Program, type RunSettings } from '@lisping/driver';
-import { jobEnvironment, NO_WATCHERS, type Watchers } from '@lisping/host';
+import {
+  environmentOf,
+  programOf as outline,
+  type Program,
+  type RunSettings,
+} from '@lisping/driver';
+import { NO_WATCHERS, type Watchers } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import { referenceWorkload } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';
@@ -127,7 +132,7 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   const loaded = await loadJob(path, request.running, {
     ...request.settings,
     host: {
-      environment: jobEnvironment(request.settings.env, process.env),
+      environment: environmentOf(request.settings, process.env),
       unexported: recordedVariables(replayOf(request.subject)),
     },
   });

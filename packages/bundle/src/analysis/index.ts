@@ -1,6 +1,7 @@
 // Answers the optimizer's questions about the user's functions, from their source.
-import { unionOf, WHOLE, type FunctionAnalyzer, type Projection } from '@lisping/core';
+import { unionOf, WHOLE, type Projection, type SourceAnalyzer } from '@lisping/core';
 import { isOpaque } from './bindings.ts';
+import { comparisonsIn } from './comparisons.ts';
 import { projectionOfArgument, type CalleeResolver } from './data-flow.ts';
 import { Locator } from './locator.ts';
 import { parseFunction, type SourceFunction } from './script.ts';
@@ -12,11 +13,12 @@ import { parseFunction, type SourceFunction } from './script.ts';
  * const netPrice = (item) => item.price * (1 - item.discount);
  * createAnalyzer().projectionOf((item) => netPrice(item), WHOLE); // keeps price and discount
  */
-export function createAnalyzer(): FunctionAnalyzer {
+export function createAnalyzer(): SourceAnalyzer {
   const locator = new Locator();
   return {
     projectionOf: (f, result) => orElse(WHOLE, () => projectionOf(f, result, locator)),
     mayUseContext: (f) => orElse(true, () => mayUseContext(f)),
+    comparisonsIn: (f, isWanted) => orElse([], () => comparisonsIn(f, isWanted)),
   };
 }
 

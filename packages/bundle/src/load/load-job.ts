@@ -1,13 +1,13 @@
 // Compiles and loads a job file on one thread, for `sim` and `check`. They start their tasks
 // synchronously, so they cannot wait for `JobFactory.instantiate`.
 import { passAt, type CompiledProgram } from '@lisping/core';
-import { withOwnDeclarations } from '@lisping/host';
+import { Load, withOwnDeclarations } from '@lisping/host';
 import { loadAnalyzer, type PlanningOptions } from '../load-analyzer.ts';
 import type { RunningCopy } from './bundle.ts';
 import { importDefault, compileDefaultExport, loadError, unwrapTranspiled } from './evaluate.ts';
 import { withJobDirectory } from './job-directory.ts';
 import { compileJobModule, writeSynchronousModule, type JobModule } from './job-module.ts';
-import { loadProgram, type JobFactory, type LoadOptions } from './load-program.ts';
+import { loadProgram, withFactsOfLoad, type JobFactory, type LoadOptions } from './load-program.ts';
 import { createSourceLocator } from './source-locator.ts';
 
 export interface LoadedJob extends JobFactory, Pick<JobModule, 'hash' | 'warnings'> {
@@ -44,14 +44,18 @@ export function loadJob(
     const locator = createSourceLocator(module, url);
     const context = { file, locator, running, watchers: factory.watchers };
     const instantiate = (): CompiledProgram => {
+      const load = new Load(options.host?.environment.loading);
+      const compile = (): CompiledProgram =>
+        compileDefaultExport(
+          unwrapTranspiled(evaluate()),
+          context,
+          options.parameters,
+          optimizer(),
+        );
       try {
-        return withOwnDeclarations(() =>
-          compileDefaultExport(
-            unwrapTranspiled(evaluate()),
-            context,
-            options.parameters,
-            optimizer(),
-          ),
+        return withFactsOfLoad(
+          withOwnDeclarations(() => load.run(compile)),
+          load,
         );
       } catch (error) {
         throw loadError(error, context);

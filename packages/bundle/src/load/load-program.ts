@@ -1,8 +1,9 @@
 // The one way to load a program: it prepares the host, and then evaluates the job file as often as
 // the host asks (ADR 59). It ships with the job, so it must not import esbuild.
-import type { CompiledProgram, FunctionAnalyzer } from '@lisping/core';
+import type { CompiledProgram, SourceAnalyzer } from '@lisping/core';
 import {
   findPortableSourceLocation,
+  Load,
   NO_WATCHERS,
   prepareHost,
   withOwnDeclarations,
@@ -36,7 +37,7 @@ export interface LoadOptions {
   /** Null leaves the calling thread as it is, for a tool that loads several jobs of its own. */
   readonly host: HostOptions | null;
   /** Given where a run is planned. It gets the job file's default export. */
-  readonly loadAnalyzer?: (exported: unknown) => Promise<FunctionAnalyzer | undefined>;
+  readonly loadAnalyzer?: (exported: unknown) => Promise<SourceAnalyzer | undefined>;
 }
 
 /** Creates instances of a program, and explains their errors. */
@@ -81,17 +82,14 @@ export function loadProgram(
       removeNewGlobals ??= trackGlobals();
       removeNewGlobals();
       return withOwnDeclarations(async () => {
-        const exported = await evaluateJobFile(evaluate, options);
-        let analyzer: FunctionAnalyzer | undefined;
+        const load = new Load(host?.environment.loading);
+        const exported = await evaluateJobFile(() => evaluateUnder(load, evaluate), options);
+        let analyzer: SourceAnalyzer | undefined;
         const compile = async (program: unknown, member?: string): Promise<CompiledProgram> => {
           analyzer = analysis === undefined ? await loadAnalyzer?.(program) : undefined;
           const shown = { member, isPreview: !isPortable && module.exportName !== undefined };
-          return compileDefaultExport(program, options, parameters, {
-            ...optimizer,
-            analysis,
-            analyzer,
-            ...shown,
-          });
+          const settings = { ...optimizer, analysis, analyzer, ...shown };
+          return load.run(() => compileDefaultExport(program, options, parameters, settings));
         };
         const compiled = await (isPortable || module.exportName === undefined
           ? compile(exported)
@@ -101,10 +99,26 @@ export function loadProgram(
           ...optimizer,
           analysis: compiled.facts.analysis ?? undefined,
         };
-        return compiled;
+        return withFactsOfLoad(compiled, load);
       });
     },
   };
+}
+
+async function evaluateUnder(load: Load, evaluate: Evaluate): Promise<unknown> {
+  const leave = load.enter();
+  try {
+    return await evaluate();
+  } finally {
+    leave();
+  }
+}
+
+/** Records in the program's facts whether it depends on the conditions of its load. */
+export function withFactsOfLoad(program: CompiledProgram, load: Load): CompiledProgram {
+  return load.hasUsedConditions
+    ? { ...program, facts: { ...program.facts, usesLoadConditions: true } }
+    : program;
 }
 
 function portableEvaluator({ url, api }: PortableModule): Evaluate {

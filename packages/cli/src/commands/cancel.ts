@@ -22,7 +22,7 @@ Exit codes: 0 the job was canceled or had already ended, 2 invalid usage or unkn
   static override examples = [
     {
       description: 'Cancel a job',
-      command: 'lisping cancel 3fa9c1d207-8b7e6a01 --on host:7070 --secret-file secret',
+      command: 'lisping cancel 3fa9c1d207-19cadb1e6a08b7e6 --on host:7070 --secret-file secret',
     },
   ];
 

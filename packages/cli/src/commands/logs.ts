@@ -19,11 +19,12 @@ Exit codes: 0 success, 2 invalid usage or unknown job, 4 network error, 130 inte
   static override examples = [
     {
       description: 'Show what all tasks printed',
-      command: 'lisping logs 3fa9c1d207-8b7e6a01 --on host:7070 --secret-file secret',
+      command: 'lisping logs 3fa9c1d207-19cadb1e6a08b7e6 --on host:7070 --secret-file secret',
     },
     {
       description: 'Show the attempts of one task',
-      command: 'lisping logs 3fa9c1d207-8b7e6a01 --task map-3 --on host:7070 --secret-file secret',
+      command:
+        'lisping logs 3fa9c1d207-19cadb1e6a08b7e6 --task map-3 --on host:7070 --secret-file secret',
     },
   ];
 

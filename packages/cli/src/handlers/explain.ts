@@ -7,6 +7,7 @@ import {
   type OperatorRef,
   type PassOutline,
   type ProgramOutline,
+  type SkipObstacle,
 } from '@lisping/core';
 import {
   countPartitions,
@@ -24,7 +25,12 @@ import { Planner, type PlannedJob } from '@lisping/runtime';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
-import { formatExplanation, type ExplainedPass, type Explanation } from '../render/explain.ts';
+import {
+  formatExplanation,
+  type ExplainedObstacle,
+  type ExplainedPass,
+  type Explanation,
+} from '../render/explain.ts';
 import { visiblePass } from '../render/visible-pass.ts';
 import { RUNNING_COPY } from '../running-copy.ts';
 import { enterTimeZone } from './time-zone.ts';
@@ -48,12 +54,19 @@ export async function explainJob(
   const reduces = explainReduces(outline, inputs, options);
   const explanation: Explanation = {
     job: outline.facts.name,
-    inputs: [...(inputs?.files ?? [])].map(([name, files]) => ({
-      name,
-      files: files.length,
-      bytes: files.reduce((sum, { size }) => sum + size, 0),
-      partitions: countPartitions(name, files, inputs?.skipped),
-    })),
+    inputs: [...(inputs?.files ?? [])].map(([name, files]) => {
+      const partitions = countPartitions(name, files, inputs?.skipped);
+      const readsAll = partitions.read > 0 && partitions.skipped === 0;
+      return {
+        name,
+        files: files.length,
+        bytes: files.reduce((sum, { size }) => sum + size, 0),
+        partitions,
+        ...(readsAll && {
+          obstacle: explainObstacle(outline, inputs?.obstacles?.get(name), locator),
+        }),
+      };
+    }),
     passes: passes.map((pass) => ({
       ...explainPass(visiblePass(pass), reduces[pass.index]!, locator),
       mayBroadcast: mayBroadcast(outline, pass),
@@ -64,6 +77,19 @@ export async function explainJob(
     warnings,
   };
   return success(explanation, formatExplanation(explanation, io.stdout));
+}
+
+/** Says why the partitions of an input would be read, if none is skipped. */
+function explainObstacle(
+  program: ProgramOutline,
+  obstacle: SkipObstacle | undefined,
+  locator: SourceLocator,
+): ExplainedObstacle {
+  if (program.kind === 'job') return { cause: 'job' };
+  if (obstacle === undefined)
+    return { cause: isOptimized(program) ? 'no-filter' : 'not-optimized' };
+  const { site, ...found } = obstacle;
+  return { ...found, where: locator.find(errorAt(site)) };
 }
 
 async function findInputs(

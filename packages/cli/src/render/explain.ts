@@ -4,6 +4,7 @@ import {
   formatCount,
   plural,
   type PassLoop,
+  type SkipObstacle,
   type SourceRef,
   type Warning,
 } from '@lisping/core';
@@ -50,6 +51,13 @@ export interface ExplainedPass {
   } | null;
 }
 
+/** Why no partition of an input is skipped. `where` is the filter. */
+export interface ExplainedObstacle {
+  readonly cause: SkipObstacle['cause'] | 'no-filter' | 'not-optimized' | 'job';
+  readonly column?: string | undefined;
+  readonly where?: SourceRef | undefined;
+}
+
 /** The object that `--json` prints. */
 export interface Explanation {
   readonly job: string;
@@ -59,6 +67,8 @@ export interface Explanation {
     readonly files: number;
     readonly bytes: number;
     readonly partitions: InputPartitions;
+    /** Present if the input has partitions, and none is skipped. */
+    readonly obstacle?: ExplainedObstacle;
   }[];
   readonly passes: readonly ExplainedPass[];
   readonly loops: readonly (Omit<PassLoop, 'site'> & {
@@ -119,7 +129,7 @@ export function formatExplanation(
       return row('Columns', text, output) + place(cause.where);
     });
   lines.push(...new Set(wholeReads));
-  for (const { name, files, bytes, partitions } of inputs)
+  for (const { name, files, bytes, partitions, obstacle } of inputs)
     lines.push(
       row(
         'Input',
@@ -127,6 +137,9 @@ export function formatExplanation(
         output,
       ),
       ...partitionRows(partitions, output),
+      ...(obstacle
+        ? [row('Skipped', describeObstacle(obstacle), output) + place(obstacle.where)]
+        : []),
     );
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
   const count = passes.length === 1 ? '1 pass' : `${passes.length} passes`;
@@ -134,6 +147,27 @@ export function formatExplanation(
     .map((line) => line.trimEnd())
     .join('\n')
     .trimEnd()}\n`;
+}
+
+const OBSTACLES: Readonly<Record<Exclude<ExplainedObstacle['cause'], 'column'>, string>> = {
+  job: 'a job() has no filters',
+  'not-optimized': 'the optimizer is off',
+  'no-filter': 'not every use of the input begins with a filter',
+  accepts: 'the filter accepts every partition',
+  throws: 'the filter throws',
+  row: 'the filter needs the whole row',
+  context: 'the filter uses its context',
+  clock: 'the filter reads the clock',
+  random: 'the filter draws a random number',
+  'non-rows': 'without a schema, the filter may accept a record that is no row',
+};
+
+function describeObstacle({ cause, column = '' }: ExplainedObstacle): string {
+  const reason =
+    cause === 'column'
+      ? `the filter reads ${escapeControls(column)} before it decides`
+      : OBSTACLES[cause];
+  return `none, since ${reason}`;
 }
 
 function partitionRows({ read, skipped, firstSkipped }: InputPartitions, output: Output): string[] {

@@ -310,10 +310,13 @@ describe('canceling', () => {
     expect((await result).stderr).toContain('-1 was canceled');
   });
 
-  test.each(['0123456789-01234567', '../x'])('the unknown job %s is an error', async (id) => {
-    const result = await sandbox.lisping('cancel', id, ...idle.flags, '--json');
-    expect([result.code, errorOf(result)]).toMatchObject([2, { code: 'LISPING_E_JOB_UNKNOWN' }]);
-  });
+  test.each(['0123456789-0123456789abcdef', '../x'])(
+    'the unknown job %s is an error',
+    async (id) => {
+      const result = await sandbox.lisping('cancel', id, ...idle.flags, '--json');
+      expect([result.code, errorOf(result)]).toMatchObject([2, { code: 'LISPING_E_JOB_UNKNOWN' }]);
+    },
+  );
 });
 
 test('gives up on a primary that stays away, and attaches again with the same command', async () => {

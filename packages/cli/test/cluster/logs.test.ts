@@ -92,9 +92,9 @@ test('--task selects one task, and the text escapes control characters', async (
 });
 
 test.each([
-  [['0123456789-012345672-1'], 'has no record of job'],
+  [['0123456789-0123456789abcdef2-1'], 'has no record of job'],
   [['nonsense'], 'is not a job id'],
-  [['0123456789-01234567', '--task=3'], 'map-3 or reduce-0'],
+  [['0123456789-0123456789abcdef', '--task=3'], 'map-3 or reduce-0'],
 ])('%j is an error', async (args, text) => {
   const result = await logs(...args, '--json');
   expect(result.code).toBe(2);

@@ -100,7 +100,7 @@ test('a live cluster runs a job, and answers status, logs and cancel', async () 
   const [status, logs, cancel] = await Promise.all([
     json('status --secret-file', cluster.secretFile, cluster.primary.address),
     sandbox.lisping('logs', String(ran['jobId']), ...cluster.flags),
-    json('cancel 0123456789-01234567', ...cluster.flags),
+    json('cancel 0123456789-0123456789abcdef', ...cluster.flags),
   ]);
   expect(status).toMatchObject({ jobs: [{ status: 'succeeded' }] });
   expect(logs.stdout).toContain('saw oops');

@@ -1,25 +1,56 @@
-// The ids of a run's jobs: `DIGEST-RANDOM`, or `DIGEST-RANDOM-1`, `-2` and so on if it may have several. The
+// The ids of a run's jobs: `DIGEST-START`, or `DIGEST-START-1`, `-2` and so on if it may have several. The
 // digest covers everything that determines the output, so that a client can attach only with the
-// same command. In the second form, RANDOM ends with the most jobs that the run may have, so the id
+// same command. START is the time at which the run started and some random digits, so that such a client can load
+// the program as the first one did (ADR 85). In the second form, START ends with the most jobs that the run may have, so the id
 // of any job gives those of the others (ADR 40). Many runs need fewer, so that number is not set apart.
-import { randomBytes } from 'node:crypto';
+import { createHmac, randomBytes } from 'node:crypto';
 import { sha256Of } from '@lisping/bundle';
 import { formatCount, LispingError } from '@lisping/core';
+import type { LoadConditions } from '@lisping/host';
 import { jobId, type JobId } from '@lisping/protocol';
 import { tooLargeError } from '../manifest.ts';
+import type { Secret } from '../transport/secret.ts';
 
 const PASSES_MAX = 99_999;
-const ID = /^([\da-f]{10}-[\da-f]{8})(?:([1-9]\d{0,4})-[1-9]\d{0,4})?$/;
+const DIGEST_LENGTH = 10;
+const TIME_LENGTH = 11;
+const START_LENGTH = 16;
+const ID = /^([\da-f]{10}-[\da-f]{16})(?:([1-9]\d{0,4})-[1-9]\d{0,4})?$/;
+
+/**
+ * Returns the START of a new run, or of the run that `attach` belongs to.
+ *
+ * @throws LISPING_E_JOB_UNKNOWN if no client can have created `attach`.
+ */
+export function startOfRun(attach: string | undefined): string {
+  if (attach === undefined) {
+    const time = Date.now().toString(16).padStart(TIME_LENGTH, '0');
+    return (time + randomBytes(4).toString('hex')).slice(0, START_LENGTH);
+  }
+  parseJobId(attach);
+  return attach.slice(DIGEST_LENGTH + 1, DIGEST_LENGTH + 1 + START_LENGTH);
+}
+
+/** Returns the conditions of a run. Its seed depends on the cluster's secret, since the ids of jobs are not secret. */
+export function loadConditionsOf(start: string, { key }: Secret): LoadConditions {
+  const seed = createHmac('sha256', key).update(`load ${start}`).digest('hex');
+  return { time: Number.parseInt(start.slice(0, TIME_LENGTH), 16), seed };
+}
 
 /** Returns the ids of a run's passes: new ones, or those of the run that `attach` belongs to. */
-export function passIds(identity: unknown, passes: number, attach: string | undefined): JobId[] {
+export function passIds(
+  identity: unknown,
+  start: string,
+  passes: number,
+  attach: string | undefined,
+): JobId[] {
   if (passes > PASSES_MAX)
     throw tooLargeError(
       `it may run more than ${formatCount(PASSES_MAX)} passes`,
       'Lower the `times` or `maxIterations` of iterate().',
     );
-  const digest = sha256Of(JSON.stringify(identity)).slice(0, 10);
-  if (attach === undefined) return idsOf(`${digest}-${randomBytes(4).toString('hex')}`, passes);
+  const digest = sha256Of(JSON.stringify(identity)).slice(0, DIGEST_LENGTH);
+  if (attach === undefined) return idsOf(`${digest}-${start}`, passes);
   const ids = parseJobId(attach);
   if (attach.startsWith(digest) && ids.length === passes) return ids;
   const message = `Cannot attach to job ${attach}: its code, input or options differ from this command's`;

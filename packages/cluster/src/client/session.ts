@@ -23,7 +23,7 @@ import {
   type PassResult,
   type ResolvedInputs,
 } from '@lisping/driver';
-import { NODE_MAJOR } from '@lisping/host';
+import { NODE_MAJOR, type LoadConditions } from '@lisping/host';
 import { isS3, localFile, type FileRef, type FileSystemSettings } from '@lisping/io';
 import {
   capturesResults,
@@ -34,10 +34,11 @@ import {
 } from '@lisping/runtime';
 import { checkTaskCounts, encodeManifest, type FileSource, type Manifest } from '../manifest.ts';
 import { bundleForCluster } from '../task/bundle.ts';
+import { readSecret } from '../transport/secret.ts';
 import { requestCancel } from './cancel.ts';
 import { Connection, type ConnectionOptions } from './connection.ts';
 import { follow, outcomeOf } from './follow.ts';
-import { passIds } from './job-ids.ts';
+import { loadConditionsOf, passIds, startOfRun } from './job-ids.ts';
 import { keepSendingKeys } from './send-keys.ts';
 import {
   downloadOutput,
@@ -85,6 +86,8 @@ export function createSession(options: SessionOptions): ClusterSession {
 
 class Session implements ClusterSession {
   readonly #options: SessionOptions;
+  /** The part of the jobs' ids that tells this run from others of the same command. */
+  readonly #start: string;
   #connection: Connection | null = null;
   /** The ids of all passes. They are known once the input has been hashed. */
   #ids: readonly JobId[] = [];
@@ -102,6 +105,11 @@ class Session implements ClusterSession {
 
   constructor(options: SessionOptions) {
     this.#options = options;
+    this.#start = startOfRun(options.attach);
+  }
+
+  loadConditions(): LoadConditions {
+    return loadConditionsOf(this.#start, readSecret(this.#options.secretFile));
   }
 
   async connect(context: EngineContext): ReturnType<ClusterSession['connect']> {
@@ -193,7 +201,7 @@ class Session implements ClusterSession {
       identityOfSettings(settings),
       context.returnsPairs,
     ];
-    this.#ids = passIds(identity, passes, attach);
+    this.#ids = passIds(identity, this.#start, passes, attach);
   }
 
   async #runPass(

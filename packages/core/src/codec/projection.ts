@@ -39,10 +39,25 @@ export function unionOf(a: Projection, b: Projection): Projection {
   return union;
 }
 
+/** A comparison of a part of a row with a constant string, as in `row.at >= '2026-03-01'`. */
+export interface Comparison {
+  /** The names and indexes that lead from the row to the part. */
+  readonly path: readonly string[];
+  /** The operator, as if the part stood on its left. `!==` and the loose operators count as `===`. */
+  readonly operator: '===' | '<' | '<=' | '>' | '>=' | 'startsWith';
+  readonly constant: string;
+}
+
 /** Answers questions about the user's functions from their source. Where it is unsure, it assumes the worst. */
 export interface FunctionAnalyzer {
   /** Returns what `f` can observe of its first argument, if its caller observes `result` of its result. */
   projectionOf(f: object, result: Projection): Projection;
   /** Returns false only if `f` can never use its second argument. */
   mayUseContext(f: object): boolean;
+}
+
+/** An analyzer that has the source of the functions, and not only recorded answers. */
+export interface SourceAnalyzer extends FunctionAnalyzer {
+  /** Returns the comparisons that `f` certainly makes of the `wanted` parts of its first argument. */
+  comparisonsIn(f: object, isWanted: (path: readonly string[]) => boolean): Comparison[];
 }

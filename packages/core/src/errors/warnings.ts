@@ -124,6 +124,10 @@ export const WARNINGS = {
     summary: 'CSV fields beyond the last column were dropped',
     hint: 'Check for an unquoted delimiter in a field. To keep all fields, name more `columns`, or read rows as arrays with csv() without `header` and `columns`.',
   },
+  LISPING_W_TIME_SPELLING: {
+    summary: 'A day, timestamp or datetime is compared with a string of another spelling',
+    hint: "Such a column is text, so its spelling decides the comparison. Convert the string, as in `row.at >= timestamp('2026-03-01T00:00:00Z')`.",
+  },
   LISPING_W_UNBUNDLED: {
     summary: 'The job used a module or file that is not in its bundle',
     hint: 'Import it in the job file, or pass the file with `--file NAME=PATH`.',

@@ -139,6 +139,8 @@ export interface TableInput {
   readonly select: ((columns: readonly string[]) => InputFormat<unknown>) | null;
   /** The columns of the schema, if a `select` of any of them gives the same number of records. */
   readonly prunable?: readonly string[] | undefined;
+  /** Returns the name of a column's type, such as `day`. Absent without a schema. */
+  typeNameOf?(column: string): string | undefined;
   /** Returns the columns whose values are the same in every row below a directory, whatever its files hold. */
   constantsBelow(directory: InputDirectory): ReadonlyMap<string, unknown>;
   /** Present with a schema. The result returns a row in memory as a parser would give it, or throws `LISPING_E_VALUE`. */

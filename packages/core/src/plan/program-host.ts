@@ -1,6 +1,9 @@
 // What the loader of a job file provides to a dataset program.
-import type { FunctionAnalyzer } from '../codec/projection.ts';
+import type { SourceAnalyzer } from '../codec/projection.ts';
 import type { Context } from '../job/context.ts';
+
+/** What a pure function must not read. */
+export type ImpureSource = 'clock' | 'random';
 
 /** The services and options that the loader provides to a dataset program, which does no I/O of its own. */
 export interface ProgramHost {
@@ -19,7 +22,7 @@ export interface ProgramHost {
   /** The memory budget of a task, if its engine sets none. */
   readonly memoryBytes: number;
   /** Finds the columns that the user's functions read. Absent in a task, and if the optimizer is off. */
-  readonly analyzer?: FunctionAnalyzer | undefined;
+  readonly analyzer?: SourceAnalyzer | undefined;
   /** In a task: the `ProgramFacts.analysis` that was computed when the run was planned. */
   readonly analysis?: string | undefined;
   /** True if the job file was bundled again after the analysis, which changes the source text of its functions. */
@@ -33,6 +36,8 @@ export interface ProgramHost {
    * Node 22, where it works around a slow path in V8.
    */
   readonly warmUpSpread?: ((row: unknown) => void) | undefined;
+  /** Returns the source that any code has last read since the previous call, as far as the host can see. */
+  readonly takeImpureSource?: (() => ImpureSource | null) | undefined;
   /** Creates an empty file, for the rows that a task cannot hold in memory. */
   readonly createSpillFile: (context: Context) => SpillFile;
 }

@@ -5,7 +5,7 @@ import type { InputDirectory } from '../input/format.ts';
 import { isJob, type AnyJob } from '../job/any-job.ts';
 import type { RecompileOptions, UserFunction } from './audit.ts';
 import { asOnlyPass, isPipeline, type CompiledPass, type Pipeline } from './graph.ts';
-import type { ProgramHost } from './program-host.ts';
+import type { ImpureSource, ProgramHost } from './program-host.ts';
 
 /** What loading a job file returns. `ProgramOutline` describes it as plain data. */
 export type CompiledProgram = JobProgram | DatasetProgram;
@@ -63,6 +63,8 @@ export interface ProgramFacts {
    */
   readonly analysis: string | null;
   readonly joins: readonly JoinRef[];
+  /** True if the job file has read the clock or drawn a random number while it was loaded. */
+  readonly usesLoadConditions?: boolean;
 }
 
 /** A join of a program. */
@@ -75,8 +77,22 @@ export interface JoinRef {
   readonly strategy: 'auto' | 'broadcast' | 'shuffle';
 }
 
-/** Returns true only if no row below a `column=value` directory can affect the program's output or counters. */
-export type PartitionFilter = (directory: InputDirectory) => boolean;
+/** Judges a `column=value` directory. It says `skip` only if no row below it can affect the output or the counters. */
+export type PartitionFilter = (directory: InputDirectory) => PartitionVerdict;
+
+export type PartitionVerdict = 'skip' | SkipObstacle;
+
+/** Why a filter has not rejected a directory. */
+export interface SkipObstacle {
+  /**
+   * What the filter has done: it `accepts` the directory or `throws` for it, it has read a `column` that the path does
+   * not give, the whole `row`, its `context` or an `ImpureSource`, or it might accept `non-rows`.
+   */
+  readonly cause: 'accepts' | 'throws' | 'column' | 'row' | 'context' | 'non-rows' | ImpureSource;
+  readonly column?: string | undefined;
+  /** The stack trace of the call that defined the filter. */
+  readonly site: string;
+}
 
 /** Returns true for a dataset program for which the optimizer is on. */
 export function isOptimized({ facts }: { readonly facts: ProgramFacts }): boolean {

@@ -86,7 +86,7 @@ export interface ReadNode extends BaseNode<'read'> {
 /** A filter or a select that follows a `read` with no other kind of step in between. Neither changes a value. */
 export type LeadingStep = LeadingFilter | Pick<SelectNode, 'kind' | 'columns'>;
 
-export interface LeadingFilter extends Pick<FilterNode, 'kind' | 'f'> {
+export interface LeadingFilter extends Pick<FilterNode, 'kind' | 'f' | 'call'> {
   /** False only if `f` can never use its `context` argument. */
   readonly mayUseContext: boolean;
   /** What `f` can observe of a row. */

@@ -1,12 +1,15 @@
 // Calls a filter with a row of which only some columns are known. A filter that returns false without accessing
 // anything else would return false for every row that has those values. The driver skips partitions with this, and
 // a task derives the tests for its reader.
-import type { ProgramHost } from '@lisping/core';
+import type { ProgramHost, SkipObstacle } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { RowFunction } from '../logical/expressions.ts';
 import { TASK_FILES } from '../logical/task-files.ts';
 
-type Host = Pick<ProgramHost, 'parameter'>;
+export type ProbeHost = Pick<ProgramHost, 'parameter' | 'takeImpureSource'>;
+
+/** What a filter has accessed that a probe does not know. */
+export type Unknown = Pick<SkipObstacle, 'cause' | 'column'>;
 
 /** The result of probing a filter. `unknown` means that the filter accessed something that the probe does not know. */
 type Outcome = 'accepts' | 'rejects' | 'throws' | 'unknown';
@@ -20,19 +23,19 @@ export class Probe {
   hasReadColumn = false;
   /** The filter has tried to modify its row. That is not allowed, and later filters might then see other values. */
   hasModifiedRow = false;
-  /** The first unknown column that a filter has asked for, in a row from `rowOfColumn`. */
-  firstUnknownColumn: string | undefined;
+  /** The first unknown value that the last call has accessed. It is recorded because a filter may catch `UNKNOWN`. */
+  unknown: Unknown | null = null;
+  readonly #host: ProbeHost;
   readonly #context: RowContext;
-  /** The filter has accessed an unknown value. A flag is needed because the filter may catch `UNKNOWN`. */
-  #hasAskedForUnknown = false;
 
-  constructor(host: Host) {
+  constructor(host: ProbeHost) {
+    this.#host = host;
     this.#context = this.#createContext(host);
   }
 
   /** Returns a proxy row that has the `known` columns. Any other access aborts the filter. */
   rowWith(known: ReadonlyMap<string, unknown>): object {
-    const refuse = this.#refuse;
+    const refuse = this.#refuseRow;
     const modify = (): never => {
       this.hasModifiedRow = true;
       return refuse();
@@ -41,7 +44,8 @@ export class Probe {
       {},
       {
         get: (_, column) => {
-          if (typeof column !== 'string' || !known.has(column)) return refuse();
+          if (typeof column !== 'string') return refuse();
+          if (!known.has(column)) return this.#refuse({ cause: 'column', column });
           this.hasReadColumn = true;
           return known.get(column);
         },
@@ -62,8 +66,8 @@ export class Probe {
   /** Like `rowWith`, for native code such as `structuredClone` and `util.inspect`, which bypasses a proxy. */
   plainRowWith(known: ReadonlyMap<string, unknown>): object {
     return Object.defineProperties(Object.fromEntries(known), {
-      'any other column': { get: this.#refuse, enumerable: true },
-      [Symbol.for('nodejs.util.inspect.custom')]: { value: this.#refuse },
+      'any other column': { get: this.#refuseRow, enumerable: true },
+      [Symbol.for('nodejs.util.inspect.custom')]: { value: this.#refuseRow },
     });
   }
 
@@ -74,10 +78,7 @@ export class Probe {
   rowOfColumn(known: string | null, columns: readonly string[]): Record<string, unknown> {
     const row = {};
     for (const name of new Set(columns)) {
-      const refuse = (): never => {
-        this.firstUnknownColumn ??= name;
-        return this.#refuse();
-      };
+      const refuse = (): never => this.#refuse({ cause: 'column', column: name });
       const unknown = { get: refuse, set: refuse };
       Object.defineProperty(row, name, name === known ? { value: null, writable: true } : unknown);
     }
@@ -86,26 +87,35 @@ export class Probe {
 
   /* oxlint-disable no-restricted-globals, no-restricted-properties -- it guards against their use */
   call(f: RowFunction, record: unknown): Outcome {
-    this.#hasAskedForUnknown = false;
-    // Treat `Math.random` as unknown. A filter must be pure, but one that samples rows at random must still not drop
-    // all rows that have one value.
+    this.unknown = null;
+    // A filter must be pure. But one that samples rows at random must still not drop all rows that have one value.
+    // The host sees a function that the program has kept, and this sees `Math.random` on any thread.
+    this.#host.takeImpureSource?.();
     const { random } = Math;
-    Math.random = this.#refuse;
+    Math.random = () => {
+      this.unknown ??= { cause: 'random' };
+      return random();
+    };
     try {
       const result = f(record as never, this.#context as never);
       if (result instanceof Promise) result.catch(() => {}); // a task reports the async filter as an error
-      if (this.#hasAskedForUnknown) return 'unknown';
-      return result ? 'accepts' : 'rejects';
+      return this.#unlessUnknown(result ? 'accepts' : 'rejects');
     } catch {
-      return this.#hasAskedForUnknown ? 'unknown' : 'throws';
+      return this.#unlessUnknown('throws');
     } finally {
       Math.random = random;
     }
   }
   /* oxlint-enable no-restricted-globals, no-restricted-properties */
 
-  #createContext(host: Host): RowContext {
-    const refuse = this.#refuse;
+  #unlessUnknown(outcome: Outcome): Outcome {
+    const source = this.#host.takeImpureSource?.() ?? null;
+    if (source !== null) this.unknown = { cause: source };
+    return this.unknown === null ? outcome : 'unknown';
+  }
+
+  #createContext(host: ProbeHost): RowContext {
+    const refuse = (): never => this.#refuse({ cause: 'context' });
     const context = {
       parameter: host.parameter ?? refuse,
       counter: refuse,
@@ -120,8 +130,10 @@ export class Probe {
   }
 
   /** Aborts the filter, which has accessed an unknown value. */
-  readonly #refuse = (): never => {
-    this.#hasAskedForUnknown = true;
+  #refuse(unknown: Unknown): never {
+    this.unknown ??= unknown;
     throw UNKNOWN;
-  };
+  }
+
+  readonly #refuseRow = (): never => this.#refuse({ cause: 'row' });
 }

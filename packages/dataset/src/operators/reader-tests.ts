@@ -15,7 +15,7 @@ import type { BroadcastJoinNode, FilterNode, Node, RuntimeFilterNode } from '../
 import { isSemiOrAntiJoin } from '../logical/properties.ts';
 import type { FusedStep } from '../planner/pass.ts';
 import { keyColumnsOf, loadedSideOf } from './joins/matching.ts';
-import { Probe } from './probe.ts';
+import { Probe, type ProbeHost } from './probe.ts';
 import type { Task } from './task.ts';
 
 /** The number of values of each column that are judged twice, to catch a filter that keeps state. */
@@ -29,13 +29,15 @@ type TestableStep = TestableFilter | BroadcastJoinNode | RuntimeFilterNode;
 /** The tests for the reader of one branch. A branch runs in one task at a time. */
 export class ReaderTests {
   readonly #steps: readonly TestableStep[];
+  readonly #host: ProbeHost;
   /** The tests that each join has offered in the current task. */
   readonly #offered = new Map<Node, readonly ColumnTest[]>();
   /** The tests of the current task, or null until its reader asks. A reader outside a task gets none. */
   #tests: readonly ColumnTest[] | null = [];
 
   /** `steps` are all steps of the branch. */
-  constructor(steps: readonly FusedStep[]) {
+  constructor(steps: readonly FusedStep[], { takeImpureSource }: ProbeHost) {
+    this.#host = { takeImpureSource };
     this.#steps = testableSteps(steps);
   }
 
@@ -91,7 +93,9 @@ export class ReaderTests {
   #createJudge(column: string): ColumnTest['judge'] {
     const judges = this.#steps.flatMap((step) => {
       if (step.kind === 'filter')
-        return step.observedColumns.includes(column) ? [createFilterJudge(step, column)] : [];
+        return step.observedColumns.includes(column)
+          ? [createFilterJudge(step, column, this.#host)]
+          : [];
       const offered = this.#offered.get(step) ?? [];
       return offered.filter((test) => test.column === column).map(({ judge }) => judge);
     });
@@ -143,12 +147,16 @@ function isTestableFilter(node: Node): node is TestableFilter {
 function firstColumnOf({ f, observedColumns }: TestableFilter): string | undefined {
   const probe = new Probe({});
   probe.call(f, probe.rowOfColumn(null, observedColumns));
-  return probe.firstUnknownColumn;
+  return probe.unknown?.column;
 }
 
 /** Returns a function that calls a filter with a row of which only `column` is known. */
-function createFilterJudge(filter: TestableFilter, column: string): ColumnTest['judge'] {
-  const probe = new Probe({});
+function createFilterJudge(
+  filter: TestableFilter,
+  column: string,
+  host: ProbeHost,
+): ColumnTest['judge'] {
+  const probe = new Probe(host);
   const row = probe.rowOfColumn(column, filter.observedColumns);
   const judge = (value: unknown): ColumnVerdict => {
     row[column] = value;

@@ -26,7 +26,7 @@ export function pushFiltersIntoRead(plan: Plan, { analyzer }: RuleContext): Plan
 function asLeadingStep(node: Node, analyzer: FunctionAnalyzer): LeadingStep | null {
   if (node.kind === 'select') return { kind: 'select', columns: node.columns };
   if (node.kind !== 'filter') return null;
-  const { f } = node;
+  const { f, call } = node;
   const mayUseContext = analyzer.mayUseContext(f);
-  return { kind: 'filter', f, mayUseContext, observes: analyzer.projectionOf(f, NOTHING) };
+  return { kind: 'filter', f, call, mayUseContext, observes: analyzer.projectionOf(f, NOTHING) };
 }

@@ -114,6 +114,7 @@ export function inputOf(
     select: (names) => inputOf(format, names.map(find), reader, options, schema),
     // A bad value in any column that is read removes its record.
     prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
+    typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
     constantsBelow: (directory) => typedConstantsBelow(columns, directory),
     createRowChecker: () => createRowChecker(schema, columns),
   };

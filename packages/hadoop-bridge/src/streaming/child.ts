@@ -22,6 +22,7 @@ import {
 } from '@lisping/core';
 import {
   compileExport,
+  Load,
   findPortableSourceLocation,
   NO_WATCHERS,
   NODE_MAJOR,
@@ -68,6 +69,8 @@ const inputFd = isolateInput();
 const output = new ByteOutput(isolateOutput());
 let settings: ChildSettings;
 let watchers = NO_WATCHERS;
+/** Ends the load, which lasts from `prepareChild` until the exported function has returned. */
+let endLoad = (): void => {};
 let currentRecord = (): RecordRef | undefined => undefined;
 
 /** Must run before the job module is evaluated, so that load errors are reported too. */
@@ -82,12 +85,14 @@ export function prepareChild(): void {
   Object.defineProperty(process, 'stdout', { configurable: true, get: () => process.stderr });
   settings = readSettings(readFileSync(program));
   watchers = prepareHost(null, { environment: settings.environment });
+  endLoad = new Load(settings.environment.loading).enter();
 }
 
 /** Runs this task. `exported` is the default export of the job file. */
 export async function runChild(exported: unknown): Promise<void> {
   try {
     const job = jobOf(exported, settings);
+    endLoad();
     jobName = job.name;
     readsIntermediate = job.links.origins.every(({ pass }) => pass !== undefined);
     phase = 'running';

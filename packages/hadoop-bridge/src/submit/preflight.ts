@@ -2,7 +2,7 @@
 // concurrently. If several fail, the error of the one listed first is reported.
 import { splitPathList, LispingError } from '@lisping/core';
 import { ambiguousPathError, isS3, localFileSystem, OutputCommitter } from '@lisping/io';
-import { reducesOf, resolveInputs, validateInputs, type ResolvedInputs } from '@lisping/driver';
+import { reducesOf, resolveInputs, withFiltersOfTasks, validateInputs, type ResolvedInputs } from '@lisping/driver';
 import {
   createWriteProbe,
   parentOf,
@@ -72,7 +72,7 @@ export async function checkCluster(context: Context): Promise<ResolvedInputs> {
     const [, inputs] = await allInOrder([
       checkOutput({ probe, output, staging, reduces }),
       resolveInputs(
-        program,
+        withFiltersOfTasks(program, settings),
         {
           ...options,
           onNotice: context.onNote,

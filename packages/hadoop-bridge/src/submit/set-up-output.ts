@@ -103,6 +103,7 @@ function describeRun(
     isShared,
     identity: identityOf({ program: bundle.hash, settings, flags, inputs }),
     taskMemoryBytes: dataBytesOfTask(memory),
+    loading: context.program.facts.usesLoadConditions === true ? settings.loading : undefined,
     resume,
     resumeCommand,
     nameNode: route.nameNodes.join(),

@@ -3,8 +3,7 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createWarning, isLispingError, LispingError, type Warning } from '@lisping/core';
-import { runPasses, type ResolvedInputs, type RunRequest } from '@lisping/driver';
-import { jobEnvironment } from '@lisping/host';
+import { environmentOf, runPasses, type ResolvedInputs, type RunRequest } from '@lisping/driver';
 import { createContext, type Caller, type Context } from './context.ts';
 import { createEngines, type Engines } from './create-engines.ts';
 import { CLUSTER } from './engine.ts';
@@ -234,7 +233,7 @@ function createRequest({ options, route, onNote }: Context, inputs: ResolvedInpu
   return {
     inputs,
     settings,
-    environment: jobEnvironment(settings.env, environment),
+    environment: environmentOf(settings, environment),
     warnings,
     onWarning: ({ message, hint }) => onNote(`${message}. ${hint}`),
     onProgress: (progress) => onEvent({ kind: 'progress', progress }),

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { passName } from '@lisping/core';
 import type { Engine, PassPlan, ResolvedInputs } from '@lisping/driver';
+import type { LoadConditions } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import { resultsPath } from '../task/result-capture.ts';
 import type { RunObserver } from './observer.ts';
@@ -27,6 +28,8 @@ export interface EngineContext {
 
 /** A run's use of a cluster. It ends with one call of `release` or `abandon`. */
 export interface ClusterSession {
+  /** Returns the conditions under which the program must be loaded. A client that attaches gets those of the first. */
+  loadConditions(): LoadConditions;
   /** The result creates the engine, once the input can be read. `passes` is the most that will run. */
   connect(context: EngineContext): Promise<(inputs: ResolvedInputs, passes: number) => Engine>;
   /** Deletes the cluster's copy of the output, which has been delivered. Returns the job id. */

@@ -1,7 +1,7 @@
 // Warns about the settings that local tasks inherit from the calling process and cannot change.
 import { createWarning, type Warning } from '@lisping/core';
 import type { RunSettings } from '@lisping/driver';
-import { hasStandardLocale, jobEnvironment } from '@lisping/host';
+import { hasStandardLocale, jobEnvironment, otherTimeZone } from '@lisping/host';
 
 /** Compares the process's time zone and locale with those that a cluster would use. */
 export function processWarnings(job: unknown, { env }: RunSettings): Warning[] {
@@ -26,11 +26,4 @@ export function timeZoneWarning(message: string): Warning {
   const hint =
     'Start Node with TZ=UTC. For another zone, set TZ both for Node and in the `env` option.';
   return createWarning('LISPING_W_LOCALE', message, hint);
-}
-
-/** Returns this process's time zone, which its threads share, or null if it is `wanted`. */
-export function otherTimeZone(wanted: string): string | null {
-  if (process.env['TZ'] === wanted) return null; // avoids Intl, which is slow to load
-  const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
-  return timeZone === wanted ? null : timeZone;
 }

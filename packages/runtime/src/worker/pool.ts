@@ -7,13 +7,8 @@ import type { FileSystems } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import type { CompiledProgram } from '@lisping/core';
-import type { RunSettings } from '@lisping/driver';
-import {
-  createSharedRecord,
-  describeSharedRecord,
-  jobEnvironment,
-  NO_WATCHERS,
-} from '@lisping/host';
+import { environmentOf, type RunSettings } from '@lisping/driver';
+import { createSharedRecord, describeSharedRecord, NO_WATCHERS } from '@lisping/host';
 import { createRequestHandler } from './handle-request.ts';
 import type { ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
 import { supervise } from './supervise.ts';
@@ -106,7 +101,7 @@ export function startThread(
 ): TaskWorker {
   const { port1: port, port2: workerPort } = new MessageChannel();
   const sharedRecord = createSharedRecord();
-  const environment = jobEnvironment(settings.env, process.env);
+  const environment = environmentOf(settings, process.env);
   const data: WorkerData = { settings, environment, requests: workerPort, sharedRecord };
   let listener: (event: WorkerEvent) => void = () => undefined;
   let task: string | null = null; // the one that is running

@@ -39,6 +39,7 @@ export function recordOf(
         Object.entries(loaded.sideFiles).map(([name, { path, hash }]) => [name, { path, hash }]),
       ),
     }),
+    ...(loaded.compiled.facts.usesLoadConditions === true && { loading: request.settings.loading }),
     memo: request.memo,
     sample: request.sample,
     ...(loaded.share < 1 && { share: loaded.share }),

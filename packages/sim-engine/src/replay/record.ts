@@ -1,6 +1,7 @@
 // The content of a replay id: everything that a schedule depends on, by value or by hash.
 import { LispingError, MAX_PARTS, shorten } from '@lisping/core';
 import type { IdentifyingSettings } from '@lisping/driver';
+import type { LoadConditions } from '@lisping/host';
 import type { Knobs } from '@lisping/sim';
 import * as v from 'valibot';
 
@@ -33,6 +34,8 @@ export interface ReplayRecord extends Partial<IdentifyingSettings> {
   readonly replicas: number;
   /** The side files, by name. Absent if there are none. */
   readonly files?: Readonly<Record<string, HashedFile>> | undefined;
+  /** Present if the job file has read the clock or drawn a random number while it was loaded. */
+  readonly loading?: LoadConditions;
   readonly memo: boolean;
   /** `all` reads the whole input. */
   readonly sample?: 'all' | undefined;
@@ -120,6 +123,7 @@ const Schema: v.GenericSchema<unknown, ReplayRecord> = v.object({
   replicas: v.pipe(Positive, v.maxValue(100_000)),
   ...SETTINGS,
   files: v.optional(v.record(v.string(), File)),
+  loading: v.exactOptional(v.object({ time: NonNegative, seed: v.string() })),
   memo: v.boolean(),
   sample: v.optional(v.literal('all')),
   share: v.optional(v.pipe(v.number(), v.minValue(0), v.maxValue(1))),

@@ -5,9 +5,8 @@ import { describePass, LispingError, type Warning } from '@lisping/core';
 import { reducesOf, type RunSettings, type WithSettings } from '@lisping/driver';
 import { bundleForHadoop, type LocalPasses, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
-import { jobEnvironment } from '@lisping/host';
+import { jobEnvironment, otherTimeZone } from '@lisping/host';
 import {
-  otherTimeZone,
   timeZoneWarning,
   type PlannedJob,
   type Planner,

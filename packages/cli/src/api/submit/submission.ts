@@ -4,7 +4,12 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { isLispingError, type LispingError } from '@lisping/core';
 import { CallerWatch, withSettings, type InputArgument, type WithSettings } from '@lisping/driver';
-import { interruptedEarly, Submission, type SubmitResult } from '@lisping/hadoop-bridge';
+import {
+  interruptedEarly,
+  ReloadRequest,
+  Submission,
+  type SubmitResult,
+} from '@lisping/hadoop-bridge';
 import { Planner } from '@lisping/runtime';
 import { validateSubmit } from '../options/validate.ts';
 import type { SubmitOptions } from './options.ts';
@@ -18,7 +23,7 @@ export class JobSubmission {
   readonly #job: string;
   readonly #options: WithSettings<SubmitOptions>;
   readonly #environment: NodeJS.ProcessEnv;
-  readonly #planner = new Planner();
+  #planner = new Planner();
 
   constructor(job: string, options: SubmitOptions, environment: NodeJS.ProcessEnv = process.env) {
     validateSubmit(job, options);
@@ -39,7 +44,7 @@ export class JobSubmission {
     const withReason = (error: LispingError): LispingError => error.with({ cause: signal?.reason });
     const watch = new CallerWatch(signal, () => withReason(interruptedEarly()));
     try {
-      return await watch.race(this.#submit(watch, jobOutput));
+      return await watch.race(this.#submit(this.#options, watch, jobOutput));
     } catch (error) {
       if (!watch.stopped.aborted) throw error;
       const interruption = (await this.onCluster?.interrupt()) ?? interruptedEarly();
@@ -50,8 +55,11 @@ export class JobSubmission {
     }
   }
 
-  async #submit(watch: CallerWatch, jobOutput: NodeJS.WritableStream): Promise<SubmitResult> {
-    const options = this.#options;
+  async #submit(
+    options: WithSettings<SubmitOptions>,
+    watch: CallerWatch,
+    jobOutput: NodeJS.WritableStream,
+  ): Promise<SubmitResult> {
     const cluster = clusterOptions(options, this.#environment);
     const prepared = await prepareJob(this.#planner, this.#job, { ...options, jobOutput });
     const { file, outline, connect, locator, bundle } = prepared;
@@ -79,6 +87,13 @@ export class JobSubmission {
     try {
       return await this.onCluster.result;
     } catch (error) {
+      if (error instanceof ReloadRequest) {
+        await this.#planner.close();
+        watch.stopped.throwIfAborted();
+        this.#planner = new Planner();
+        const settings = { ...options.settings, loading: error.loading };
+        return await this.#submit({ ...options, settings }, watch, jobOutput);
+      }
       throw isLispingError(error)
         ? relocate(error, file).with({ where: locator.find(error) })
         : error;

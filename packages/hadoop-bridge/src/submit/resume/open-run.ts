@@ -2,6 +2,7 @@
 // submission resumes that run, is refused, or starts its own (ADR 70).
 import { errorCode, LispingError, plural, shellQuote } from '@lisping/core';
 import { parentOf } from '@lisping/hdfs';
+import type { LoadConditions } from '@lisping/host';
 import { childOf, splitOrigin, workspaceTag, type FileSystem } from '@lisping/io';
 import { changesBetween, describeChanges, digestOf } from './identity.ts';
 import { RunLog, type RunStart } from './run-log.ts';
@@ -26,6 +27,19 @@ export interface OpenRequest extends RunStart, ResumeCommands {
   readonly onNote: (text: string) => void;
 }
 
+/**
+ * Thrown if the run to resume has loaded its program at another time. The program, and so its input, may depend on
+ * that. The caller must load it again under `loading`, and repeat the submission, which has changed nothing.
+ */
+export class ReloadRequest extends Error {
+  readonly loading: LoadConditions;
+
+  constructor(loading: LoadConditions) {
+    super('The program must be loaded as in the run that it resumes');
+    this.loading = loading;
+  }
+}
+
 /** The values from which hints build their command lines. */
 export interface ResumeCommands {
   /** The command line of this submission with `--resume`, if it has one. */
@@ -38,13 +52,20 @@ export interface ResumeCommands {
  * run.
  *
  * @throws `LISPING_E_USAGE` if the run to resume differs, `LISPING_E_HDFS_EXISTS` if another run is in
- * the way, or `LISPING_E_TABLE_INCOMPLETE` if a run has stopped during its commit.
+ * the way, or `LISPING_E_TABLE_INCOMPLETE` if a run has stopped during its commit. Also a `ReloadRequest`.
  */
 export async function findRun(request: OpenRequest): Promise<RunLog | null> {
   const runs = (await readRuns(request))
     .map((log) => ({ log, changes: changesBetween(log.start.identity, request.identity) }))
     .sort((a, b) => a.changes.length - b.changes.length);
-  if (request.resume) return await resumeClosest(runs[0], request);
+  if (request.resume) {
+    const loadedAlike = runs.find(({ log }) => log.start.loading?.seed === request.loading?.seed);
+    const closest = request.loading === undefined ? runs[0] : (loadedAlike ?? runs[0]);
+    const earlier = closest?.log.start.loading;
+    if (earlier !== undefined && closest !== loadedAlike && request.loading !== undefined)
+      throw new ReloadRequest(earlier);
+    return await resumeClosest(closest, request);
+  }
   for (const run of runs) assertNotInTheWay(run, request);
   return null;
 }
@@ -105,10 +126,10 @@ function assertNotInTheWay({ log, changes }: EarlierRun, request: OpenRequest): 
  * @throws `LISPING_E_HDFS_EXISTS` if another client has just created the same run.
  */
 export async function createRun(request: OpenRequest): Promise<RunLog> {
-  const { files, output, identity, taskMemoryBytes, isShared } = request;
+  const { files, output, identity, taskMemoryBytes, loading, isShared } = request;
   const name = prefixOf(output) + (isShared ? `-${digestOf(identity)}` : '');
   const directory = await request.createWorkspace(request.near, name);
-  const log = await RunLog.create(files, directory, { identity, taskMemoryBytes });
+  const log = await RunLog.create(files, directory, { identity, taskMemoryBytes, loading });
   if (log !== null) return log;
   const message = `Another client has just started a run into ${nameOf(output)}`;
   throw new LispingError('LISPING_E_HDFS_EXISTS', message, {

@@ -8,6 +8,7 @@
 import { randomBytes } from 'node:crypto';
 import { compareStrings, isLispingError, LispingError } from '@lisping/core';
 import type { PassPlan } from '@lisping/driver';
+import type { LoadConditions } from '@lisping/host';
 import {
   childOf,
   inParallel,
@@ -29,6 +30,8 @@ export interface RunStart {
    * joins.
    */
   readonly taskMemoryBytes: number;
+  /** The conditions under which the first client loaded the program, if the program has used them. */
+  readonly loading?: LoadConditions | undefined;
 }
 
 export interface SubmittedStep {

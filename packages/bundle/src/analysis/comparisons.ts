@@ -1,0 +1,127 @@
+// Finds the comparisons of a function's first argument with constant strings. It looks only at the function's own
+// text, and leaves out whatever it is unsure of.
+import type { Comparison } from '@lisping/core';
+import type { Variable } from 'eslint-scope';
+import type { MemberExpression, Node, Property } from 'estree';
+import { inspectFunction, type InspectedFunction } from './inspector.ts';
+import { childrenOf, parseFunction, type Script } from './script.ts';
+
+type Path = readonly string[];
+type Operator = Comparison['operator'];
+
+/** Each operator as it is reported if the row's part stands on its left, and on its right. */
+const OPERATORS: Readonly<Record<string, readonly [Operator, Operator] | undefined>> = {
+  '===': ['===', '==='],
+  '!==': ['===', '==='],
+  '==': ['===', '==='],
+  '!=': ['===', '==='],
+  '<': ['<', '>'],
+  '<=': ['<=', '>='],
+  '>': ['>', '<'],
+  '>=': ['>=', '<='],
+};
+
+interface Candidate {
+  readonly part: Node;
+  readonly operator: Operator;
+  readonly other: Node;
+}
+
+/** Implements `SourceAnalyzer.comparisonsIn`. */
+export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Comparison[] {
+  const parsed = parseFunction(f);
+  const [row] = parsed?.node.params ?? [];
+  if (parsed === undefined || row === undefined) return [];
+  const parts = new RowParts(parsed.script);
+  parts.bind(row, []);
+  let inspected: InspectedFunction | undefined;
+  const capturedValueOf = (name: string): unknown => {
+    inspected ??= inspectFunction(f);
+    const scope = inspected?.scopes.find(({ object }) => Object.hasOwn(object, name));
+    return scope && Object.getOwnPropertyDescriptor(scope.object, name)?.value;
+  };
+  const constantOf = (node: Node): unknown => {
+    if (node.type === 'Literal') return node.value;
+    if (node.type === 'TemplateLiteral' && node.expressions.length === 0)
+      return node.quasis[0]?.value.cooked;
+    const isCaptured = node.type === 'Identifier' && !parsed.script.variables.has(node);
+    return isCaptured ? capturedValueOf(node.name) : undefined;
+  };
+
+  const found: Comparison[] = [];
+  const visit = (node: Node): void => {
+    const initial =
+      node.type === 'VariableDeclarator' && node.init ? parts.pathOf(node.init) : undefined;
+    if (node.type === 'VariableDeclarator' && initial !== undefined) parts.bind(node.id, initial);
+    for (const { part, operator, other } of candidatesAt(node)) {
+      const path = parts.pathOf(part);
+      if (path === undefined || !isWanted(path)) continue;
+      const constant = constantOf(other);
+      if (typeof constant === 'string') found.push({ path, operator, constant });
+    }
+    childrenOf(node).forEach(visit);
+  };
+  visit(parsed.node.body);
+  return found;
+}
+
+/** Returns the ways to read a node as the comparison of a row's part with something else. */
+function candidatesAt(node: Node): Candidate[] {
+  if (node.type === 'BinaryExpression') {
+    const operators = OPERATORS[node.operator];
+    if (operators === undefined) return [];
+    return [
+      { part: node.left, operator: operators[0], other: node.right },
+      { part: node.right, operator: operators[1], other: node.left },
+    ];
+  }
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return [];
+  const [prefix, position] = node.arguments;
+  if (nameOf(node.callee) !== 'startsWith' || prefix === undefined || position !== undefined)
+    return [];
+  return [{ part: node.callee.object, operator: 'startsWith', other: prefix }];
+}
+
+/** The variables that hold a part of the row. */
+class RowParts {
+  readonly #script: Script;
+  readonly #paths = new Map<Variable | undefined, Path>();
+
+  constructor(script: Script) {
+    this.#script = script;
+  }
+
+  /** Records that a pattern receives the part at `path`. A variable that is assigned again is left out. */
+  bind(pattern: Node, path: Path): void {
+    if (pattern.type === 'Identifier') {
+      const variable = this.#script.variables.get(pattern);
+      const isFixed = variable?.references.every((each) => !each.isWrite() || each.init === true);
+      if (isFixed === true) this.#paths.set(variable, path);
+    } else if (pattern.type === 'ArrayPattern') {
+      for (const [at, item] of pattern.elements.entries())
+        if (item !== null) this.bind(item, [...path, String(at)]);
+    } else if (pattern.type === 'ObjectPattern') {
+      for (const property of pattern.properties) {
+        if (property.type !== 'Property') continue;
+        const name = nameOf(property);
+        if (name !== undefined) this.bind(property.value, [...path, name]);
+      }
+    }
+  }
+
+  pathOf(node: Node): Path | undefined {
+    if (node.type === 'Identifier') return this.#paths.get(this.#script.variables.get(node));
+    if (node.type === 'ChainExpression') return this.pathOf(node.expression);
+    if (node.type !== 'MemberExpression') return undefined;
+    const outer = this.pathOf(node.object);
+    const name = nameOf(node);
+    return outer === undefined || name === undefined ? undefined : [...outer, name];
+  }
+}
+
+/** Returns the name of a property, unless it is computed at run time. */
+function nameOf(node: MemberExpression | Property): string | undefined {
+  const key = node.type === 'Property' ? node.key : node.property;
+  if (key.type === 'Literal') return String(key.value);
+  return key.type === 'Identifier' && !node.computed ? key.name : undefined;
+}

@@ -1,0 +1,122 @@
+// Finds the places where a program compares a `day`, `timestamp` or `datetime` with text of another spelling. These
+// types are strings, so such a comparison is silently wrong for some values.
+import { createWarning, type Comparison, type SourceAnalyzer, type Warning } from '@lisping/core';
+import { describeNode } from './describe.ts';
+import type { Aggregation, JoinKey, RowFunction } from './expressions.ts';
+import type { JoinNode, Node, Plan } from './nodes.ts';
+import { isSemiOrAntiJoin } from './properties.ts';
+import { nodesOf } from './traverse.ts';
+
+/** The canonical text of each type, with 0 for a digit. */
+const SPELLINGS = {
+  day: '0000-00-00',
+  datetime: '0000-00-00T00:00:00.000000',
+  timestamp: '0000-00-00T00:00:00.000000Z',
+} as const;
+
+type TimeType = keyof typeof SPELLINGS;
+
+/** A prefix sorts before every text that starts with it, so it is the first instant of its period. */
+const OPERATORS_FOR_PREFIXES: readonly Comparison['operator'][] = ['>=', '<', 'startsWith'];
+
+/** Returns the warnings for a plan as the API has built it. Without an analyzer, it looks only at the keys of joins. */
+export function timeWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined): Warning[] {
+  const nodes = nodesOf(plan);
+  const comparisons = analyzer ? nodes.flatMap((node) => comparisonWarnings(node, analyzer)) : [];
+  const joins = nodes.flatMap((node) => (node.kind === 'join' ? joinWarnings(node) : []));
+  return [comparisons, joins].flatMap((all) =>
+    all.slice(0, 1).map((first) => ({ ...first, count: all.length })),
+  );
+}
+
+function comparisonWarnings(node: Node, analyzer: SourceAnalyzer): Warning[] {
+  if (!('parent' in node)) return [];
+  const typeAt = (path: readonly string[]): TimeType | undefined => timeTypeOf(node.parent, path);
+  const comparisons = functionsOf(node).flatMap((f) =>
+    analyzer.comparisonsIn(f, (path) => typeAt(path) !== undefined),
+  );
+  return comparisons.flatMap((comparison) => {
+    const { path, constant } = comparison;
+    const type = typeAt(path);
+    if (type === undefined || isWellSpelled(comparison, type)) return [];
+    const message = `${node.call.method}() compares the ${type} "${path.at(-1)}" with '${constant}', which is not spelled like it`;
+    const hint = `The column is text such as '${SPELLINGS[type].replace('0000-00-00', '2026-03-02')}', so its spelling decides the comparison. Compare it with ${type}(…) of a whole time, or test a period with >= and <.`;
+    return [createWarning('LISPING_W_TIME_SPELLING', message, hint)];
+  });
+}
+
+function isWellSpelled({ operator, constant }: Comparison, type: TimeType): boolean {
+  const spelling = constant.replaceAll(/\d/g, '0');
+  if (spelling === SPELLINGS[type] || constant === '') return true;
+  return SPELLINGS[type].startsWith(spelling) && OPERATORS_FOR_PREFIXES.includes(operator);
+}
+
+function joinWarnings(join: JoinNode): Warning[] {
+  if (join.keys === null) return [];
+  const typesOf = (rows: Node, key: JoinKey): (TimeType | undefined)[] =>
+    [key].flat().map((each) => (typeof each === 'string' ? timeTypeOf(rows, [each]) : undefined));
+  const others = typesOf(join.other, join.keys.other);
+  return typesOf(join.left, join.keys.left).flatMap((left, at) => {
+    const other = others[at];
+    if (left === undefined || other === undefined || left === other) return [];
+    const message = `${describeNode(join)} compares a key of type ${left} with one of type ${other}, which never match`;
+    const hint =
+      'Give both keys one type, with a key function such as `(row) => day(row.at)` or `(row) => timestamp(row.at)`.';
+    return [createWarning('LISPING_W_JOIN_KEY_TYPES', message, hint)];
+  });
+}
+
+/** Returns the user's functions that get the rows of a node's parent. */
+function functionsOf(node: Node): RowFunction[] {
+  if ('f' in node) return [node.f];
+  if (node.kind !== 'aggregate' && node.kind !== 'flatMapGroups') return [];
+  const aggregations = node.kind === 'aggregate' ? Object.values(node.columns) : [];
+  return [node.key?.by, ...aggregations.map(selectorOf)].filter(
+    (each) => typeof each === 'function',
+  );
+}
+
+function selectorOf(aggregation: Aggregation): RowFunction | string | null {
+  if (aggregation.kind === 'count') return aggregation.where;
+  return 'value' in aggregation ? aggregation.value : null;
+}
+
+/** Returns the type of a part of a node's rows, if that part is a column of a schema that no function has replaced. */
+function timeTypeOf(node: Node, path: readonly string[]): TimeType | undefined {
+  const [first = '', ...rest] = path;
+  if (node.kind === 'read') {
+    const name =
+      rest.length === 0 && node.keeps !== 'rejected'
+        ? node.format.table?.typeNameOf?.(first)
+        : undefined;
+    return name === 'day' || name === 'datetime' || name === 'timestamp' ? name : undefined;
+  }
+  if (node.kind === 'join') {
+    if (isSemiOrAntiJoin(node)) return timeTypeOf(node.left, path);
+    const side = [node.left, node.other][Number(first === '' ? Number.NaN : first)];
+    return side && timeTypeOf(side, rest);
+  }
+  if (node.kind === 'union') {
+    const types = new Set(node.parents.map((parent) => timeTypeOf(parent, path)));
+    return types.size === 1 ? [...types][0] : undefined;
+  }
+  return 'parent' in node && keepsColumn(node, first) ? timeTypeOf(node.parent, path) : undefined;
+}
+
+const KEEPING_ROWS: readonly Node['kind'][] = [
+  'filter',
+  'keyFilter',
+  'select',
+  'cache',
+  'distinct',
+  'sort',
+  'limit',
+];
+
+/** Returns true if a column of a node's rows has values of the same column of its parent. */
+function keepsColumn(node: Node, column: string): boolean {
+  if (node.kind === 'aggregate')
+    return typeof node.key?.by === 'object' && node.key.by.includes(column);
+  if (node.kind === 'flatMapGroups') return node.body.kind === 'limit';
+  return KEEPING_ROWS.includes(node.kind);
+}

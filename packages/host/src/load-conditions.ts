@@ -1,0 +1,169 @@
+// Gives a program the same time and the same random numbers whenever it is loaded during one run, and counts the
+// reads of both, so that the planner can tell an impure filter (ADR 85).
+import crypto, { createCipheriv, createHash, type Cipher } from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
+import type { ImpureSource } from '@lisping/core';
+import { replaceClock } from './clock.ts';
+import { wrapFunction } from './intercept.ts';
+
+/** What the clock and the random generators give while a program is loaded. It is plain data. */
+export interface LoadConditions {
+  /** The start of the run, in milliseconds since 1970. */
+  readonly time: number;
+  /** The seed of the random numbers. It is as secret as they are. */
+  readonly seed: string;
+}
+
+const SEED_BYTES = 16;
+/** The bytes of a random fraction. `readUIntBE` takes no more. */
+const FRACTION_BYTES = 6;
+
+/** Returns the conditions of a run that starts now. */
+export function newLoadConditions(): LoadConditions {
+  return { time: Date.now(), seed: crypto.randomBytes(SEED_BYTES).toString('hex') };
+}
+
+/** The load that is in progress. The replaced functions ask for it on each call, since a program may keep them. */
+let current: Load | null = null;
+let lastSource: ImpureSource | null = null;
+
+/** One evaluation of a program: of its modules, and then of its exported function. */
+export class Load {
+  /** True once the program has read the clock or drawn a random number. */
+  hasUsedConditions = false;
+  readonly #conditions: LoadConditions | undefined;
+  #stream: Cipher | undefined;
+
+  /** Without `conditions`, the program gets the real clock and real random numbers. */
+  constructor(conditions: LoadConditions | undefined) {
+    this.#conditions = conditions;
+  }
+
+  /** Puts this thread under the conditions, until the returned function is called. */
+  enter(): () => void {
+    if (this.#conditions === undefined) return () => {};
+    const restore = observeClockAndMath();
+    // oxlint-disable-next-line typescript/no-this-alias -- the replaced functions find the load here
+    current = this;
+    return () => {
+      current = null;
+      restore();
+    };
+  }
+
+  /** Calls `evaluate` under the conditions. */
+  run<T>(evaluate: () => T): T {
+    const leave = this.enter();
+    try {
+      return evaluate();
+    } finally {
+      leave();
+    }
+  }
+
+  now(): number | undefined {
+    this.hasUsedConditions = true;
+    return this.#conditions?.time;
+  }
+
+  /** Returns the next random bytes, from AES in counter mode. */
+  bytes(length: number): Buffer {
+    this.hasUsedConditions = true;
+    const key = createHash('sha256').update(this.#conditions?.seed ?? '');
+    this.#stream ??= createCipheriv('aes-256-ctr', key.digest(), Buffer.alloc(16));
+    return this.#stream.update(Buffer.alloc(length));
+  }
+
+  fraction(): number {
+    return this.bytes(FRACTION_BYTES).readUIntBE(0, FRACTION_BYTES) / 2 ** (8 * FRACTION_BYTES);
+  }
+}
+
+/** Implements `ProgramHost.takeImpureSource`. */
+export function takeImpureSource(): ImpureSource | null {
+  const source = lastSource;
+  lastSource = null;
+  return source;
+}
+
+/** Calls `work`, during which `takeImpureSource` sees every source, also on a thread that is no host. */
+export function observingImpureSources<T>(work: () => T): T {
+  const restores = [observeClockAndMath(), observeCrypto()];
+  syncBuiltinESMExports();
+  try {
+    return work();
+  } finally {
+    for (const restore of restores) restore();
+    syncBuiltinESMExports();
+  }
+}
+
+/** Replaces `Date` and `Math.random`, and returns a function that restores them. A replaced `Date` is slow. */
+function observeClockAndMath(): () => void {
+  const { now } = Date;
+  const { random } = Math;
+  const restoreClock = replaceClock(() => {
+    lastSource = 'clock';
+    return current?.now() ?? now();
+  });
+  Math.random = () => {
+    lastSource = 'random';
+    return current?.fraction() ?? random();
+  };
+  return () => {
+    restoreClock();
+    Math.random = random;
+  };
+}
+
+/** Replaces the result of a real call, which has validated the arguments, by seeded random numbers. */
+type Reseed = (load: Load, result: never, args: readonly unknown[]) => unknown;
+
+const RESEEDS: Readonly<Record<string, Reseed>> = {
+  randomBytes: (load, bytes: Buffer) => load.bytes(bytes.length),
+  getRandomValues: (load, array: ArrayBufferView) => refill(load, array),
+  randomFillSync: (load, array: ArrayBufferView | ArrayBuffer, [, offset, size]) =>
+    refill(load, array, offset as number | undefined, size as number | undefined),
+  randomInt(load, _, [first, second]) {
+    const min = second === undefined ? 0 : Number(first);
+    return min + Math.floor(load.fraction() * (Number(second ?? first) - min));
+  },
+  randomUUID(load) {
+    const hex = load.bytes(16).toString('hex');
+    const variant = '89ab'.charAt(Number.parseInt(hex.charAt(16), 16) % 4);
+    return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
+  },
+};
+
+/** Overwrites `size` elements of an array from `offset` on, and returns the array. */
+function refill<A extends ArrayBufferView | ArrayBuffer>(
+  load: Load,
+  array: A,
+  offset = 0,
+  size?: number,
+): A {
+  const view = ArrayBuffer.isView(array) ? array : new Uint8Array(array);
+  const width = 'BYTES_PER_ELEMENT' in view ? Number(view.BYTES_PER_ELEMENT) : 1;
+  const length = size === undefined ? view.byteLength - offset * width : size * width;
+  new Uint8Array(view.buffer, view.byteOffset + offset * width, length).set(load.bytes(length));
+  return array;
+}
+
+/** Replaces the synchronous random functions of `crypto`, and returns a function that restores them. */
+export function observeCrypto(): () => void {
+  const restores = [crypto, crypto.webcrypto].flatMap((owner) =>
+    Object.entries(RESEEDS).map(([name, reseed]) =>
+      wrapFunction(owner, name, (call, args) => {
+        lastSource = 'random';
+        const result = call();
+        // With a callback, there is no result.
+        return current === null || result === undefined
+          ? result
+          : reseed(current, result as never, args);
+      }),
+    ),
+  );
+  return () => {
+    for (const restore of restores) restore();
+  };
+}
