@@ -32,6 +32,8 @@ interface Recording {
   readonly answers: readonly Entries[];
   /** The results of `mayUseContext`, in the order of the calls. */
   readonly usesContext: readonly boolean[];
+  /** The results of `assignsOutside`, in the order of the calls. */
+  readonly assignments: readonly boolean[];
 }
 
 /**
@@ -49,12 +51,14 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
   const { shape, functions, columns } = outlinePlan(plan);
   const answers: Entries[] = [];
   const usesContext: boolean[] = [];
+  const assignments: boolean[] = [];
   const recording: Recording = {
     shape,
     sourceHash: hashText(functions.join()),
     columns: functions.map((source) => columns.filter((name) => source.includes(name))),
     answers,
     usesContext,
+    assignments,
   };
   return {
     projectionOf(f, result) {
@@ -65,6 +69,11 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
     mayUseContext(f) {
       const answer = analyzer.mayUseContext(f);
       usesContext.push(answer);
+      return answer;
+    },
+    assignsOutside(f) {
+      const answer = analyzer.assignsOutside(f);
+      assignments.push(answer);
       return answer;
     },
     toText: () => JSON.stringify(recording),
@@ -88,6 +97,7 @@ function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost):
   return {
     projectionOf: () => toProjection(nextProjection()),
     mayUseContext: answerInOrder(recording.usesContext),
+    assignsOutside: answerInOrder(recording.assignments),
     toText: () => json,
   };
 }

@@ -167,6 +167,13 @@ describe('a join', () => {
       expect(summary.inputRecords).toBe(2100);
     });
 
+    test('filters by a side that has no files', async () => {
+      const joined = counted(medium.leftJoin(large, 'k', 'k'));
+      const { parts, summary } = await runInMemory(joined, { ...inputs, medium: [] }, SMALL);
+      expect(parts).toEqual({ 'part-00000': '{"rows":0}\n' });
+      expect(summary.joins).toMatchObject([{ strategy: 'filter' }]);
+    });
+
     test('still warns of keys of different types', async () => {
       const joined = large.join(medium, ({ k }) => String(k) as unknown as number, 'k');
       const { summary } = await runInMemory(counted(joined), inputs, SMALL);

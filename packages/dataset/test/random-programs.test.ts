@@ -434,7 +434,8 @@ async function runDataset({ steps, sinks, first, layout, tables: given, engine, 
     json: [objects.slice(0, 5).join(''), objects.slice(5).join('')],
   };
   const runs = [];
-  const onlyPruning = { optimize: true };
+  // The size of a split is the user's choice, and decides whether a written join needs one more shuffle.
+  const onlyPruning = { optimize: true, splitBytes: engine.splitBytes };
   for (const each of [{}, onlyPruning, { ...engine, optimize: true }])
     runs.push(await runInMemory(program, inputs, { ...each, ...sizes }));
   return runs;

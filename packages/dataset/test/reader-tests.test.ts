@@ -138,3 +138,14 @@ test.each([
   const { summary } = await run(program, FILE);
   expect(summary.warnings.map(({ code }) => code)).toContain('LISPING_W_JOIN_KEY_TYPES');
 });
+
+test('a filter that counts in an outer variable is called once for each row', async () => {
+  const rows = Array.from({ length: 200 }, (_, id) => ({ id }));
+  const layout = { groupRows: 100, pageBytes: 1000, inDictionary: [] };
+  let taken = 0;
+  const first = read('t', parquet({ schema: { id: 'int' } }))
+    .filter((row) => row.id >= 0 && taken++ < 100)
+    .aggregate((a) => ({ n: a.count() }));
+  const t = [parquetFile(rows, { id: 'int' }, layout)];
+  expect((await runInMemory(first, { t }, { optimize: true })).parts).toEqual({ 'part-00000': '{"n":100}\n' });
+});

@@ -8,7 +8,7 @@ import type { ResolvedInputs } from './inputs.ts';
 
 /** No smaller file is divided, unless its blocks or `--split-bytes` are smaller. */
 const DIVIDED_BYTES_MIN = 4 * 1024 * 1024;
-/** The errors with the exit code of a failed job that no task has caused. */
+/** These errors have the exit code of a failed task, but another cause. */
 const NOT_OF_A_TASK: readonly ErrorCode[] = ['LISPING_E_CANCELLED', 'LISPING_E_OUTPUT_TAKEN'];
 
 /** The result of a tentative pass in which a task has failed. */

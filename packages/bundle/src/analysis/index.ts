@@ -1,10 +1,11 @@
 // Answers the optimizer's questions about the user's functions, from their source.
 import { unionOf, WHOLE, type Projection, type SourceAnalyzer } from '@lisping/core';
+import type { Node } from 'estree';
 import { isOpaque } from './bindings.ts';
 import { comparisonsIn } from './comparisons.ts';
 import { projectionOfArgument, type CalleeResolver } from './data-flow.ts';
 import { Locator } from './locator.ts';
-import { parseFunction, type SourceFunction } from './script.ts';
+import { childrenOf, parseFunction, type SourceFunction } from './script.ts';
 
 /**
  * Returns an analyzer, which caches the scripts that it parses. It never calls a function, and never throws.
@@ -18,6 +19,7 @@ export function createAnalyzer(): SourceAnalyzer {
   return {
     projectionOf: (f, result) => orElse(WHOLE, () => projectionOf(f, result, locator)),
     mayUseContext: (f) => orElse(true, () => mayUseContext(f)),
+    assignsOutside: (f) => orElse(true, () => assignsOutside(f)),
     comparisonsIn: (f, isWanted) => orElse([], () => comparisonsIn(f, isWanted)),
   };
 }
@@ -66,4 +68,20 @@ function mayUseContext(f: object): boolean {
   const [, context] = params;
   // A pattern is not a variable.
   return context !== undefined && parsed.script.variables.get(context)?.references.length !== 0;
+}
+
+function assignsOutside(f: object): boolean {
+  const parsed = parseFunction(f);
+  if (parsed === undefined) return true;
+  // The function is parsed alone, so its script knows only its own variables.
+  const isOutside = (target: Node): boolean => {
+    if (target.type === 'MemberExpression') return isOutside(target.object);
+    if (target.type === 'Identifier') return !parsed.script.variables.has(target);
+    return childrenOf(target).some(isOutside);
+  };
+  const assigns = (node: Node): boolean =>
+    (node.type === 'UpdateExpression' && isOutside(node.argument)) ||
+    (node.type === 'AssignmentExpression' && isOutside(node.left)) ||
+    childrenOf(node).some(assigns);
+  return assigns(parsed.node);
 }

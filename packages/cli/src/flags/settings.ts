@@ -39,7 +39,7 @@ export const settingFlags = {
   }),
   'no-optimize': Flags.boolean({
     summary:
-      'Read all columns and partitions of a dataset, and broadcast only where the program asks for it',
+      'Read all columns, rows and partitions of a dataset, and shuffle every join that does not ask for a broadcast',
   }),
   strict: Flags.boolean({
     summary: 'Fail, and write no output, if a warning says that the output may be wrong',

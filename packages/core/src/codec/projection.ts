@@ -54,6 +54,8 @@ export interface FunctionAnalyzer {
   projectionOf(f: object, result: Projection): Projection;
   /** Returns false only if `f` can never use its second argument. */
   mayUseContext(f: object): boolean;
+  /** Returns true if the text of `f` assigns to a variable of an outer scope, or to a property of one. */
+  assignsOutside(f: object): boolean;
 }
 
 /** An analyzer that has the source of the functions, and not only recorded answers. */

@@ -53,7 +53,7 @@ export class GroupTable {
   /** The encoded keys of all groups, and the end of each. */
   readonly #encodedKeys = new ByteWriter();
   readonly #keyEnds = new IntList();
-  /** By group: the form of its key, unless that is empty. */
+  /** By group: the form of its key (see `EncodedKey`), unless that is empty. */
   #forms: (string | undefined)[] = [];
   /** The estimated memory of the forms, and of the accumulators that are objects. */
   #objectBytes = 0;
@@ -115,6 +115,7 @@ export class GroupTable {
   #createAddRow(column: Column, position: number, next: AddRow): AddRow {
     const { select, packing } = column.aggregate;
     const tryAdd: TryAdd = packing?.tryAdd ?? (() => false);
+    // The name only tells the links of different chains apart, so that each gets its own machine code.
     const create = specialize(
       `${position} of ${this.#columns.length} ${String(tryAdd)} ${String(select)}`,
       (
@@ -135,6 +136,7 @@ export class GroupTable {
     return create(this.#packed, column.offset, select, tryAdd, addToObject, next);
   }
 
+  /** Adds the group whose words are in `#key`, and returns its number. */
   #addGroup({ key, form }: EncodedKey): number {
     const group = this.#index.add(this.#key);
     appendEncoded(this.#encodedKeys, key);

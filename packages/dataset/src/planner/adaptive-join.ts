@@ -47,17 +47,17 @@ export function planAlternatives(
 
   const when = (loaded: Loaded, branches: readonly Branch[]): Branch[] =>
     branches.map((branch) => ({ ...branch, choices: [...branch.choices, { join, loaded }] }));
-  const encoded = (side: JoinSide, branches = sides[side]): Branch[] =>
+  const asJoinInput = (side: JoinSide, branches = sides[side]): Branch[] =>
     branches.map((branch) => joinInput(branch, join, side));
-  /** Returns the branches of a side, validated as a shuffle would, and followed by a step that loads `loaded`. */
-  const passing = (side: JoinSide, node: StepNode, loaded: Pass): Branch[] =>
+  /** Returns the branches of a side, validated as a shuffle would, and followed by a step that loads `sideInput`. */
+  const throughStep = (side: JoinSide, node: StepNode, sideInput: Pass): Branch[] =>
     sides[side].map((branch) =>
-      followedBy(validated(branch, join[side], projectionOfSide(join, side)), node, loaded),
+      followedBy(validated(branch, join[side], projectionOfSide(join, side)), node, sideInput),
     );
 
-  const measured = (side: JoinSide): Branch[] =>
-    encoded(side).map((branch) => followedBy(branch, { ...common, kind: 'trial', side }, null));
-  const trial = mapOnlyPass(SIDES.flatMap((side) => when(side, measured(side))));
+  const throughTrial = (side: JoinSide): Branch[] =>
+    asJoinInput(side).map((branch) => followedBy(branch, { ...common, kind: 'trial', side }, null));
+  const trial = mapOnlyPass(SIDES.flatMap((side) => when(side, throughTrial(side))));
   const stored = branchReading(trial);
   const filter = shufflePass(
     { ...common, kind: 'joinKeys' },
@@ -65,23 +65,23 @@ export function planAlternatives(
   );
   const exactTrial = shufflePass(
     { ...common, kind: 'exactTrial' },
-    SIDES.map((side) => when(side, encoded(side))),
+    SIDES.map((side) => when(side, asJoinInput(side))),
   );
 
   const shuffledSide = (side: JoinSide): Branch[] => {
     const opposite = oppositeOf(side);
-    const branches = when('nothing', encoded(side));
+    const branches = when('nothing', asJoinInput(side));
     if (filteringSides.includes(side))
-      branches.push(...when(`${side}-keys`, encoded(side, [stored])));
+      branches.push(...when(`${side}-keys`, asJoinInput(side, [stored])));
     if (filteringSides.includes(opposite)) {
-      const filtered = passing(side, { ...common, kind: 'runtimeFilter', side }, filter);
-      branches.push(...when(`${opposite}-keys`, encoded(side, filtered)));
+      const filtered = throughStep(side, { ...common, kind: 'runtimeFilter', side }, filter);
+      branches.push(...when(`${opposite}-keys`, asJoinInput(side, filtered)));
     }
     return branches;
   };
-  const streamedPast = (loaded: JoinSide): Branch[] => {
-    const node = { ...common, kind: 'broadcastJoin', measured: loaded } as const;
-    return when(loaded, passing(oppositeOf(loaded), node, trial));
+  const streamedPast = (small: JoinSide): Branch[] => {
+    const node = { ...common, kind: 'broadcastJoin', measured: small } as const;
+    return when(small, throughStep(oppositeOf(small), node, trial));
   };
 
   return {

@@ -14,6 +14,8 @@ export function markTestableFilters(plan: Plan, { analysis }: RuleContext): Plan
     if (node.kind !== 'filter' || !followsTable(node.parent)) return node;
     // A filter that uses its context may count the rows that it drops.
     if (analysis.mayUseContext(node.f)) return node;
+    // A filter such as `(row) => row.x > 0 && taken++ < 100` must be called once for each row.
+    if (analysis.assignsOutside(node.f)) return node;
     const observed = analysis.projectionOf(node.f, NOTHING);
     if (observed === WHOLE || observed.size === 0) return node;
     return { ...node, observedColumns: [...observed.keys()] };

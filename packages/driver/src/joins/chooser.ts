@@ -79,7 +79,7 @@ interface Candidate extends Side {
   readonly filterLimit: number;
 }
 
-/** A stored side, and what of it fits in the memory of a task. */
+/** A stored side, and what of it fits in a task. A side whose table fits but cannot be broadcast gives a filter. */
 interface Fit {
   readonly side: JoinSide;
   readonly rows: Stored;
@@ -181,11 +181,11 @@ export class JoinChooser {
     const { side, rows } = fit;
     const isBroadcast = fit.fits === 'table' && canBroadcast(join, side);
     cursor.store(join.trial.index, rows);
+    // A side without input files has no part, and would get no task. The merge gives it an empty part.
+    const needsMerge = rows.files.length === 0 || (isBroadcast && rows.files.length > SIDE_FILES_MAX);
+    if (needsMerge) cursor.store(join.trial.index, await this.#trials.prepare(join.merge));
     if (isBroadcast) {
       cursor.choose(side);
-      // A side without input files has no part. The merge gives it an empty one.
-      if (rows.files.length > SIDE_FILES_MAX || rows.files.length === 0)
-        cursor.store(join.trial.index, await this.#trials.prepare(join.merge));
       this.#loadedBytes.set(index, rows.tableBytes ?? 0);
     } else {
       cursor.choose(`${side}-keys`);
@@ -212,25 +212,39 @@ export class JoinChooser {
 
   /** Looks for a side whose table fits the host limit, or else for one whose filter does. */
   async #fitHostLimit(join: Join, candidates: readonly Candidate[]): Promise<Fit | null> {
-    const undecided: Candidate[] = [];
+    const doubtful: Candidate[] = [];
     for (const side of candidates.filter((each) => this.#mayFitTable(each))) {
       const outcome = await this.#tryQuickly(join, side);
-      if (typeof outcome === 'object') return { side: side.name, rows: outcome, fits: 'table' };
-      if (outcome === 'doubtful') undecided.push(side);
+      if (isStored(outcome)) return { side: side.name, rows: outcome, fits: 'table' };
+      if (outcome === 'doubtful') doubtful.push(side);
     }
-    // The trial for a filter stores a whole side, so it also shows whether the table of that side fits.
+    const fit = await this.#fitAfterQuickTrials(join, candidates, doubtful);
+    if (fit?.fits !== 'table')
+      for (const side of doubtful) this.#abandoned.set(this.#keyOf(side, 'table'), side.bytes);
+    return fit;
+  }
+
+  /** Gives each `doubtful` side a full trial, and stores one side for a filter in case no table fits. */
+  async #fitAfterQuickTrials(
+    join: Join,
+    candidates: readonly Candidate[],
+    doubtful: readonly Candidate[],
+  ): Promise<Fit | null> {
     const source = this.#filterSourceAmong(candidates);
     let filter: Fit | null = null;
     for (const side of candidates) {
       if (side === source) {
+        // This trial stores the whole side, so it also shows whether its table fits.
         filter = await this.#storeForFilter(join, side);
         if (filter?.fits === 'table') return filter;
-      } else if (undecided.includes(side) && (filter === null || canBroadcast(join, side.name))) {
-        const outcome = await this.#measure(join, side, 'table', { bytes: side.tableLimit });
-        if (typeof outcome === 'object') return { side: side.name, rows: outcome, fits: 'table' };
+        continue;
       }
+      // A side that cannot be broadcast would only give another filter.
+      const mayGain = filter === null || canBroadcast(join, side.name);
+      if (!mayGain || !doubtful.includes(side)) continue;
+      const outcome = await this.#measure(join, side, 'table', { bytes: side.tableLimit });
+      if (isStored(outcome)) return { side: side.name, rows: outcome, fits: 'table' };
     }
-    for (const side of undecided) this.#abandoned.set(this.#keyOf(side, 'table'), side.bytes);
     return filter;
   }
 
@@ -251,7 +265,7 @@ export class JoinChooser {
     const rows =
       stored ??
       (await this.#measure(join, side, 'filter', { bytes: filterLimit, judgedAfterBytes }));
-    if (typeof rows !== 'object') return null;
+    if (!isStored(rows)) return null;
     // Register the rows, so that the cursor deletes them if the other side is broadcast after all.
     this.#cursor.store(join.trial.index, rows);
     const fitsTable = (rows.tableBytes ?? Infinity) <= tableLimit;
@@ -387,7 +401,8 @@ export class JoinChooser {
   }
 
   #wasTooLarge(side: Side, goal: Fit['fits']): boolean {
-    return side.bytes > (this.#abandoned.get(this.#keyOf(side, goal)) ?? Infinity) * RETRY_SHARE;
+    const bytesThen = this.#abandoned.get(this.#keyOf(side, goal));
+    return bytesThen !== undefined && side.bytes > bytesThen * RETRY_SHARE;
   }
 
   #keyOf({ name }: Side, goal: Fit['fits']): string {
@@ -397,4 +412,8 @@ export class JoinChooser {
 
 function canBroadcast({ isSymmetric }: Join, side: JoinSide): boolean {
   return side === 'other' || isSymmetric;
+}
+
+function isStored(outcome: Stored | Abandoned): outcome is Stored {
+  return typeof outcome === 'object';
 }

@@ -51,8 +51,10 @@ export class Trials {
     if (fits && stoppedTasks + earlyTasks === 0) return output;
     await output.discard?.();
     if (result.isPartial === true) return 'unmeasured';
+    if (!fits || stoppedTasks > 0) return 'too large';
+    // Some tasks have given up early. The trial is map-only, so each task has written one file.
     const isSpread = earlyTasks >= Math.max(output.files.length, SPREAD_TASKS_MIN);
-    return fits && stoppedTasks === 0 && side.mayDropRows && !isSpread ? 'doubtful' : 'too large';
+    return side.mayDropRows && !isSpread ? 'doubtful' : 'too large';
   }
 
   /**

@@ -33,8 +33,6 @@ export class Pool {
   readonly started: TaskWorker[] = [];
   readonly #start: () => TaskWorker;
   #isStopped = false;
-  /** The loops in which the workers take the tasks of the latest `runAll`. */
-  #working: Promise<void>[] = [];
 
   constructor(size: number, start: () => TaskWorker) {
     this.size = size;
@@ -66,11 +64,9 @@ export class Pool {
         await result;
       }
     };
-    this.#working = Array.from({ length: Math.min(slots, count) }, (_, slot) =>
-      work(slot).catch(() => {
-        hasFailed = true;
-      }),
-    );
+    for (let slot = 0; slot < Math.min(slots, count); slot++) {
+      work(slot).catch(() => void (hasFailed = true));
+    }
     // A worker starts its next task before this loop resumes, so the array is always ahead of it.
     const results: T[] = [];
     for (const result of running) results.push(await result);
@@ -78,9 +74,9 @@ export class Pool {
     return results;
   }
 
-  /** Waits for the tasks that were still running when `runAll` threw. */
-  async idle(): Promise<void> {
-    await Promise.all(this.#working);
+  /** Terminates the workers, so that later tasks get new ones. A worker whose task has failed takes no more requests. */
+  async restart(): Promise<void> {
+    await Promise.all(this.started.splice(0).map((worker) => worker.stop()));
   }
 
   async stop(): Promise<void> {

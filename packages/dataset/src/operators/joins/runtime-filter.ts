@@ -87,7 +87,7 @@ function addCodes(filter: BloomFilter, { buffer, byteOffset, length }: Uint8Arra
   for (let at = 0; at < length; at += CODE_BYTES) filter.add(view.getInt32(at));
 }
 
-/** Returns the step that drops a row if its key has a null, or is not in the filter. */
+/** Returns the step that drops a row if its key has a null, or is not in the filter, unless it is paused. */
 export function runtimeFilter(operator: Operator, join: RuntimeFilterNode): Step {
   const keyOf = keyGetter(operator, join, join.side);
   const typeKey = createKeyTyper(operator);

@@ -5,7 +5,7 @@ import { IntList } from '../hashing/int-list.ts';
 import { ABSENT, KeyIndex } from '../hashing/key-index.ts';
 import type { TypedKey } from '../hashing/typed-key.ts';
 
-// A row is three integers: the index of its block, its start in that block, and the previous row of its key.
+// A row is three integers: the index of its block, its start in that block, and the previous row of its key or `ABSENT`.
 const BLOCK = 0;
 const START = 1;
 const PREVIOUS = 2;
@@ -19,6 +19,7 @@ const MATCHED_ONCE = -1;
 /** The matches of every key in a table that holds no rows. */
 const PRESENT: readonly unknown[] = [null];
 
+/** A table gets either only `addKey` or only `addRow`. */
 export class JoinTable {
   readonly #reader: ReturnType<RowCodec['createRandomReader']>;
   readonly #index = new KeyIndex();
@@ -66,7 +67,12 @@ export class JoinTable {
     const state = keys[entry + DECODED]!;
     if (state >= 0) return this.#decoded[state]!;
     const matches = this.#decode(keys[entry + LAST_ROW]!);
-    keys[entry + DECODED] = state === UNMATCHED ? MATCHED_ONCE : this.#decoded.push(matches) - 1;
+    if (state === UNMATCHED) {
+      keys[entry + DECODED] = MATCHED_ONCE;
+    } else {
+      keys[entry + DECODED] = this.#decoded.length;
+      this.#decoded.push(matches);
+    }
     return matches;
   }
 
