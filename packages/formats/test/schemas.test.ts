@@ -30,7 +30,7 @@ describe.each<[Schema[string] & string, valid: Record<string, unknown>, invalid:
   ['datetime', { '2026-03-02 08:30:00.5': '2026-03-02T08:30:00.500000' }, ['2026-03-02T08:30Z', '2026-03-02T08:30+01']],
   ['bytes', { '/wA=': Uint8Array.of(255, 0), '': Uint8Array.of() }, ['*', '/wA=x']],
   ['bigint', { '-18446744073709551617': -(2n ** 64n) - 1n }, ['', '1n', '1.0']],
-  ['boolean', { TRUE: true, false: false }, ['', '1', 'yes']],
+  ['boolean', { TRUE: true, false: false, t: true, F: false, 1: true, 0: false }, ['', '2', 'tr', 'yes']],
   ['date', { '2026-03-02': at('00:00'), '2026-03-02 08:30': at('08:30'), '2026-03-02T08:30:01.5-0130': at('10:00:01.500') }, ['', '2026-02-30', '2026-3-2', '03/02/2026', '2026-03-02T25:00']],
   ['string', { '': '', ' NA': ' NA' }, []],
   ['int?', { '': null, '1': 1 }, ['NA', ' ']],

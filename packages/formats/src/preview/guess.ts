@@ -24,8 +24,16 @@ type Guess = ScalarName | `${ScalarName}?`;
 export function guessFromText(fields: readonly (string | null)[]): Guess {
   const texts = fields.filter((text) => text !== null);
   if (texts.length === 0) return 'string?';
-  const name = firstFitting([...numericTypesFor(texts), BOOLEAN, ...TIMES], texts) ?? 'string';
+  const booleans = looksLikeBooleans(texts) ? [BOOLEAN] : [];
+  const name = firstFitting([...numericTypesFor(texts), ...booleans, ...TIMES], texts) ?? 'string';
   return texts.length < fields.length ? `${name}?` : name;
+}
+
+/** A single letter may be a name or a code, so `t` and `f` count only together, as PostgreSQL spells them. */
+function looksLikeBooleans(texts: readonly string[]): boolean {
+  if (texts.every((text) => /^(?:true|false)$/i.test(text))) return true;
+  const distinct = new Set(texts);
+  return distinct.size === 2 && distinct.has('t') && distinct.has('f');
 }
 
 function numericTypesFor(texts: readonly string[]): ScalarType[] {
@@ -37,7 +45,7 @@ function numericTypesFor(texts: readonly string[]): ScalarType[] {
 }
 
 /** Whether a copy through a double would print the same value. */
-function survivesDouble(value: Decimal): boolean {
+export function survivesDouble(value: Decimal): boolean {
   return parseDecimal(String(value.toNumber()))?.compare(value) === 0;
 }
 
