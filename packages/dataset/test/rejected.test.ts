@@ -58,6 +58,12 @@ describe('tryRead', () => {
     [jsonLines(), '9007199254740993', expect.stringContaining('9007199254740993 is too large')],
     [csv({ header: false, schema }), '"a,""b""",c', expect.stringContaining('must be an int')],
     [csv({ header: false, schema }), '"a,b"', 'Expected 2 columns, got 1'],
+    [csv({ header: false, schema }), '1,a,b', 'Expected 2 columns, got 3'],
+    [
+      csv({ header: false, schema, quote: false, escape: '\\' }),
+      '1,a\\,b,c',
+      'Expected 2 columns, got 3',
+    ],
     [
       csv({ header: false, schema }),
       `1,"a"${'b'.repeat(300)} `,
@@ -70,6 +76,13 @@ describe('tryRead', () => {
       expect(rejected).toEqual([{ file: 'a', offset: 0, text, reason }]);
     },
   );
+
+  test('drops surplus fields without a warning if the format allows them', async () => {
+    const format = csv({ header: false, schema, relaxColumnCount: true });
+    const { rows, summary } = await separate(tryRead('t', format), '1,a,b\n');
+    expect(rows).toEqual([{ id: 1, name: 'a' }]);
+    expect(summary.warnings).toEqual([]);
+  });
 
   test('rejects a record for a column that the program does not use', async () => {
     const { rows, rejected } = tryRead('t', csv({ header: true, schema }));

@@ -98,8 +98,10 @@ describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => 
     const format = csv({ columns: ['a', 'b'], relaxColumnCount: true, quotedNewlines });
     const { records, warnings } = read(format, '1\n2,3,4\n');
     expect(records).toStrictEqual([{ a: '1' }, { a: '2', b: '3' }]);
-    expect(warnings).toEqual([
-      'LISPING_W_SURPLUS_FIELDS: Expected 2 columns, got 3 in f at byte 2. The surplus fields were dropped',
+    expect(warnings).toEqual([]);
+    const named = csv({ header: true, relaxColumnCount: true, quotedNewlines });
+    expect(read(named, 'a,b\n2,3,4\n').warnings).toEqual([
+      'LISPING_W_SURPLUS_FIELDS: Expected 2 columns, got 3 in f at byte 4. The surplus fields were dropped',
     ]);
   });
 
@@ -111,6 +113,29 @@ describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => 
       { url: '/b', n: '#2' },
     ]);
     expect(offsets).toEqual(['/a', '/b'].map((row) => Buffer.from(text).indexOf(row)));
+  });
+});
+
+describe('the length of a CSV record', () => {
+  test('is limited, with its line break', () => {
+    const format = csv({ maxRecordBytes: 8, malformed: 'skip' });
+    const { records, skipped } = read(format, 'abc,efg\nabc,efgh\n"a\nb",c\nabc,efgh');
+    expect(records).toEqual([
+      ['abc', 'efg'],
+      ['a\nb', 'c'],
+      ['abc', 'efgh'],
+    ]);
+    expect(skipped).toBe(1);
+  });
+
+  test('ends the search for a closing quote', () => {
+    const text = `a,"b\n${'c,d\n'.repeat(200)}e,f"\n`;
+    expect(read(csv(), text).records).toHaveLength(1);
+    expect(() => read(csv({ maxRecordBytes: 100 }), text)).toThrow(
+      'at byte 0: the record has more than 100 bytes, perhaps because a quote is not closed',
+    );
+    const { records, skipped } = read(csv({ maxRecordBytes: 100, malformed: 'skip' }), text);
+    expect([records.length, skipped]).toEqual([200, 2]);
   });
 });
 
@@ -220,7 +245,10 @@ test.each([
   [jsonLines, { malformed: 'ignore' }],
   [jsonLines, { bigints: true }],
   [csv, { relaxQuotes: 'no' }],
-  [csv, { escape: '\\', quote: false }],
+  [csv, { escape: 'n', quote: false }],
+  [csv, { escape: '\\', quote: false, delimiter: 't' }],
+  [csv, { escape: '\\', quote: false, trim: true }],
+  [csv, { maxRecordBytes: 0 }],
   [csv, { comment: '' }],
   [lines, { delimiter: '' }],
   [lines, { delimiter: /\n\n/ }],

@@ -72,7 +72,7 @@ test.each<[Pair, RegExp]>([
 });
 
 test('job() rejects csv() options of the other direction', () => {
-  expect(() => emitting([], csv({ quote: false }))).toThrow(/applies only to input/);
+  expect(() => emitting([], csv({ trim: true }))).toThrow(/applies only to input/);
   expect(() => emitting([], csv({ header: true }))).toThrow(/needs "columns"/);
   const input = csv({ header: true, columns: ['a'] }) as never;
   expect(() => job({ input, map() {} })).toThrow(/must be an input format/);
@@ -146,6 +146,7 @@ test.each([
     csv(),
     'expects the delimiter ",", but job "job" writes csv({ delimiter: ";" })',
   ],
+  [csv({ quote: false }), csv(), 'or `escape`, but job "job" writes csv({ quote: false })'],
   [{ openOutput: () => ({ header: '', format: String }) }, undefined, 'has an `output`'],
   [csv({ columns: ['a'] }), csv({ header: true }), 'expects a header'],
 ])('rejects a job whose input does not fit the output before it (%#)', (output, input, message) => {

@@ -155,6 +155,9 @@ export type SplitObstacle = 'quotedNewlines' | 'encoding';
 /** What pipelines and the driver need of `csv()`. */
 interface CsvInput {
   readonly delimiter: string;
+  /** As the options of `csv()`, with the defaults filled in. False means that there is none. */
+  readonly quote: string | false;
+  readonly escape: string | false;
   /** The first record of each file names the columns. */
   readonly hasHeader: boolean;
   /** Null unless each file names its own columns. They are the first record of `rows()`. */

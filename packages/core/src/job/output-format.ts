@@ -8,6 +8,8 @@ export interface PartFormatter {
   readonly header: string;
   /** An ASCII character. A line break between two of them does not end a record. */
   readonly quote?: string;
+  /** An ASCII character other than `quote`. Between quotes, it makes the next character data. */
+  readonly escape?: string;
   /**
    * Returns a record, including its final LF. `value` is undefined if none was emitted. Only a built-in
    * binary format returns bytes, which are valid until the next call.
@@ -40,6 +42,9 @@ export type FileSchema =
       readonly columns: DeclaredColumns | null;
       readonly hasHeader: boolean;
       readonly delimiter: string;
+      /** As the options of `csv()`, with the defaults filled in. False means that there is none. */
+      readonly quote: string | false;
+      readonly escape: string | false;
       /** The spellings of null. */
       readonly nulls: readonly string[];
     };

@@ -116,9 +116,12 @@ function assertCanFollow(
   }
   const { builtIn, delimiter } = output;
   const hasHeader = output.openOutput().header !== '';
+  const written = output.fileSchema?.format === 'csv' ? output.fileSchema : null;
+  const quoting = written === null ? [] : describeQuoting(written);
   const options = [
     ...(hasHeader ? ['header: true'] : []),
     ...((delimiter ?? ',') === ',' ? [] : [`delimiter: ${JSON.stringify(delimiter)}`]),
+    ...quoting,
   ];
   const fitting = `${builtIn}(${options.length === 0 ? '' : `{ ${options.join(', ')} }`})`;
   const refuse = (problem: string): never => {
@@ -131,6 +134,16 @@ function assertCanFollow(
   else if (input.csv.hasHeader !== hasHeader) refuse(`expects ${hasHeader ? 'no' : 'a'} header`);
   else if (input.csv.delimiter !== delimiter)
     refuse(`expects the delimiter ${JSON.stringify(input.csv.delimiter)}`);
+  else if (quoting.length > 0 && describeQuoting(input.csv).join() !== quoting.join())
+    refuse('expects another `quote` or `escape`');
+}
+
+/** Returns the options `quote` and `escape` of csv() as code, unless they have their defaults. */
+function describeQuoting({ quote, escape }: Record<'quote' | 'escape', string | false>): string[] {
+  return [
+    ...(quote === '"' ? [] : [`quote: ${JSON.stringify(quote)}`]),
+    ...(escape === quote ? [] : [`escape: ${JSON.stringify(escape)}`]),
+  ];
 }
 
 function shapeError(message: string, hint: string): LispingError {

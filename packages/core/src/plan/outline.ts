@@ -42,9 +42,14 @@ export interface PassOutline
   readonly header: string;
 }
 
-/** Describes an output file. `header` and `quote` are as in `PartFormatter`, the rest as in `OutputFormat`. */
+/** Describes an output file. `header`, `quote` and `escape` are as in `PartFormatter`, the rest as in `OutputFormat`. */
 export type FileFormatOutline =
-  | { readonly kind: 'text'; readonly header: string; readonly quote: string | undefined }
+  | {
+      readonly kind: 'text';
+      readonly header: string;
+      readonly quote: string | undefined;
+      readonly escape?: string;
+    }
   | { readonly kind: 'binary'; readonly suffix: string; readonly emptyFile: Uint8Array };
 
 export interface InputOutline {
@@ -173,6 +178,6 @@ function outlineFileFormat(output: AnyJob['output']): FileFormatOutline {
   const { binary } = format;
   if (binary !== undefined)
     return { kind: 'binary', suffix: binary.suffix, emptyFile: binary.emptyFile() };
-  const { header, quote } = format.openOutput();
-  return { kind: 'text', header, quote };
+  const { header, quote, escape } = format.openOutput();
+  return { kind: 'text', header, quote, ...(escape !== undefined && { escape }) };
 }

@@ -41,15 +41,16 @@ import { textFormat } from '../text/text-format.ts';
  * To read with a schema, `header` must be given: it finds the columns by name, or else by position.
  *
  * A dataset divides a large file among its tasks before a shuffle. Without a shuffle, in a `job()`, and if malformed
- * records are skipped or rejected, that needs `quotedNewlines: false` or `quote: false`.
+ * records are skipped or rejected, that needs `quotedNewlines: false`, or `quote: false` without `escape`.
  *
  * Invalid CSV, or a record whose number of fields differs from the number of named columns, fails
  * the task with `LISPING_E_RECORD`. See `relaxQuotes`, `relaxColumnCount` and `malformed`.
  *
- * As a job's `output`, it takes `columns`, `header` and `delimiter`, and writes one row per pair:
+ * As a job's `output`, it takes `columns`, `header`, `delimiter`, `quote` and `escape`, and writes one row per pair:
  * the fields of the key, then those of the value. An array is several fields, and the properties of
  * an object go to the columns of the same names. With `header`, every part that has rows starts with
- * the column names. A row that does not fit `columns` fails the task with `LISPING_E_VALUE`.
+ * the column names. A row that does not fit `columns` fails the task with `LISPING_E_VALUE`. So does
+ * a delimiter or a line break in a field, with `quote: false` and no `escape`.
  *
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  *
@@ -66,6 +67,8 @@ export function csv(options: {
   readonly columns: readonly string[];
   readonly header: true;
   readonly delimiter?: string;
+  readonly quote?: string | false;
+  readonly escape?: string;
 }): OutputFormat;
 export function csv<const C extends string = string>(
   options: CsvDialect & { readonly relaxColumnCount: true } & (
@@ -93,8 +96,8 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
       (written) => ({
         builtIn: 'csv',
         delimiter: checked.delimiter,
-        fileSchema: fileSchemaOf(options, declareColumns(written.columns)),
-        openOutput: () => openCsvOutput(options, written),
+        fileSchema: fileSchemaOf(checked, declareColumns(written.columns)),
+        openOutput: () => openCsvOutput(options, checked, written),
       }),
       options,
     );
@@ -102,8 +105,8 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
   const output: OutputFormat = {
     builtIn: 'csv',
     delimiter: checked.delimiter,
-    fileSchema: fileSchemaOf(options, checked.columns?.map((name) => [name, 'string?']) ?? null),
-    openOutput: () => openCsvOutput(options),
+    fileSchema: fileSchemaOf(checked, checked.columns?.map((name) => [name, 'string?']) ?? null),
+    openOutput: () => openCsvOutput(options, checked),
   };
   // Input takes the column names either from the header or from `columns`.
   if (checked.header && checked.columns !== null) return output;
@@ -115,9 +118,9 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
   };
 }
 
-function fileSchemaOf(options: CsvOptions, columns: DeclaredColumns | null): FileSchema {
-  const { header = false, delimiter = ',', nulls = [''] } = options;
-  return { format: 'csv', columns, hasHeader: header, delimiter, nulls };
+function fileSchemaOf(options: CheckedCsvOptions, columns: DeclaredColumns | null): FileSchema {
+  const { header, delimiter, quote, escape, nulls } = options;
+  return { format: 'csv', columns, hasHeader: header, delimiter, quote, escape, nulls };
 }
 
 /** A guess would either read a header as a row, or lose the first row. */
@@ -131,7 +134,7 @@ function assertHeaderIsGiven({ header }: CsvOptions): void {
 function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<unknown> {
   const utf8 = utf8Csv(checked);
   const text = textFormat(utf8, options, !utf8.splittable);
-  const { delimiter, header, optional, table } = checked;
+  const { delimiter, quote, escape, header, optional, table } = checked;
   const scansSplits = !utf8.splittable && text.encoding === undefined && hasPairedQuotes(checked);
   const rows = (): InputFormat<unknown> => csvInput({ ...checked, header: false }, options);
   return {
@@ -139,6 +142,8 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
     ...(scansSplits && { headerLength: (head) => csvHeaderLength(checked, head) }),
     csv: {
       delimiter,
+      quote,
+      escape,
       hasHeader: header,
       columns: header && table === null ? { optional, rows } : null,
       splitObstacles: [

@@ -1,6 +1,6 @@
 // The warnings and errors about the rows of a CSV file, with hints at the option that may be wrong.
-import { type FormatContext, LispingError } from '@lisping/core';
-import { malformedError, type OnMalformed } from '../malformed.ts';
+import { formatCount, type FormatContext, LispingError } from '@lisping/core';
+import { malformedError, type MalformedRecord, type OnMalformed } from '../malformed.ts';
 import { guessDelimiter } from '../preview/guess.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import type { CheckedCsvOptions } from './options.ts';
@@ -12,6 +12,8 @@ export const DELIMITER_ROWS = 2;
 /** Further into a split, a row of another length does not suggest a title. */
 const TITLE_ROWS_MAX = 20;
 const TITLE_HINT = 'If there is a title above the header, skip its lines with `skipLines`.';
+const SURPLUS_HINT =
+  'Check for an unquoted delimiter in a field. tryRead() rejects such rows. If the schema is meant to name only the first columns, set `relaxColumnCount: true`.';
 
 /** The place of a row in its split. */
 interface RowPosition {
@@ -73,8 +75,8 @@ export class CsvDiagnostics {
     this.#context.warn('LISPING_W_SURPLUS_FIELDS', () => {
       const message = `${describeWidth(expected, actual)} in ${this.#input} at byte ${offset}. The surplus fields were dropped`;
       const { header, table } = this.#options;
-      const hasColumnsInPath = !header && table !== null && expected < table.all.length;
-      if (!hasColumnsInPath) return { message };
+      if (header || table === null) return { message };
+      if (expected === table.all.length) return { message, hint: SURPLUS_HINT };
       const inPath = [...partitionsOf(this.#input).keys()].join(', ');
       const hint = `The columns that the path names (${inPath}) are not expected in the file. If the file has them too, give them other names in the schema.`;
       return { message, hint };
@@ -93,7 +95,7 @@ export class CsvDiagnostics {
     const hints = [
       ...(header && number <= TITLE_ROWS_MAX ? [TITLE_HINT] : []),
       delimiterHint(this.#firstLine, this.#options) ?? 'Check `delimiter`.',
-      'To accept rows of any length, set `relaxColumnCount: true`.',
+      'To accept rows of any length, and drop their surplus fields, set `relaxColumnCount: true`.',
     ];
     this.#onMalformed({
       problem: describeWidth(expected, row.fields.length),
@@ -107,9 +109,25 @@ export class CsvDiagnostics {
     const guessed = number <= DELIMITER_ROWS ? delimiterHint(text, this.#options) : null;
     const hint = `${guessed ?? ''} ${quoteHint(this.#options)}`.trim();
     const record = { input: this.#input, offset, text };
-    const malformed = { problem: 'Invalid CSV', detail, record, hint };
+    this.#reportUnparsed({ problem: 'Invalid CSV', detail, record, hint }, number);
+  }
+
+  /** Reports a row that exceeds `maxRecordBytes`, like a syntax error. `text` is its first line. */
+  reportLength(text: string, { number, offset }: RowPosition): void {
+    const { quote, maxRecordBytes } = this.#options;
+    const cause = quote === false ? '' : ', perhaps because a quote is not closed';
+    const detail = `the record has more than ${formatCount(maxRecordBytes)} bytes${cause}`;
+    const hints = [
+      ...(quote === false ? [] : ['If quotes are part of the data, set `quote: false`.']),
+      'If the record is that long, raise `maxRecordBytes`.',
+    ];
+    const record = { input: this.#input, offset, text };
+    this.#reportUnparsed({ problem: 'Invalid CSV', detail, record, hint: hints.join(' ') }, number);
+  }
+
+  #reportUnparsed(malformed: MalformedRecord, rowNumber: number): void {
     const { header, columns } = this.#options;
-    if (header && columns === null && number === 1) throw malformedError(malformed);
+    if (header && columns === null && rowNumber === 1) throw malformedError(malformed);
     this.#onMalformed(malformed);
   }
 
@@ -140,7 +158,9 @@ function describeWidth(expected: number, actual: number): string {
 /** Lists the remedies for a syntax error that the job does not use yet. */
 function quoteHint({ quote, escape, quotedNewlines, relaxQuotes }: CheckedCsvOptions): string {
   return [
-    `If quotes are part of the data, set ${relaxQuotes ? '' : '`relaxQuotes: true` or '}\`quote: false\`.`,
+    quote === false
+      ? 'If the escape character is part of the data, remove `escape`.'
+      : `If quotes are part of the data, set ${relaxQuotes ? '' : '`relaxQuotes: true` or '}\`quote: false\`.`,
     ...(escape === quote ? ['If they are escaped with a backslash, set `escape`.'] : []),
     ...(quotedNewlines ? [] : ['If fields contain line breaks, set `quotedNewlines: true`.']),
   ].join(' ');

@@ -5,6 +5,8 @@ import { asScalar, columnsOf, type Column, type SchemaOptions } from '../schema/
 import type { TextOptions } from '../text/encodings.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 
+const RECORD_BYTES_DEFAULT = 16 * 1024 * 1024;
+
 /** The syntax of a CSV file. */
 export interface CsvDialect extends TextOptions, MalformedOption {
   /** The field delimiter. [default: `,`] */
@@ -12,17 +14,22 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   /** The quote character, or false to disable quoting. [default: `"`] */
   readonly quote?: string | false;
   /**
-   * Whether a quoted field may contain a line break. False makes files splittable.
-   * [default: true, unless `quote` is false]
+   * Whether a field may contain a quoted or escaped line break. False makes files splittable.
+   * [default: true, unless `quote` is false and there is no `escape`]
    */
   readonly quotedNewlines?: boolean;
-  /** The character that escapes a quote inside a quoted field. [default: the quote, doubled] */
+  /**
+   * The character that escapes a quote, or itself, inside a quoted field. With `quote: false`, it escapes
+   * any character in any field, as in the text of PostgreSQL, MySQL and Redshift: `\n` is a line break,
+   * `\t` a tab, and `\\` a backslash. [default: the quote, doubled]
+   */
   readonly escape?: string;
   /** Reads a quote that neither opens nor closes a field as text. [default: false] */
   readonly relaxQuotes?: boolean;
   /**
    * Accepts rows with fewer or more fields than there are named columns. Missing columns are
-   * absent from the record, and surplus fields are dropped with a warning. [default: false]
+   * absent from the record. Surplus fields are dropped, with a warning only if there is a `header`.
+   * [default: false]
    */
   readonly relaxColumnCount?: boolean;
   /** Removes whitespace around fields and column names, except inside quotes. [default: false] */
@@ -31,6 +38,11 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   readonly comment?: string;
   /** The number of lines to skip at the start of each file, above any header. [default: 0] */
   readonly skipLines?: number;
+  /**
+   * A longer record is malformed, so that a stray quote cannot pull the rest of a file into memory.
+   * It applies only if a record may span lines. [default: 16 MiB]
+   */
+  readonly maxRecordBytes?: number;
 }
 
 /** The options of `csv()` that apply only with a schema. */
@@ -42,7 +54,7 @@ export interface CsvTableOptions {
   readonly header?: boolean;
   /**
    * The fields that mean null in a `?` column, unless they are quoted in a `string` or `bytes` column.
-   * The first is also written. [default: `['']`]
+   * The first is also written. [default: `['']`, or `['\\N']` with `quote: false` and a backslash as `escape`]
    */
   readonly nulls?: readonly string[];
 }
@@ -73,6 +85,7 @@ export interface CheckedCsvOptions {
   readonly header: boolean;
   readonly columns: readonly string[] | null;
   readonly skipLines: number;
+  readonly maxRecordBytes: number;
   readonly nulls: readonly string[];
   /** The columns that a header may lack. */
   readonly optional: readonly string[];
@@ -90,6 +103,8 @@ export function asCsvColumn<F extends Field>(column: F): F & Field<ScalarType> {
   return asScalar('csv', column, 'CSV');
 }
 
+const ESCAPE_HINT = "Use an escape such as '\\\\'.";
+
 const NAMES = [
   'delimiter',
   'quote',
@@ -100,6 +115,7 @@ const NAMES = [
   'nulls',
   'optional',
   'skipLines',
+  'maxRecordBytes',
   'escape',
   'relaxQuotes',
   'relaxColumnCount',
@@ -113,7 +129,8 @@ const NAMES = [
 export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
   assertFormatOptions('csv', options, NAMES, { separator: 'delimiter', sep: 'delimiter' });
   const { delimiter = ',', quote = '"', header = false, columns = null } = options;
-  const { quotedNewlines = quote !== false, escape = quote, comment = null } = options;
+  const { escape = quote, comment = null } = options;
+  const { quotedNewlines = quote !== false || escape !== false } = options;
   const { relaxQuotes = false, relaxColumnCount = false, trim = false } = options;
   const flags = { header, quotedNewlines, relaxQuotes, relaxColumnCount, trim };
   for (const [name, flag] of Object.entries(flags)) assertChoice('csv', name, flag, [true, false]);
@@ -138,13 +155,10 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       'Change one of them, or use `quote: false`.',
     );
   }
-  if (escape !== quote && (quote === false || typeof escape !== 'string' || escape.length !== 1)) {
-    throw optionError(
-      'csv',
-      '"escape" must be one character, and applies only to quoted fields',
-      "Use an escape such as '\\\\', without `quote: false`.",
-    );
-  }
+  if (escape !== quote && (typeof escape !== 'string' || escape.length !== 1))
+    throw optionError('csv', '"escape" must be one character', ESCAPE_HINT);
+  const isEscaped = quote === false && escape !== false;
+  if (isEscaped) assertEscapedText(escape, delimiter, trim);
   if (comment !== null && (typeof comment !== 'string' || !/^[ -~]+$/.test(comment))) {
     throw optionError(
       'csv',
@@ -160,7 +174,14 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       'Give each column a unique name.',
     );
   }
-  const { skipLines = 0, nulls = [''] } = options;
+  const { skipLines = 0, maxRecordBytes = RECORD_BYTES_DEFAULT } = options;
+  const { nulls = [isEscaped ? `${escape}N` : ''] } = options;
+  if (!Number.isSafeInteger(maxRecordBytes) || maxRecordBytes < 1)
+    throw optionError(
+      'csv',
+      '"maxRecordBytes" must be an integer of at least 1',
+      'Use `maxRecordBytes: 64 * 1024 * 1024` for records of up to 64 MiB.',
+    );
   if (!Number.isSafeInteger(skipLines) || skipLines < 0)
     throw optionError(
       'csv',
@@ -179,6 +200,7 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
   return {
     ...flags,
     skipLines,
+    maxRecordBytes,
     nulls,
     optional,
     table: all && { all, read: all },
@@ -188,10 +210,27 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     comment,
     columns,
     // Most tab-separated files have no quoting, so a stray quote would merge their lines.
-    warnsOfNewlines: (delimiter === '\t' || relaxQuotes) && options.quotedNewlines === undefined,
+    warnsOfNewlines:
+      quote !== false &&
+      (delimiter === '\t' || relaxQuotes) &&
+      options.quotedNewlines === undefined,
     skipsMalformed: skipsMalformed('csv', options),
     isScannable: !trim && [delimiter, quote, escape].every((s) => s === false || isPlainByte(s)),
   };
+}
+
+/** Checks the options that go with `escape` and `quote: false`. An escaped letter or digit has its own meaning. */
+function assertEscapedText(escape: string, delimiter: string, trim: boolean): void {
+  if (!/^[!-~]$/.test(escape) || /[a-z\d]/i.test(escape))
+    throw optionError('csv', 'without quotes, "escape" must be ASCII punctuation', ESCAPE_HINT);
+  if (delimiter.includes(escape) || /[a-z\d]/i.test(delimiter)) {
+    const problem = 'without quotes, "delimiter" must not contain "escape", a letter or a digit';
+    throw optionError('csv', problem, "Use a delimiter such as '\\t' or '|'.");
+  }
+  if (trim) {
+    const problem = 'without quotes, "trim" and "escape" cannot be combined';
+    throw optionError('csv', problem, 'Remove `trim`, and trim the fields in map().');
+  }
 }
 
 function isTexts(list: unknown): boolean {

@@ -3,11 +3,14 @@
 import { CsvError, Parser, type Options } from 'csv-parse';
 import { parse } from 'csv-parse/sync';
 import { ByteWindow } from './byte-window.ts';
+import { EscapedRows, EscapeError, isEscapedText } from './escaped-text.ts';
 import type { CheckedCsvOptions } from './options.ts';
 
 /** The fields of a row. `isQuoted` is valid only until the next row is read. */
 export interface CsvFields {
   readonly fields: string[];
+  /** The fields with their escapes, if the dialect has escapes outside quotes. */
+  readonly spellings?: readonly string[];
   isQuoted(index: number): boolean;
 }
 
@@ -22,7 +25,7 @@ export interface CsvRows {
   end(): void;
 }
 
-/** Returns a row as text, with quotes around the fields that had them. */
+/** Returns a row as text, with the quotes or the escapes that its fields had. */
 export function textOfRow(row: CsvFields, { delimiter, quote, escape }: CheckedCsvOptions): string {
   const textOf = (field: string, at: number): string => {
     if (quote === false || !row.isQuoted(at)) return field;
@@ -32,12 +35,13 @@ export function textOfRow(row: CsvFields, { delimiter, quote, escape }: CheckedC
     );
     return quote + escaped + quote;
   };
-  return row.fields.map(textOf).join(delimiter);
+  return (row.spellings ?? row.fields.map(textOf)).join(delimiter);
 }
 
-/** Returns the message of a csv-parse syntax error, or undefined for any other error. */
+/** Returns the message of a syntax error, or undefined for any other error. */
 export function csvProblem(error: unknown): string | undefined {
-  // Its line numbers count from where the parser started, which need not be the start of the file.
+  if (error instanceof EscapeError) return error.message;
+  // The line numbers of csv-parse count from where the parser started, which need not be the start of the file.
   return error instanceof CsvError ? error.message.replace(/ at line \d+/, '') : undefined;
 }
 
@@ -46,6 +50,7 @@ export function createCsvRows(
   options: CheckedCsvOptions & { readonly bom: boolean },
   onRow: (row: CsvRow) => void,
 ): CsvRows {
+  if (isEscapedText(options)) return new EscapedRows(options, options.bom, onRow);
   // With both options, csv-parse rejects `"Old" Town`. It is then left to trim only the start of a field.
   const trimsEnds = options.trim && options.relaxQuotes;
   const unread = new ByteWindow();

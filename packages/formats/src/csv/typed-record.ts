@@ -4,6 +4,7 @@ import { createToObject } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
 import { locateColumn, mismatchOf } from '../schema/read-row.ts';
 import { copyOfConstant } from '../schema/vectors.ts';
+import { suggestFix } from './field-hints.ts';
 import type { CheckedCsvOptions, CsvColumn } from './options.ts';
 import { textOfRow, type CsvFields } from './parser.ts';
 import type { ScannedRecord } from './scanner.ts';
@@ -28,12 +29,21 @@ export function createTypedRecords(
   context: FormatContext,
   onMalformed: OnMalformed,
 ): TypedRecords {
-  const { nulls } = options;
+  const { nulls, escape } = options;
+  // Unlike `NA`, such a null cannot be text. The text `\N` is spelled `\\N`.
+  const isEscapedNull = (spelling: string | undefined): boolean =>
+    spelling !== undefined &&
+    escape !== false &&
+    spelling.includes(escape) &&
+    nulls.includes(spelling);
   const readers = columns.map((column) => {
     const { index, constant } = locateColumn(column, { input, names }, context);
     const { fromText, isText = false } = column.type;
-    const parse = (text: string, row: Pick<CsvFields, 'isQuoted'>): unknown => {
-      const isNull = column.isNullable && nulls.includes(text) && !(isText && row.isQuoted(index));
+    const parse = (text: string, row: Omit<CsvFields, 'fields'>): unknown => {
+      if (!column.isNullable)
+        return isEscapedNull(row.spellings?.[index]) ? undefined : fromText(text);
+      const isNull =
+        nulls.includes(row.spellings?.[index] ?? text) && !(isText && row.isQuoted(index));
       return isNull ? null : fromText(text);
     };
     return { column, index, constant, parse, shortcut: shortcutOf(column, nulls) };
@@ -50,12 +60,12 @@ export function createTypedRecords(
         if (value === undefined || (value === null && !column.isNullable)) {
           const record = { input, offset, text: textOfRow(row, options) };
           const mismatch = mismatchOf(column, text, record);
-          const asNull = `If ${JSON.stringify(text)} means null, declare the column as '${column.type.name}?'${nulls.includes(text ?? '') ? '' : ', and list that text in `nulls`'}.`;
-          onMalformed({
-            ...mismatch,
-            // A field with a digit is meant as a value.
-            ...(text !== undefined && !/\d/.test(text) && { hint: `${mismatch.hint} ${asNull}` }),
-          });
+          const field =
+            text === undefined
+              ? null
+              : { text, spelling: row.spellings?.[index] ?? text, isQuoted: row.isQuoted(index) };
+          const hint = field && suggestFix(column, field, options);
+          onMalformed({ ...mismatch, hint: hint ?? mismatch.hint });
           return undefined;
         }
         values[at] = value;

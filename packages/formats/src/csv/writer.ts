@@ -10,14 +10,18 @@ import { optionError } from '../options.ts';
 import { createValuesOf, spread, type Encoder, type OutputColumns } from '../schema/write-row.ts';
 import { HEAD_BYTES, looksLikeUtf8 } from '../text/signatures.ts';
 import { isRow } from '../types/convert.ts';
-import { asCsvColumn, type CsvOptions } from './options.ts';
+import { assertNoLeadingBom, createFieldSyntax, type FieldSyntax } from './field-syntax.ts';
+import { asCsvColumn, type CheckedCsvOptions, type CsvOptions } from './options.ts';
 
-const NAMES = ['columns', 'header', 'delimiter', 'schema', 'nulls', 'optional'];
-const OTHER_NULL_HINT = "Spell null in another way, as in `nulls: ['NULL']`.";
+const NAMES = ['columns', 'header', 'delimiter', 'quote', 'escape', 'schema', 'nulls', 'optional'];
 
 /** @throws `LISPING_E_FORMAT` for an option that applies only to input. */
-export function openCsvOutput(options: CsvOptions, typed?: OutputColumns): PartFormatter {
-  const { header = false, delimiter = ',', nulls = [''] } = options;
+export function openCsvOutput(
+  options: CsvOptions,
+  checked: CheckedCsvOptions,
+  typed?: OutputColumns,
+): PartFormatter {
+  const { header, delimiter, quote, escape, nulls } = checked;
   const columns = typed?.columns.map(({ name }) => name) ?? options.columns;
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || NAMES.includes(name)) continue;
@@ -28,19 +32,26 @@ export function openCsvOutput(options: CsvOptions, typed?: OutputColumns): PartF
     const hint = "Name the columns, as in `csv({ columns: ['word', 'count'], header: true })`.";
     throw optionError('csv', 'output with a "header" needs "columns"', hint);
   }
-  // A reader would drop a leading byte order mark, and skip a blank line.
-  const special = ['"', '\n', '\r', '\ufeff', ...delimiter.split('')];
-  const needsQuotes = (text: string): boolean => special.some((each) => text.includes(each));
+  if ([quote, escape].some((char) => char !== false && !/^[!-~]$/.test(char))) {
+    const problem = 'for output, "quote" and "escape" must be printable ASCII characters';
+    throw optionError('csv', problem, "Use the default quote, and an escape such as '\\\\'.");
+  }
+  const syntax = createFieldSyntax(checked);
+  // Without a schema, null is an empty field, except in escaped text.
+  const [nullText = ''] = nulls;
   const line = (fields: readonly unknown[]): string => {
-    const texts = fields.map(textOf).map((text) => (needsQuotes(text) ? quoted(text) : text));
-    return `${texts.join(delimiter) || '""'}\n`;
+    const texts = fields.map((field) =>
+      field === null || field === undefined ? nullText : syntax.spell(textOf(field)),
+    );
+    return endLine(texts.join(delimiter), syntax);
   };
-  const typedLine = typed && createTypedLine(typed, { delimiter, nulls, needsQuotes });
+  const typedLine = typed && createTypedLine(typed, checked, syntax);
   const headerLine = header && columns !== undefined ? line(columns) : '';
   const checkStart = createStartCheck(headerLine);
   return {
     header: headerLine,
-    quote: '"',
+    ...(quote !== false && { quote }),
+    ...(quote !== false && escape !== false && escape !== quote && { escape }),
     format(key, value) {
       if (typedLine !== undefined) return checkStart(typedLine(key, value));
       const items = value === undefined ? [key] : [key, value];
@@ -63,31 +74,39 @@ function createStartCheck(headerLine: string): (line: string) => string {
   };
 }
 
-function quoted(text: string): string {
-  return `"${text.replaceAll('"', '""')}"`;
-}
-
-interface Syntax {
-  readonly delimiter: string;
-  readonly nulls: readonly string[];
-  readonly needsQuotes: (text: string) => boolean;
+/** Adds the line break. A reader skips a blank line, so an empty field that is alone gets quotes. */
+function endLine(line: string, { quoted }: FieldSyntax): string {
+  if (quoted !== null) return `${line || quoted('')}\n`;
+  assertNoLeadingBom(line);
+  if (line !== '') return `${line}\n`;
+  throw new InvalidValueError(
+    'the only field is empty, which would be a blank line',
+    'Remove `quote: false`, or add a column.',
+  );
 }
 
 /** Writes a row so that a reader with the same options tells each value from null, or else fails. */
 function createTypedLine(
   output: OutputColumns,
-  { delimiter, nulls, needsQuotes }: Syntax,
+  { delimiter, nulls }: CheckedCsvOptions,
+  syntax: FieldSyntax,
 ): (key: unknown, value: unknown) => string {
   const [nullText = ''] = nulls;
-  if (needsQuotes(nullText))
-    throw optionError('csv', 'the first of "nulls" would need quotes', OTHER_NULL_HINT);
+  const { isOneField, spell, quoted } = syntax;
+  if (!isOneField(nullText))
+    throw optionError('csv', 'the first of "nulls" would need quotes', otherNullHint(nullText));
   const encoder: Encoder = ({ type: { toText, isText }, isNullable }) => {
     return (value, path) => {
       const text = toText(value, path);
-      if (!nulls.includes(text)) return needsQuotes(text) ? quoted(text) : text;
-      if (isText || !isNullable) return quoted(text);
-      const problem = `column "${path}" is ${text}, which would be read back as null`;
-      throw new InvalidValueError(problem, `Remove '${text}' from \`nulls\`.`);
+      // A reader compares a field with `nulls` without its quotes, but with its escapes.
+      const spelling = spell(text);
+      if (!nulls.includes(quoted === null ? spelling : text)) return spelling;
+      if (!isNullable) return quoted?.(text) ?? spelling;
+      if (isText && quoted !== null) return quoted(text);
+      const shown = isText ? JSON.stringify(text) : text;
+      const problem = `column "${path}" is ${shown}, which would be read back as null`;
+      const hint = nulls.length > 1 ? `Remove '${text}' from \`nulls\`.` : otherNullHint(text);
+      throw new InvalidValueError(problem, hint);
     };
   };
   const valuesOf = createValuesOf(output, encoder);
@@ -96,12 +115,17 @@ function createTypedLine(
     const line = valuesOf(key, value)
       .map((text) => (typeof text === 'string' ? text : nullText))
       .join(delimiter);
-    if (line !== '') return `${line}\n`;
-    // A reader skips a blank line, and takes `""` for an empty string if it can.
-    if (only === undefined || !asCsvColumn(only).type.isText) return '""\n';
+    // A reader takes `""` for an empty string if it can.
+    const isLostNull =
+      line === '' && quoted !== null && only !== undefined && asCsvColumn(only).type.isText;
+    if (!isLostNull) return endLine(line, syntax);
     const problem = `the only column, "${only.name}", is null, which would be a blank line`;
-    throw new InvalidValueError(problem, OTHER_NULL_HINT);
+    throw new InvalidValueError(problem, otherNullHint(nullText));
   };
+}
+
+function otherNullHint(current: string): string {
+  return `Spell null in another way, as in \`nulls: ['${current === 'NULL' ? '(null)' : 'NULL'}']\`.`;
 }
 
 function unnamedFields(items: readonly unknown[]): unknown[] {
@@ -130,7 +154,6 @@ function namedFields(items: readonly unknown[], columns: readonly string[]): unk
 }
 
 function textOf(field: unknown): string {
-  if (field === null || field === undefined) return '';
   if (typeof field === 'string' || typeof field === 'bigint' || isDecimal(field))
     return field.toString();
   return String(json().encode(field));

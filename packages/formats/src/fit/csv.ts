@@ -15,8 +15,11 @@ import {
 export type CsvSchema = Extract<FileSchema, { format: 'csv' }>;
 
 /** Returns the fields of the first two records. */
-export function readCsvStart(file: InputFile, { delimiter }: CsvSchema): Reading<string[][]> {
-  const format = csv({ delimiter, relaxQuotes: true });
+export function readCsvStart(
+  file: InputFile,
+  { delimiter, quote, escape }: CsvSchema,
+): Reading<string[][]> {
+  const format = csv({ delimiter, quote, ...(escape !== false && { escape }), relaxQuotes: true });
   return firstRecords(format, file, { min: 2, max: 2, chunkBytes: 16_384 }, () => {});
 }
 

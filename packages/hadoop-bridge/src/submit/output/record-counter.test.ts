@@ -19,3 +19,9 @@ test.each([
     expect(counter.count()).toBe(records);
   }
 });
+
+test('an escaped quote does not end a quoted field', () => {
+  const counter = createRecordCounter({ kind: 'text', header: '', quote: '"', escape: '\\' });
+  for (const byte of Buffer.from('"a\\"\nb\\\\"\nc\\\n"\\""\n')) counter.add(Uint8Array.of(byte));
+  expect(counter.count()).toBe(3);
+});

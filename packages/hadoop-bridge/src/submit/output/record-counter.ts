@@ -13,10 +13,12 @@ export interface RecordCounter {
 /** Counts lines, except the header and the quoted line breaks of a job's `output` format. */
 export function createRecordCounter(format: TextFormat): RecordCounter {
   const quote = format.quote?.charCodeAt(0);
+  const escape = format.escape?.charCodeAt(0);
   let headerBytesLeft = Buffer.byteLength(format.header);
   let ended = 0;
   let last = LF;
   let isQuoted = false;
+  let isEscaped = false;
   return {
     add(chunk) {
       const body = chunk.subarray(headerBytesLeft);
@@ -27,7 +29,9 @@ export function createRecordCounter(format: TextFormat): RecordCounter {
         return;
       }
       for (let at = 0; at < body.length; at++) {
-        if (body[at] === quote) isQuoted = !isQuoted;
+        if (isEscaped) isEscaped = false;
+        else if (isQuoted && body[at] === escape) isEscaped = true;
+        else if (body[at] === quote) isQuoted = !isQuoted;
         else if (body[at] === LF && !isQuoted) ended++;
       }
     },

@@ -1,0 +1,103 @@
+// The hint for a CSV field that does not fit its column. It names one change, after which the field is read
+// with its value. Other rows may need a further change, but the types only get wider.
+import { digitsOf, parseDecimal, type Decimal } from '@lisping/core';
+import { survivesDouble } from '../preview/guess.ts';
+import type { ScalarType } from '../types/column-type.ts';
+import { decimalType, isValidDecimalType } from '../types/decimal.ts';
+import { BIGINT, BOOLEAN, FLOAT32, INT, INT32, NUMBER } from '../types/numbers.ts';
+import { BYTES } from '../types/strings.ts';
+import { isEscapedText } from './escaped-text.ts';
+import type { CheckedCsvOptions, CsvColumn } from './options.ts';
+
+/** Only these are offered as spellings of null. Any other word may be a value, which `nulls` would lose. */
+const USUAL_NULL = /^(?:|#?n\/?a|null|\(null\)|nil|none|missing|unknown|\\N|-+|\?|\.)$/i;
+/** The largest precision that Spark, Hive and DuckDB read. */
+const PORTABLE_PRECISION = 38;
+
+/** The types to try before a decimal, for a numeral that a type refuses. */
+const WIDER_TYPES = new Map<ScalarType, readonly ScalarType[]>([
+  [INT32, [INT, BIGINT, NUMBER]],
+  [INT, [BIGINT, NUMBER]],
+  [BIGINT, []],
+  [FLOAT32, [NUMBER]],
+  [NUMBER, []],
+]);
+
+/** A field that does not fit. `spelling` differs from `text` if the field has escapes. */
+export interface RefusedField {
+  readonly text: string;
+  readonly spelling: string;
+  readonly isQuoted: boolean;
+}
+
+/** Returns the hint, or null if the hint of the column's type applies. */
+export function suggestFix(
+  column: CsvColumn,
+  field: RefusedField,
+  options: CheckedCsvOptions,
+): string | null {
+  const { type, name, isNullable } = column;
+  const { text, spelling, isQuoted } = field;
+  const { nulls, header, trim } = options;
+  const declare = (typeName: string): string =>
+    `declare the column as '${typeName}${isNullable ? '?' : ''}'`;
+  const asString = `${declare('string')}, and convert it in map()`;
+  const canBeNull = !(type.isText && isQuoted);
+  if (!header && text === name) return 'If the files start with a header, set `header: true`.';
+  if (canBeNull && (nulls.includes(spelling) || USUAL_NULL.test(spelling)))
+    return suggestNull(column, spelling, nulls);
+
+  const trimmed = text.trim();
+  const fitsTrimmed = type.fromText(trimmed) !== undefined || nulls.includes(trimmed);
+  if (trimmed !== text && fitsTrimmed) {
+    if (trim || isQuoted || isEscapedText(options))
+      return `The field has whitespace around it. To remove that, ${asString}.`;
+    return 'To remove the whitespace around the fields of all columns, set `trim: true`.';
+  }
+
+  if (type === BOOLEAN)
+    return `A boolean is true, t or 1, or false, f or 0. For other spellings, ${asString}.`;
+  if (type === BYTES) {
+    const call = text.startsWith('\\x') ? " with `Buffer.from(text.slice(2), 'hex')`" : '';
+    return `Bytes are Base64 in text. For another encoding, ${asString}${call}.`;
+  }
+  if (!WIDER_TYPES.has(type) && type.json !== 'decimal') return null;
+  const wider = findWiderType(type, text);
+  if (wider === undefined) return `Correct the input, or ${asString}.`;
+  return `To read this value, ${declare(wider.name)}.`;
+}
+
+/** Gives all of `nulls`, because a list with only the new spelling would replace the default. */
+function suggestNull(
+  { type, isNullable }: CsvColumn,
+  spelling: string,
+  nulls: readonly string[],
+): string {
+  const list = [...nulls, spelling].map((each) => JSON.stringify(each)).join(', ');
+  const steps = [
+    ...(isNullable ? [] : [`declare the column as '${type.name}?'`]),
+    ...(nulls.includes(spelling)
+      ? []
+      : [`set \`nulls: [${list}]\`, which applies to every ? column`]),
+  ];
+  return `If the field means null, ${steps.join(', and ')}. Otherwise correct the input.`;
+}
+
+/** Returns a type that holds a numeral without rounding it, and also the values of `type`. */
+function findWiderType(type: ScalarType, text: string): ScalarType | undefined {
+  const value = parseDecimal(text);
+  if (value === undefined) return undefined;
+  const holds = (wider: ScalarType): boolean =>
+    wider.fromText(text) !== undefined && (wider !== NUMBER || survivesDouble(value));
+  return WIDER_TYPES.get(type)?.find(holds) ?? widenDecimal(type, value);
+}
+
+function widenDecimal(type: ScalarType, value: Decimal): ScalarType | undefined {
+  const { precision = 0, scale = 0 } = type.parquet.element;
+  const { before, after } = digitsOf(value);
+  const widerScale = Math.max(scale, after);
+  const digits = Math.max(precision - scale, before) + widerScale;
+  const widerPrecision = Math.max(digits, PORTABLE_PRECISION);
+  if (!isValidDecimalType(widerPrecision, widerScale)) return undefined;
+  return decimalType(widerPrecision, widerScale);
+}
