@@ -86,7 +86,10 @@ test.each<[string, boolean, Schema, string]>([
 test.each<[string, Schema, string]>([
   ['{"a":1,"day":2}\n{"a":"dirty","b":"x"}\n{"a', AB, 'fits'],
   ['{"a":[["k",1]]}', { a: mapOf('string', 'int') }, 'fits'],
-  ['{"a":{"k":1}}', { a: mapOf('string', 'int') }, 'writes a map as a list of pairs'],
+  ['{"a":{"k":1}}', { a: mapOf('string', 'int') }, 'fits'],
+  ['{"a":{"k":"x"}}', { a: mapOf('string', 'int') }, 'has the value "x" in the column "a.value"'],
+  ['{"a":"01234"}', { a: 'int' }, 'has the value "01234" in the column "a"'],
+  ['{"a":{"7":1}}', { a: mapOf('int', 'int') }, 'writes a map as a list of pairs'],
   ['{"a":null}\n{"a":"x"}', { a: 'int?' }, 'has the value "x" in the column "a"'],
   ['{"a":"9007199254740993","b":1.5}', { a: 'bigint', b: 'decimal(9,2)' }, 'fits'],
   ['{"a":1.5,"b":"x"}', AB, 'has the value 1.5 in the column "a"'],

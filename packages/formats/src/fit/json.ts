@@ -1,5 +1,7 @@
 // Compares an output's columns with the properties in a file of JSON Lines.
 import { parseJson, shorten, type InputFile, type Reading } from '@lisping/core';
+import { mapValuesOf } from '../lines/json-fields.ts';
+import { isWrittenAsObject } from '../lines/json-rows.ts';
 import { lines } from '../lines/lines.ts';
 import { visitRecords } from '../preview/first-records.ts';
 import type { ColumnType, Field } from '../types/column-type.ts';
@@ -95,10 +97,8 @@ function partsOf(value: unknown, { type, path }: Field): (readonly [unknown, Fie
       return [];
     case 'list':
       return items.map((item) => [item, type.item]);
-    case 'map': {
-      const pairs: readonly unknown[][] = items.filter((item) => Array.isArray(item));
-      return pairs.map(([, each = null]) => [each, type.value]);
-    }
+    case 'map':
+      return mapValuesOf(value).map((each) => [each, type.value]);
     case 'struct':
       return members.map(([name, each]) => [
         each,
@@ -108,8 +108,10 @@ function partsOf(value: unknown, { type, path }: Field): (readonly [unknown, Fie
 }
 
 function hasFormOf(type: ColumnType, value: unknown): boolean {
-  if (type.kind === 'list' || type.kind === 'map') return Array.isArray(value);
+  if (type.kind === 'list') return Array.isArray(value);
+  if (type.kind === 'map') return Array.isArray(value) || (isRow(value) && isWrittenAsObject(type));
   if (type.kind === 'struct') return isRow(value);
+  // A quoted int or number does not fit: the table's column may be a string, which could not read the new files.
   if (typeof value === 'string') return type.json !== 'bare' && type.fromText(value) !== undefined;
   if (typeof value === 'boolean') return type.name === 'boolean';
   if (typeof value !== 'number' || type.json === 'quoted' || type.name === 'boolean') return false;
@@ -118,7 +120,7 @@ function hasFormOf(type: ColumnType, value: unknown): boolean {
 
 function misfitOf(value: unknown, field: Field): Misfit {
   if (field.type.kind !== 'map' || !isRow(value)) return otherType(field, describeForm(value));
-  const problem = `has an object in the column "${field.path}", but Lisping writes a map as a list of pairs`;
+  const problem = `has an object in the column "${field.path}", but Lisping writes a map as a list of pairs unless its keys are strings`;
   return { kind: 'unwritable type', problem };
 }
 

@@ -14,6 +14,9 @@ export class Numeral {
   }
 }
 
+/** The name of a property, which is text whatever the type of a map's keys. */
+export class PropertyName extends Numeral {}
+
 /** A string with the colon that makes it a name, or a number. */
 const TOKEN = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*/g;
 

@@ -24,23 +24,25 @@ import {
 import type { Column } from '../schema/schema.ts';
 import { copyOfConstant } from '../schema/vectors.ts';
 import { createValuesOf, type Encoder, type OutputColumns } from '../schema/write-row.ts';
-import { childrenOf, type Field, type ScalarType } from '../types/column-type.ts';
+import { childrenOf, type Field, type MapType, type ScalarType } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
 import { declareColumns } from '../types/declaration.ts';
-import { numericValueOf } from '../types/numbers.ts';
-import { membersOf, Numeral, parseExactly } from './json-numerals.ts';
+import { BOOLEAN, numericValueOf } from '../types/numbers.ts';
+import { STRING } from '../types/strings.ts';
+import { NestedFields } from './json-fields.ts';
+import { JSON_ARRAY_HINT, mismatchHint } from './json-hints.ts';
+import { membersOf, Numeral, parseExactly, PropertyName } from './json-numerals.ts';
 
-/** The name of a property, which is text whatever the type of a map's keys. */
-class PropertyName extends Numeral {}
+/** A file lacks a column if its head does. The head is within the first split, whatever the workers. */
+export const HEAD_BYTES: number = 1024 * 1024;
 
 const FROM_JSON: Conversion = {
   scalar:
     ({ type }) =>
     (value) =>
       fromJson(type, value),
-  refuse: (field, value) => refuseRead(field, shown(value)),
+  refuse: refuseRead,
   absent: () => null,
-  // Spark and DuckDB write a map as an object.
   pairsOf: (_, object) =>
     membersOf(object).map(([name, value]): unknown[] => [new PropertyName(name), value]),
 };
@@ -51,11 +53,17 @@ const FROM_WELL_FORMED_JSON: Conversion = {
   scalar:
     ({ type }) =>
     (value) =>
-      typeof value === 'string' && /\p{Surrogate}/u.test(value) ? undefined : fromJson(type, value),
+      hasLoneSurrogate(value) ? undefined : fromJson(type, value),
 };
 
+function hasLoneSurrogate(value: unknown): boolean {
+  const text = value instanceof PropertyName ? value.text : value;
+  return typeof text === 'string' && /\p{Surrogate}/u.test(text);
+}
+
+/** Returns undefined if the value does not fit. A number may be in quotes, as BigQuery exports integers. */
 function fromJson(type: ScalarType, value: unknown): unknown {
-  if (typeof value === 'string') return type.json === 'bare' ? undefined : type.fromText(value);
+  if (typeof value === 'string') return type === BOOLEAN ? undefined : type.fromText(value);
   if (value instanceof PropertyName) return type.fromText(value.text);
   if (type.json === 'quoted' || value === Infinity || value === -Infinity) return undefined;
   if (!(value instanceof Numeral)) return type.fromValue(value);
@@ -92,7 +100,7 @@ function shown(value: unknown): unknown {
 export interface JsonRowReader {
   /** Returns undefined for a line that is skipped as malformed. */
   read(value: unknown, text: string, offset: number): unknown;
-  /** Reports the columns that no object has had. `searched` describes the lines so far. */
+  /** Reports the columns and the nested fields that no object has had. `searched` describes the lines so far. */
   reportMissing(searched: string): void;
 }
 
@@ -112,6 +120,7 @@ export function createJsonRowReader(
   const hasExactColumn = columns.some(needsExactParse);
   const isLossy = (text: string): boolean =>
     hasExactColumn || mayHaveBigInteger(text) || NEARLY_INTEGER.test(text);
+  const nestedFields = new NestedFields(columns);
   let firstNames: string[] | undefined;
   const valueOf = (object: Record<string, unknown>, column: Column, at: number): unknown => {
     if (Object.hasOwn(object, column.name) && !overridden.includes(column.name))
@@ -126,16 +135,23 @@ export function createJsonRowReader(
         return onMalformed({
           problem: 'Expected a JSON object',
           record: { input, offset, text },
-          hint: 'With a schema, each line must be an object.',
+          hint:
+            Array.isArray(object) && isRow(object[0])
+              ? JSON_ARRAY_HINT
+              : 'With a schema, each line must be an object. To read other values, use jsonLines() without one.',
         });
       }
       firstNames ??= Object.keys(object);
       columns.forEach(({ name }, at) => (isFound[at] ||= Object.hasOwn(object, name)));
+      if (offset < HEAD_BYTES) nestedFields.add(object);
       try {
         return toObject(columns.map((column, at) => valueOf(object, column, at)));
       } catch (error) {
         if (!(error instanceof MismatchError)) throw error;
-        return onMalformed(mismatchOf(error.field, error.value, { input, offset, text }));
+        const { field, value } = error;
+        const mismatch = mismatchOf(field, shown(value), { input, offset, text });
+        const hint = mismatchHint(field, value, columns) ?? mismatch.hint;
+        return onMalformed({ ...mismatch, hint });
       }
     },
     reportMissing(searched) {
@@ -145,6 +161,7 @@ export function createJsonRowReader(
       );
       for (const column of reported)
         if (firstNames !== undefined) reportMissing(column, searched, firstNames, context);
+      nestedFields.report(searched, context);
     },
   };
 }
@@ -186,10 +203,11 @@ function createTypedLine(
   const labels = output.columns.map(
     ({ name }, at) => `${at > 0 ? ',' : ''}${JSON.stringify(name)}:`,
   );
+  const printers = output.columns.map(createPrinter);
   return (key, value) => {
     const values = valuesOf(key, value);
     let line = '{';
-    for (let at = 0; at < values.length; at++) line += labels[at] + joined(values[at]);
+    for (let at = 0; at < values.length; at++) line += labels[at] + printers[at]!(values[at]);
     return `${line}}\n`;
   };
 }
@@ -204,24 +222,63 @@ export function jsonView(output: OutputColumns): OutputFormat {
   return { builtIn: 'jsonLines', openOutput: () => ({ header: '', format }) };
 }
 
-/** Returns the JSON of a value whose scalars are JSON already. */
-function joined(value: unknown): string {
-  return typeof value === 'string' ? value : (containerJson(value, joined) ?? 'null');
+/** Returns whether a map is written as an object, as Spark and DuckDB expect. Any other is a list of pairs. */
+export function isWrittenAsObject({ key }: MapType): boolean {
+  return key.type === STRING;
+}
+
+/** Returns the JSON of a value that fits its field, and whose scalars are JSON already. */
+type Print = (value: unknown) => string;
+
+function createPrinter(field: Field): Print {
+  const { type } = field;
+  switch (type.kind) {
+    case 'scalar':
+      return (value) => (typeof value === 'string' ? value : 'null');
+    case 'list': {
+      const printItem = createPrinter(type.item);
+      return (value) => (Array.isArray(value) ? `[${value.map(printItem).join(',')}]` : 'null');
+    }
+    case 'struct': {
+      const members = type.fields.map((each) => {
+        const label = JSON.stringify(each.name);
+        const print = createPrinter(each);
+        return (struct: Record<string, unknown>) => `${label}:${print(struct[each.name])}`;
+      });
+      return (value) =>
+        isRow(value) ? `{${members.map((print) => print(value)).join(',')}}` : 'null';
+    }
+    case 'map':
+      return createMapPrinter(type);
+  }
+}
+
+function createMapPrinter(type: MapType): Print {
+  const printKey = createPrinter(type.key);
+  const printValue = createPrinter(type.value);
+  const printMember = ([key, value]: unknown[]): string => `${printKey(key)}:${printValue(value)}`;
+  const printPair = ([key, value]: unknown[]): string => `[${printKey(key)},${printValue(value)}]`;
+  return (pairs) => {
+    if (!Array.isArray(pairs)) return 'null';
+    return isWrittenAsObject(type)
+      ? `{${pairs.map(printMember).join(',')}}`
+      : `[${pairs.map(printPair).join(',')}]`;
+  };
 }
 
 /** Returns undefined unless `value` is an array or an object. */
-function containerJson(value: unknown, print: (part: unknown) => string): string | undefined {
-  if (Array.isArray(value)) return `[${value.map(print).join(',')}]`;
+function containerJson(value: unknown): string | undefined {
+  if (Array.isArray(value)) return `[${value.map(jsonOf).join(',')}]`;
   if (!isRow(value)) return undefined;
   const members = Object.entries(value).map(
-    ([name, each]) => `${JSON.stringify(name)}:${print(each)}`,
+    ([name, each]) => `${JSON.stringify(name)}:${jsonOf(each)}`,
   );
   return `{${members.join(',')}}`;
 }
 
 function jsonOf(value: unknown): string {
   if (typeof value === 'bigint' || isDecimal(value)) return value.toString();
-  const container = containerJson(value, jsonOf);
+  const container = containerJson(value);
   if (container !== undefined) return container;
   const number = isDate(value) ? value.getTime() : value;
   if (typeof number === 'number' ? Number.isFinite(number) : !(value instanceof Uint8Array))

@@ -11,7 +11,8 @@ import {
 import { avro, avroColumns } from '../avro/avro.ts';
 import type { Describe, TypeNotes } from '../binary/description.ts';
 import { csv } from '../csv/csv.ts';
-import { JSON_ARRAY_HINT, jsonLines } from '../lines/json-lines.ts';
+import { JSON_ARRAY_HINT } from '../lines/json-hints.ts';
+import { jsonLines } from '../lines/json-lines.ts';
 import { parseExactly } from '../lines/json-numerals.ts';
 import { lines } from '../lines/lines.ts';
 import { parquetColumns } from '../parquet/describe.ts';

@@ -1,0 +1,70 @@
+// Finds the nested fields of a schema that no record of a file has. Their names may be misspelled.
+import type { FormatContext } from '@lisping/core';
+import { reportMissing } from '../schema/read-row.ts';
+import type { Column } from '../schema/schema.ts';
+import { childrenOf, type Field } from '../types/column-type.ts';
+import { isRow } from '../types/convert.ts';
+
+/** Tracks the fields of structs that allow null. A record that lacks any other field is malformed. */
+export class NestedFields {
+  readonly #columns: readonly Column[];
+  /** The fields that no struct has had so far. */
+  readonly #unseen: Set<Field>;
+  /** By field: the paths in the first struct that lacked it. A struct that is always null says nothing of its fields. */
+  readonly #foundInstead = new Map<Field, readonly string[]>();
+
+  constructor(columns: readonly Column[]) {
+    this.#columns = columns.filter((column) => nullableFieldsIn(column).length > 0);
+    this.#unseen = new Set(columns.flatMap(nullableFieldsIn));
+  }
+
+  /** Records the fields that a line has. */
+  add(record: Record<string, unknown>): void {
+    if (this.#unseen.size === 0) return;
+    for (const column of this.#columns) this.#visit(record[column.name], column);
+  }
+
+  /** Warns of each field that all structs so far have lacked. `searched` describes the lines so far. */
+  report(searched: string, context: FormatContext): void {
+    for (const column of this.#columns)
+      for (const field of nullableFieldsIn(column)) {
+        const found = this.#foundInstead.get(field);
+        if (found !== undefined && this.#unseen.has(field))
+          reportMissing({ ...field, optional: column.optional }, searched, found, context);
+      }
+  }
+
+  #visit(value: unknown, { type, path }: Field): void {
+    if (type.kind === 'list' && Array.isArray(value)) {
+      for (const item of value) this.#visit(item, type.item);
+    } else if (type.kind === 'map') {
+      for (const each of mapValuesOf(value)) this.#visit(each, type.value);
+    } else if (type.kind === 'struct' && isRow(value)) {
+      for (const field of type.fields) this.#visitField(value, path, field);
+    }
+  }
+
+  #visitField(struct: Record<string, unknown>, path: string, field: Field): void {
+    if (Object.hasOwn(struct, field.name)) {
+      this.#unseen.delete(field);
+      this.#visit(struct[field.name], field);
+    } else if (!this.#foundInstead.has(field)) {
+      const paths = Object.keys(struct).map((name) => `${path}.${name}`);
+      this.#foundInstead.set(field, paths);
+    }
+  }
+}
+
+function nullableFieldsIn(field: Field): Field[] {
+  const children = childrenOf(field);
+  const own = field.type.kind === 'struct' ? children.filter(({ isNullable }) => isNullable) : [];
+  return [...own, ...children.flatMap(nullableFieldsIn)];
+}
+
+/** Returns the values of a map, which JSON holds as an object or as a list of pairs. */
+export function mapValuesOf(map: unknown): unknown[] {
+  if (isRow(map)) return Object.values(map);
+  const items: readonly unknown[] = Array.isArray(map) ? map : [];
+  const pairs: readonly unknown[][] = items.filter((item) => Array.isArray(item));
+  return pairs.map(([, value = null]) => value);
+}

@@ -1,0 +1,122 @@
+// The hints for JSON that cannot be read. Each names a change after which the value is read as it was written.
+import { digitsOf, parseDecimal, type Decimal } from '@lisping/core';
+import { childrenOf, type ColumnType, type Field, type ScalarType } from '../types/column-type.ts';
+import { allowNullHint, isRow } from '../types/convert.ts';
+import { PRECISION_MAX } from '../types/decimal.ts';
+import { BIGINT, FLOAT32, INT, INT32, NUMBER } from '../types/numbers.ts';
+import { BYTES, STRING } from '../types/strings.ts';
+import { Numeral, PropertyName } from './json-numerals.ts';
+
+const JQ_VERSION = 'Use jq 1.7 or later, which keeps all digits of a number.';
+export const JSON_ARRAY_HINT: string = `If the file is one JSON array, convert it to JSON Lines with \`jq -c '.[]'\`, or read it with wholeFiles(). ${JQ_VERSION}`;
+export const SEVERAL_VALUES_HINT: string = `Put each value on its own line with \`jq -c . FILE > FILE.jsonl\`, and read that file. ${JQ_VERSION}`;
+export const INVALID_JSON_HINT: string = `Each line must be one complete JSON value. If values span several lines, convert the file with \`jq -c .\`. ${JQ_VERSION}`;
+
+const WITHOUT_SCHEMA = 'use jsonLines() without a schema, and convert the values in map().';
+/** The most digits that Spark, Hive and DuckDB read. */
+const USUAL_PRECISION = 38;
+
+/** The types, other than decimals, that hold every value of a numeric type. */
+const WIDER_TYPES: ReadonlyMap<ColumnType, readonly ScalarType[]> = new Map<
+  ColumnType,
+  ScalarType[]
+>([
+  [INT32, [INT, BIGINT, NUMBER]],
+  [INT, [BIGINT, NUMBER]],
+  [BIGINT, []],
+  [FLOAT32, [NUMBER]],
+  [NUMBER, []],
+]);
+
+/**
+ * Returns the hint for a value that does not fit `field`, which is within one of `columns`. Returns undefined if the
+ * type's own hint applies, as for a time.
+ */
+export function mismatchHint(
+  field: Field,
+  value: unknown,
+  columns: readonly Field[],
+): string | undefined {
+  if (value === undefined)
+    return `Check its name in the schema, including the case. If some records lack it, it must allow null. ${allowNullHint(field)}`;
+  if (value === null)
+    return isMapKey(field, columns)
+      ? `The key of a map cannot be null. To read it, ${WITHOUT_SCHEMA}`
+      : undefined;
+  const { type } = field;
+  if (type.kind === 'scalar' && type !== STRING && type !== BYTES && !isNumeric(type))
+    return undefined;
+  const wider = isNumeric(type) ? numericTypeFor(value, type) : undefined;
+  if (wider !== undefined) return `To read this number, declare it as ${spell(wider, field)}.`;
+  const hint = otherKindHint(field, value);
+  if (hint === undefined)
+    return 'No type holds this number. Read the file with lines(), and parse it in map().';
+  return `${hint} If the column mixes several kinds of values, ${WITHOUT_SCHEMA}`;
+}
+
+/** Says how to declare a value that is not of the field's kind. Returns undefined for a number that no type holds. */
+function otherKindHint(field: Field, value: unknown): string | undefined {
+  if (Array.isArray(value))
+    return "To read an array, declare a list with the type of its items, as in ['string'].";
+  if (isRow(value))
+    return "To read an object, declare a struct with its fields, as in { name: 'string' }, or a map, as in mapOf('string', 'int').";
+  if (typeof value === 'boolean')
+    return `To read a boolean, declare it as ${spell('boolean', field)}.`;
+  if (isText(value)) {
+    const form = field.type === BYTES ? 'Bytes are Base64 in JSON. ' : '';
+    return `${form}To read this text, declare it as ${spell('string', field)}.`;
+  }
+  const name = numericTypeFor(value, field.type);
+  return name && `To read a number, declare it as ${spell(name, field)}.`;
+}
+
+/**
+ * Names a type that holds a number exactly, and also the values of `current`, so that the next hint does not lead
+ * back. Returns undefined if there is none, or if the value is neither a number nor the text of one.
+ */
+function numericTypeFor(value: unknown, current: ColumnType): string | undefined {
+  if (typeof value !== 'number' && typeof value !== 'string' && !(value instanceof Numeral))
+    return undefined;
+  const text = value instanceof Numeral ? value.text : String(value);
+  const exact = parseDecimal(text);
+  if (exact === undefined) return undefined;
+  const holds = (type: ScalarType): boolean => {
+    const read = type.fromText(text);
+    const isNumber = typeof read === 'number' || typeof read === 'bigint';
+    return isNumber && parseDecimal(String(read))?.compare(exact) === 0;
+  };
+  const candidates = isNumeric(current) ? (WIDER_TYPES.get(current) ?? []) : [INT, BIGINT, NUMBER];
+  return (
+    candidates.find(holds)?.name ?? decimalTypeFor(exact, current) ?? [NUMBER].find(holds)?.name
+  );
+}
+
+function decimalTypeFor(value: Decimal, current: ColumnType): string | undefined {
+  const declared = current.kind === 'scalar' ? current.parquet.element : undefined;
+  const { precision: oldPrecision = 0, scale: oldScale = 0 } = declared ?? {};
+  const { before, after } = digitsOf(value);
+  const scale = Math.max(after, oldScale);
+  const needed = Math.max(before, oldPrecision - oldScale) + scale;
+  if (needed > PRECISION_MAX) return undefined;
+  return `decimal(${Math.max(needed, USUAL_PRECISION)},${scale})`;
+}
+
+function isNumeric(type: ColumnType): boolean {
+  return WIDER_TYPES.has(type) || (type.kind === 'scalar' && type.json === 'decimal');
+}
+
+function isText(value: unknown): boolean {
+  return typeof value === 'string' || value instanceof PropertyName;
+}
+
+function isMapKey(field: Field, within: readonly Field[]): boolean {
+  return within.some(
+    (each) =>
+      (each.type.kind === 'map' && each.type.key === field) || isMapKey(field, childrenOf(each)),
+  );
+}
+
+/** Spells a type for `field` as a schema does. */
+function spell(name: string, { isNullable }: Field): string {
+  return `'${name}${isNullable ? '?' : ''}'`;
+}
