@@ -78,6 +78,23 @@ trips.write(csv({ schema: { delay: 'number' } }));
 // @ts-expect-error A line is a string.
 trips.write(lines());
 
+// A struct is a key, but has no order.
+declare const visits: Dataset<{ id: number; geo: { country: 'no' | 'se'; cell: { x: number } } }>;
+declare const cells: Dataset<{ place: { cell: { x: bigint }; country: string | null } | null }>;
+type Geo = { country: 'no' | 'se'; cell: { x: number } };
+const byGeo = visits.groupBy('geo').aggregate((a) => ({ n: a.countDistinct('geo') }));
+expectTypeOf(rowOf(byGeo)).toEqualTypeOf<{ geo: Geo; n: number }>();
+const byFields = visits.groupBy((visit) => visit.geo).aggregate((a) => ({ n: a.count() }));
+expectTypeOf(rowOf(byFields).cell).toEqualTypeOf<{ x: number }>();
+visits.join(cells, 'geo', 'place');
+const toId = <V>({ id }: { id: V }): { id: V } => ({ id });
+const toName = ({ name }: Stop): { id: string } => ({ id: name });
+visits.join(stops, toId<number>, toId<number>);
+// @ts-expect-error An int never equals a string.
+visits.join(stops, toId<number>, toName);
+// @ts-expect-error A struct has no order.
+visits.sortBy('geo');
+
 // A wrong name is the only error of its chain.
 trips
   // @ts-expect-error A misspelled column.

@@ -4,6 +4,7 @@ import { crc32 } from 'node:zlib';
 import { csv, jsonLines, parquet } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { Scalar } from '../src/api/key-types.ts';
 import {
   desc,
   fromRows,
@@ -27,7 +28,6 @@ import {
 import { parquetFile } from './support/parquet-file.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
-type Scalar = Exclude<Key, readonly unknown[]>;
 /** Every dataset has these rows, so that any operator can follow any other. */
 type Row = { k: Scalar; s: Scalar; n: number | null; hash: number };
 type Rows = Dataset<Row>;
@@ -151,7 +151,7 @@ const OPERATORS = {
       .aggregate((a) => ({ n: a.mean('n'), hash: a.max('hash') })),
   flatMapGroups: ({ rows, pick, counted }) =>
     rows
-      .groupBy(pick<(row: Row) => Key | Record<string, Key>>([...KEYS, ({ k }) => ({ k })]))
+      .groupBy(pick<(row: Row) => Key>([...KEYS, ({ k }) => ({ k })]))
       .sortBy(...pick(ORDERS))
       .flatMapGroups((key, group, c) => {
         const [head] = pick([false, true]) ? [group[Symbol.iterator]().next().value as Row] : [];

@@ -1,6 +1,6 @@
 // Keys that are equal in meaning should be equal in bytes. Meaning cannot be decided, so this warns
 // of two keys that have the same canonical form, or that `reduce` itself spells alike.
-import { compareStrings, parseJson } from '@lisping/core';
+import { compareStrings, isStruct, parseJson } from '@lisping/core';
 import { finalOutcome } from '../downstream.ts';
 import { keyText, watchingReduce, type Pair, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
@@ -163,6 +163,6 @@ function isData(key: unknown): boolean {
   if (typeof key !== 'object')
     return typeof key === 'string' || typeof key === 'boolean' || Number.isFinite(key);
   if (key === null) return true;
-  const isPlain = Array.isArray(key) || Object.getPrototypeOf(key) === Object.prototype;
+  const isPlain = Array.isArray(key) || isStruct(key);
   return isPlain && Object.values(key).every(isData);
 }

@@ -39,7 +39,7 @@ const anything = fc.anything({
 });
 
 describe('json', () => {
-  test('accepts exactly the values that survive a JSON round trip, apart from -0', () => {
+  test('accepts exactly the values that survive a JSON round trip, apart from -0 and prototypes', () => {
     fc.assert(
       fc.property(anything, (value) => {
         let back: unknown;
@@ -50,7 +50,7 @@ describe('json', () => {
           return;
         }
         if (value !== undefined) expect(survivesJson(value)).toBe(true);
-        expect(back).toStrictEqual(normalizeZero(value));
+        expect(back).toStrictEqual(normalize(value));
       }),
       { numRuns: caseCount(3000) },
     );
@@ -69,7 +69,7 @@ describe('json', () => {
     [Object.assign([1], { x: 1 }), /extra properties/],
     [new (class Point {})(), /a Point/],
     [Object.defineProperty({}, 'x', { value: 1 }), /hidden properties/],
-    [Object.create(null), /non-standard prototype/],
+    [Object.create({ x: 1 }), /non-standard prototype/],
     [{ [Symbol('s')]: 1 }, /hidden properties/],
   ])('rejects %s', (value, message) => {
     expect(() => encoded(json(), value)).toThrow(message);
@@ -238,21 +238,19 @@ describe('a custom codec', () => {
 function survivesJson(value: unknown): boolean {
   try {
     const back: unknown = JSON.parse(JSON.stringify(value));
-    expect(back).toStrictEqual(normalizeZero(value));
+    expect(back).toStrictEqual(normalize(value));
     return true;
   } catch {
     return false;
   }
 }
 
-/** Returns a copy with -0 replaced by 0. */
-function normalizeZero(value: unknown): unknown {
+/** Returns a copy in which -0 is 0, and each plain object has a prototype. */
+function normalize(value: unknown): unknown {
   if (Object.is(value, -0)) return 0;
   if (Array.isArray(value) && Object.keys(value).length === value.length)
-    return value.map(normalizeZero);
+    return value.map(normalize);
   if (typeof value !== 'object' || value === null) return value;
-  if (Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, inner]) => [key, normalizeZero(inner)]),
-  );
+  if ((Object.getPrototypeOf(value) ?? Object.prototype) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, normalize(inner)]));
 }

@@ -1,5 +1,5 @@
 // Checks that a value survives a JSON round trip. NaN, nested undefined, Date, Map and class
-// instances do not. The one accepted change is -0 becoming 0.
+// instances do not. Two changes are accepted: -0 becomes 0, and an object without a prototype gets one.
 
 /** The nesting limit, which also stops the check on circular references. */
 export const DEPTH_MAX = 2000;
@@ -30,10 +30,11 @@ export function isPlainArray(array: readonly unknown[]): boolean {
   return Reflect.ownKeys(array).length === array.length + 1 && isArrayPrototype(prototypeOf(array));
 }
 
-/** Returns whether an object has no class and only enumerable string keys. */
+/** Returns whether an object has no class and only enumerable string keys. It may lack a prototype. */
 export function isPlainObject(object: object): boolean {
   if (Reflect.ownKeys(object).length !== Object.keys(object).length) return false;
-  return isObjectPrototype(prototypeOf(object));
+  const prototype = prototypeOf(object);
+  return prototype === null || isObjectPrototype(prototype);
 }
 
 /** Returns the prototype of an object, with `Object.prototype` for that of any realm, or a proxy of it. */

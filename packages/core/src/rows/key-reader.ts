@@ -1,6 +1,6 @@
 // Decodes keys, from the encoding of key-format.ts.
 import { digitsOf, fromDouble, fromScientific, type Decimal } from '../decimal/decimal.ts';
-import { KEY_TAGS, NEGATIVE_END, NUMBER_DIGITS, NUMERIC_TYPES } from './key-format.ts';
+import { FIELD_ORDER, KEY_TAGS, NEGATIVE_END, NUMBER_DIGITS, NUMERIC_TYPES } from './key-format.ts';
 import { END } from './row-format.ts';
 import { dateAt } from './row.ts';
 import { unescapeString } from './strings.ts';
@@ -10,19 +10,26 @@ const SIGN_BIT = 1 << 31;
 const bits = new DataView(new ArrayBuffer(8));
 
 /**
- * The inverse of `writeKey` and `numericTypesOf`. -0 becomes 0. Without `numericTypes`, a numeric
- * value gets the first type that holds it: number, bigint or Decimal.
+ * The inverse of `writeKey` and `keyFormOf`. -0 becomes 0. Without `form`, a numeric value gets the first type
+ * that holds it: number, bigint or Decimal. The fields of a struct are then sorted by name.
  */
-export function decodeKey(text: string, numericTypes = ''): unknown {
+export function decodeKey(text: string, form = ''): unknown {
+  const [numericTypes = '', ...fieldOrders] = form === '' ? [] : form.split(FIELD_ORDER);
   let at = 0;
   let numerics = 0;
+  let structs = 0;
+  const nextItems = (): unknown[] => {
+    const items: unknown[] = [];
+    while (at < text.length && text[at] !== END_CHAR) items.push(next());
+    at++;
+    return items;
+  };
   const next = (): unknown => {
     const tag = text.charCodeAt(at++);
-    if (tag === KEY_TAGS.array) {
-      const items: unknown[] = [];
-      while (at < text.length && text[at] !== END_CHAR) items.push(next());
-      at++;
-      return items;
+    if (tag === KEY_TAGS.array) return nextItems();
+    if (tag === KEY_TAGS.struct) {
+      const order = fieldOrders[structs++];
+      return toStruct(nextItems(), order);
     }
     const start = at;
     at = text.indexOf(END_CHAR, start) + 1 || text.length + 1;
@@ -31,6 +38,15 @@ export function decodeKey(text: string, numericTypes = ''): unknown {
     return decodeNumeric(content, numericTypes[numerics++]);
   };
   return next();
+}
+
+/** In `items`, each name is followed by its value. `order` is the struct's part of the form. */
+function toStruct(items: readonly unknown[], order = ''): object {
+  const positions =
+    order === ''
+      ? Array.from({ length: items.length / 2 }, (_, at) => at)
+      : order.split(',').map(Number);
+  return Object.fromEntries(positions.map((at) => [String(items[2 * at]), items[2 * at + 1]]));
 }
 
 function decodeScalar(tag: number, content: string): unknown {

@@ -1,9 +1,10 @@
+import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/rotation';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decimal, fromDouble, fromUnscaled, isDecimal } from '../decimal/decimal.ts';
-import { numericTypesOf } from './key-format.ts';
+import { keyFormOf, numericTypesOf } from './key-format.ts';
 import { decodeKey } from './key-reader.ts';
 import { writeKey } from './key-writer.ts';
 import { TYPED_KEYS } from './typed-keys.ts';
@@ -94,6 +95,21 @@ test('keys round-trip, and their lines sort in the order of the values', () => {
   fc.assert(property, { numRuns: caseCount(5000) });
 });
 
-test.each([[NaN], [undefined], [{}], [new Date(NaN)], [[1, undefined]]])('rejects %o', (value) => {
-  expect(() => encodeKey(value)).toThrow('is not allowed in a key');
+test.each([[NaN], [undefined], [new Map()], [{ a: undefined }], [new Date(NaN)], [[1, undefined]]])(
+  'rejects %o',
+  (value) => {
+    expect(() => encodeKey(value)).toThrow('is not allowed in a key');
+  },
+);
+
+test('a struct has one encoding, and its form restores the order of its fields and their types', () => {
+  const key = [{ z: { y: 1n, x: '' }, ['__proto__']: {}, '': [{ b: null, a: 2 }] }, 3n];
+  const reordered = [{ '': [{ a: 2n, b: null }], ['__proto__']: {}, z: { x: '', y: 1 } }, 3];
+  expect(encodeKey(reordered)).toBe(encodeKey(key));
+  for (const each of [key, reordered]) {
+    const decoded = decodeKey(encodeKey(each), keyFormOf(each));
+    expect(inspect(decoded, { depth: null })).toBe(inspect(each, { depth: null }));
+  }
+  const distinct = [{}, [], { a: 1 }, ['a', 1], [['a', 1]], { a: {}, b: 1 }, { a: { b: 1 } }];
+  expect(new Set(distinct.map((each) => encodeKey(each))).size).toBe(distinct.length);
 });

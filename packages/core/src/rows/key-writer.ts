@@ -12,9 +12,9 @@ import {
 } from '../decimal/decimal.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
-import { KEY_TAGS, NEGATIVE_END, NUMBER_DIGITS } from './key-format.ts';
+import { fieldNamesOf, KEY_TAGS, NEGATIVE_END, NUMBER_DIGITS } from './key-format.ts';
 import { END } from './row-format.ts';
-import { isDate } from './row.ts';
+import { isDate, isStruct } from './row.ts';
 import { writeEscapedString, writePlainString } from './strings.ts';
 
 const ZERO = 0x30;
@@ -23,8 +23,9 @@ const SIGN_BIT = 1 << 31;
 const bits = new DataView(new ArrayBuffer(8));
 
 /**
- * Appends a string, number, bigint, Decimal, boolean, Date or null, or an array of these. The numeric
- * types compare by exact value. Other types are never equal, and sort in the order of their tags.
+ * Appends a string, number, bigint, Decimal, boolean, Date or null, or an array or a struct of these. The numeric
+ * types compare by exact value, and structs regardless of the order of their fields.
+ * Other types are never equal, and sort in the order of their tags.
  *
  * @throws `LISPING_E_VALUE` for anything else, for NaN, for an invalid Date, and for a lone surrogate.
  */
@@ -51,6 +52,12 @@ export function writeKeyPart(out: ByteWriter, key: unknown, encode?: Encoder): v
     out.writeByte(ZERO + Number(key));
   } else if (typeof key === 'bigint' || isDecimal(key)) {
     writeDecimal(out, decimal(key));
+  } else if (isStruct(key)) {
+    out.writeByte(KEY_TAGS.struct);
+    for (const name of fieldNamesOf(key)) {
+      writeKeyPart(out, name, encode);
+      writeKeyPart(out, key[name], encode);
+    }
   } else {
     writeNumber(out, KEY_TAGS.date, timeOf(key));
   }
@@ -70,7 +77,7 @@ function timeOf(key: unknown): number {
   if (!Number.isNaN(time)) return time;
   throw new InvalidValueError(
     `${isDate(key) ? 'an invalid Date' : describeValue(key)} is not allowed in a key`,
-    'Use a string, number, bigint, Decimal, boolean, Date or null, or an array of these.',
+    'Use a string, number, bigint, Decimal, boolean, Date or null, or an array or a plain object of these.',
   );
 }
 

@@ -1,5 +1,5 @@
 // What a row is: a string, number, bigint, Decimal, boolean, Date, Uint8Array or null, or an array or
-// plain object of these.
+// plain object of these. A plain object may lack a prototype, as the rows of node:sqlite do.
 import { classOf, DEPTH_MAX, isPlainArray, isPlainObject } from '../codec/json-check.ts';
 import { projectionAt, WHOLE, type Projection } from '../codec/projection.ts';
 import { Decimal, isDecimal } from '../decimal/decimal.ts';
@@ -65,9 +65,18 @@ export function isRowLike(value: unknown): boolean {
   return (
     value === null ||
     Array.isArray(value) ||
-    classOf(value) === Object.prototype ||
+    (classOf(value) ?? Object.prototype) === Object.prototype ||
     isDecimal(value)
   );
+}
+
+/** Returns whether a value is a plain object. The usual prototype is enough, which makes the test fast. */
+export function isStruct(value: unknown): value is Record<string, unknown> {
+  if (typeof value !== 'object' || value === null) return false;
+  if (Object.getPrototypeOf(value) === Object.prototype) return true;
+  // `isPlainObject` lists the properties, so the other objects that rows often hold are ruled out first.
+  if (Array.isArray(value) || value instanceof Decimal || isDate(value)) return false;
+  return isPlainObject(value);
 }
 
 /** `isPlainArray` makes a string of every index, which takes longer than encoding the array. */

@@ -8,7 +8,12 @@ export interface Aggregator<R> {
 }
 
 export type Aggregates = Record<string, Aggregator<unknown>>;
-export type KeyColumns<K> = [K] extends [Key] ? { key: K } : K;
+/** The columns that a group's key gives to its row. A key of the type `Key` may be an object, and then gives no `key`. */
+export type KeyColumns<K> = [K] extends [Scalar | readonly Key[]]
+  ? { key: K }
+  : [Key] extends [K]
+    ? { key: Scalar | readonly Key[] | undefined }
+    : K;
 export type Unused<K> = { [N in keyof K]?: 'This name is already a column of the key' };
 export type Results<K, A> = {
   [N in keyof K | keyof A]: N extends keyof K

@@ -32,7 +32,7 @@ import {
   expectArgument,
 } from './arguments.ts';
 import { asAggregations, asWindowColumns } from './columns.ts';
-import type { Descending, Key } from './key-types.ts';
+import type { Descending, OrderedKey } from './key-types.ts';
 import { acceptedRecordsOf, rejectedRecordsOf, type RejectedRecord } from '../logical/rejected.ts';
 import type { Dataset as TypedDataset, Output, RowsByName, Separated } from './types.ts';
 
@@ -139,7 +139,7 @@ export function outputs<M extends Record<string, TypedDataset<unknown> | Output>
  * words.sortBy(desc('count'), 'word');
  * words.sortBy((row) => desc(row.word.length));
  */
-export function desc<const K extends Key>(key: K): Descending<K> {
+export function desc<const K extends OrderedKey>(key: K): Descending<K> {
   return { descending: key };
 }
 

@@ -6,10 +6,13 @@ export type Scalar = string | Numeric | boolean | Date | null;
 
 /**
  * Keys compare by value: numbers, bigints and Decimals by their exact values, so 1 equals 1n, strings by
- * their UTF-8 bytes, arrays by element, and null first. Other types never equal each other, so 1 is not
+ * their UTF-8 bytes, arrays by element, and null first. Plain objects are equal if their fields are, in any
+ * order, and cannot be sorted. Other types never equal each other, so 1 is not
  * '1'. NaN, an invalid Date and undefined are errors.
  */
-export type Key = Scalar | readonly [] | readonly Key[];
+export type Key = Scalar | readonly [] | readonly Key[] | { readonly [field: string]: Key };
+/** A key that can be sorted: it has no plain object. */
+export type OrderedKey = Scalar | readonly [] | readonly OrderedKey[];
 
 /** Makes an error list the members of a union, and not the name of its alias. */
 export type Listed<Union> = [Union][0];
@@ -68,14 +71,18 @@ type Widen<K> = K extends string
     ? Numeric
     : K extends boolean
       ? boolean
-      : K;
+      : K extends Date | null | readonly unknown[]
+        ? K
+        : { readonly [Field in keyof K]: Like<K[Field]> };
 
 /** The result of `desc()`. */
-export interface Descending<K = Key> {
+export interface Descending<K = OrderedKey> {
   /** The column or the value whose order is reversed. */
   readonly descending: K;
 }
 /** A key in which any part may be reversed by `desc()`. */
 export type SortKey = Scalar | Descending | readonly SortKey[];
 /** Each part breaks the ties of those before it. */
-export type Order<T> = (Column<T> | Descending<Column<T>> | ((row: T) => SortKey))[];
+export type Order<T> = (
+  Column<T, OrderedKey> | Descending<Column<T, OrderedKey>> | ((row: T) => SortKey)
+)[];

@@ -138,13 +138,10 @@ export interface Dataset<out T> {
   distinct(): Dataset<T>;
 
   /**
-   * Groups by an object with these columns, or by the result of a function, which may also be a flat object. Null is
+   * Groups by an object with these columns, or by the result of a function, which may be any `Key`. Null is
    * a key like any other. The keys 1 and 1n form one group, and every run gives it the same one of the two.
    */
-  groupBy<
-    const K extends Key | Record<string, Key> = never,
-    C extends Name<T> | KeyFunction<T, K> = never,
-  >(
+  groupBy<const K extends Key = never, C extends Name<T> | KeyFunction<T, K> = never>(
     key: C | KeyFunction<T, K>,
     ...columns: [K] extends [never] ? C[] : []
   ): GroupsBy<T, K, C>;
@@ -154,7 +151,8 @@ export interface Dataset<out T> {
   /**
    * Gives `[row, otherRow]` for each pair with equal keys. A key is a column, a list of columns or a
    * function. A list is an array, so it also matches a column that holds one. As in SQL, a key that is or
-   * contains null matches nothing. If any two keys of the two datasets differ in type, the run warns with
+   * contains null, also in a field of an object, matches nothing.
+   * If any two keys of the two datasets differ in type, the run warns with
    * `LISPING_W_JOIN_KEY_TYPES`. Numbers and bigints are one type.
    *
    * The rows of `other` that share a key are buffered, and spill to disk if they do not fit in memory.

@@ -1,12 +1,12 @@
 // `distinct` groups rows by a canonical encoding, in which properties are sorted and equal numeric values have one
 // type. A row's "form" is what that encoding loses: the order of its properties and its numeric types. Among equal
 // rows, `distinct` keeps the row with the smallest form, so that the result is deterministic.
-import { ByteWriter, setProperty, type RowCodec } from '@lisping/core';
+import { ByteWriter, isStruct, setProperty, type RowCodec } from '@lisping/core';
 import type { Aggregate } from './aggregate.ts';
 import { MIN_PACKING } from './aggregators.ts';
 import { compareUtf8, textBytesOf } from './encoding.ts';
 import { folded } from './folds.ts';
-import { createLayouts, isObject } from './grouping.ts';
+import { createLayouts } from './grouping.ts';
 import { canonicalScalar } from './keys.ts';
 import type { Operator } from './operator.ts';
 import type { Shuffle } from './task.ts';
@@ -56,7 +56,7 @@ function createCanonicalWriter(codec: RowCodec): (out: ByteWriter, row: unknown)
   let rankedNames: readonly string[] = [];
   let rank = 0;
   return (out, row) => {
-    if (!isObject(row)) {
+    if (!isStruct(row)) {
       const value = canonical(row);
       writer.write(out, value);
       // A canonical scalar has no columns to order, so it has the first rank.
@@ -81,7 +81,7 @@ function createCanonicalWriter(codec: RowCodec): (out: ByteWriter, row: unknown)
 
 function canonical(row: unknown): unknown {
   if (Array.isArray(row)) return row.map(canonical);
-  if (!isObject(row)) return canonicalScalar(row);
+  if (!isStruct(row)) return canonicalScalar(row);
   return Object.fromEntries(
     Object.keys(row)
       .sort(compareUtf8)
@@ -120,7 +120,7 @@ function createRestorer(codec: RowCodec): (key: string, form: Form) => unknown {
   return (key, form) => {
     if (typeof form === 'string') return codec.fromText(form);
     const canonicalRow = codec.fromText(key);
-    if (form === 0 || !isObject(canonicalRow)) return canonicalRow;
+    if (form === 0 || !isStruct(canonicalRow)) return canonicalRow;
     const { sorted } = layoutOf(canonicalRow);
     if (form !== last.rank || sorted !== last.sorted)
       last = { rank: form, sorted, names: namesOfRank(form, sorted) };

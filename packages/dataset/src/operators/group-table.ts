@@ -48,7 +48,7 @@ export class GroupTable {
   readonly #initial: Float64Array;
   readonly #addRow: AddRow;
   // Keys with different numeric types have different forms, so they are separate groups until the reduce task.
-  readonly #key = new TypedKey({ numericTypes: 'distinct' });
+  readonly #key = new TypedKey({ forms: 'distinct' });
   readonly #index = new KeyIndex();
   /** The encoded keys of all groups, and the end of each. */
   readonly #encodedKeys = new ByteWriter();

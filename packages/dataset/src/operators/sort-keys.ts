@@ -13,7 +13,7 @@ import {
 import { NATIVE_TEXT } from '@lisping/formats';
 import { isDescending, type SortColumn } from '../logical/expressions.ts';
 import { SEPARATOR, SEPARATOR_BYTE } from './encoding.ts';
-import { getterOf } from './keys.ts';
+import { assertOrdered, getterOf } from './keys.ts';
 import type { Operator } from './operator.ts';
 
 /** Appends bytes that sort in the order of a `sortBy`. No key is a prefix of another, so anything may follow one. */
@@ -51,6 +51,7 @@ function writeAscending(out: ByteWriter, value: unknown): void {
   } else if (isDescending(value)) {
     writeDescending(out, value.descending);
   } else {
+    assertOrdered(value);
     writeKeyPart(out, value, NATIVE_TEXT.encode);
   }
 }

@@ -1,8 +1,7 @@
 // Adds the columns of `window()` to the rows of a sorted group. Only as many rows are buffered as the offsets of
 // `lag` and `lead` require.
-import { describeValue } from '@lisping/core';
+import { describeValue, isStruct } from '@lisping/core';
 import type { WindowColumn } from '../logical/expressions.ts';
-import { isObject } from './grouping.ts';
 import { getterOf, type Getter } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
 import { addToSum, emptySum, sumOf } from './sum.ts';
@@ -112,7 +111,7 @@ function runningSum(operator: Operator, get: Getter): Column {
 
 function copyOf(operator: Operator, row: unknown): Record<string, unknown> {
   // Without `__proto__`, Node 20 would give each of these objects its own hidden class.
-  if (isObject(row)) return { __proto__: Object.prototype, ...row };
+  if (isStruct(row)) return { __proto__: Object.prototype, ...row };
   const message = `window() adds columns to an object, but the row is ${describeValue(row)}`;
   throw operator.error(
     'LISPING_E_ROW',

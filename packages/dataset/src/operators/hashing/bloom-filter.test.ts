@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { BloomFilter } from './bloom-filter.ts';
 import { TypedKey } from './typed-key.ts';
 
-const typed = new TypedKey({ numericTypes: 'equal' });
+const typed = new TypedKey({ forms: 'equal' });
 const codeOf = (key: unknown): number => typed.set(key).code();
 
 test.each([

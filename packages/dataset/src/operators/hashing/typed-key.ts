@@ -1,6 +1,15 @@
 // A key as a short list of 32-bit words, for hash tables and Bloom filters (ADR 82). It is much cheaper to build than
 // the key's encoding for the shuffle, because it does not have to sort or to be text.
-import { assert, isDate, isDecimal, scaleOf, unscaledOf, type ByteWriter } from '@lisping/core';
+import {
+  assert,
+  fieldNamesOf,
+  isDate,
+  isDecimal,
+  isStruct,
+  scaleOf,
+  unscaledOf,
+  type ByteWriter,
+} from '@lisping/core';
 import { KeyBuffer } from '../encoding.ts';
 import { canonicalScalar } from '../keys.ts';
 import { IntList } from './int-list.ts';
@@ -23,6 +32,8 @@ const ARRAY = -8;
 const BYTES = -9;
 /** The tag of the empty string. A string's tag is this minus its length, and each word holds two UTF-16 units. */
 const STRING = -10;
+/** Follows `ARRAY` in place of a length. Then come the number of fields, and the name and the value of each. */
+const STRUCT = -1;
 
 const SIGN_BIT = 1 << 31;
 const SURROGATES_START = 0xd800;
@@ -36,18 +47,21 @@ const encoder = new KeyBuffer();
  * A reusable buffer for one key. Two keys have the same words if and only if they are equal.
  *
  * @example
- * const key = new TypedKey({ numericTypes: 'equal' });
+ * const key = new TypedKey({ forms: 'equal' });
  * key.set([7, 'a']).code() === key.set([7n, 'a']).code(); // true
  */
 export class TypedKey {
   readonly words: IntList = new IntList();
   /** True if the key is or contains null. */
   hasNull = false;
-  readonly #equatesNumericTypes: boolean;
+  readonly #equatesForms: boolean;
 
-  /** `numericTypes` says whether 1, 1n and `decimal(1)` are one key, as in a join, or three. */
-  constructor({ numericTypes }: { readonly numericTypes: 'equal' | 'distinct' }) {
-    this.#equatesNumericTypes = numericTypes === 'equal';
+  /**
+   * `forms` says whether 1, 1n and `decimal(1)` are one key, as in a join, or three. The same holds for structs that
+   * differ only in the order of their fields.
+   */
+  constructor({ forms }: { readonly forms: 'equal' | 'distinct' }) {
+    this.#equatesForms = forms === 'equal';
   }
 
   clear(): void {
@@ -66,7 +80,7 @@ export class TypedKey {
   append(part: unknown): void {
     if (typeof part === 'number') this.#appendNumber(part);
     else if (typeof part === 'string') this.#appendString(part);
-    else this.#appendOther(this.#equatesNumericTypes ? canonicalScalar(part) : part);
+    else this.#appendOther(this.#equatesForms ? canonicalScalar(part) : part);
   }
 
   /** Appends a part that is already encoded. */
@@ -150,8 +164,22 @@ export class TypedKey {
     } else if (isDate(value) && !Number.isNaN(value.getTime())) {
       words.push(DATE);
       this.#appendNumber(value.getTime());
+    } else if (isStruct(value)) {
+      this.#appendStruct(value);
     } else {
       reject(value);
+    }
+  }
+
+  #appendStruct(struct: Record<string, unknown>): void {
+    const { words } = this;
+    const names = this.#equatesForms ? fieldNamesOf(struct) : Object.keys(struct);
+    words.push(ARRAY);
+    words.push(STRUCT);
+    words.push(names.length);
+    for (const name of names) {
+      this.#appendString(name);
+      this.append(struct[name]);
     }
   }
 

@@ -8,7 +8,7 @@ import { FIBONACCI, TypedKey } from '../hashing/typed-key.ts';
 import type { JoinKeyTypes } from './key-types.ts';
 import { isList, keyColumnsOf, keyOfSide } from './matching.ts';
 
-const scratch = new TypedKey({ numericTypes: 'equal' });
+const scratch = new TypedKey({ forms: 'equal' });
 
 /** Returns the code of a whole key, or of the item at one position of a list. */
 function codeOf(value: unknown, item: number | null): number {

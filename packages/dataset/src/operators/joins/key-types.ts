@@ -1,6 +1,9 @@
 // Detects join keys whose types differ between the two sides, which TypeScript cannot do for a file without a schema.
 // Each task checks all of its keys, but only one example of each type needs to be compared with the other side.
-import { isDecimal, type JoinSide } from '@lisping/core';
+import { fieldNamesOf, isDecimal, isStruct, type JoinSide } from '@lisping/core';
+
+/** The most sets of field names that a position records. Only structs with computed names have more. */
+const SHAPES_MAX = 256;
 
 /** The types that one side has had at one position in its keys. Each map holds the first key seen as an example. */
 class Position {
@@ -8,16 +11,34 @@ class Position {
   /** The lengths of the arrays seen at this position. */
   readonly lengths = new Map<number, unknown>();
   readonly items: Position[] = [];
+  /** The shapes of the structs seen at this position. A shape is the sorted names of the fields, as JSON. */
+  readonly shapes = new Map<string, unknown>();
+  readonly fields = new Map<string, Position>();
   /** The type of the last scalar, which is in `types` already. */
   #lastType: ValueType | undefined;
 
-  /** Records `value`, which is a part of `key`. Returns true if it has a type or an array length not seen before. */
+  /** Records `value`, which is a part of `key`. Returns true if it has a type, a length or a shape not seen before. */
   add(value: unknown, key: unknown): boolean {
+    if (isStruct(value)) return this.#addStruct(value, key);
     if (!Array.isArray(value)) return this.#addScalar(value, key);
     let isNew = addOnce(this.lengths, value.length, key);
     if (isNew) addOnce(this.types, 'array', key);
     for (let at = 0; at < value.length; at++)
       if ((this.items[at] ??= new Position()).add(value[at], key)) isNew = true;
+    return isNew;
+  }
+
+  #addStruct(struct: Record<string, unknown>, key: unknown): boolean {
+    const names = fieldNamesOf(struct);
+    const shape = JSON.stringify(names);
+    if (this.shapes.size === SHAPES_MAX && !this.shapes.has(shape)) return false;
+    let isNew = addOnce(this.shapes, shape, key);
+    if (isNew) addOnce(this.types, 'struct', key);
+    for (const name of names) {
+      const field = this.fields.get(name) ?? new Position();
+      this.fields.set(name, field);
+      if (field.add(struct[name], key)) isNew = true;
+    }
     return isNew;
   }
 
@@ -41,7 +62,8 @@ interface Mismatch {
 }
 
 /** A `float` is a number that is not a safe integer. An `integer` is any other number, or a bigint. */
-type ValueType = 'integer' | 'float' | 'Decimal' | 'string' | 'boolean' | 'date' | 'array';
+type ValueType =
+  'integer' | 'float' | 'Decimal' | 'string' | 'boolean' | 'date' | 'array' | 'struct';
 const NUMERIC: ReadonlySet<ValueType> = new Set(['integer', 'float', 'Decimal']);
 const NEVER_MATCH = 'which never match';
 
@@ -55,7 +77,7 @@ export class JoinKeyTypes {
     this.#hasFixedLength = hasFixedLength;
   }
 
-  /** Records a key, and returns true if it has a new type or array length. Those keys alone reveal every mismatch. */
+  /** Records a key, and returns true if it has a new type, length or shape. Those keys alone reveal every mismatch. */
   add(side: JoinSide, key: unknown): boolean {
     return this.#sides[side].add(key, key);
   }
@@ -80,6 +102,7 @@ export class JoinKeyTypes {
     let lastType: ValueType | undefined;
     let conflicts = false;
     return (value) => {
+      if (isStruct(value)) return true; // only the join compares the types of fields
       const type = scalarTypeOf(value);
       if (type !== lastType) conflicts = seen.some((each) => conflictOfTypes(type, each) !== null);
       lastType = type;
@@ -104,13 +127,22 @@ function findMismatch(
   // Arrays such as paths vary in length. If the arrays of `other` do, a different length is not a mismatch.
   const comparesLengths = hasFixedLength || other.lengths.size === 1;
   let found = findConflict(left.types, other.types, conflictOfTypes);
-  if (comparesLengths)
-    found ??= findConflict(left.lengths, other.lengths, (a, b) => (a === b ? null : NEVER_MATCH));
+  if (comparesLengths) found ??= findConflict(left.lengths, other.lengths, conflictOfUnequal);
+  // The same holds for structs whose fields vary.
+  if (other.shapes.size === 1) found ??= findConflict(left.shapes, other.shapes, conflictOfUnequal);
   for (const [at, item] of left.items.entries()) {
     const otherItem = other.items[at];
     if (otherItem !== undefined) found ??= findMismatch(item, otherItem, false);
   }
+  for (const [name, field] of left.fields) {
+    const otherField = other.fields.get(name);
+    if (otherField !== undefined) found ??= findMismatch(field, otherField, false);
+  }
   return found;
+}
+
+function conflictOfUnequal<K>(a: K, b: K): string | null {
+  return a === b ? null : NEVER_MATCH;
 }
 
 function findConflict<K>(
@@ -146,6 +178,10 @@ function scalarTypeOf(value: unknown): ValueType {
 
 function typeOf(key: unknown): string {
   if (Array.isArray(key)) return `[${key.map(typeOf).join(', ')}]`;
+  if (isStruct(key)) {
+    const fields = fieldNamesOf(key).map((name) => `${name}: ${typeOf(key[name])}`);
+    return fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`;
+  }
   const type = scalarTypeOf(key);
   return type === 'integer' || type === 'float' ? 'number' : type;
 }
