@@ -147,5 +147,7 @@ test('a filter that counts in an outer variable is called once for each row', as
     .filter((row) => row.id >= 0 && taken++ < 100)
     .aggregate((a) => ({ n: a.count() }));
   const t = [parquetFile(rows, { id: 'int' }, layout)];
-  expect((await runInMemory(first, { t }, { optimize: true })).parts).toEqual({ 'part-00000': '{"n":100}\n' });
+  expect((await runInMemory(first, { t }, { optimize: true })).parts).toEqual({
+    'part-00000': '{"n":100}\n',
+  });
 });

@@ -28,7 +28,13 @@ export {
 export { ReadCache } from './read-cache.ts';
 export type { InputArgument } from './input-request.ts';
 export { inputNamesOf, validateInputs } from './bind-inputs.ts';
-export { allFilesOf, pathsOf, type ResolvedInputs, resolveInputs, withFiltersOfTasks } from './inputs.ts';
+export {
+  allFilesOf,
+  pathsOf,
+  type ResolvedInputs,
+  resolveInputs,
+  withFiltersOfTasks,
+} from './inputs.ts';
 export { countPartitions, type InputPartitions } from './skipped-partitions.ts';
 export { LocalCopies } from './local-copies.ts';
 export type { JoinSummary } from './joins/chooser.ts';

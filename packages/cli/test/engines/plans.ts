@@ -75,8 +75,11 @@ export default graph([
   { job: shares, inputs: [{ origin: { pass: 1 } }, { origin: { pass: 2 } }], sideFiles: { all: 2 }, directory: 'shares' },
 ]);`,
 
-  // Each round moves the totals to the next user in the alphabet. `--env` sets the number of rounds.
-  'dataset.mjs': `import { csv, jsonLines, lines, read, sideFile } from 'lisping';
+  // Each round moves the totals to the next user in the alphabet. `--env` sets the number of rounds. The rows carry
+  // a time and an id from the load of an earlier task, which must be those of every later task.
+  'dataset.mjs': `import { randomUUID } from 'node:crypto';
+import { csv, jsonLines, lines, read, sideFile } from 'lisping';
+const stamp = new Date().toISOString() + randomUUID();
 const bonus = sideFile('bonus', (bytes) => bytes.length);
 const schema = { user: 'string', amount: 'int' };
 const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema }));
@@ -86,14 +89,16 @@ read('refunds', lines());
 export default ({ parameter }) => parameter('throws', 'yes') && orders
   .groupBy('user')
   .aggregate((a) => ({ total: a.sum('amount') }))
+  .map((row) => ({ ...row, loaded: stamp }))
   .iterate(
-    (totals) => totals.join(users, 'user', 'id').map(([{ total }, { next, city }], context) => {
+    (totals) => totals.join(users, 'user', 'id').map(([{ total, loaded }, { next, city }], context) => {
       context.counter('moves');
       context.counter('bonus', bonus.get(context));
-      return { user: next, city: city + '/..', total, day: new Date(0) };
+      return { user: next, city: city + '/..', total, day: new Date(0), loaded };
     }),
     { times: Number(process.env.ROUNDS ?? 1) },
   )
+  .map(({ loaded, ...row }) => (loaded === stamp ? row : { ...row, total: -1 }))
   .write(csv({ header: true, schema: { user: 'string?', total: 'int' } }), { partitionBy: ['day', 'city'] });`,
 
   // The padding is too large for any table, so the trial of the users is abandoned. It is never encoded.

@@ -182,7 +182,8 @@ export class JoinChooser {
     const isBroadcast = fit.fits === 'table' && canBroadcast(join, side);
     cursor.store(join.trial.index, rows);
     // A side without input files has no part, and would get no task. The merge gives it an empty part.
-    const needsMerge = rows.files.length === 0 || (isBroadcast && rows.files.length > SIDE_FILES_MAX);
+    const needsMerge =
+      rows.files.length === 0 || (isBroadcast && rows.files.length > SIDE_FILES_MAX);
     if (needsMerge) cursor.store(join.trial.index, await this.#trials.prepare(join.merge));
     if (isBroadcast) {
       cursor.choose(side);

@@ -2,7 +2,13 @@
 // concurrently. If several fail, the error of the one listed first is reported.
 import { splitPathList, LispingError } from '@lisping/core';
 import { ambiguousPathError, isS3, localFileSystem, OutputCommitter } from '@lisping/io';
-import { reducesOf, resolveInputs, withFiltersOfTasks, validateInputs, type ResolvedInputs } from '@lisping/driver';
+import {
+  reducesOf,
+  resolveInputs,
+  withFiltersOfTasks,
+  validateInputs,
+  type ResolvedInputs,
+} from '@lisping/driver';
 import {
   createWriteProbe,
   parentOf,
