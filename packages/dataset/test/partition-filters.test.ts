@@ -101,7 +101,7 @@ describe.each(READERS)('%s with the schema %j', (name, schema) => {
     ['a caught error', rows.filter(orElse((r) => isFirstDay(r) || isLarge(r), false)), []],
     ['the file name', rows.filter((r, { input }) => isFirstDay(r) || input.file !== ''), []],
     ['a copy of the row', rows.filter((r) => isFirstDay(r) || 'n' in { ...r }), []],
-    ['Math.random()', rows.filter((r) => isFirstDay(r) && Math.random() > 1), BUT_DAY_1],
+    ['Math.random()', rows.filter((r) => isFirstDay(r) && Math.random() > 1), []],
     ['a select', rows.select('day', 'n').filter(isFirstDay), BUT_DAY_1],
     ['a column that is not selected', rows.select('n').filter((r: Row) => r.day === undefined), []],
     ['a map first', rows.map((r) => ({ ...r, day: 1 })).filter(isFirstDay), []],

@@ -85,7 +85,7 @@ test.each<CsvDialect & CsvTableOptions>([
   { escape: '\\', nulls: ['\\N'] },
   { escape: '$', quote: "'" },
 ])('reads back what it writes with %j', (options) => {
-  const unit = fc.constantFrom(...'\\Nn1x.$|,"\'\t\r\né𝒳\uFEFF');
+  const unit = fc.constantFrom(...Array.from('\\Nn1x.$|,"\'\t\r\né𝒳\uFEFF'));
   const field = fc.option(fc.string({ unit, maxLength: 4 }));
   const rows = fc.array(fc.record({ a: field, b: field }), { minLength: 1 });
   fc.assert(

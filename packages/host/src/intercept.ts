@@ -9,24 +9,22 @@ export function intercept(
   name: string,
   before: (args: unknown[]) => void,
 ): () => void {
-  return wrapFunction(owner, name, (call, args) => {
-    before(args);
-    return call();
-  });
+  return replaceCalls(
+    owner,
+    name,
+    (target, self, args) => (before(args), Reflect.apply(target, self, args)),
+  );
 }
 
-/** Makes each call of `owner[name]` return the result of `around`. Returns a function that undoes this. */
-export function wrapFunction(
-  owner: object,
-  name: string,
-  around: (call: () => unknown, args: unknown[]) => unknown,
-): () => void {
+/** Handles a call in place of the function `target`. */
+type Apply = (target: (...args: unknown[]) => unknown, self: unknown, args: unknown[]) => unknown;
+
+/** Passes each call of `owner[name]` to `apply`. Returns a function that undoes this. */
+export function replaceCalls(owner: object, name: string, apply: Apply): () => void {
   const original: unknown = Reflect.get(owner, name);
   if (typeof original !== 'function') return () => {};
   const isOwn = Object.hasOwn(owner, name);
-  const wrapper = new Proxy(original, {
-    apply: (target, self, args): unknown => around(() => Reflect.apply(target, self, args), args),
-  });
+  const wrapper = new Proxy(original, { apply });
   Reflect.set(owner, name, wrapper);
   return () => {
     if (isOwn) Reflect.set(owner, name, original);

@@ -4,7 +4,7 @@ import crypto, { createCipheriv, createHash, type Cipher } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import type { ImpureSource } from '@lisping/core';
 import { replaceClock } from './clock.ts';
-import { wrapFunction } from './intercept.ts';
+import { replaceCalls } from './intercept.ts';
 
 /** What the clock and the random generators give while a program is loaded. It is plain data. */
 export interface LoadConditions {
@@ -153,9 +153,9 @@ function refill<A extends ArrayBufferView | ArrayBuffer>(
 export function observeCrypto(): () => void {
   const restores = [crypto, crypto.webcrypto].flatMap((owner) =>
     Object.entries(RESEEDS).map(([name, reseed]) =>
-      wrapFunction(owner, name, (call, args) => {
+      replaceCalls(owner, name, (target, self, args) => {
         lastSource = 'random';
-        const result = call();
+        const result = Reflect.apply(target, self, args);
         // With a callback, there is no result.
         return current === null || result === undefined
           ? result

@@ -12,6 +12,7 @@
 // Every byte is greater than TAB, so `key TAB value` lines sort in the same order. END is the smallest, and is
 // left out at the end of a key.
 import { isDecimal } from '../decimal/decimal.ts';
+import { compareStrings } from '../strings.ts';
 import { isStruct } from './row.ts';
 
 export const KEY_TAGS = {
@@ -37,7 +38,7 @@ export const FIELD_ORDER = '/';
 
 /** Returns the names of a struct's fields, in the order in which a key encodes them. */
 export function fieldNamesOf(struct: object): string[] {
-  return Object.keys(struct).sort();
+  return Object.keys(struct).sort(compareStrings);
 }
 
 /**

@@ -4,7 +4,8 @@ import { malformedError, type MalformedRecord, type OnMalformed } from '../malfo
 import { guessDelimiter } from '../preview/guess.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import type { CheckedCsvOptions } from './options.ts';
-import { textOfRow, type CsvFields } from './parser.ts';
+import { textOfRow } from './parser.ts';
+import type { CsvFields } from './rows.ts';
 
 /** This many rows at the start of a split must be passed to `checkDelimiter`. */
 export const DELIMITER_ROWS = 2;

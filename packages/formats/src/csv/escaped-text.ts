@@ -2,7 +2,7 @@
 // csv-parse knows escapes only within quotes, so this dialect has its own parser.
 import { ByteWindow } from './byte-window.ts';
 import type { CheckedCsvOptions } from './options.ts';
-import type { CsvRow, CsvRows } from './parser.ts';
+import type { CsvRow, CsvRows } from './rows.ts';
 import { findLineBreak } from './scanner.ts';
 
 const LF = 0x0a;
@@ -41,7 +41,7 @@ export function isEscapedText(options: CheckedCsvOptions): options is EscapedDia
 
 /** Returns a function that escapes a field. A reader would drop a byte order mark that is not escaped. */
 export function createEscaper({ delimiter, escape }: EscapedDialect): (text: string) => string {
-  const special = [...new Set([escape, ...LETTERS.keys(), '\uFEFF', ...delimiter])];
+  const special = [...new Set([escape, ...LETTERS.keys(), '\uFEFF', ...Array.from(delimiter)])];
   // The escape is replaced first, so that the added ones are not escaped again.
   return (text) =>
     special.reduce(

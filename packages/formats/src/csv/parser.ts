@@ -5,25 +5,7 @@ import { parse } from 'csv-parse/sync';
 import { ByteWindow } from './byte-window.ts';
 import { EscapedRows, EscapeError, isEscapedText } from './escaped-text.ts';
 import type { CheckedCsvOptions } from './options.ts';
-
-/** The fields of a row. `isQuoted` is valid only until the next row is read. */
-export interface CsvFields {
-  readonly fields: string[];
-  /** The fields with their escapes, if the dialect has escapes outside quotes. */
-  readonly spellings?: readonly string[];
-  isQuoted(index: number): boolean;
-}
-
-/** A row's fields, and the number of bytes consumed up to its end. */
-export interface CsvRow extends CsvFields {
-  readonly end: number;
-}
-
-/** A synchronous CSV parser. Both methods call `onRow`, and throw on invalid CSV. */
-export interface CsvRows {
-  write(chunk: Uint8Array): void;
-  end(): void;
-}
+import type { CsvFields, CsvRow, CsvRows } from './rows.ts';
 
 /** Returns a row as text, with the quotes or the escapes that its fields had. */
 export function textOfRow(row: CsvFields, { delimiter, quote, escape }: CheckedCsvOptions): string {

@@ -6,7 +6,8 @@ import { locateColumn, mismatchOf } from '../schema/read-row.ts';
 import { copyOfConstant } from '../schema/vectors.ts';
 import { suggestFix } from './field-hints.ts';
 import type { CheckedCsvOptions, CsvColumn } from './options.ts';
-import { textOfRow, type CsvFields } from './parser.ts';
+import { textOfRow } from './parser.ts';
+import type { CsvFields } from './rows.ts';
 import type { ScannedRecord } from './scanner.ts';
 import { shortcutOf } from './shortcuts.ts';
 

@@ -18,6 +18,7 @@ export function createRequestHandler(host: TaskHost, files: FileSystem): HandleR
       case 'outline':
         return outlineProgram(await host.program());
       case 'filter-partitions':
+        host.markProbed();
         return await (await program()).filterPartitions(request);
       case 'plan-splits':
         return await (await program()).planSplits(request);
