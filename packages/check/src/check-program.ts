@@ -6,7 +6,7 @@ import {
   LocalCopies,
   programOf,
   resolveInputs,
-  type Program,
+  type InputProgram,
   type ResolvedInputs,
 } from '@lisping/driver';
 import { jobEnvironment, NO_WATCHERS } from '@lisping/host';
@@ -57,30 +57,44 @@ async function prepare(
   const { startedAt = Date.now(), run, warnings = [] } = settings;
   const program = programOf(compiled, host.fileSystems);
   const copies = new LocalCopies(host.fileSystems, directory);
+  const find = async (planner: InputProgram): Promise<ResolvedInputs> =>
+    copies.ofInputs(await findInputs(planner, settings, host));
+  const optimizedInputs = await find(program);
+  const hasSkipped = Boolean(optimizedInputs.skipped?.length);
+  const findPlainInputs = async (): Promise<ResolvedInputs> =>
+    hasSkipped ? await find({ ...program, filterPartitions: undefined }) : optimizedInputs;
+  const hasFiles = [...optimizedInputs.files.values()].some(({ length }) => length > 0);
   const request = {
-    inputs: await copies.ofInputs(await findInputs(program, settings, host)),
+    // If every partition is skipped, their rows can still test the filters.
+    inputs: hasFiles ? optimizedInputs : await findPlainInputs(),
     // A check chooses its own splits and parts, and its caller applies `strict` to the whole result.
     settings: { ...run, parts: null, splitBytes: null, strict: false },
     environment: jobEnvironment(run.env, {}),
     warnings,
   };
   const budget = new Budget(createMeter(settings, Date.now() - startedAt));
-  return { ...host, compiled, program, settings, request, budget, copies, directory };
+  return {
+    ...host,
+    compiled,
+    program,
+    settings,
+    request,
+    optimizedInputs,
+    findPlainInputs,
+    budget,
+    copies,
+    directory,
+  };
 }
 
-async function findInputs(
-  program: Program,
+function findInputs(
+  program: InputProgram,
   settings: CheckSettings,
   { fileSystems, progress }: CheckHost,
 ): Promise<ResolvedInputs> {
   const onNotice = (message: string): void => progress({ kind: 'notice', message });
   const request = { inputs: settings.inputs, settings: settings.run, command: 'check', onNotice };
-  const resolved = await resolveInputs(program, request, fileSystems);
-  const skipsAll = resolved.skipped?.length && [...resolved.files.values()].flat().length === 0;
-  // If every partition is skipped, their rows can still test the filters.
-  return skipsAll
-    ? await resolveInputs({ ...program, filterPartitions: undefined }, request, fileSystems)
-    : resolved;
+  return resolveInputs(program, request, fileSystems);
 }
 
 function createMeter(settings: CheckSettings, spentMs: number): Meter {

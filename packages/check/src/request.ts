@@ -39,6 +39,8 @@ export interface CheckHost extends Pick<SubjectOptions, 'locate' | 'progress' | 
   readonly fileSystems: FileSystems;
   /** Those of the thread that has loaded the job file. */
   readonly watchers: Watchers;
+  /** Evaluates the job file again. It is needed if the program has no synchronous `instantiate`. */
+  readonly loadInstance?: (() => Promise<CompiledProgram>) | undefined;
 }
 
 /** A program with its resolved inputs. */
@@ -49,6 +51,10 @@ export interface Check extends CheckHost {
   readonly settings: CheckSettings;
   /** For the driver. Its inputs can all be opened on this thread. */
   readonly request: RunRequest;
+  /** The inputs as a run finds them. They differ from those of `request` only if the filters skip every file. */
+  readonly optimizedInputs: ResolvedInputs;
+  /** Lists the inputs as `--no-optimize` does, without skipping. */
+  readonly findPlainInputs: () => Promise<ResolvedInputs>;
   readonly budget: Budget;
   readonly copies: LocalCopies;
   /** Returns a local directory for temporary files. */

@@ -118,6 +118,8 @@ export interface CheckedFunction {
   readonly where?: SourceRef;
   /** The number of rows or groups that reached it, in all rounds of a loop. If it is 0, it was not tested. */
   readonly rows: number;
+  /** About what fraction `rows` is of the rows that a full run gives the function, from 0 to 1. */
+  readonly share: number;
   readonly unit: 'row' | 'group';
 }
 
@@ -139,7 +141,7 @@ export interface CheckResult {
     readonly records: number;
     readonly bytes: number;
     readonly inputBytes: number;
-    /** About how much of the input that is, from 0 to 1. */
+    /** About how much of the input that is, from 0 to 1. For a dataset, at most the `share` of its least covered function. */
     readonly share: number;
     /** For a dataset: that share of each input, by its name. */
     readonly inputs?: Readonly<Record<string, number>>;

@@ -17,7 +17,9 @@ await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progr
     },
   });
   const { compiled, locator, watchers } = loaded;
-  const sharedState = loaded.isIsolated ? [] : sharedStateWarnings(request.job, compiled);
+  // The audit of a dataset gives each task its own instance in any case.
+  const isIsolated = loaded.isIsolated || compiled.kind === 'dataset';
+  const sharedState = isIsolated ? [] : sharedStateWarnings(request.job, compiled);
   const warnings = [...(request.warnings ?? []), ...loaded.warnings, ...sharedState];
   const late = watchForAsyncWork();
   const result = await checkProgram(
@@ -26,6 +28,7 @@ await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progr
     {
       locate: (error) => locator.find(error),
       watchers,
+      loadInstance: () => loaded.instantiate(),
       progress,
       onLate: late.onLate,
       fileSystems: side.fileSystems,

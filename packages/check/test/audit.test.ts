@@ -1,13 +1,20 @@
 // The audit of dataset programs. A limit in rows stands in for the time limit, so that no test depends on speed.
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createAnalyzer } from '@lisping/bundle/analysis';
 import { checkProgram, type CheckResult } from '@lisping/check';
-import { NOTHING, type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
+import {
+  NOTHING,
+  type CompiledProgram,
+  type PartitionVerdict,
+  type SourceAnalyzer,
+} from '@lisping/core';
 import { fromRows, outputs, read, type Dataset } from '@lisping/dataset';
 import { resolveSettings } from '@lisping/driver';
 import { csv } from '@lisping/formats';
 import { compileExport } from '@lisping/host';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 
 const ROWS = 5000;
 const format = csv({ header: true, schema: { id: 'int', group: 'int' } });
@@ -19,6 +26,8 @@ interface Options {
   readonly rows?: number;
   readonly inputs?: readonly string[];
   readonly analyzer?: SourceAnalyzer;
+  /** The program stands for a job file with top-level `await`. */
+  readonly isAsync?: boolean;
 }
 
 /** `program` stands for a job file: each call has fresh variables. */
@@ -31,8 +40,9 @@ function audit(program: () => unknown, options: Options = {}): Promise<CheckResu
     source: { path: `${name}.csv`, bytes: Buffer.from(`id,group\n${text}`) },
   }));
   return checkProgram(
-    { ...instantiate(), instantiate },
+    options.isAsync ? instantiate() : { ...instantiate(), instantiate },
     { inputs, seed: 's', run: resolveSettings(), limit: { rows: options.rows ?? 1e9 } },
+    { loadInstance: async () => instantiate() },
   );
 }
 
@@ -165,6 +175,29 @@ describe('a wrong program fails', () => {
       },
     ],
     [
+      'a buffer that is lost at the end of each task',
+      /^state: .*how the rows are divided/,
+      () => {
+        const pending: number[] = [];
+        // Neither a probe nor a shadow instance fills the buffer.
+        return count(
+          table().flatMap(({ id }) => (pending.push(id) < 4500 ? [] : pending.splice(0))),
+        );
+      },
+    ],
+    [
+      'a fold that drops rows once it has thousands',
+      /^state: .*how the rows are divided/,
+      () =>
+        table().aggregate((a) => ({
+          rows: a.fold<number>({
+            start: () => 0,
+            add: (n) => Math.min(n + 1, 4500),
+            merge: (x, y) => x + y,
+          }),
+        })),
+    ],
+    [
       'a write that a generator catches',
       /^side-effects: .*appendFileSync/,
       () =>
@@ -184,6 +217,33 @@ describe('a wrong program fails', () => {
     ],
   ])('%s', async (_, failure, program) => {
     expect(failureOf(await audit(program))).toMatch(failure);
+    expect(failureOf(await audit(program, { isAsync: true }))).toMatch(failure);
+  });
+
+  test('if a filter skips a partition whose rows it would keep', async () => {
+    const format = csv({ header: true, schema: { id: 'int', day: 'int' } });
+    const program = compileExport(
+      read('t', format).filter(({ day }) => day > 0),
+      {},
+      { analyzer },
+    );
+    const source = mkdtempSync(join(tmpdir(), 'lisping-audit-'));
+    onTestFinished(() => rmSync(source, { recursive: true }));
+    for (const day of ['day=1', 'day=2']) {
+      mkdirSync(join(source, day));
+      writeFileSync(join(source, day, 'a.csv'), 'id\n1\n');
+    }
+    const inputs = [{ name: 't', source }];
+    for (const skipped of ['day=2', 'day=']) {
+      const skip = (directory: unknown): PartitionVerdict =>
+        JSON.stringify(directory).includes(skipped) ? 'skip' : { cause: 'accepts', site: '' };
+      const mistaken = {
+        ...(program ?? expect.unreachable()),
+        partitionFilters: new Map([['t', skip]]),
+      };
+      const result = await checkProgram(mistaken, { inputs, seed: 's', run: resolveSettings() });
+      expect(failureOf(result)).toMatch(/^optimizer:/);
+    }
   });
 
   test('if the optimizer drops a column that is used', async () => {
@@ -327,6 +387,22 @@ describe('with a limit', () => {
     });
     expect(rows).toBeLessThan(ROWS / 2);
     expect(Math.max(...seen.mock.calls.map(([{ id }]) => id))).toBeGreaterThan(0.95 * ROWS);
+  });
+
+  test('the share is that of the least covered function, and a small one is a warning', async () => {
+    const program = () =>
+      table()
+        .flatMap(({ id }) => [id, -id, id + 0.5, -id - 0.5])
+        .distinct()
+        .map((n) => n);
+    const { sample, functions, warnings } = await audit(program, { rows: 12_000 });
+    const { rows, share } = functions.find(({ name }) => name === 'map') ?? expect.unreachable();
+    expect(share / (rows / (4 * ROWS))).toBeCloseTo(1, 0);
+    expect(sample.share).toBe(share);
+    expect(share).toBeLessThan(sample.bytes / sample.inputBytes);
+    expect(warnings).toMatchObject([
+      { code: 'LISPING_W_SMALL_SAMPLE', message: expect.stringContaining('of map()') as unknown },
+    ]);
   });
 
   test('a function that yields without end is stopped', async () => {

@@ -1,12 +1,7 @@
 // Decides which of the paths that the user gave belong to which input of a program.
 import { LispingError, withSite, type PassOutline, type ProgramOutline } from '@lisping/core';
 import { escapeName } from '@lisping/io';
-import {
-  splitName,
-  type InputArgument,
-  type InputRequest,
-  type InputSource,
-} from './input-request.ts';
+import { chooseReading, splitName, type InputRequest, type InputSource } from './input-request.ts';
 
 /** Returns the paths that match a glob. */
 type Expand = (glob: string) => Promise<string[]>;
@@ -59,15 +54,6 @@ export async function bindInputs(
   return bound;
 }
 
-function assertUnambiguous(given: InputArgument, names: readonly string[]): void {
-  const name = typeof given === 'object' && 'source' in given ? given.ambiguousWith : undefined;
-  if (name === undefined || !names.includes(name)) return;
-  throw usageError(
-    `Ambiguous option "input": { ${name} } is a file in memory, but the program also has an input called "${name}"`,
-    `For a path, write \`{ ${name}: [PATH] }\`. For a file in memory, write \`{ ${name}: { content: TEXT } }\`.`,
-  );
-}
-
 /** Binds each argument whose input is known. Returns the other arguments as `directories` to search. */
 async function bindArguments(
   { passes, facts }: ProgramOutline,
@@ -79,8 +65,7 @@ async function bindArguments(
   const unused = facts.declaredInputs.filter((name) => !names.includes(name));
   const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
   const directories: string[] = [];
-  for (const given of inputs) {
-    assertUnambiguous(given, names);
+  for (const given of chooseReading(inputs, names)) {
     const [name, source] = splitName(given, names[0] !== '');
     if (name !== undefined && unused.includes(name)) continue;
     const bindsOnlyInput =

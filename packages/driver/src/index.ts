@@ -57,5 +57,13 @@ export type { PassSummary, RunSummary } from './summary.ts';
 export { asOutputFile, emptyFileOf, type EmptyFile } from './empty-file.ts';
 export { commitOutputs, commitPart } from './commit.ts';
 export { outputLayouts } from './output-layouts.ts';
-export { inputsOf, isInMemoryFile, type InMemoryFile, type Input } from './memory-input.ts';
+export {
+  inputsOf,
+  isFileList,
+  isInMemoryFile,
+  type FileList,
+  type InMemoryFile,
+  type Input,
+} from './memory-input.ts';
 export { DISCARDED, isDiscardable, tentativeInputsOf } from './tentative.ts';
+export type { InputProgram } from './inputs.ts';

@@ -1,4 +1,5 @@
 // The inputs of a run as the user gives them.
+import { LispingError, type ErrorReport } from '@lisping/core';
 import type { FileRef, LockOptions, OverwriteOptions } from '@lisping/io';
 import type { RunSettings } from './settings.ts';
 
@@ -11,11 +12,29 @@ export type InputArgument = InputSource | NamedSource;
 interface NamedSource {
   readonly name: string;
   readonly source: InputSource;
-  /**
-   * An input name that makes the argument ambiguous. `{ content: 'a' }` is a file in memory, but could be a path if the
-   * program has an input called `content`.
-   */
-  readonly ambiguousWith?: string;
+  /** Another reading of all arguments, which applies if the program has an input with one of its names. */
+  readonly named?: NamedReading;
+}
+
+/** An option such as `{ lines: [...] }`, read as inputs by name. It has an `error` if its rows are invalid. */
+export type NamedReading = { readonly names: readonly string[] } & (
+  { readonly inputs: readonly InputArgument[] } | { readonly error: ErrorReport }
+);
+
+/**
+ * Returns the arguments as a program with the inputs `names` must read them.
+ *
+ * @throws `LISPING_E_RECORD` if that reading has an invalid row.
+ */
+export function chooseReading(
+  given: readonly InputArgument[],
+  names: readonly string[],
+): readonly InputArgument[] {
+  const [first] = given;
+  const named = typeof first === 'object' && 'source' in first ? first.named : undefined;
+  if (named === undefined || !named.names.some((name) => names.includes(name))) return given;
+  if ('error' in named) throw LispingError.from(named.error);
+  return named.inputs;
 }
 
 export interface InputRequest extends LockOptions, Pick<OverwriteOptions, 'overwritePartitions'> {

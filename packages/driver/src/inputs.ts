@@ -53,7 +53,8 @@ interface FoundInputs extends Required<Omit<ResolvedInputs, 'sideFiles' | 'asRun
   readonly paths: readonly string[];
 }
 
-interface InputProgram extends ProgramOutline {
+/** A program whose inputs can be found. Without `filterPartitions`, nothing is skipped. */
+export interface InputProgram extends ProgramOutline {
   readonly filterPartitions?: Program['filterPartitions'] | undefined;
 }
 

@@ -1,6 +1,7 @@
 // The option `input` of `run()`, `check()` and `simulate()`: paths, or files and rows in memory.
+import { isLispingError } from '@lisping/core';
 import { createRowFile } from '@lisping/formats';
-import type { InputArgument, InputSource } from './input-request.ts';
+import type { InputArgument, InputSource, NamedReading } from './input-request.ts';
 
 /** An input file that exists only in memory. The job parses it with its input format. */
 export type InMemoryFile = {
@@ -17,11 +18,16 @@ export type InMemoryFile = {
     }
 );
 
+/** Several files of one input, each in memory or at a path. */
+export interface FileList {
+  readonly files: readonly (string | InMemoryFile)[];
+}
+
 /**
  * The data of one input. A string is always a path: a file, directory, glob or comma-separated list, which may be
- * local, in HDFS or in S3. An array of objects holds parsed rows, which are checked against the input's schema.
+ * local, in HDFS or in S3. An array of objects always holds parsed rows, which are checked against the input's schema.
  */
-type InputData = string | InMemoryFile | readonly (string | InMemoryFile)[] | readonly object[];
+type InputData = string | InMemoryFile | FileList | readonly string[] | readonly object[];
 
 /**
  * The data of a job's input. For a program with named inputs, an object that maps each name to its data.
@@ -41,11 +47,14 @@ export function isInMemoryFile(value: unknown): value is InMemoryFile {
   return typeof content === 'string' || content instanceof Uint8Array;
 }
 
-interface InputOptions {
-  /** If true, objects in an array may be in-memory files. [default: false, so all objects are rows] */
-  readonly listsFiles?: boolean;
-  /** The names of the program's inputs, if known. They disambiguate an input that is called `lines` or `content`. */
-  readonly names?: readonly string[];
+/** Returns true if the only property of `value` is `files`, which lists paths and files in memory. */
+export function isFileList(value: unknown): value is FileList {
+  if (typeof value !== 'object' || value === null) return false;
+  const { files, ...others }: Record<string, unknown> = { ...value };
+  if (!Array.isArray(files) || Object.keys(others).length > 0) return false;
+  return (
+    files.length > 0 && files.every((file) => typeof file === 'string' || isInMemoryFile(file))
+  );
 }
 
 /**
@@ -53,51 +62,64 @@ interface InputOptions {
  *
  * @throws `LISPING_E_RECORD` for a row that cannot be encoded.
  */
-export function inputsOf(
-  input: Input | undefined,
-  { listsFiles = false, names = [] }: InputOptions = {},
-): InputArgument[] {
-  let count = 0;
-  const toSource = (file: string | InMemoryFile): InputSource => {
-    count++;
+export function inputsOf(input: Input | undefined): InputArgument[] {
+  if (input === undefined || (isList(input) && input.length === 0)) return [];
+  if (typeof input === 'string' || isList(input)) return new Encoder().sourcesOf('input', input);
+  if (!isInMemoryFile(input) && !isFileList(input)) return encodeByName(input);
+  if ('content' in input && typeof input.content !== 'string')
+    return new Encoder().sourcesOf('input', input);
+  // `{ lines: [...] }` is a file, unless the program has an input called `lines`. Only the driver knows that.
+  const byName = { ...input } as Readonly<Record<string, InputData>>; // each property is a string or an array
+  const named = readByName(byName);
+  try {
+    const [first, ...rest] = new Encoder().sourcesOf('input', input);
+    return first === undefined ? [] : [{ name: '', source: first, named }, ...rest];
+  } catch (error) {
+    if (error instanceof TypeError) return encodeByName(byName); // rows that JSON cannot hold
+    throw error;
+  }
+}
+
+function readByName(input: Readonly<Record<string, InputData>>): NamedReading {
+  const names = Object.keys(input);
+  try {
+    return { names, inputs: encodeByName(input) };
+  } catch (error) {
+    if (isLispingError(error)) return { names, error: error.toJSON() };
+    throw error;
+  }
+}
+
+function encodeByName(input: Readonly<Record<string, InputData>>): InputArgument[] {
+  const encoder = new Encoder();
+  return Object.entries(input).flatMap(([name, data]) =>
+    encoder.sourcesOf(name, data).map((source) => ({ name, source })),
+  );
+}
+
+/** Encodes rows and lines as files, and numbers the files that have no name. */
+class Encoder {
+  #count = 0;
+
+  sourcesOf(name: string, data: InputData): InputSource[] {
+    if (isFileList(data)) return data.files.map((file) => this.#sourceOf(file));
+    if (!isList(data)) return [this.#sourceOf(data)];
+    const paths = data.filter((item) => typeof item === 'string');
+    const hasRows = data.length === 0 || paths.length < data.length;
+    return hasRows ? [createRowFile(name, data)] : paths.map((path) => this.#sourceOf(path));
+  }
+
+  #sourceOf(file: string | InMemoryFile): InputSource {
+    this.#count++;
     if (typeof file === 'string') return file;
     const content = 'lines' in file ? file.lines.map(toLine).join('') : file.content;
     const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : content;
-    return { path: file.name ?? `input-${count}`, bytes };
-  };
-  const sourcesOf = (name: string, data: InputData): InputSource[] => {
-    if (!isList(data)) return [toSource(data)];
-    const files = data.filter(
-      (item): item is string | InMemoryFile =>
-        typeof item === 'string' || (listsFiles && isInMemoryFile(item)),
-    );
-    const hasRows = data.length === 0 || files.length < data.length;
-    return hasRows ? [createRowFile(name, data)] : files.map(toSource);
-  };
-  if (input === undefined || (isList(input) && input.length === 0)) return [];
-  if (isUnnamed(input, names)) {
-    const sources = sourcesOf('input', input);
-    const mayBePath =
-      isInMemoryFile(input) &&
-      'content' in input &&
-      typeof input.content === 'string' &&
-      !input.name;
-    return mayBePath
-      ? sources.map((source) => ({ name: '', source, ambiguousWith: 'content' }))
-      : sources;
+    return { path: file.name ?? `input-${this.#count}`, bytes };
   }
-  return Object.entries(input).flatMap(([name, data]) =>
-    sourcesOf(name, data).map((source) => ({ name, source })),
-  );
 }
 
 function isList(input: Input): input is Extract<InputData, readonly unknown[]> {
   return Array.isArray(input);
-}
-
-function isUnnamed(input: Input, names: readonly string[]): input is InputData {
-  if (typeof input === 'string' || isList(input)) return true;
-  return isInMemoryFile(input) && !Object.keys(input).some((key) => names.includes(key));
 }
 
 function toLine(record: string | object): string {

@@ -35,7 +35,6 @@ function load(): LoadedSimulation {
     settings: resolveSettings({ reduces: 1 }),
     locator: null,
     fingerprint: '',
-    loadAnew: null,
     sideFiles: {},
     watchers: NO_WATCHERS,
   };

@@ -48,8 +48,8 @@ export interface LoadedProgram {
   readonly locator: SourceLocator | null;
   readonly fingerprint: string;
   readonly watchers: Watchers;
-  /** Loads a fresh instance of the job module. It is `null` for built-in jobs. */
-  readonly loadAnew: (() => Promise<CompiledProgram>) | null;
+  /** Loads a fresh instance of the job file. Absent for a built-in job, and for a program that is an object. */
+  readonly loadInstance?: () => Promise<CompiledProgram>;
 }
 
 /** Loads what a request names. The calling thread becomes the host of a job file. */
@@ -67,7 +67,6 @@ export function loadJobObjects(request: SimRequest, whole: CompiledProgram): Loa
     compiled,
     jobHash: null,
     locator: null,
-    loadAnew: async () => compiled,
     fingerprint: protocolFingerprint(),
     watchers: NO_WATCHERS,
   };
@@ -124,7 +123,6 @@ async function load(request: SimRequest): Promise<Loaded> {
 const WITHOUT_FILE = {
   jobHash: null,
   locator: null,
-  loadAnew: null,
   watchers: NO_WATCHERS,
 };
 
@@ -138,15 +136,13 @@ async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
   });
   const { compiled, hash, locator, watchers, isIsolated } = loaded;
   const warnings = [...loaded.warnings, ...(isIsolated ? [] : sharedStateWarnings(path, compiled))];
-  const loadAnew = async (): Promise<CompiledProgram> =>
-    isIsolated ? compiled : await loaded.instantiate();
   return {
     compiled: selectPasses(request, compiled),
     jobHash: hash.slice(0, 16),
     warnings,
     locator,
     watchers,
-    loadAnew,
+    loadInstance: () => loaded.instantiate(),
   };
 }
 

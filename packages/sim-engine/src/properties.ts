@@ -30,19 +30,21 @@ export async function checkProperties(
   loaded: LoadedSimulation,
   onProgress: () => void,
 ): Promise<CheckResult | null> {
-  const { loadAnew, isAlone, fileSystems, locator } = loaded;
-  if (loadAnew === null || isAlone || request.subject.kind === 'replay') return null;
+  const { compiled, loadInstance, isBuiltIn, isAlone, fileSystems, locator } = loaded;
+  if (isBuiltIn || isAlone || request.subject.kind === 'replay') return null;
   // `check` knows the public kinds of program, of which only datasets have passes with several inputs.
-  if (loaded.compiled.passes.some(({ mappers, kind }) => mappers !== undefined && kind === 'job'))
+  if (compiled.passes.some(({ mappers, kind }) => mappers !== undefined && kind === 'job'))
     return null;
   const { seed, sample, settings } = request;
   onProgress();
   const scope = { limit: { rows: SIM_ROW_LIMIT }, only: PROPERTIES, allowsSideEffects: true };
   try {
+    // The schedules have used the module-level variables of a program that cannot be instantiated.
+    const isUsed = compiled.instantiate === undefined && loadInstance !== undefined;
     return await checkProgram(
-      await loadAnew(),
+      isUsed ? await loadInstance() : compiled,
       { ...scope, seed, sample, run: settings, inputs: loaded.wholeInput },
-      { fileSystems, locate: (error) => locator?.find(error), progress: onProgress },
+      { fileSystems, loadInstance, locate: (error) => locator?.find(error), progress: onProgress },
     );
   } catch (error) {
     // The schedules have run with the same options, so this can only say that there are no records.

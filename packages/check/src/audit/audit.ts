@@ -1,14 +1,5 @@
 // Checks a dataset program by auditing a real run of it, which writes no output (ADR 72).
-import {
-  assert,
-  createWarning,
-  LispingError,
-  withSite,
-  type AuditedProgram,
-  type CompiledProgram,
-  type RecompileOptions,
-  type Warning,
-} from '@lisping/core';
+import { createWarning, LispingError, plural, withSite, type Warning } from '@lisping/core';
 import { runPasses, type EndsLoop, type PassPlan, type RunSummary } from '@lisping/driver';
 import { unpassedVariableWarning, userReads } from '../properties/environment.ts';
 import type { Finding } from '../properties/invariance.ts';
@@ -17,10 +8,11 @@ import { sideEffectFinding } from '../properties/side-effects.ts';
 import { isWanted, type Check } from '../request.ts';
 import type { CheckedFunction, CheckResult } from '../result.ts';
 import { noRecordsError, propertyWarnings, verdictOf } from '../verdict.ts';
-import { compareRuns, COMPARED_ROWS_MAX, RUNS_MAX } from './comparisons.ts';
+import { compareRuns } from './comparisons.ts';
 import { checkedFunctions, checkedPasses, RowCounts, shareOfInput } from './coverage.ts';
 import { BudgetedEngine, type TaskFailure } from './engine.ts';
 import { Findings } from './findings.ts';
+import { Instances, recompile } from './instances.ts';
 import { Monitor } from './monitor.ts';
 import { PassAudit, type AuditContext } from './pass-audit.ts';
 import { recordsAt } from './rules.ts';
@@ -31,32 +23,26 @@ import { ShadowInstances } from './shadow-instances.ts';
 const RUN_SHARE = 0.9;
 /** A loop is ended early once less than this fraction of the run's budget is left, to leave time for later passes. */
 const AFTER_LOOP_SHARE = 0.2;
+/** A function that gets less than this fraction of its rows causes a warning. */
+const SMALL_SHARE = 0.1;
 
 export function auditDataset(check: Check): Promise<CheckResult> {
   return new Audit(check).run();
 }
 
 function createContext(check: Check): AuditContext {
-  const { compiled } = check;
   const monitor = new Monitor(check.budget.meter, check.settings);
-  const instantiate = (options: RecompileOptions): AuditedProgram => {
-    const instance = monitor.runAs(monitor.usesOfLoad, () => compiled.instantiate?.() ?? compiled);
-    return recompile(instance, options);
-  };
+  const instances = new Instances(check, monitor);
   return {
     check,
     monitor,
-    instantiate,
+    instances,
+    functions: recompile(check.compiled, { auditor: monitor }).functions,
     budget: check.budget.part(RUN_SHARE),
-    shadows: new ShadowInstances(check, monitor, () => instantiate({ auditor: monitor })),
+    shadows: new ShadowInstances(check, monitor, instances),
     findings: new Findings(check.settings),
     rowCounts: new RowCounts(),
   };
-}
-
-function recompile(program: CompiledProgram, options: RecompileOptions): AuditedProgram {
-  assert(program.kind === 'dataset', 'only a dataset is audited');
-  return program.recompile(options);
 }
 
 class Audit {
@@ -146,17 +132,17 @@ class Audit {
     const audited = Math.max(0, ...Array.from(this.#engine.inputs.values(), ({ rows }) => rows));
     if (audited === 0) throw noRecordsError(job, { hasSource: false });
     const { budget } = this.#check;
-    const affordable =
-      (audited * budget.left) / (RUNS_MAX * Math.max(1, this.#context.budget.spent));
-    const rows = Math.max(1, Math.floor(Math.min(COMPARED_ROWS_MAX, affordable)));
-    await compareRuns(this.#context, rows, budget);
+    const costPerRow = Math.max(1, this.#context.budget.spent) / audited;
+    await compareRuns(this.#context, { budget, costPerRow });
   }
 
   #resultOf(summary: RunSummary, isComplete: boolean): CheckResult {
     const check = this.#check;
-    const { monitor, findings, rowCounts } = this.#context;
-    const all = recompile(check.compiled, { auditor: monitor }).functions;
-    const functions = checkedFunctions(check, all, rowCounts);
+    const { findings, rowCounts } = this.#context;
+    const functions = checkedFunctions(check, this.#context.functions, rowCounts);
+    const [leastCovered] = functions.toSorted((a, b) => a.share - b.share);
+    const read = shareOfInput(check, this.#engine.inputs);
+    const share = Math.min(read.share, leastCovered?.share ?? 1);
     const hasCalls = functions.some(({ rows }) => rows > 0);
     const properties =
       isComplete && !findings.hasFailed ? findings.all({ hasCalls }) : findings.problems();
@@ -172,7 +158,7 @@ class Audit {
       kind: 'dataset',
       seed: check.settings.seed,
       verdict: verdictOf(properties, error),
-      sample: { ...shareOfInput(check, this.#engine.inputs), isWhole, ...(rounds && { rounds }) },
+      sample: { ...read, share, isWhole, ...(rounds && { rounds }) },
       passes,
       functions,
       properties,
@@ -183,6 +169,7 @@ class Audit {
         ...summary.warnings,
         ...propertyWarnings(properties),
         ...(isWhole ? unreached.map(unreachedWarning) : []),
+        ...(isComplete && error === undefined ? smallShareWarnings(leastCovered) : []),
       ],
       ...(error && { error: error.toJSON() }),
     };
@@ -192,6 +179,14 @@ class Audit {
 function unreachedWarning(unreached: CheckedFunction): Warning {
   const message = `No row reached ${describeFunction(unreached)}, so it was not tested`;
   return createWarning('LISPING_W_UNTESTED_FUNCTION', message);
+}
+
+function smallShareWarnings(leastCovered: CheckedFunction | undefined): Warning[] {
+  if (leastCovered === undefined || leastCovered.share >= SMALL_SHARE) return [];
+  const { rows, unit, share } = leastCovered;
+  const part = share < 0.01 ? 'less than 1%' : `about ${Math.floor(100 * share)}%`;
+  const message = `Within the time limit, ${describeFunction(leastCovered)} got only ${plural(rows, unit)}, from ${part} of its input`;
+  return [createWarning('LISPING_W_SMALL_SAMPLE', message)];
 }
 
 function unreachedError(unreached: readonly CheckedFunction[]): LispingError | undefined {

@@ -1,6 +1,6 @@
 // Runs a program several times on the first rows of its input, and compares the outputs. This shows what the
-// audit of single calls cannot: a wrong optimization, functions that share a variable, and rows or formats that
-// depend on the clock.
+// audit of single calls cannot: a wrong optimization, functions that share a variable, state and folds that go
+// wrong only after many rows, and rows or formats that depend on the clock.
 import { readFileSync } from 'node:fs';
 import {
   compareStrings,
@@ -16,7 +16,13 @@ import {
   type AuditedProgram,
   type UserFunction,
 } from '@lisping/core';
-import { programOf, runPasses, type PassOutput } from '@lisping/driver';
+import {
+  allFilesOf,
+  programOf,
+  runPasses,
+  type PassOutput,
+  type ResolvedInputs,
+} from '@lisping/driver';
 import type { Budget } from '../budget.ts';
 import { compare, outputsOf } from '../difference.ts';
 import { linesOf, unarchived, type Outcome } from '../harness.ts';
@@ -26,24 +32,33 @@ import { isWanted } from '../request.ts';
 import type { PropertyName } from '../result.ts';
 import { BudgetedEngine } from './engine.ts';
 import { FOLD_HINT, hasCustomFold } from './groups.ts';
+import type { Head } from './head.ts';
+import { recompile } from './instances.ts';
 import type { Change } from './monitor.ts';
 import type { AuditContext } from './pass-audit.ts';
 import { differ, runProbe, show } from './probe.ts';
 import { recordsAt, STATE_HINT } from './rules.ts';
 import { RETRY_HINT } from './shadow-instances.ts';
 
-/** The most rows of each input that a comparison reads. */
-export const COMPARED_ROWS_MAX = 10_000;
-/** The most runs that the comparisons take. */
-export const RUNS_MAX = 5;
+/** The sizes of the samples. `runs` is the most that all comparisons on a sample cost, in runs on its rows. */
+const SAMPLES = {
+  usual: { rowsMax: 10_000, runs: 7 },
+  large: { rowsMax: 50_000, runs: 3 },
+} as const;
 /** The most rounds of a loop that a comparison runs. */
 const ROUNDS_MAX = 2;
+/** The reduce tasks of a run with the layout `many-tasks`. */
+const MANY_REDUCES = 3;
 const STATE_LABELS = ['with fresh variables for each task', 'with shared variables'] as const;
 const OUTPUT_BYTES_MAX = 32 * 2 ** 20;
 
 /** One way to run the program that must not change its output. */
 interface Variant {
   readonly isPlain?: boolean;
+  /** [default: the inputs of the audit] */
+  readonly inputs?: ResolvedInputs;
+  /** [default: `files`] */
+  readonly layout?: Head['layout'];
   readonly change?: Change;
   readonly adapt?: (job: AnyJob) => AnyJob;
   /** Returns the instance of the program for a task. [default: a fresh instance] */
@@ -64,9 +79,15 @@ interface Comparison {
   readonly labels: readonly [string, string];
   readonly message: string;
   readonly hint: string;
-  readonly run: () => Promise<RunResult>;
+  /** [default: `usual`] */
+  readonly sample?: keyof typeof SAMPLES;
+  /** The run to compare with. [default: the program as it is] */
+  readonly baseline?: Variant | undefined;
+  readonly run: (run: Run) => Promise<RunResult>;
+  /** The kinds of difference that are no finding. */
+  readonly allows?: readonly ReturnType<typeof compare>[];
   /** Called if the outputs differ. Returns details for the finding, such as the function that caused the difference. */
-  readonly explain?: () => Promise<Partial<Finding>>;
+  readonly explain?: (run: Run) => Promise<Partial<Finding>>;
   /** The finding if the outputs agree. [default: the finding of the audit stands] */
   readonly agreed?: Finding;
   /** Returns the finding if the outputs could not be compared. [default: the finding of the audit stands] */
@@ -74,48 +95,71 @@ interface Comparison {
 }
 
 type Run = (variant: Variant) => Promise<RunResult>;
-type Context = Pick<AuditContext, 'check' | 'monitor' | 'instantiate' | 'findings'>;
+type Context = Pick<AuditContext, 'check' | 'monitor' | 'instances' | 'findings' | 'functions'>;
 
-/** Runs the comparisons on the first `rows` rows of each input, and records their findings up to the first failure. */
-export async function compareRuns(context: Context, rows: number, budget: Budget): Promise<void> {
+/** What the comparisons may spend, and what one row of an input has cost in the audit. */
+interface Allowance {
+  readonly budget: Budget;
+  readonly costPerRow: number;
+}
+
+/** The first rows of each input, on which programs are compared. */
+interface Sample {
+  readonly description: string;
+  readonly run: Run;
+  /** The result of the unchanged program, once it has run. */
+  usual?: RunResult;
+}
+
+/** Runs the comparisons on the first rows of each input, and records their findings up to the first failure. */
+export async function compareRuns(context: Context, allowance: Allowance): Promise<void> {
   const { check, findings } = context;
-  const run: Run = (variant) => runOnHead(context, variant, rows, budget);
-  const comparisons = comparisonsOf(context, run).filter(({ name }) =>
-    isWanted(check.settings, name),
-  );
-  if (comparisons.length === 0) return;
-  check.progress({ kind: 'testing', pass: 0, name: 'optimizer' });
-  const usual = await run({});
-  const sample = `the first ${plural(rows, 'row')} of each input`;
-  for (const comparison of comparisons) {
-    const finding = await decide(comparison, usual, sample);
-    if (finding !== undefined) findings.add(comparison.name, finding);
+  const samples: Partial<Record<keyof typeof SAMPLES, Sample>> = {};
+  for (const comparison of comparisonsOf(context)) {
+    const { name, sample: size = 'usual' } = comparison;
+    if (!isWanted(check.settings, name)) continue;
+    check.progress({ kind: 'testing', pass: 0, name });
+    const sample = (samples[size] ??= createSample(context, allowance, SAMPLES[size]));
+    const finding = await decide(comparison, sample);
+    if (finding !== undefined) findings.add(name, finding);
     if (findings.hasFailed) return;
   }
 }
 
-async function decide(
-  comparison: Comparison,
-  usual: RunResult,
-  sample: string,
-): Promise<Finding | undefined> {
-  const { labels, message, hint, run, explain, agreed, undecided } = comparison;
-  if ('cause' in usual) return undecided?.(reasonOf(usual, sample));
-  const other = await run();
-  if ('cause' in other) return undecided?.(reasonOf(other, sample));
+/** Returns a sample of as many rows as the remaining budget allows. */
+function createSample(
+  context: Context,
+  { budget, costPerRow }: Allowance,
+  { rowsMax, runs }: { readonly rowsMax: number; readonly runs: number },
+): Sample {
+  const affordable = budget.left / (runs * costPerRow);
+  const rows = Math.max(1, Math.floor(Math.min(rowsMax, affordable)));
+  return {
+    description: `the first ${plural(rows, 'row')} of each input`,
+    run: (variant) => runOnHead(context, variant, rows, budget),
+  };
+}
+
+async function decide(comparison: Comparison, sample: Sample): Promise<Finding | undefined> {
+  const { labels, message, hint, baseline, allows, explain, agreed, undecided } = comparison;
+  const { run, description } = sample;
+  const usual = baseline ? await run(baseline) : (sample.usual ??= await run({}));
+  if ('cause' in usual) return undecided?.(reasonOf(usual, description));
+  const other = await comparison.run(run);
+  if ('cause' in other) return undecided?.(reasonOf(other, description));
   const kind = compare(usual, other);
-  if (kind === null)
-    return usual.lines.length > 0 ? agreed : undecided?.(`${sample} give no output`);
+  if (kind === null || allows?.includes(kind))
+    return usual.lines.length > 0 ? agreed : undecided?.(`${description} give no output`);
   const counterexample = { records: [], outputs: outputsOf(kind, labels, [usual, other]) };
-  return { status: 'failed', message, hint, counterexample, ...(await explain?.()) };
+  return { status: 'failed', message, hint, counterexample, ...(await explain?.(run)) };
 }
 
 function reasonOf({ cause, error }: Unfinished, sample: string): string {
   return `the program ${cause} on ${sample}${error ? `: ${error.message}` : ''}`;
 }
 
-function comparisonsOf(context: Context, run: Run): Comparison[] {
-  const { check, monitor, instantiate, findings } = context;
+function comparisonsOf(context: Context): Comparison[] {
+  const { check, monitor, instances, findings } = context;
   const comparisons: Comparison[] = [];
   if (monitor.hasReadSource) {
     comparisons.push({
@@ -123,24 +167,24 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
       labels: ['first attempt', 'retry'],
       message: 'The output depends on the clock, on random numbers or on the default locale',
       hint: RETRY_HINT,
-      run: () =>
+      run: (run) =>
         run({ change: { now: monitor.usual.now + NEXT_YEAR_MS, random: 1e-9, locale: 'da' } }),
     });
   }
-  if (check.compiled.instantiate !== undefined) {
+  if (instances.areFresh) {
     let shared: AuditedProgram | undefined;
-    const instanceOf = (): AuditedProgram => (shared ??= instantiate({ auditor: monitor }));
+    const instanceOf = (): AuditedProgram => (shared ??= instances.take({ auditor: monitor }));
     comparisons.push({
       name: 'state',
       labels: STATE_LABELS,
       message: 'The output depends on variables that several functions or tasks share',
       hint: `${STATE_HINT} To look up the rows of one dataset in another, use join().`,
       // Run twice: the first run populates the shared variables, so the second sees them whichever function runs first.
-      async run() {
+      async run(run) {
         const first = await run({ instanceOf });
         return 'cause' in first ? first : await run({ instanceOf });
       },
-      explain: () => findReader(context, instanceOf(), run),
+      explain: (run) => findReader(context, instanceOf(), run),
     });
   }
   const { unorderedFold } = findings;
@@ -151,7 +195,7 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
       labels: ['rows added in order', 'rows added in reverse'],
       message,
       hint: FOLD_HINT,
-      run: () => run({ adapt: withReversedFold }),
+      run: (run) => run({ adapt: withReversedFold }),
       explain: async () => ({ code: 'LISPING_E_COMBINE_RESULT', ...(where && { where }) }),
       agreed: passed('The order of a collected list does not reach the output'),
       undecided: (reason) => ({
@@ -162,17 +206,36 @@ function comparisonsOf(context: Context, run: Run): Comparison[] {
     });
   }
   if (isOptimized(check.program)) {
+    const skipsAll = check.optimizedInputs !== check.request.inputs;
     comparisons.push({
       name: 'optimizer',
       labels: ['optimized', 'with --no-optimize'],
       message: 'The optimized plan gives another output than the plain one',
       hint: 'Run the program with `--no-optimize`, and please report this as a bug in Lisping.',
-      run: () => run({ isPlain: true }),
+      baseline: skipsAll ? { inputs: check.optimizedInputs } : undefined,
+      run: async (run) => run({ isPlain: true, inputs: await check.findPlainInputs() }),
       agreed: passed('The optimized plan and the plain one agree on a sample'),
       undecided: (reason) => skipped(`Not tested: ${reason}`),
     });
   }
+  if (context.functions.length > 0 || check.compiled.passes.some(hasCustomFold))
+    comparisons.push(divisionComparison(check.compiled.passes.some(hasCustomFold)));
   return comparisons;
+}
+
+/** Compares two divisions of the same rows into tasks. */
+function divisionComparison(hasFold: boolean): Comparison {
+  return {
+    name: 'state',
+    labels: ['in one task', 'in several tasks'],
+    message: 'The output depends on how the rows are divided into tasks',
+    hint: hasFold ? `${STATE_HINT} ${FOLD_HINT}` : STATE_HINT,
+    sample: 'large',
+    baseline: { layout: 'one-task' },
+    run: (run) => run({ layout: 'many-tasks' }),
+    // The rows are in other parts. The test of a fold reports its rounding.
+    allows: ['order', 'rounding'],
+  };
 }
 
 /** Returns a job whose custom fold adds the rows in reverse order. */
@@ -187,7 +250,7 @@ function withReversedFold(job: AnyJob): AnyJob {
 
 /** Finds a call whose result differs between a fresh instance and `shared`, whose variables earlier runs have set. */
 async function findReader(
-  { check, monitor, instantiate }: Context,
+  { check, monitor, instances }: Context,
   shared: AuditedProgram,
   run: Run,
 ): Promise<Partial<Finding>> {
@@ -214,7 +277,7 @@ async function findReader(
     };
   };
   const instanceOf = (): AuditedProgram => {
-    const instance = instantiate({
+    const instance = instances.take({
       auditor: {
         watch: (id, invocation, call) =>
           monitor.watch(id, invocation, () => {
@@ -232,34 +295,46 @@ async function findReader(
 }
 
 /**
- * Runs a variant of the program on the first `headRows` rows of each input. An error makes the run `Unfinished`, and is
+ * Runs a variant of the program on the first `rows` rows of each input. An error makes the run `Unfinished`, and is
  * not a finding, because a correct function may throw on partial input.
  */
 async function runOnHead(
-  { check, monitor, instantiate }: Context,
-  { isPlain, change, instanceOf, adapt }: Variant,
-  headRows: number,
+  { check, monitor, instances }: Context,
+  variant: Variant,
+  rows: number,
   budget: Budget,
 ): Promise<RunResult> {
-  const compile = (): AuditedProgram =>
-    instanceOf?.() ?? instantiate({ auditor: monitor, isPlain });
+  const { isPlain, change, instanceOf, adapt, layout = 'files' } = variant;
+  const { inputs = check.request.inputs } = variant;
   const engine = new BudgetedEngine(check, {
     monitor,
     budget,
     change,
-    headRows,
+    head: {
+      rows,
+      layout,
+      skipped: isPlain ? filesBeyond(check.optimizedInputs, inputs) : new Set(),
+    },
     observe: ({ index }) => ({
+      prepare: () => instances.prepare(change),
       createJob() {
-        const job = passAt(compile(), index);
+        const instance = instanceOf?.() ?? instances.take({ auditor: monitor, isPlain }, change);
+        const job = passAt(instance, index);
         return unarchived(adapt?.(job) ?? job);
       },
     }),
   });
   try {
-    const program = isPlain ? programOf(compile(), check.fileSystems) : check.program;
+    const program = isPlain
+      ? programOf(recompile(check.compiled, { auditor: monitor, isPlain }), check.fileSystems)
+      : check.program;
     const endsLoop = ({ round, isLast }: { round: number; isLast: boolean }): boolean =>
       isLast || round >= ROUNDS_MAX;
-    const { outputs } = await runPasses(program, { ...check.request, endsLoop }, engine);
+    // Compared runs may have inputs of other sizes, on which neither their splits nor their parts may depend.
+    const reduces = layout === 'many-tasks' ? MANY_REDUCES : 1;
+    const settings = { ...check.request.settings, reduces, splitBytes: Number.MAX_SAFE_INTEGER };
+    const request = { ...check.request, inputs, settings, endsLoop };
+    const { outputs } = await runPasses(program, request, engine);
     if (outputs !== null) return readOutputs(outputs, program.passes);
     return engine.failure
       ? { cause: 'threw', error: engine.failure.error }
@@ -276,18 +351,24 @@ function readOutputs(outputs: readonly PassOutput[], passes: readonly PassOutlin
     return { cause: 'wrote too much output to compare' };
   const lines = outputs.flatMap((output) => {
     const pass = passes.find(({ directory }) => directory === output.directory);
-    const parts = output.parts.map(({ file }) => linesOf(readFileSync(file.location)));
-    return pass?.join === undefined ? parts.flat() : asMultiset(parts, pass);
+    const header = pass?.fileFormat.kind === 'text' ? pass.fileFormat.header : '';
+    const headerLines = linesOf(Buffer.from(header)).length;
+    // Drop the header of each part, since compared runs may have other numbers of parts.
+    const rows = output.parts.flatMap(({ file }) =>
+      linesOf(readFileSync(file.location)).slice(headerLines),
+    );
+    // The order of the rows that a join writes depends on its strategy (ADR 66).
+    return pass?.join === undefined ? rows : rows.sort(compareStrings);
   });
   return { lines, parts: [], counters: {}, error: null, usesTaskContext: false };
 }
 
-/**
- * Sorts the lines of an output that a join writes, and drops the header of each part. The order of the rows and their
- * division into parts depend on the join's strategy (ADR 66), so they must not be compared.
- */
-function asMultiset(parts: readonly string[][], { fileFormat }: PassOutline): string[] {
-  const header = fileFormat.kind === 'text' ? fileFormat.header : '';
-  const headerLines = linesOf(Buffer.from(header)).length;
-  return parts.flatMap((lines) => lines.slice(headerLines)).sort(compareStrings);
+/** Returns the locations of the files that `all` has and `some` lacks. */
+function filesBeyond(some: ResolvedInputs, all: ResolvedInputs): Set<string> {
+  const known = new Set(allFilesOf(some).map(({ location }) => location));
+  return new Set(
+    allFilesOf(all)
+      .map(({ location }) => location)
+      .filter((each) => !known.has(each)),
+  );
 }

@@ -39,39 +39,50 @@ export function shareOfInput(
   };
 }
 
+/** The rows that have reached a function, and about what fraction they are of those that a full run gives it. */
+export type Reach = Pick<CheckedFunction, 'rows' | 'share'>;
+
+const UNREACHED: Reach = { rows: 0, share: 1 };
+
 /** Counts the rows that have reached each function. */
 export class RowCounts {
-  /** The row counts, by the index of the pass and then by the id of the function. */
-  readonly #counts = new Map<number, number[]>();
+  /** The counts, by the index of the pass and then by the id of the function. */
+  readonly #counts = new Map<number, Reach[]>();
 
-  /** Adds to the count of a function in a pass. The count is the sum over all attempts and rounds. */
-  add(pass: number, id: number, rows: number): void {
+  /** Adds to the count of a function in a pass. The count is the sum over all inputs and rounds. */
+  add(pass: number, id: number, { rows, share }: Reach): void {
     const counts = this.#countsOf(pass);
-    counts[id] = (counts[id] ?? 0) + rows;
+    const known = counts[id] ?? UNREACHED;
+    counts[id] = { rows: known.rows + rows, share: Math.min(known.share, share) };
   }
 
   /**
    * Records the rows that a function got while a broadcast table was loaded. Every task loads the same table, so the
    * count is the maximum, and not the sum.
    */
-  addRepeated(id: number, rows: number): void {
+  addRepeated(id: number, reach: Reach): void {
     const counts = this.#countsOf(BROADCASTS);
-    counts[id] = Math.max(counts[id] ?? 0, rows);
+    counts[id] = larger(counts[id] ?? UNREACHED, reach);
   }
 
   /**
-   * Returns the row count of a function. It is the maximum over the passes, since several passes may run a function on
-   * the same rows, as a trial and its join do.
+   * Returns the count of a function. It is the maximum over the passes, since several passes may run a function on the
+   * same rows, as a trial and its join do.
    */
-  of(id: number): number {
-    return Math.max(0, ...Array.from(this.#counts.values(), (counts) => counts[id] ?? 0));
+  of(id: number): Reach {
+    const counts = Array.from(this.#counts.values(), (ofPass) => ofPass[id] ?? UNREACHED);
+    return counts.reduce(larger, UNREACHED);
   }
 
-  #countsOf(pass: number): number[] {
+  #countsOf(pass: number): Reach[] {
     const counts = this.#counts.get(pass) ?? [];
     this.#counts.set(pass, counts);
     return counts;
   }
+}
+
+function larger(a: Reach, b: Reach): Reach {
+  return b.rows > a.rows ? b : a;
 }
 
 /** The pseudo pass index under which `addRepeated` keeps its counts. */
@@ -86,7 +97,7 @@ export function checkedFunctions(
   const checked = functions.map(({ method, site, source, unit }, id): CheckedFunction => {
     const where = locate(errorAt(site));
     const text = shorten(source.replaceAll(/\s+/g, ' '), SOURCE_LENGTH_MAX);
-    return { name: method, source: text, ...(where && { where }), rows: counts.of(id), unit };
+    return { name: method, source: text, ...(where && { where }), ...counts.of(id), unit };
   });
   return checked.toSorted(({ where: a }, { where: b }) =>
     a && b ? compareStrings(a.file, b.file) || a.line - b.line || a.column - b.column : 0,

@@ -17,16 +17,26 @@ import { pathsOf, type Engine, type PassPlan, type PassResult } from '@lisping/d
 import type { FileRef } from '@lisping/io';
 import type { Budget } from '../budget.ts';
 import { totalBytes, type Check } from '../request.ts';
-import { spread } from '../sample/read.ts';
+import { headTasks, type Head } from './head.ts';
 import type { Change, Monitor } from './monitor.ts';
-import { TaskRunner, type Coverage, type Task } from './tasks.ts';
+import { mapTask, TaskRunner, type Coverage, type Task } from './tasks.ts';
 
 /** Supplies the code of one pass, and may test the pass after its tasks have ended. */
 export interface PassObserver {
+  /** Called before each task, and before `finish`. */
+  prepare(): Promise<void>;
   /** Returns the job for one attempt, normally with fresh module state. */
   createJob(): AnyJob;
+  /** Called after each stage: the map tasks of one input, or the reduce tasks. */
+  endStage?(shares: StageShares): void;
   /** Called after the last task. `files` has the paths of the side files. Returns false to end the run. */
   finish?(files: Readonly<Record<string, string>>): boolean;
+}
+
+/** About what fraction a stage has processed of the rows that it gets in a full run, from 0 to 1. */
+export interface StageShares {
+  readonly ofRows: number;
+  readonly ofBroadcasts: number;
 }
 
 export interface EngineOptions {
@@ -35,10 +45,10 @@ export interface EngineOptions {
   readonly observe: (plan: PassPlan) => PassObserver;
   readonly change?: Change | undefined;
   /**
-   * If set, the engine reads only this many rows from the start of each input, and keeps the outputs for a comparison.
+   * If set, the engine reads only the first rows of each input, and keeps the outputs for a comparison.
    * Compared runs must read the same rows, so the run ends early if the budget runs out.
    */
-  readonly headRows?: number;
+  readonly head?: Head;
 }
 
 export interface TaskFailure {
@@ -46,6 +56,12 @@ export interface TaskFailure {
   readonly pass: PassRef | undefined;
   /** True if a real run would also give the task the row or the group on which it failed. */
   readonly isCertain: boolean;
+}
+
+interface RunningPass {
+  readonly plan: PassPlan;
+  readonly runner: TaskRunner;
+  readonly observer: PassObserver;
 }
 
 /** The memory for data, which equals the default of `lisping run`. */
@@ -69,8 +85,6 @@ const PHASE_SHARE = 0.6;
 const FINAL_PHASE_SHARE = 0.85;
 /** The smallest fraction of the remaining budget that a task gets. With less, startup would use most of it. */
 const TASK_SHARE_MIN = 1 / 16;
-/** With `headRows`, the most files of one input that are read. */
-const HEAD_FILES_MAX = 8;
 /** The input name under which the rows of `fromRows()` are counted. */
 const ROWS_OF_PROGRAM = '';
 
@@ -85,13 +99,15 @@ export class BudgetedEngine implements Engine {
   readonly cutShort: Set<number> = new Set();
   readonly #check: Check;
   readonly #options: EngineOptions;
+  /** The share of a full run's rows that each part of an earlier pass holds, by its location. */
+  readonly #shares = new Map<string, number>();
   #isPartial = false;
 
   constructor(check: Check, options: EngineOptions) {
     this.#check = check;
     this.#options = options;
     const isDivided =
-      options.headRows === undefined && totalBytes(check.request.inputs) <= DIVIDED_BYTES_MAX;
+      options.head === undefined && totalBytes(check.request.inputs) <= DIVIDED_BYTES_MAX;
     this.parallelism = isDivided ? PARALLELISM : 1;
   }
 
@@ -107,7 +123,7 @@ export class BudgetedEngine implements Engine {
 
   async runPass(plan: PassPlan): Promise<PassResult> {
     const { fileSystems, onLate, copies, watchers, locate } = this.#check;
-    const { monitor, observe, change = {}, headRows } = this.#options;
+    const { monitor, observe, change = {}, head } = this.#options;
     const directory = mkdtempSync(join(this.#check.directory(), 'pass-'));
     const files = pathsOf(await copies.ofSideFiles(plan.sideFiles));
     const observer = observe(plan);
@@ -118,7 +134,7 @@ export class BudgetedEngine implements Engine {
       monitor,
       change,
       createJob: () => observer.createJob(),
-      keepsParts: plan.directory === null || headRows !== undefined,
+      keepsParts: plan.directory === null || head !== undefined,
       settings: {
         index,
         reduces,
@@ -130,11 +146,16 @@ export class BudgetedEngine implements Engine {
         capturesResults: false,
       },
     });
-    const tasks = await this.#runPhases(plan, runner);
-    const isIncomparable = headRows !== undefined && this.isPartial;
-    const shouldContinue = tasks !== null && !isIncomparable && (observer.finish?.(files) ?? true);
+    const written = await this.#runStages({ plan, runner, observer });
+    const isIncomparable = head !== undefined && this.isPartial;
+    let parts: FileRef[] | null = null;
+    if (written !== null && !isIncomparable) {
+      await observer.prepare();
+      if (observer.finish?.(files) ?? true) parts = runner.partsOf(written.tasks);
+      for (const { location } of parts ?? []) this.#shares.set(location, written.share);
+    }
     return {
-      parts: shouldContinue ? runner.partsOf(tasks).map((file) => ({ file })) : null,
+      parts: parts?.map((file) => ({ file })) ?? null,
       counters: watchers.reportUnbundled(runner.counters, locate, files),
       isPartial: this.isPartial,
       // Delete synchronously: a pending file system request would be reported as the job's unfinished async work.
@@ -142,31 +163,48 @@ export class BudgetedEngine implements Engine {
     };
   }
 
-  /** Returns the tasks that write the parts, or null after a failure. */
-  async #runPhases(plan: PassPlan, runner: TaskRunner): Promise<readonly Task[] | null> {
+  /** Returns the tasks that write the parts and their share of a full run's rows, or null after a failure. */
+  async #runStages(pass: RunningPass): Promise<{ tasks: readonly Task[]; share: number } | null> {
+    const { plan, runner, observer } = pass;
     const maps = this.#mapsOf(plan);
     const mapBudget = this.#budgetOf(plan, 'map');
+    const ofBroadcasts = this.#shareOf(Object.values(plan.sideFiles));
     // Smaller inputs go first, so that they are likely to be read completely, and a join finds its matches.
     const inputs = [...plan.inputs.keys()]
       .map((input) => ({ input, tasks: maps.filter((task) => inputOf(task) === input) }))
       .filter(({ tasks }) => tasks.length > 0)
       .sort((a, b) => bytesOf(a.tasks) - bytesOf(b.tasks));
+    const mapShares: number[] = [];
     for (const [at, { input, tasks }] of inputs.entries()) {
       const origin = plan.inputs[input]?.origin;
       const name = origin === null ? ROWS_OF_PROGRAM : origin?.input;
       const budget = mapBudget.part(1 / (inputs.length - at));
-      const coverage = await this.#runTasks(plan, runner, tasks, budget, origin?.input);
+      const coverage = await this.#runTasks(pass, tasks, budget, origin?.input);
+      const ofFiles = this.#shareOf(plan.files.filter((file) => file.input === input));
+      const ofRows = (coverage?.share ?? 0) * ofFiles * ofBroadcasts;
+      observer.endStage?.({ ofRows, ofBroadcasts });
       if (coverage === null) return null;
+      mapShares.push(ofRows);
       if (name !== undefined) this.#noteInput(name, coverage);
     }
-    if (plan.reduces === 0) return maps;
+    // A pair of a join needs a row of each side, so the shares of the sides multiply.
+    const ofMaps =
+      plan.join === undefined ? Math.min(1, ...mapShares) : mapShares.reduce((a, b) => a * b, 1);
+    if (plan.reduces === 0) return { tasks: maps, share: ofMaps };
     const reduces = runner.partitionBytes.map((bytes, partition): Task => ({
       kind: 'reduce',
       partition,
       bytes,
     }));
-    const reduced = await this.#runTasks(plan, runner, reduces, this.#budgetOf(plan, 'reduce'));
-    return reduced === null ? null : reduces;
+    const reduced = await this.#runTasks(pass, reduces, this.#budgetOf(plan, 'reduce'));
+    const share = ofMaps * (reduced?.share ?? 0);
+    observer.endStage?.({ ofRows: share, ofBroadcasts });
+    return reduced && { tasks: reduces, share };
+  }
+
+  /** Returns the least share of a full run's rows that one of these files holds. A file of the user has them all. */
+  #shareOf(files: readonly FileRef[]): number {
+    return files.reduce((least, file) => Math.min(least, this.#shares.get(file.location) ?? 1), 1);
   }
 
   #budgetOf(plan: PassPlan, phase: Task['kind']): Budget {
@@ -182,18 +220,13 @@ export class BudgetedEngine implements Engine {
 
   #mapsOf(plan: PassPlan): Task[] {
     const splits = plan.splits.map((split) => slicesOf(split, plan.files));
-    const tasks = plan.inputs.flatMap(({ origin }, input) => {
+    const { head } = this.#options;
+    return plan.inputs.flatMap(({ origin }, input) => {
       const own = splits.filter(([{ file }]) => file.input === input);
-      if (this.#options.headRows !== undefined)
-        return origin?.input === undefined ? own : headsOf(own);
+      if (head !== undefined) return headTasks(head, own, origin?.input !== undefined);
       // With broadcast tables, use a single task. Otherwise each task would spend its budget loading the same tables.
-      return hasBroadcasts(plan, this.#check) ? inOneTask(own) : own;
+      return (hasBroadcasts(plan, this.#check) ? inOneTask(own) : own).map((each) => mapTask(each));
     });
-    return tasks.map((slices) => ({
-      kind: 'map',
-      slices,
-      bytes: slices.reduce((sum, { range }) => sum + range.length, 0),
-    }));
   }
 
   /**
@@ -201,13 +234,12 @@ export class BudgetedEngine implements Engine {
    * program's input that the tasks read, if they read one.
    */
   async #runTasks(
-    plan: PassPlan,
-    runner: TaskRunner,
+    { plan, runner, observer }: RunningPass,
     tasks: readonly Task[],
     budget: Budget,
     input?: string,
   ): Promise<Coverage | null> {
-    const { headRows, budget: whole } = this.#options;
+    const { head, budget: whole } = this.#options;
     const readsOnlyInput = input !== undefined && !hasBroadcasts(plan, this.#check);
     const isCertain = readsOnlyInput || !this.isPartial;
     const total = bytesOf(tasks);
@@ -217,18 +249,19 @@ export class BudgetedEngine implements Engine {
     let isWhole = true;
     for (const [at, task] of inSpreadOrder(tasks).entries()) {
       await this.#report(plan);
-      if (at > 0 && headRows === undefined && budget.isSpent()) {
+      if (at > 0 && head === undefined && budget.isSpent()) {
         isWhole = false;
         break;
       }
       // A task gets up to twice its proportional share, so that one that is slower than the others can still finish.
       const share = bytesLeft === 0 ? 1 : (2 * task.bytes) / (bytesLeft + task.bytes);
       bytesLeft -= task.bytes;
+      await observer.prepare();
       try {
         const coverage =
-          headRows === undefined
+          head === undefined
             ? runner.run(task, budget.part(Math.max(share, TASK_SHARE_MIN)))
-            : runner.run(task, whole, input === undefined ? Infinity : headRows / tasks.length);
+            : await runner.runWindows(task, whole, () => observer.prepare());
         rows += coverage.rows;
         bytesRead += coverage.share * task.bytes;
         isWhole &&= coverage.isWhole;
@@ -255,19 +288,12 @@ export class BudgetedEngine implements Engine {
     const { progress, program } = this.#check;
     const { meter } = this.#options.budget;
     const share = Math.max((pass?.index ?? 0) / program.passes.length, meter.read() / meter.limit);
-    if (this.#options.headRows === undefined) progress({ kind: 'auditing', pass, share });
+    if (this.#options.head === undefined) progress({ kind: 'auditing', pass, share });
     await setImmediate();
   }
 }
 
 type Split = TaskSlices<FileRef>;
-
-/** Returns one split for each of a few evenly spaced files, which holds the first range of that file. */
-function headsOf(splits: readonly Split[]): Split[] {
-  const slices = splits.flat();
-  const heads = slices.filter(({ file }, at) => file !== slices[at - 1]?.file);
-  return spread(heads, HEAD_FILES_MAX).map((slice) => [slice]);
-}
 
 function inOneTask(splits: readonly Split[]): Split[] {
   const [first, ...rest] = inSpreadOrder(splits).flat();

@@ -8,7 +8,9 @@ import type { Budget, Meter } from '../budget.ts';
 import { CALL_TIMEOUT_MS, guarded, type Tracker } from '../guard.ts';
 import {
   ConditionControl,
+  thenRestore,
   usualConditions,
+  type Restore,
   type Conditions,
   type Source,
 } from '../instrument/conditions.ts';
@@ -96,7 +98,20 @@ export class Monitor implements Auditor {
     };
     // The watchdog multiplies the expected duration by 3, so divide by 3 to compensate.
     const run = (): T => guarded(start, countsRows ? Infinity : CALL_TIMEOUT_MS, expectedMs / 3);
-    return this.#withVariables(() => this.#control.install(() => this.#withoutSideEffects(run)));
+    const changes = [this.#watchVariables(), this.#control.install()];
+    return thenRestore(changes, () => this.#withoutSideEffects(run));
+  }
+
+  /** Evaluates the job file between two tasks, under a change. What it reads is recorded in `usesOfLoad`. */
+  async load<T>(change: Change, evaluate: () => Promise<T>): Promise<T> {
+    const changes = [this.#watchVariables(), this.#control.install(), ...this.#apply(change)];
+    this.running = this.usesOfLoad;
+    try {
+      return await evaluate();
+    } finally {
+      this.running = null;
+      for (const restore of changes.toReversed()) restore();
+    }
   }
 
   hasVariable(name: string): boolean {
@@ -109,18 +124,8 @@ export class Monitor implements Auditor {
   }
 
   /** Calls `work` with a change applied to the usual conditions or to an environment variable. */
-  withChange<T>({ variable, ...changed }: Change, work: () => T): T {
-    const run = (): T => this.#control.under({ ...this.usual, ...changed }, work);
-    if (variable === undefined) return run();
-    const [name, value] = variable;
-    const before = this.#variables[name];
-    this.#variables[name] = value;
-    try {
-      return run();
-    } finally {
-      if (before === undefined) delete this.#variables[name];
-      else this.#variables[name] = before;
-    }
+  withChange<T>(change: Change, work: () => T): T {
+    return thenRestore(this.#apply(change), work);
   }
 
   /** Calls `work`, and records the sources that it reads in `uses`. With null, `work` counts as Lisping's own code. */
@@ -150,15 +155,27 @@ export class Monitor implements Auditor {
 
   onGrouped(): void {}
 
-  #withVariables<T>(work: () => T): T {
+  #apply({ variable, ...changed }: Change): Restore[] {
+    const conditions = this.#control.apply({ ...this.usual, ...changed });
+    return variable === undefined ? [conditions] : [conditions, this.#setVariable(...variable)];
+  }
+
+  #setVariable(name: string, value: string): Restore {
+    const before = this.#variables[name];
+    this.#variables[name] = value;
+    return () => {
+      if (before === undefined) delete this.#variables[name];
+      else this.#variables[name] = before;
+    };
+  }
+
+  #watchVariables(): Restore {
     const original = process.env;
     process.env = this.#watchedVariables;
-    try {
-      return work();
-    } finally {
+    return () => {
       process.env = original;
       syncBuiltinESMExports(); // for `import { env } from 'node:process'`
-    }
+    };
   }
 
   /**

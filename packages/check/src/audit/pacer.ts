@@ -16,11 +16,11 @@ export type Pace =
   | { readonly kind: 'first-attempt' }
   /** `total` is the number of the task's rows, or null if they could not be counted in time. */
   | { readonly kind: 'second-attempt'; readonly first: Pacer; readonly total: number | null }
-  /** Takes the first rows, and skips none. */
-  | { readonly kind: 'head'; readonly rows: number };
+  /** Takes all rows from the number `start` up to `end`, which it excludes. */
+  | { readonly kind: 'window'; readonly start: number; readonly end: number };
 
 /**
- * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`, or a `head` has taken
+ * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`, or a `window` has taken
  * `enough` rows.
  */
 type Stop = 'slow' | 'spent' | 'enough';
@@ -37,6 +37,8 @@ export class Pacer {
   readonly #budget: Budget;
   readonly #pace: Pace;
   readonly #first: Pacer | undefined;
+  /** The number of the first row that this attempt may take. */
+  readonly #start: number;
   #seen = 0;
   /** The sum of the sampling rates of the rows so far, minus the rows taken. A row is taken when this reaches 1. */
   #credit = 0;
@@ -50,6 +52,7 @@ export class Pacer {
     this.#budget = budget;
     this.#pace = pace;
     this.#first = pace.kind === 'second-attempt' ? pace.first : undefined;
+    this.#start = pace.kind === 'window' ? pace.start : (this.#first?.taken ?? 0);
   }
 
   /** The rows that the task has processed, in both attempts. */
@@ -59,7 +62,7 @@ export class Pacer {
 
   /** Returns whether to process the next row. It throws as `Meter.tick` does. */
   takesNext(): boolean {
-    const isDue = this.stop === null && this.#seen >= (this.#first?.taken ?? 0);
+    const isDue = this.stop === null && this.#seen >= this.#start;
     const decision = isDue ? this.#decide() : null;
     this.#seen++;
     if (decision === 'take') this.taken++;
@@ -78,7 +81,7 @@ export class Pacer {
 
   #decide(): 'take' | 'skip' | Stop {
     const pace = this.#pace;
-    if (pace.kind === 'head' && this.taken >= pace.rows) return 'enough';
+    if (pace.kind === 'window' && this.#seen >= pace.end) return 'enough';
     if (this.taken === 0) {
       this.#budget.meter.read();
       this.#spentOnStart = this.#budget.spent;
@@ -86,7 +89,7 @@ export class Pacer {
     }
     const { spent, left } = this.#budget;
     if (left === 0) return 'spent';
-    if (pace.kind === 'head') return 'take';
+    if (pace.kind === 'window') return 'take';
     this.#spentOnRows = spent - this.#spentOnStart;
     if (pace.kind === 'first-attempt') return this.#needsSecondAttempt() ? 'slow' : 'take';
     if (pace.total === null) return 'take';

@@ -8,9 +8,8 @@ import {
   passAt,
   type AnyJob,
   type Auditor,
-  type AuditedProgram,
   type CompiledPass,
-  type RecompileOptions,
+  type UserFunction,
 } from '@lisping/core';
 import type { PassPlan } from '@lisping/driver';
 import type { Budget } from '../budget.ts';
@@ -19,7 +18,8 @@ import { isWanted, type Check } from '../request.ts';
 import type { PropertyName } from '../result.ts';
 import type { RowCounts } from './coverage.ts';
 import type { Findings } from './findings.ts';
-import type { PassObserver } from './engine.ts';
+import type { PassObserver, StageShares } from './engine.ts';
+import type { Instances } from './instances.ts';
 import { GroupSample, hasCustomFold } from './groups.ts';
 import type { Monitor } from './monitor.ts';
 import { FunctionAudit, type RuleContext } from './rules.ts';
@@ -32,8 +32,9 @@ export interface AuditContext {
   readonly monitor: Monitor;
   readonly shadows: ShadowInstances;
   readonly budget: Budget;
-  /** Compiles a fresh instance of the program. */
-  readonly instantiate: (options: RecompileOptions) => AuditedProgram;
+  readonly instances: Instances;
+  /** The functions of the program, by id. */
+  readonly functions: readonly UserFunction[];
   readonly findings: Findings;
   readonly rowCounts: RowCounts;
 }
@@ -48,6 +49,10 @@ export class PassAudit implements PassObserver {
   readonly #job: CompiledPass;
   readonly #rules: RuleContext;
   readonly #groups: GroupSample;
+  /** The rows of each function in the current stage, by its id. */
+  #rows: number[] = [];
+  /** The rows that each function got while an attempt of the current stage loaded its broadcast tables. */
+  #broadcastRows: number[] = [];
 
   constructor(context: AuditContext, plan: PassPlan) {
     const { check, monitor, shadows, findings } = context;
@@ -63,8 +68,14 @@ export class PassAudit implements PassObserver {
     this.#rules = { monitor, shadows, locate: check.locate, calls: [], fail };
   }
 
+  async prepare(): Promise<void> {
+    const { instances, shadows, functions } = this.#context;
+    await instances.prepare();
+    await shadows.prepare(functions);
+  }
+
   createJob(): AnyJob {
-    const { monitor, instantiate } = this.#context;
+    const { monitor, instances } = this.#context;
     const auditor: Auditor = {
       watch(id, invocation, call) {
         const audit = audits[id];
@@ -74,7 +85,7 @@ export class PassAudit implements PassObserver {
       outside: (work) => monitor.outside(work),
       onGrouped: (key, row) => this.#groups.add(key, row),
     };
-    const instance = instantiate({ auditor });
+    const instance = instances.take({ auditor });
     const audits = instance.functions.map((each, id) => new FunctionAudit(id, each, this.#rules));
     const job = passAt(instance, this.#plan.index);
     return this.#withHooks(this.skew.observe(job, monitor.meter), audits);
@@ -82,13 +93,14 @@ export class PassAudit implements PassObserver {
 
   /** Adds hooks that count the rows of each function, and replay its first rows at the end of the attempt. */
   #withHooks(job: AnyJob, audits: readonly FunctionAudit[]): AnyJob {
-    const { rowCounts, budget } = this.#context;
+    const { budget } = this.#context;
     const afterSetup = (): void => {
-      for (const [id, audit] of audits.entries()) rowCounts.addRepeated(id, audit.takeRows());
+      for (const [id, audit] of audits.entries())
+        this.#broadcastRows[id] = Math.max(this.#broadcastRows[id] ?? 0, audit.takeRows());
     };
     const atEnd = (): void => {
       for (const [id, audit] of audits.entries())
-        rowCounts.add(this.#plan.index, id, audit.takeRows());
+        this.#rows[id] = (this.#rows[id] ?? 0) + audit.takeRows();
       if (!budget.isSpent()) for (const audit of audits) audit.replay();
     };
     const withMapHooks = (mapper: Pick<AnyJob, 'mapSetup' | 'mapCleanup'>) => ({
@@ -104,9 +116,19 @@ export class PassAudit implements PassObserver {
     };
   }
 
+  endStage({ ofRows, ofBroadcasts }: StageShares): void {
+    const { rowCounts } = this.#context;
+    for (const [id, rows] of this.#rows.entries())
+      if (rows > 0) rowCounts.add(this.#plan.index, id, { rows, share: ofRows });
+    for (const [id, rows] of this.#broadcastRows.entries())
+      rowCounts.addRepeated(id, { rows, share: ofBroadcasts });
+    this.#rows = [];
+    this.#broadcastRows = [];
+  }
+
   finish(files: Readonly<Record<string, string>>): boolean {
     if (this.#groups.isEmpty) return true;
-    const { check, monitor, budget, instantiate, findings } = this.#context;
+    const { check, monitor, budget, instances, findings } = this.#context;
     const { compiled, settings, locate, progress, onLate } = check;
     const plan = this.#plan;
     const pass = plan.mainIndex;
@@ -116,7 +138,7 @@ export class PassAudit implements PassObserver {
       seed: settings.seed,
       allowsSideEffects: settings.allowsSideEffects,
       env: settings.run.env,
-      job: { ...instantiate({ auditor: monitor }).groupingOf(plan.index), links },
+      job: { ...instances.take({ auditor: monitor }).groupingOf(plan.index), links },
       later: mainPassesOf(compiled).slice(pass + 1),
       pass,
       reduces: 1,

@@ -1,18 +1,13 @@
 // Repeats a call on shadow instances: extra instances of the program that run no task. Each is loaded and called under
 // one set of conditions, such as a later clock. The task's own instance cannot be used for this, because it may have
 // cached the time, or read it when it was loaded.
-import {
-  isLispingError,
-  type Invocation,
-  type AuditedProgram,
-  type SourceRef,
-  type UserFunction,
-} from '@lisping/core';
+import { isLispingError, type Invocation, type SourceRef, type UserFunction } from '@lisping/core';
 import type { Source } from '../instrument/conditions.ts';
 import { passVariableHint, probeValues, userReads } from '../properties/environment.ts';
 import { retriesAt } from '../properties/retry.ts';
 import { isWanted, type Check } from '../request.ts';
 import type { Counterexample } from '../result.ts';
+import type { Instances } from './instances.ts';
 import { Uses, type Change, type Monitor } from './monitor.ts';
 import { differ, runProbe, type ProbeResult } from './probe.ts';
 
@@ -50,17 +45,27 @@ const UNCHANGED = { change: {}, labels: ['first attempt', 'retry'] } as const;
 export class ShadowInstances {
   readonly #check: Check;
   readonly #monitor: Monitor;
-  readonly #instantiate: () => AuditedProgram;
+  readonly #supply: Instances;
   /** The functions of each shadow instance, by its key. The list is empty if that instance has failed to load. */
   readonly #instances = new Map<string, readonly UserFunction[]>();
   readonly #bySource = new Map<Source, readonly Variation[]>();
   readonly #byVariable = new Map<string, readonly Variation[]>();
   readonly #uses = new Uses('function');
 
-  constructor(check: Check, monitor: Monitor, instantiate: () => AuditedProgram) {
+  constructor(check: Check, monitor: Monitor, supply: Instances) {
     this.#check = check;
     this.#monitor = monitor;
-    this.#instantiate = instantiate;
+    this.#supply = supply;
+  }
+
+  /** Prepares the shadow instances that must be loaded under a change, because the job file's top level reads it. */
+  async prepare(functions: readonly UserFunction[]): Promise<void> {
+    const variations = [
+      ...[...this.#monitor.usesOfLoad.recent].flatMap((source) => this.#variationsOf(source)),
+      ...functions.flatMap(({ source }) => this.#variationsOfVariables(source)),
+    ];
+    for (const { instance, change } of variations)
+      if (!this.#instances.has(instance)) await this.#supply.prepare(change, 1);
   }
 
   /**
@@ -116,7 +121,8 @@ export class ShadowInstances {
 
   #call(name: string, change: Change, id: number, invocation: Invocation): ProbeResult | null {
     const monitor = this.#monitor;
-    const functions = this.#instances.get(name) ?? monitor.withChange(change, () => this.#load());
+    const functions =
+      this.#instances.get(name) ?? monitor.withChange(change, () => this.#load(change));
     this.#instances.set(name, functions);
     const shadow = functions[id];
     if (shadow === undefined) return null;
@@ -125,9 +131,9 @@ export class ShadowInstances {
     );
   }
 
-  #load(): readonly UserFunction[] {
+  #load(change: Change): readonly UserFunction[] {
     try {
-      return this.#instantiate().functions;
+      return this.#supply.take({ auditor: this.#monitor }, change).functions;
     } catch (error) {
       if (isLispingError(error)) return [];
       throw error;

@@ -25,9 +25,29 @@ import type { Check } from '../request.ts';
 import type { Change, Monitor } from './monitor.ts';
 import { Pacer, type Pace } from './pacer.ts';
 
-export type Task =
-  | { readonly kind: 'map'; readonly slices: TaskSlices<FileRef>; readonly bytes: number }
-  | { readonly kind: 'reduce'; readonly partition: number; readonly bytes: number };
+export type Task = MapTask | ReduceTask;
+
+interface MapTask {
+  readonly kind: 'map';
+  readonly slices: TaskSlices<FileRef>;
+  readonly bytes: number;
+  /** For `runWindows`: the number of the row before which each window ends. */
+  readonly windowEnds: readonly number[];
+}
+
+interface ReduceTask {
+  readonly kind: 'reduce';
+  readonly partition: number;
+  readonly bytes: number;
+}
+
+export function mapTask(
+  slices: TaskSlices<FileRef>,
+  windowEnds: readonly number[] = [Infinity],
+): Task {
+  const bytes = slices.reduce((sum, { range }) => sum + range.length, 0);
+  return { kind: 'map', slices, bytes, windowEnds };
+}
 
 /** How much of its input a task has processed. */
 export interface Coverage {
@@ -86,11 +106,25 @@ export class TaskRunner {
     return [localFile(path, partName(0))];
   }
 
-  /** Runs a task. With `rowsMax`, it processes only that many rows. */
-  run(task: Task, budget: Budget, rowsMax?: number): Coverage {
-    const pace: Pace =
-      rowsMax === undefined ? { kind: 'first-attempt' } : { kind: 'head', rows: rowsMax };
-    const first = this.#attempt(task, budget, pace);
+  /**
+   * Runs each window of a task's rows as a task of its own, and skips no row within a window. `prepare` is called
+   * between two windows.
+   */
+  async runWindows(task: Task, budget: Budget, prepare: () => Promise<void>): Promise<Coverage> {
+    let rows = 0;
+    for (const end of task.kind === 'map' ? task.windowEnds : [Infinity]) {
+      if (rows > 0) await prepare();
+      const { taken, stop } = this.#attempt(task, budget, { kind: 'window', start: rows, end });
+      rows += taken;
+      if (stop === 'spent') return { rows, share: 0, isWhole: false };
+      if (stop === null) break;
+    }
+    return { rows, share: 1, isWhole: true };
+  }
+
+  /** Runs a task, on a sample of its rows if the budget does not cover them all. */
+  run(task: Task, budget: Budget): Coverage {
+    const first = this.#attempt(task, budget, { kind: 'first-attempt' });
     if (first.stop !== 'slow') return this.#coverageOf(task, first, null);
     const total = this.#count(task, budget.part(COUNTING_SHARE));
     const second = this.#attempt(task, budget, { kind: 'second-attempt', first, total });

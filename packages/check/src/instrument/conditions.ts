@@ -60,8 +60,8 @@ export class ConditionControl {
     this.#onUse = onUse;
   }
 
-  /** Calls `work` with the built-in functions replaced. */
-  install<T>(work: () => T): T {
+  /** Replaces the built-in functions, and returns a function that restores them. */
+  install(): Restore {
     const use = this.#onUse;
     const original = Math.random;
     Math.random = () => (use('random'), this.#readings.random());
@@ -76,24 +76,32 @@ export class ConditionControl {
       intercept(process, 'hrtime', () => use('timer')),
     ];
     syncBuiltinESMExports();
-    try {
-      return work();
-    } finally {
+    return () => {
       Math.random = original;
       undo.forEach((restore) => restore());
       syncBuiltinESMExports();
-    }
+    };
   }
 
-  /** Within `install`: calls `work` under these conditions. It is cheap enough for a single row. */
-  under<T>(conditions: Conditions, work: () => T): T {
+  /** After `install`: applies conditions until the returned function is called. It is cheap enough for a single row. */
+  apply(conditions: Conditions): Restore {
     const outer = this.#readings;
     this.#readings = new Readings(conditions);
-    try {
-      return work();
-    } finally {
+    return () => {
       this.#readings = outer;
-    }
+    };
+  }
+}
+
+/** Undoes a change to the globals of this thread. */
+export type Restore = () => void;
+
+/** Calls `work`, and then undoes the changes in reverse order. */
+export function thenRestore<T>(changes: readonly Restore[], work: () => T): T {
+  try {
+    return work();
+  } finally {
+    for (const restore of changes.toReversed()) restore();
   }
 }
 
@@ -106,5 +114,5 @@ export function withConditions<T>(
   const control = new ConditionControl((source) => {
     if (!uses.has(source)) uses.set(source, new Error());
   });
-  return { result: control.install(() => control.under(conditions, work)), uses };
+  return { result: thenRestore([control.install(), control.apply(conditions)], work), uses };
 }

@@ -1,13 +1,7 @@
 // The options that `simulate()` and `check()` share, and how both are stopped.
 import { randomInt } from 'node:crypto';
 import { LispingError } from '@lisping/core';
-import {
-  CallerWatch,
-  inputsOf,
-  type Input,
-  type InputArgument,
-  type WithSettings,
-} from '@lisping/driver';
+import { CallerWatch, type Input, type WithSettings } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type { Supervised } from '@lisping/runtime';
 import { connector, inSession, fileSystemSettings } from './file-systems.ts';
@@ -31,11 +25,6 @@ export interface TestOptions<Progress> {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Receives what a job file prints. [default: stdout] */
   readonly jobOutput?: NodeJS.WritableStream | undefined;
-}
-
-/** An array may list several files in memory, as a test from `--as-test` does. Any other array of objects holds rows. */
-export function testInputsOf(input: Input | undefined): InputArgument[] {
-  return inputsOf(input, { listsFiles: true });
 }
 
 /** Calls `use` with the file systems of one test. */

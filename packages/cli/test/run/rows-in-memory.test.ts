@@ -1,4 +1,5 @@
 // Rows in memory as the input of `run()`, `check()` and `simulate()`, and the members of `outputs()` as a result.
+import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
 import { afterAll, expect, expectTypeOf, test } from 'vitest';
@@ -155,10 +156,21 @@ test('an input may be called like the properties of a file in memory', async () 
   expect(await rowsOf(read('lines', format), { lines: [{ id: 2 }] })).toEqual([{ id: 2 }]);
 });
 
-test('check() does not take the path of an input called content for its text', async () => {
-  const program = read('content', lines());
-  const content = sandbox.file('names.csv');
-  await expect(check(program, { input: { content } })).rejects.toThrow('Ambiguous option "input"');
-  const asList = await check(program, { input: { content: [content] } });
-  expect(asList).toMatchObject({ verdict: 'passed', sample: { records: 2 } });
+test.for<[string, (path: string) => Lisping.Input]>([
+  ['content', (content) => ({ content })],
+  ['lines', () => ({ lines: [{ name: 'a', content: 'b' }] })],
+  ['files', () => ({ files: [{ name: 'a', content: 'b' }] })],
+  ['pages', () => [{ name: 'a', content: 'b' }]],
+  ['pages', (path) => ({ files: [path, { lines: ['name,content'] }] })],
+])('run(), check() and simulate() read the input %s alike: %#', async ([name, inputAt]) => {
+  const format = csv({ header: true, schema: { name: 'string', content: 'string' } });
+  const program = read(name, format).map(({ content }) => content.length);
+  const path = sandbox.file('pages.csv');
+  writeFileSync(path, 'name,content\na,b\n');
+  const input = inputAt(path);
+  expect(await rowsOf(program, input)).toEqual([1]);
+  const checked = await check(program, { input });
+  expect(checked).toMatchObject({ verdict: 'passed', functions: [{ rows: 1 }] });
+  const simulated = await simulate(program, { input, replicas: 2, seed: '1' });
+  expect([simulated.verdict, simulated.error]).toEqual(['passed', undefined]);
 });

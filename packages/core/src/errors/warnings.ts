@@ -108,6 +108,10 @@ export const WARNINGS = {
     summary: 'Simulated tasks share module-level variables',
     hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',
   },
+  LISPING_W_SMALL_SAMPLE: {
+    summary: 'The time limit of a check left a function only a small part of its rows',
+    hint: 'Raise `--time-limit`, pass `--sample all`, or check a smaller input that is complete.',
+  },
   LISPING_W_REJECTED_UNUSED: {
     summary: 'Rows were rejected, and no output has them',
     hint: 'Write them too, as in `outputs({ rows, rejected })`. If no row should be rejected, use read() or map(), which fail instead.',
@@ -159,6 +163,7 @@ const ADVISORY: readonly WarningCode[] = [
   'LISPING_W_LOGS_INCOMPLETE',
   'LISPING_W_NOT_MINIMIZED',
   'LISPING_W_REDUCES_IGNORED',
+  'LISPING_W_SMALL_SAMPLE',
   'LISPING_W_UNDIVIDED_CSV',
 ];
 

@@ -55,7 +55,9 @@ function sourceOf(file: string, test: JobTest): string {
     const own = inputs
       .filter((input) => input.name === name)
       .map(({ source }) => (typeof source === 'string' ? at(source) : inMemory(source)));
-    return own.length > 1 ? own : own[0];
+    if (own.length <= 1) return own[0];
+    const hasOnlyPaths = own.every((file) => typeof file === 'string' || file instanceof Code);
+    return hasOnlyPaths ? own : { files: own };
   };
   const hasNames = inputs.some(({ name }) => name !== '');
   const options = Object.entries({

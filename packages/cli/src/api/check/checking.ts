@@ -12,12 +12,12 @@ import {
   type PropertyResult,
 } from '@lisping/check';
 import { rejectWarnings } from '@lisping/core';
-import { withSettings, type WithSettings } from '@lisping/driver';
+import { inputsOf, withSettings, type WithSettings } from '@lisping/driver';
 import { processWarnings } from '@lisping/runtime';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';
-import { testInputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import { randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { CheckOptions } from './options.ts';
 
 const TIME_LIMIT_DEFAULT = 30;
@@ -41,7 +41,7 @@ export async function checkJob(
     sample: options.sample,
     seed,
     startedAt,
-    inputs: testInputsOf(options.input),
+    inputs: inputsOf(options.input),
     limit: { seconds: timeLimit },
     warnings: [...processWarnings(job, options.settings), ...propertyWarnings(ofTypes)],
   };

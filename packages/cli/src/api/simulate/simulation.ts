@@ -21,10 +21,11 @@ import {
   type SimRequest,
   type SimSubject,
 } from '@lisping/sim-engine';
+import { inputsOf } from '@lisping/driver';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';
-import { testInputsOf, randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import { randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 import { simError, simResult } from './result.ts';
 
@@ -143,7 +144,7 @@ function requestOf(
   return {
     running: RUNNING_COPY,
     subject,
-    inputs: testInputsOf(options.input),
+    inputs: inputsOf(options.input),
     pass: options.pass,
     settings: options.settings,
     replicas: options.replicas ?? 50,

@@ -1,11 +1,10 @@
 // Describes a check as a test, for `lisping check --as-test`.
 import { existsSync } from 'node:fs';
 import type { CheckResult, PropertyResult } from '@lisping/check';
-import { isLispingError, splitPathList, type InputBytes } from '@lisping/core';
+import { isLispingError, splitPathList } from '@lisping/core';
 import type { JobTest } from '@lisping/sim-engine';
 import { check, type CheckOptions } from '../../api/check/check.ts';
-import { resolveSettings, type InMemoryFile } from '@lisping/driver';
-import { testInputsOf } from '../../api/test-options.ts';
+import { resolveSettings } from '@lisping/driver';
 
 /** The test embeds the counterexample if that fails by itself, and otherwise reads the same input. */
 export async function checkTest(
@@ -24,8 +23,10 @@ export async function checkTest(
       (!existsSync(given) && /^([\w-]+)=(.+)$/s.exec(given)) || [];
     return splitPathList(list).map((source) => ({ name, source }));
   });
-  const inMemory =
-    embedded && (testInputsOf(embedded) as InputBytes[]).map((source) => ({ name: '', source }));
+  const inMemory = embedded?.map(({ name: path, lines }) => ({
+    name: '',
+    source: { path, bytes: Buffer.from(lines.map((line) => `${line}\n`).join('')) },
+  }));
   return {
     title: `${result.job}: ${failed === undefined ? 'every property' : `the property ${failed.name}`} holds`,
     matcher: 'toPassCheck',
@@ -48,23 +49,26 @@ async function failingFiles(
   job: string,
   { name, pass, code, counterexample }: PropertyResult,
   options: CheckOptions,
-): Promise<InMemoryFile[] | null> {
+): Promise<{ name: string; lines: string[] }[] | null> {
   const records = counterexample?.records ?? [];
   if (pass > 0 || records.length === 0) return null;
-  const input = [...new Set(records.map(({ file }) => file))].map((path) => ({
+  const files = [...new Set(records.map(({ file }) => file))].map((path) => ({
     name: path,
     lines: records.filter(({ file }) => file === path).map(({ text }) => text),
   }));
-  const again = await check(job, { ...options, input, strict: false, types: false }).catch(
-    (error: unknown) => {
-      if (isLispingError(error) && error.code !== 'LISPING_E_INTERRUPTED') return null;
-      throw error;
-    },
-  );
+  const again = await check(job, {
+    ...options,
+    input: { files },
+    strict: false,
+    types: false,
+  }).catch((error: unknown) => {
+    if (isLispingError(error) && error.code !== 'LISPING_E_INTERRUPTED') return null;
+    throw error;
+  });
   const failed = again?.properties.find(({ status }) => status === 'failed');
   const isAlike =
     failed?.name === name &&
     failed.code === code &&
     failed.counterexample?.records.every(({ text }) => records.some((old) => old.text === text));
-  return isAlike === true ? input : null;
+  return isAlike === true ? files : null;
 }

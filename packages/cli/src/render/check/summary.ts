@@ -121,26 +121,46 @@ function skewOf(
 }
 
 /** Says how much of the input was tested. */
-function sampleRows({ sample, kind, passes, verdict }: CheckResult, output: Output): string[] {
+function sampleRows(
+  { sample, kind, passes, functions, verdict }: CheckResult,
+  output: Output,
+): string[] {
   if (passes.length === 0 || (kind === 'dataset' && verdict === 'failed' && !sample.isWhole))
     return [];
   const { records, isWhole, rounds } = sample;
   const ofLoop = rounds === undefined ? [] : [`the first ${plural(rounds, 'round')} of a loop`];
-  const size = isWhole ? ['the whole input'] : describePart(sample, kind === 'dataset');
+  const size = isWhole
+    ? ['the whole input']
+    : [...describeInput(sample), ...describeLeastCovered(sample, functions)];
   return [row('Sample', [plural(records, 'record'), ...size, ...ofLoop], output)];
 }
 
-function describePart(
-  { share, inputBytes, inputs = {} }: CheckResult['sample'],
-  hasRows: boolean,
-): string[] {
-  if (share >= 1)
-    return hasRows ? ['the whole input, but not all that later passes would get'] : [];
+function describeInput({ bytes, inputBytes, inputs = {} }: CheckResult['sample']): string[] {
+  if (bytes >= inputBytes) return [];
   // A small table that was read whole would hide how little was read of a large one.
   const ofEach = Object.entries(inputs).map(
     ([name, own]) => `${formatShare(own)} of ${escapeLine(name)}`,
   );
-  return ofEach.length > 1 ? ofEach : [`${formatShare(share)} of ${formatBytes(inputBytes)}`];
+  return ofEach.length > 1
+    ? ofEach
+    : [`${formatShare(bytes / inputBytes)} of ${formatBytes(inputBytes)}`];
+}
+
+/** Names the function with the smallest share of its rows, if that is below the share of the input. */
+function describeLeastCovered(
+  { bytes, inputBytes }: CheckResult['sample'],
+  functions: CheckResult['functions'],
+): string[] {
+  const [least] = functions.toSorted((a, b) => a.share - b.share);
+  const ofInput = formatShare(inputBytes === 0 ? 1 : bytes / inputBytes);
+  if (
+    least === undefined ||
+    least.share * inputBytes > bytes ||
+    formatShare(least.share) === ofInput
+  )
+    return [];
+  const place = least.where ? ` at ${escapeLine(least.where.file)}:${least.where.line}` : '';
+  return [`${formatShare(least.share)} of the rows of ${least.name}()${place}`];
 }
 
 /** Rounds down, so that a part is never shown as the whole. */

@@ -1,0 +1,71 @@
+// Supplies fresh instances of a program, each with its own module-level variables. A task needs them synchronously. A
+// job file with top-level `await` cannot be evaluated synchronously, so its instances are loaded ahead of time.
+import {
+  assert,
+  isLispingError,
+  type AuditedProgram,
+  type CompiledProgram,
+  type RecompileOptions,
+} from '@lisping/core';
+import type { Check } from '../request.ts';
+import type { Change, Monitor } from './monitor.ts';
+
+/** The instances to load before a task: one for each of its up to three attempts, and one for a shadow. */
+const SPARES_PER_TASK = 4;
+
+export class Instances {
+  readonly #check: Check;
+  readonly #monitor: Monitor;
+  /** The instances that were loaded ahead of time and are still unused, by the JSON of their `Change`. */
+  readonly #spares = new Map<string, CompiledProgram[]>();
+
+  constructor(check: Check, monitor: Monitor) {
+    this.#check = check;
+    this.#monitor = monitor;
+  }
+
+  /** False for a program that was passed as an object, of which there is only one instance. */
+  get areFresh(): boolean {
+    const { compiled, loadInstance } = this.#check;
+    return compiled.instantiate !== undefined || loadInstance !== undefined;
+  }
+
+  /** Prepares `count` calls of `take` under a change. A program that fails to load under it gets no instances. */
+  async prepare(change: Change = {}, count: number = SPARES_PER_TASK): Promise<void> {
+    const { compiled, loadInstance } = this.#check;
+    if (compiled.instantiate !== undefined || loadInstance === undefined) return;
+    const spares = this.#sparesOf(change);
+    try {
+      while (spares.length < count) spares.push(await this.#monitor.load(change, loadInstance));
+    } catch (error) {
+      if (!isLispingError(error) || Object.keys(change).length === 0) throw error;
+    }
+  }
+
+  /**
+   * Compiles a fresh instance. The caller has applied `change`. If no instance was prepared under that change, the
+   * program's load does not depend on it, so any instance will do.
+   */
+  take(options: RecompileOptions, change: Change = {}): AuditedProgram {
+    const { compiled } = this.#check;
+    const monitor = this.#monitor;
+    const instance =
+      monitor.runAs(monitor.usesOfLoad, () => compiled.instantiate?.()) ??
+      this.#sparesOf(change).pop() ??
+      this.#sparesOf({}).pop() ??
+      compiled;
+    return recompile(instance, options);
+  }
+
+  #sparesOf(change: Change): CompiledProgram[] {
+    const key = JSON.stringify(change);
+    const spares = this.#spares.get(key) ?? [];
+    this.#spares.set(key, spares);
+    return spares;
+  }
+}
+
+export function recompile(program: CompiledProgram, options: RecompileOptions): AuditedProgram {
+  assert(program.kind === 'dataset', 'only a dataset is audited');
+  return program.recompile(options);
+}
