@@ -17,9 +17,7 @@ await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progr
     },
   });
   const { compiled, locator, watchers } = loaded;
-  // The audit of a dataset gives each task its own instance in any case.
-  const isIsolated = loaded.isIsolated || compiled.kind === 'dataset';
-  const sharedState = isIsolated ? [] : sharedStateWarnings(request.job, compiled);
+  const sharedState = loaded.isIsolated ? [] : sharedStateWarnings(request.job, compiled);
   const warnings = [...(request.warnings ?? []), ...loaded.warnings, ...sharedState];
   const late = watchForAsyncWork();
   const result = await checkProgram(

@@ -17,6 +17,7 @@ import { compileExport } from '@lisping/host';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 
 const ROWS = 5000;
+const LOADED = Date.now();
 const format = csv({ header: true, schema: { id: 'int', group: 'int' } });
 const table = (name = 't') => read(name, format);
 const text = Array.from({ length: ROWS }, (_, id) => `${id},${id % 500}\n`).join('');
@@ -187,7 +188,7 @@ describe('a wrong program fails', () => {
     ],
     [
       'a fold that drops rows once it has thousands',
-      /^state: .*how the rows are divided/,
+      /^fold: .*how the rows are divided/,
       () =>
         table().aggregate((a) => ({
           rows: a.fold<number>({
@@ -196,6 +197,19 @@ describe('a wrong program fails', () => {
             merge: (x, y) => x + y,
           }),
         })),
+    ],
+    [
+      'a plan that the clock chooses',
+      /^retry: The output depends/,
+      () => {
+        const isLater = Date.now() > LOADED + 86_400_000;
+        return isLater ? count(table()) : table().sortBy('id').limit(3);
+      },
+    ],
+    [
+      'the clock of Intl',
+      /^retry: .*the clock/,
+      () => table().map(() => new Intl.DateTimeFormat('en-US', { timeZone: 'UTC' }).format()),
     ],
     [
       'a write that a generator catches',

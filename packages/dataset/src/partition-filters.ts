@@ -48,7 +48,7 @@ function isAlwaysFiltered({ uses }: ReadNode): boolean {
   return uses?.every((steps) => steps.some(({ kind }) => kind === 'filter')) ?? false;
 }
 
-/** Returns `skip` if that is the verdict on all items. */
+/** Returns the first verdict on an item that prevents skipping, or `skip` if there is none. */
 function firstObstacle<T>(
   items: readonly T[],
   verdictOn: (item: T) => PartitionVerdict,
@@ -113,6 +113,7 @@ class DirectoryJudge {
   #ask({ f }: LeadingFilter, probe: Probe, known: ReadonlyMap<string, unknown>): Unknown | null {
     let outcome = probe.call(f, probe.rowWith(known));
     if (outcome === 'rejects' && probe.hasReadColumn) {
+      // Native code, such as `structuredClone`, sees the proxy as an empty object. So confirm with a plain object.
       outcome = probe.call(f, probe.plainRowWith(known));
       if (outcome === 'rejects') return null;
       if (outcome === 'accepts') return { cause: 'row' }; // native code has looked into the row

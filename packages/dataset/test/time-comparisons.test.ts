@@ -14,11 +14,16 @@ function warningsOf(program: unknown): string[] {
 }
 
 const misspelled = '2026-03-01T00:00:00Z';
+const settings = { from: misspelled };
+const toTimestamp = timestamp;
 const converted = timestamp(misspelled);
 
 test.each<[string, unknown]>([
   ['a bound without a fraction', events.filter((e) => e.at >= '2026-03-01T00:00:00Z')],
   ['a captured constant', events.filter(({ at }) => misspelled <= at)],
+  ['a property of a captured object', events.filter((e) => e.at >= settings.from)],
+  ['the result of another time function', events.filter((e) => e.on >= toTimestamp('2026-03-01'))],
+  ['the text of a Date', events.filter((e) => e.at >= new Date(0).toISOString())],
   ['a prefix as an upper bound', events.filter((e) => e.at <= '2026-03-01')],
   ['a prefix that is tested for equality', events.map((e) => e.on === '2026-03')],
   ['a blank in a prefix', events.filter((e) => e.wall?.startsWith('2026-03-01 08') === true)],
@@ -30,6 +35,7 @@ test.each<[string, unknown]>([
 
 test.each<[string, unknown]>([
   ['a converted constant', events.filter((e) => e.at <= converted)],
+  ['the result of its own time function', events.filter((e) => e.at <= toTimestamp(misspelled))],
   ['a period', events.filter((e) => e.at >= '2026-03' && '2026-04-01' > e.at)],
   ['a prefix', events.filter((e) => e.at.startsWith('2026-03-01T08'))],
   ['a slice', events.filter((e) => e.at.slice(0, 7) === '2026-03')],

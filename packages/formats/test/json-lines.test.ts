@@ -28,6 +28,12 @@ test('a numeric column reads a number in quotes', () => {
   expect(rows).toEqual([{ a: -5, b: [7, 8], c: 1500, d: 0.5 }]);
 });
 
+test('a boolean may be a number or text, and no other number is one', () => {
+  const { rows } = read(columnOf(['boolean']), '{"v":[1,0,"t","false",true]}');
+  expect(rows).toEqual([{ v: [true, false, true, false, true] }]);
+  expect(errorOf(columnOf('boolean'), '{"v":2}').code).toBe('LISPING_E_RECORD');
+});
+
 test.each(['""', '" 1"', '"0x1"', '"NaN"', '"9007199254740993"'])(
   '%s is no int or number',
   (json) => {

@@ -1,6 +1,6 @@
 // Replaces the clock that a job's code sees.
 
-/** Makes `Date` read the time from `now`, and returns a function that restores it. */
+/** Makes `Date` and `Intl.DateTimeFormat` read the time from `now`, and returns a function that restores it. */
 export function replaceClock(now: () => number): () => void {
   const Real = globalThis.Date;
   globalThis.Date = new Proxy(Real, {
@@ -9,5 +9,29 @@ export function replaceClock(now: () => number): () => void {
     construct: (target, args, newTarget): object =>
       Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget) as object,
   });
-  return () => void (globalThis.Date = Real);
+  const restoreFormats = replaceTimeOfFormats(now);
+  return () => {
+    globalThis.Date = Real;
+    restoreFormats();
+  };
+}
+
+/** Without an argument, `format()` and `formatToParts()` read the system's clock, and not `Date`. */
+function replaceTimeOfFormats(now: () => number): () => void {
+  const { prototype } = Intl.DateTimeFormat;
+  const { format, formatToParts } = Object.getOwnPropertyDescriptors(prototype);
+  Object.defineProperties(prototype, {
+    format: {
+      get(this: Intl.DateTimeFormat) {
+        const bound = format.get?.call(this);
+        return (date: Date | number = now()) => bound?.(date);
+      },
+    },
+    formatToParts: {
+      value(this: Intl.DateTimeFormat, date: Date | number = now()) {
+        return formatToParts.value?.call(this, date);
+      },
+    },
+  });
+  return () => Object.defineProperties(prototype, { format, formatToParts });
 }

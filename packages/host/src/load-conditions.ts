@@ -1,5 +1,5 @@
-// Gives a program the same time and the same random numbers whenever it is loaded during one run, and counts the
-// reads of both, so that the planner can tell an impure filter (ADR 85).
+// Gives a program the same time and the same random numbers whenever it is loaded during one run, and records the
+// last read of either, so that the planner can tell an impure filter (ADR 85).
 import crypto, { createCipheriv, createHash, type Cipher } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import type { ImpureSource } from '@lisping/core';
@@ -10,7 +10,7 @@ import { replaceCalls } from './intercept.ts';
 export interface LoadConditions {
   /** The start of the run, in milliseconds since 1970. */
   readonly time: number;
-  /** The seed of the random numbers. It is as secret as they are. */
+  /** The seed of the random numbers. It must be kept secret, since the program may use them as keys. */
   readonly seed: string;
 }
 
@@ -39,7 +39,7 @@ export class Load {
     this.#conditions = conditions;
   }
 
-  /** Puts this thread under the conditions, until the returned function is called. */
+  /** Applies the conditions until the returned function is called. `prepareHost` has already replaced `crypto`. */
   enter(): () => void {
     if (this.#conditions === undefined) return () => {};
     const restore = observeClockAndMath();
@@ -86,7 +86,7 @@ export function takeImpureSource(): ImpureSource | null {
   return source;
 }
 
-/** Calls `work`, during which `takeImpureSource` sees every source, also on a thread that is no host. */
+/** Calls `work`, during which `takeImpureSource` sees every source, even if `prepareHost` has not run on this thread. */
 export function observingImpureSources<T>(work: () => T): T {
   const restores = [observeClockAndMath(), observeCrypto()];
   syncBuiltinESMExports();

@@ -1,6 +1,7 @@
 // Finds the comparisons of a function's first argument with constant strings. It looks only at the function's own
 // text, and leaves out whatever it is unsure of.
-import type { Comparison } from '@lisping/core';
+import { types } from 'node:util';
+import { EXAMPLE_RESULT, type Comparison } from '@lisping/core';
 import type { Variable } from 'eslint-scope';
 import type { MemberExpression, Node, Property } from 'estree';
 import { inspectFunction, type InspectedFunction } from './inspector.ts';
@@ -44,8 +45,17 @@ export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Com
     if (node.type === 'Literal') return node.value;
     if (node.type === 'TemplateLiteral' && node.expressions.length === 0)
       return node.quasis[0]?.value.cooked;
+    if (node.type === 'MemberExpression') return propertyOf(constantOf(node.object), nameOf(node));
+    // A bundler calls an imported function as `(0, module.name)()`.
+    if (node.type === 'SequenceExpression') return node.expressions.map(constantOf).at(-1);
     const isCaptured = node.type === 'Identifier' && !parsed.script.variables.has(node);
     return isCaptured ? capturedValueOf(node.name) : undefined;
+  };
+  const textOf = (node: Node): Pick<Comparison, 'constant' | 'call'> | undefined => {
+    if (node.type === 'CallExpression')
+      return exampleResultOf(node.callee, constantOf(node.callee));
+    const constant = constantOf(node);
+    return typeof constant === 'string' ? { constant } : undefined;
   };
 
   const found: Comparison[] = [];
@@ -56,13 +66,31 @@ export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Com
     for (const { part, operator, other } of candidatesAt(node)) {
       const path = parts.pathOf(part);
       if (path === undefined || !isWanted(path)) continue;
-      const constant = constantOf(other);
-      if (typeof constant === 'string') found.push({ path, operator, constant });
+      const text = textOf(other);
+      if (text !== undefined) found.push({ path, operator, ...text });
     }
     childrenOf(node).forEach(visit);
   };
   visit(parsed.node.body);
   return found;
+}
+
+/** Reads a property without running the user's code, which a getter or a proxy could have. */
+function propertyOf(owner: unknown, name: string | undefined): unknown {
+  if (typeof owner !== 'object' || owner === null || types.isProxy(owner) || name === undefined)
+    return undefined;
+  return Object.getOwnPropertyDescriptor(owner, name)?.value;
+}
+
+/** Returns an example of a call's result, if all its results are spelled alike. `value` is the callee, if known. */
+function exampleResultOf(
+  callee: Node,
+  value: unknown,
+): Pick<Comparison, 'constant' | 'call'> | undefined {
+  if (callee.type === 'MemberExpression' && nameOf(callee) === 'toISOString')
+    return { constant: new Date(0).toISOString(), call: 'toISOString' };
+  if (typeof value !== 'function' || !(EXAMPLE_RESULT in value)) return undefined;
+  return { constant: String(value[EXAMPLE_RESULT]), call: value.name };
 }
 
 /** Returns the ways to read a node as the comparison of a row's part with something else. */

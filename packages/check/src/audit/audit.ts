@@ -133,7 +133,8 @@ class Audit {
     if (audited === 0) throw noRecordsError(job, { hasSource: false });
     const { budget } = this.#check;
     const costPerRow = Math.max(1, this.#context.budget.spent) / audited;
-    await compareRuns(this.#context, { budget, costPerRow });
+    const inputRows = this.#engine.isPartial ? Infinity : audited;
+    await compareRuns(this.#context, { budget, costPerRow, inputRows });
   }
 
   #resultOf(summary: RunSummary, isComplete: boolean): CheckResult {

@@ -21,6 +21,7 @@ import {
   programOf,
   runPasses,
   type PassOutput,
+  type Program,
   type ResolvedInputs,
 } from '@lisping/driver';
 import type { Budget } from '../budget.ts';
@@ -40,10 +41,14 @@ import { differ, runProbe, show } from './probe.ts';
 import { recordsAt, STATE_HINT } from './rules.ts';
 import { RETRY_HINT } from './shadow-instances.ts';
 
-/** The sizes of the samples. `runs` is the most that all comparisons on a sample cost, in runs on its rows. */
+/**
+ * The samples on which programs are compared. `cost` is the price of all comparisons on a sample, in multiples of one
+ * run on its rows. A fold gets all rows that the budget allows, since a filter may pass it only the last ones.
+ */
 const SAMPLES = {
-  usual: { rowsMax: 10_000, runs: 7 },
-  large: { rowsMax: 50_000, runs: 3 },
+  small: { rowsMax: 10_000, cost: 7 },
+  large: { rowsMax: 50_000, cost: 4 },
+  whole: { rowsMax: Infinity, cost: 4 },
 } as const;
 /** The most rounds of a loop that a comparison runs. */
 const ROUNDS_MAX = 2;
@@ -79,7 +84,7 @@ interface Comparison {
   readonly labels: readonly [string, string];
   readonly message: string;
   readonly hint: string;
-  /** [default: `usual`] */
+  /** [default: `small`] */
   readonly sample?: keyof typeof SAMPLES;
   /** The run to compare with. [default: the program as it is] */
   readonly baseline?: Variant | undefined;
@@ -91,7 +96,7 @@ interface Comparison {
   /** The finding if the outputs agree. [default: the finding of the audit stands] */
   readonly agreed?: Finding;
   /** Returns the finding if the outputs could not be compared. [default: the finding of the audit stands] */
-  readonly undecided?: (reason: string) => Finding;
+  readonly undecided?: (reason: string, error?: LispingError) => Finding;
 }
 
 type Run = (variant: Variant) => Promise<RunResult>;
@@ -101,6 +106,8 @@ type Context = Pick<AuditContext, 'check' | 'monitor' | 'instances' | 'findings'
 interface Allowance {
   readonly budget: Budget;
   readonly costPerRow: number;
+  /** The most rows that the audit has read of one input, if it has read all its input. */
+  readonly inputRows: number;
 }
 
 /** The first rows of each input, on which programs are compared. */
@@ -108,7 +115,7 @@ interface Sample {
   readonly description: string;
   readonly run: Run;
   /** The result of the unchanged program, once it has run. */
-  usual?: RunResult;
+  unchanged?: RunResult;
 }
 
 /** Runs the comparisons on the first rows of each input, and records their findings up to the first failure. */
@@ -116,7 +123,7 @@ export async function compareRuns(context: Context, allowance: Allowance): Promi
   const { check, findings } = context;
   const samples: Partial<Record<keyof typeof SAMPLES, Sample>> = {};
   for (const comparison of comparisonsOf(context)) {
-    const { name, sample: size = 'usual' } = comparison;
+    const { name, sample: size = 'small' } = comparison;
     if (!isWanted(check.settings, name)) continue;
     check.progress({ kind: 'testing', pass: 0, name });
     const sample = (samples[size] ??= createSample(context, allowance, SAMPLES[size]));
@@ -129,11 +136,11 @@ export async function compareRuns(context: Context, allowance: Allowance): Promi
 /** Returns a sample of as many rows as the remaining budget allows. */
 function createSample(
   context: Context,
-  { budget, costPerRow }: Allowance,
-  { rowsMax, runs }: { readonly rowsMax: number; readonly runs: number },
+  { budget, costPerRow, inputRows }: Allowance,
+  { rowsMax, cost }: { readonly rowsMax: number; readonly cost: number },
 ): Sample {
-  const affordable = budget.left / (runs * costPerRow);
-  const rows = Math.max(1, Math.floor(Math.min(rowsMax, affordable)));
+  const affordable = budget.left / (cost * costPerRow);
+  const rows = Math.max(1, Math.floor(Math.min(rowsMax, affordable, inputRows)));
   return {
     description: `the first ${plural(rows, 'row')} of each input`,
     run: (variant) => runOnHead(context, variant, rows, budget),
@@ -143,10 +150,10 @@ function createSample(
 async function decide(comparison: Comparison, sample: Sample): Promise<Finding | undefined> {
   const { labels, message, hint, baseline, allows, explain, agreed, undecided } = comparison;
   const { run, description } = sample;
-  const usual = baseline ? await run(baseline) : (sample.usual ??= await run({}));
+  const usual = baseline ? await run(baseline) : (sample.unchanged ??= await run({}));
   if ('cause' in usual) return undecided?.(reasonOf(usual, description));
   const other = await comparison.run(run);
-  if ('cause' in other) return undecided?.(reasonOf(other, description));
+  if ('cause' in other) return undecided?.(reasonOf(other, description), other.error);
   const kind = compare(usual, other);
   if (kind === null || allows?.includes(kind))
     return usual.lines.length > 0 ? agreed : undecided?.(`${description} give no output`);
@@ -169,6 +176,8 @@ function comparisonsOf(context: Context): Comparison[] {
       hint: RETRY_HINT,
       run: (run) =>
         run({ change: { now: monitor.usual.now + NEXT_YEAR_MS, random: 1e-9, locale: 'da' } }),
+      agreed: passed('No result depends on the clock, randomness or the locale'),
+      undecided: undecidedRetry,
     });
   }
   if (instances.areFresh) {
@@ -206,6 +215,7 @@ function comparisonsOf(context: Context): Comparison[] {
     });
   }
   if (isOptimized(check.program)) {
+    // If the filters skip every file, the audit has read the skipped files instead.
     const skipsAll = check.optimizedInputs !== check.request.inputs;
     comparisons.push({
       name: 'optimizer',
@@ -218,23 +228,39 @@ function comparisonsOf(context: Context): Comparison[] {
       undecided: (reason) => skipped(`Not tested: ${reason}`),
     });
   }
-  if (context.functions.length > 0 || check.compiled.passes.some(hasCustomFold))
-    comparisons.push(divisionComparison(check.compiled.passes.some(hasCustomFold)));
+  const hasFold = check.compiled.passes.some(hasCustomFold);
+  if (hasFold || context.functions.length > 0) comparisons.push(divisionComparison(hasFold));
   return comparisons;
+}
+
+/** Returns the finding for a program that gave no output to compare under another clock. */
+function undecidedRetry(reason: string, error?: LispingError): Finding {
+  if (error?.code === 'LISPING_E_JOB_SHAPE') {
+    const message =
+      "The program's operators depend on the clock, on random numbers or on the default locale";
+    return { status: 'failed', message, hint: RETRY_HINT };
+  }
+  return passed(
+    `No probed call depends on the clock, randomness or the locale. Whole runs were not compared, since ${reason}`,
+  );
 }
 
 /** Compares two divisions of the same rows into tasks. */
 function divisionComparison(hasFold: boolean): Comparison {
   return {
-    name: 'state',
+    name: hasFold ? 'fold' : 'state',
     labels: ['in one task', 'in several tasks'],
     message: 'The output depends on how the rows are divided into tasks',
-    hint: hasFold ? `${STATE_HINT} ${FOLD_HINT}` : STATE_HINT,
-    sample: 'large',
+    hint: hasFold ? `${FOLD_HINT} ${STATE_HINT}` : STATE_HINT,
+    sample: hasFold ? 'whole' : 'large',
     baseline: { layout: 'one-task' },
     run: (run) => run({ layout: 'many-tasks' }),
-    // The rows are in other parts. The test of a fold reports its rounding.
+    // More tasks write the rows in another order. The test of a fold's laws reports any rounding error.
     allows: ['order', 'rounding'],
+    undecided: (reason) =>
+      passed(
+        `No probed call shows a fault. Two divisions into tasks were not compared, since ${reason}`,
+      ),
   };
 }
 
@@ -306,6 +332,7 @@ async function runOnHead(
 ): Promise<RunResult> {
   const { isPlain, change, instanceOf, adapt, layout = 'files' } = variant;
   const { inputs = check.request.inputs } = variant;
+  if (budget.isSpent()) return { cause: 'ran out of time' };
   const engine = new BudgetedEngine(check, {
     monitor,
     budget,
@@ -325,9 +352,7 @@ async function runOnHead(
     }),
   });
   try {
-    const program = isPlain
-      ? programOf(recompile(check.compiled, { auditor: monitor, isPlain }), check.fileSystems)
-      : check.program;
+    const program = await programFor({ check, monitor, instances }, variant);
     const endsLoop = ({ round, isLast }: { round: number; isLast: boolean }): boolean =>
       isLast || round >= ROUNDS_MAX;
     // Compared runs may have inputs of other sizes, on which neither their splits nor their parts may depend.
@@ -343,6 +368,19 @@ async function runOnHead(
     if (isLispingError(error)) return { cause: 'threw', error };
     throw error;
   }
+}
+
+/** Returns the program from which the driver plans a variant. The clock may decide which passes a program has. */
+async function programFor(
+  { check, monitor, instances }: Pick<Context, 'check' | 'monitor' | 'instances'>,
+  { isPlain, change }: Variant,
+): Promise<Program> {
+  const options = { auditor: monitor, isPlain };
+  if (isPlain) return programOf(recompile(check.compiled, options), check.fileSystems);
+  if (change === undefined) return check.program;
+  await instances.prepare(change, 1);
+  const instance = await monitor.load(change, async () => instances.take(options, change));
+  return programOf(instance, check.fileSystems);
 }
 
 function readOutputs(outputs: readonly PassOutput[], passes: readonly PassOutline[]): RunResult {

@@ -261,7 +261,7 @@ export class BudgetedEngine implements Engine {
         const coverage =
           head === undefined
             ? runner.run(task, budget.part(Math.max(share, TASK_SHARE_MIN)))
-            : await runner.runWindows(task, whole, () => observer.prepare());
+            : await runner.runInPieces(task, whole, () => observer.prepare());
         rows += coverage.rows;
         bytesRead += coverage.share * task.bytes;
         isWhole &&= coverage.isWhole;

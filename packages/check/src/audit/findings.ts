@@ -41,10 +41,11 @@ export class Findings {
     return this.#error;
   }
 
-  /** Records a finding. For each property, the most severe finding is kept, and the first one wins a tie. */
+  /** Records a finding. For each property, the most severe finding is kept. Of two problems the first is kept, and of two passes the last. */
   add(name: PropertyName, finding: Finding, pass?: PassRef): void {
     const known = this.#results.get(name);
-    if (known && SEVERITY.indexOf(known.status) >= SEVERITY.indexOf(finding.status)) return;
+    const rise = SEVERITY.indexOf(finding.status) - SEVERITY.indexOf(known?.status ?? 'skipped');
+    if (known !== undefined && (rise < 0 || (rise === 0 && finding.status !== 'passed'))) return;
     const result = { ...finding, name, pass: pass?.index ?? 0 };
     this.#results.set(name, result);
     if (this.#hasFailed) return;

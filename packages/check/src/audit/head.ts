@@ -6,13 +6,13 @@ import { mapTask, type Task } from './tasks.ts';
 
 type Split = TaskSlices<FileRef>;
 
-/** The start of each input. Runs with the same `rows` and the same kind of `layout` read the same rows. */
+/** The rows at the start of each input, and how tasks divide them. */
 export interface Head {
   /** The number of rows of each input. */
   readonly rows: number;
   /**
    * `files` takes the rows from the starts of several files, with one task for each file. `one-task` and `many-tasks`
-   * take the first rows of the input, and differ only in how they divide them.
+   * both take the first rows of the input, so runs with those two layouts can be compared.
    */
   readonly layout: 'files' | 'one-task' | 'many-tasks';
   /** The locations of files that the optimizer skips. With `files`, some of them are read besides the others. */
@@ -21,21 +21,22 @@ export interface Head {
 
 /** The most files of one input that are read, and the most skipped files. */
 const FILES_MAX = 8;
-/** With `many-tasks`, the rows of the first task. */
-const FIRST_TASK_ROWS = 3;
-/** Each task ends at this many times its start, so that there are few tasks, and they have all magnitudes of size. */
-const GROWTH = 7;
-/** With `many-tasks`, the last task takes all rows after this many. */
-const DIVIDED_ROWS_MAX = 10_000;
+/** With `many-tasks`, a task ends after each of these numbers of rows, so that tasks have many magnitudes of size. */
+const EARLY_CUTS = [3, 21, 147, 1029, 7203];
+/** A task also ends at these fractions of the rows, since a filter may keep only the last ones. */
+const LATE_CUTS = [1 / 2, 7 / 8, 31 / 32];
 
-/** Returns the map tasks for the splits of one input. The output of an earlier pass is read completely. */
+/**
+ * Returns the map tasks for the splits of one input. The output of an earlier pass is read completely. A task with
+ * several `cuts` runs as several tasks.
+ */
 export function headTasks(head: Head, splits: readonly Split[], isProgramInput: boolean): Task[] {
   const rows = isProgramInput ? head.rows : Infinity;
   const slices = splits.flat();
   const [first, ...rest] = slices;
   if (first === undefined) return [];
   if (head.layout === 'one-task') return [mapTask([first, ...rest], [rows])];
-  if (head.layout === 'many-tasks') return [mapTask([first, ...rest], growingWindows(rows))];
+  if (head.layout === 'many-tasks') return [mapTask([first, ...rest], cutsOf(rows))];
   if (!isProgramInput) return splits.map((split) => mapTask(split));
   const starts = slices.filter(({ file }, at) => file !== slices[at - 1]?.file);
   const isSkipped = ({ file }: Split[0]): boolean => head.skipped?.has(file.location) ?? false;
@@ -46,9 +47,8 @@ export function headTasks(head: Head, splits: readonly Split[], isProgramInput: 
   });
 }
 
-function growingWindows(rows: number): number[] {
-  const ends: number[] = [];
-  for (let end = FIRST_TASK_ROWS; end < Math.min(rows, DIVIDED_ROWS_MAX); end *= GROWTH)
-    ends.push(end);
-  return [...ends, rows];
+/** Returns the ascending row numbers at which the tasks of `many-tasks` end. */
+function cutsOf(rows: number): number[] {
+  const cuts = [...EARLY_CUTS, ...LATE_CUTS.map((fraction) => Math.ceil(fraction * rows))];
+  return [...new Set(cuts.filter((cut) => cut < rows).sort((a, b) => a - b)), rows];
 }

@@ -2,7 +2,6 @@
 // job file with top-level `await` cannot be evaluated synchronously, so its instances are loaded ahead of time.
 import {
   assert,
-  isLispingError,
   type AuditedProgram,
   type CompiledProgram,
   type RecompileOptions,
@@ -10,7 +9,7 @@ import {
 import type { Check } from '../request.ts';
 import type { Change, Monitor } from './monitor.ts';
 
-/** The instances to load before a task: one for each of its up to three attempts, and one for a shadow. */
+/** The instances to load before a task: one for each of its up to three attempts, and one for `ShadowInstances`. */
 const SPARES_PER_TASK = 4;
 
 export class Instances {
@@ -30,21 +29,17 @@ export class Instances {
     return compiled.instantiate !== undefined || loadInstance !== undefined;
   }
 
-  /** Prepares `count` calls of `take` under a change. A program that fails to load under it gets no instances. */
+  /** Loads instances under changed conditions, until `count` are unused. @throws The errors of loading. */
   async prepare(change: Change = {}, count: number = SPARES_PER_TASK): Promise<void> {
     const { compiled, loadInstance } = this.#check;
     if (compiled.instantiate !== undefined || loadInstance === undefined) return;
     const spares = this.#sparesOf(change);
-    try {
-      while (spares.length < count) spares.push(await this.#monitor.load(change, loadInstance));
-    } catch (error) {
-      if (!isLispingError(error) || Object.keys(change).length === 0) throw error;
-    }
+    while (spares.length < count) spares.push(await this.#monitor.load(change, loadInstance));
   }
 
   /**
-   * Compiles a fresh instance. The caller has applied `change`. If no instance was prepared under that change, the
-   * program's load does not depend on it, so any instance will do.
+   * Compiles a fresh instance. The caller has applied `change`. Without an instance that was loaded under that
+   * change, it falls back to an unchanged one, and last to the first instance, which is all that a program object has.
    */
   take(options: RecompileOptions, change: Change = {}): AuditedProgram {
     const { compiled } = this.#check;

@@ -17,10 +17,10 @@ export type Pace =
   /** `total` is the number of the task's rows, or null if they could not be counted in time. */
   | { readonly kind: 'second-attempt'; readonly first: Pacer; readonly total: number | null }
   /** Takes all rows from the number `start` up to `end`, which it excludes. */
-  | { readonly kind: 'window'; readonly start: number; readonly end: number };
+  | { readonly kind: 'piece'; readonly start: number; readonly end: number };
 
 /**
- * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`, or a `window` has taken
+ * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`, or a `piece` has taken
  * `enough` rows.
  */
 type Stop = 'slow' | 'spent' | 'enough';
@@ -52,7 +52,7 @@ export class Pacer {
     this.#budget = budget;
     this.#pace = pace;
     this.#first = pace.kind === 'second-attempt' ? pace.first : undefined;
-    this.#start = pace.kind === 'window' ? pace.start : (this.#first?.taken ?? 0);
+    this.#start = pace.kind === 'piece' ? pace.start : (this.#first?.taken ?? 0);
   }
 
   /** The rows that the task has processed, in both attempts. */
@@ -81,7 +81,7 @@ export class Pacer {
 
   #decide(): 'take' | 'skip' | Stop {
     const pace = this.#pace;
-    if (pace.kind === 'window' && this.#seen >= pace.end) return 'enough';
+    if (pace.kind === 'piece' && this.#seen >= pace.end) return 'enough';
     if (this.taken === 0) {
       this.#budget.meter.read();
       this.#spentOnStart = this.#budget.spent;
@@ -89,7 +89,7 @@ export class Pacer {
     }
     const { spent, left } = this.#budget;
     if (left === 0) return 'spent';
-    if (pace.kind === 'window') return 'take';
+    if (pace.kind === 'piece') return 'take';
     this.#spentOnRows = spent - this.#spentOnStart;
     if (pace.kind === 'first-attempt') return this.#needsSecondAttempt() ? 'slow' : 'take';
     if (pace.total === null) return 'take';

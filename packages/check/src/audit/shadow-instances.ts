@@ -64,8 +64,15 @@ export class ShadowInstances {
       ...[...this.#monitor.usesOfLoad.recent].flatMap((source) => this.#variationsOf(source)),
       ...functions.flatMap(({ source }) => this.#variationsOfVariables(source)),
     ];
-    for (const { instance, change } of variations)
-      if (!this.#instances.has(instance)) await this.#supply.prepare(change, 1);
+    for (const { instance, change } of variations) {
+      if (this.#instances.has(instance)) continue;
+      try {
+        await this.#supply.prepare(change, 1);
+      } catch (error) {
+        if (!isLispingError(error)) throw error;
+        this.#instances.set(instance, []);
+      }
+    }
   }
 
   /**

@@ -31,8 +31,8 @@ interface MapTask {
   readonly kind: 'map';
   readonly slices: TaskSlices<FileRef>;
   readonly bytes: number;
-  /** For `runWindows`: the number of the row before which each window ends. */
-  readonly windowEnds: readonly number[];
+  /** For `runInPieces`: the number of rows after which each piece ends. */
+  readonly cuts: readonly number[];
 }
 
 interface ReduceTask {
@@ -41,12 +41,9 @@ interface ReduceTask {
   readonly bytes: number;
 }
 
-export function mapTask(
-  slices: TaskSlices<FileRef>,
-  windowEnds: readonly number[] = [Infinity],
-): Task {
+export function mapTask(slices: TaskSlices<FileRef>, cuts: readonly number[] = [Infinity]): Task {
   const bytes = slices.reduce((sum, { range }) => sum + range.length, 0);
-  return { kind: 'map', slices, bytes, windowEnds };
+  return { kind: 'map', slices, bytes, cuts };
 }
 
 /** How much of its input a task has processed. */
@@ -107,14 +104,14 @@ export class TaskRunner {
   }
 
   /**
-   * Runs each window of a task's rows as a task of its own, and skips no row within a window. `prepare` is called
-   * between two windows.
+   * Runs each piece of a task's rows as a task of its own, and skips no row within a piece. `prepare` is called
+   * between two pieces.
    */
-  async runWindows(task: Task, budget: Budget, prepare: () => Promise<void>): Promise<Coverage> {
+  async runInPieces(task: Task, budget: Budget, prepare: () => Promise<void>): Promise<Coverage> {
     let rows = 0;
-    for (const end of task.kind === 'map' ? task.windowEnds : [Infinity]) {
+    for (const end of task.kind === 'map' ? task.cuts : [Infinity]) {
       if (rows > 0) await prepare();
-      const { taken, stop } = this.#attempt(task, budget, { kind: 'window', start: rows, end });
+      const { taken, stop } = this.#attempt(task, budget, { kind: 'piece', start: rows, end });
       rows += taken;
       if (stop === 'spent') return { rows, share: 0, isWhole: false };
       if (stop === null) break;

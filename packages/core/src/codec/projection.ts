@@ -45,8 +45,14 @@ export interface Comparison {
   readonly path: readonly string[];
   /** The operator, as if the part stood on its left. `!==` and the loose operators count as `===`. */
   readonly operator: '===' | '<' | '<=' | '>' | '>=' | 'startsWith';
+  /** The text, or an example of it if the text is the result of `call`. */
   readonly constant: string;
+  /** The name of a function whose results all have one spelling, such as `timestamp`. */
+  readonly call?: string;
 }
+
+/** The property of a function that holds an example of its results, if they all have the same spelling. */
+export const EXAMPLE_RESULT: unique symbol = Symbol.for('lisping.exampleResult');
 
 /** Answers questions about the user's functions from their source. Where it is unsure, it assumes the worst. */
 export interface FunctionAnalyzer {

@@ -36,10 +36,11 @@ function comparisonWarnings(node: Node, analyzer: SourceAnalyzer): Warning[] {
     analyzer.comparisonsIn(f, (path) => typeAt(path) !== undefined),
   );
   return comparisons.flatMap((comparison) => {
-    const { path, constant } = comparison;
+    const { path, constant, call } = comparison;
     const type = typeAt(path);
     if (type === undefined || isWellSpelled(comparison, type)) return [];
-    const message = `${node.call.method}() compares the ${type} "${path.at(-1)}" with '${constant}', which is not spelled like it`;
+    const other = call === undefined ? `'${constant}'` : `the result of ${call}()`;
+    const message = `${node.call.method}() compares the ${type} "${path.at(-1)}" with ${other}, which is not spelled like it`;
     const hint = `The column is text such as '${SPELLINGS[type].replace('0000-00-00', '2026-03-02')}', so its spelling decides the comparison. Compare it with ${type}(…) of a whole time, or test a period with >= and <.`;
     return [createWarning('LISPING_W_TIME_SPELLING', message, hint)];
   });

@@ -61,10 +61,12 @@ function hasLoneSurrogate(value: unknown): boolean {
   return typeof text === 'string' && /\p{Surrogate}/u.test(text);
 }
 
-/** Returns undefined if the value does not fit. A number may be in quotes, as BigQuery exports integers. */
+/** Returns undefined if the value does not fit. A number may be in quotes, as BigQuery exports integers, and a boolean may be 1 or 0, as in SQLite. */
 function fromJson(type: ScalarType, value: unknown): unknown {
-  if (typeof value === 'string') return type === BOOLEAN ? undefined : type.fromText(value);
+  if (typeof value === 'string') return type.fromText(value);
   if (value instanceof PropertyName) return type.fromText(value.text);
+  if (type === BOOLEAN && typeof value === 'number') return type.fromText(String(value));
+  if (type === BOOLEAN && value instanceof Numeral) return type.fromText(value.text);
   if (type.json === 'quoted' || value === Infinity || value === -Infinity) return undefined;
   if (!(value instanceof Numeral)) return type.fromValue(value);
   if (type.json === 'decimal') return type.fromText(value.text);

@@ -86,10 +86,11 @@ export function isRow(value: unknown): value is Record<string, unknown> {
 }
 
 /** Returns a sentence for hints, which says what fits a field. It may be empty. */
-export function formOf({ type }: Field, direction: 'read' | 'write'): string {
+export function formOf({ type, isNullable }: Field, direction: 'read' | 'write'): string {
   switch (type.kind) {
     case 'scalar':
-      return type.hints?.[direction] ?? '';
+      // Text would read a null as an empty string if the suggested type did not allow null.
+      return (type.hints?.[direction] ?? '').replace("'string'", isNullable ? "'string?'" : '$&');
     case 'list':
       return 'A list is an array.';
     case 'struct':

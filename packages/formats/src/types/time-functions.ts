@@ -1,5 +1,5 @@
 // The public functions that give the canonical text of a time, so that it can be compared with a column.
-import { describeValue, InvalidValueError, isDate } from '@lisping/core';
+import { describeValue, EXAMPLE_RESULT, InvalidValueError, isDate } from '@lisping/core';
 import type { ScalarType } from './column-type.ts';
 import { DATE, DATETIME, DAY, TIMESTAMP } from './times.ts';
 
@@ -44,6 +44,10 @@ export function day(value: string | Date): string {
   const text = isDate(date) ? TIMESTAMP.fromValue?.(date) : undefined;
   return text?.slice(0, text.indexOf('T')) ?? reject('day', value, "'2026-03-02'");
 }
+
+// The analyzer warns if a column is compared with the result of the wrong one.
+for (const convert of [timestamp, datetime, day])
+  Object.defineProperty(convert, EXAMPLE_RESULT, { get: () => convert('2026-03-02') });
 
 function canonicalText(type: ScalarType<string>, value: unknown): string | undefined {
   if (typeof value === 'string') return type.fits(value) ? value : type.fromText(value);
