@@ -18,7 +18,8 @@ const sim = built('sim');
 const io = '^packages/io/dist/(index|errors)\\.';
 const driver = built('driver');
 const formats =
-  '^packages/formats/dist/(index|compression/decompress|fit/index|preview/(file-start|first-records|preview)|schema/partitions)\\.';
+  '^packages/formats/dist/(index|compression/decompress|fit/index|preview/(file-start|first-records|preview)|schema/partitions|tables/index)\\.';
+const tables = built('tables');
 const host = built('host');
 /** What `sim` and `check` both use to control a job's code. */
 const instruments = '^packages/host/dist/instruments\\.';
@@ -150,12 +151,34 @@ module.exports = {
       npm('aws4fetch', 'fast-xml-parser', 'valibot'),
     ),
     only(
+      'tables',
+      'Table formats are metadata above the file systems, and know nothing of jobs or engines.',
+      core,
+      formats,
+      io,
+      built('s3'),
+      builtin,
+      npm('aws4fetch', 'valibot'),
+    ),
+    {
+      name: 'table-formats-behind-one-interface',
+      comment:
+        'Scans and commits use the interface in table.ts. Only the two files that open a table know the formats.',
+      severity: 'error',
+      from: {
+        path: '^packages/tables/src/(read|write|metadata)/',
+        pathNot: ['/(open|output)\\.ts$', test],
+      },
+      to: { path: '^packages/tables/src/(delta|iceberg)/' },
+    },
+    only(
       'driver',
       'The driver plans for all engines, and imports none.',
       formats,
       core,
       io,
       host,
+      tables,
       builtin,
     ),
     only('protocol', 'The protocol is pure.', core, npm('valibot')),
@@ -203,6 +226,7 @@ module.exports = {
       bundle,
       io,
       driver,
+      tables,
       builtin,
     ),
     only(
@@ -216,6 +240,7 @@ module.exports = {
       driver,
       '^packages/hdfs/dist/(index|task)\\.',
       built('s3'),
+      tables,
       builtin,
       npm('valibot'),
     ),

@@ -3,11 +3,14 @@
 import { withJobDirectory } from '@lisping/bundle/load';
 import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
+  hasSkipped,
   LocalCopies,
   programOf,
   resolveInputs,
+  versionsOf,
   type InputProgram,
   type ResolvedInputs,
+  type TableVersions,
 } from '@lisping/driver';
 import { jobEnvironment, NO_WATCHERS } from '@lisping/host';
 import { FileSystems, localFileSystem } from '@lisping/io';
@@ -57,12 +60,16 @@ async function prepare(
   const { startedAt = Date.now(), run, warnings = [] } = settings;
   const program = programOf(compiled, host.fileSystems);
   const copies = new LocalCopies(host.fileSystems, directory);
-  const find = async (planner: InputProgram): Promise<ResolvedInputs> =>
-    copies.ofInputs(await findInputs(planner, settings, host));
+  const find = async (
+    planner: InputProgram,
+    tableVersions?: TableVersions,
+  ): Promise<ResolvedInputs> =>
+    copies.ofInputs(await findInputs(planner, { ...settings, tableVersions }, host));
   const optimizedInputs = await find(program);
-  const hasSkipped = Boolean(optimizedInputs.skipped?.length);
   const findPlainInputs = async (): Promise<ResolvedInputs> =>
-    hasSkipped ? await find({ ...program, filterPartitions: undefined }) : optimizedInputs;
+    hasSkipped(optimizedInputs)
+      ? await find({ ...program, filterPartitions: undefined }, versionsOf(optimizedInputs.tables))
+      : optimizedInputs;
   const hasFiles = [...optimizedInputs.files.values()].some(({ length }) => length > 0);
   const request = {
     // If every partition is skipped, their rows can still test the filters.
@@ -89,11 +96,15 @@ async function prepare(
 
 function findInputs(
   program: InputProgram,
-  settings: CheckSettings,
+  {
+    inputs,
+    run,
+    tableVersions,
+  }: CheckSettings & { readonly tableVersions: TableVersions | undefined },
   { fileSystems, progress }: CheckHost,
 ): Promise<ResolvedInputs> {
   const onNotice = (message: string): void => progress({ kind: 'notice', message });
-  const request = { inputs: settings.inputs, settings: settings.run, command: 'check', onNotice };
+  const request = { inputs, settings: run, tableVersions, command: 'check', onNotice };
   return resolveInputs(program, request, fileSystems);
 }
 

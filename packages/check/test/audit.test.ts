@@ -253,7 +253,7 @@ describe('a wrong program fails', () => {
         JSON.stringify(directory).includes(skipped) ? 'skip' : { cause: 'accepts', site: '' };
       const mistaken = {
         ...(program ?? expect.unreachable()),
-        partitionFilters: new Map([['t', skip]]),
+        partitionFilters: new Map([['t', { judge: skip, comparedColumns: [] }]]),
       };
       const result = await checkProgram(mistaken, { inputs, seed: 's', run: resolveSettings() });
       expect(failureOf(result)).toMatch(/^optimizer:/);

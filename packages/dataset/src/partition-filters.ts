@@ -1,9 +1,11 @@
 // Partition pruning: decides which `column=value` directories a program need not read. The user's filters are called
 // with a probe row that has only the directory's partition columns. A filter that returns false without accessing
-// anything else would return false for every row in that directory.
+// anything else would return false for every row in that directory. A file of a table is judged in the same way, and
+// also by the ranges of its columns.
 import {
   assert,
   WHOLE,
+  type ColumnRange,
   type InputDirectory,
   type PartitionFilter,
   type PartitionVerdict,
@@ -11,7 +13,8 @@ import {
 } from '@lisping/core';
 import type { RowFunction } from './logical/expressions.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
-import { Probe, type ProbeHost, type Unknown } from './operators/probe.ts';
+import { Choices } from './operators/choices.ts';
+import { Probe, type Outcome, type ProbeHost, type Unknown } from './operators/probe.ts';
 import { branchesOf, type Pass } from './planner/pass.ts';
 
 /**
@@ -36,10 +39,14 @@ export function createPartitionFilters(
     // A directory is skipped only if every read of the input rejects it. All reads must get the same files, because
     // only one of them reports the warnings.
     const ofInput = [...new Set(reads)].filter((read) => read.name === name);
-    if (ofInput.every(isAlwaysFiltered))
-      filters.set(name, (directory) =>
-        firstObstacle(ofInput, (read) => judge.judge(read, directory)),
-      );
+    if (!ofInput.every(isAlwaysFiltered)) continue;
+    const steps = ofInput.flatMap(({ uses = [] }) => uses.flat());
+    filters.set(name, {
+      judge: (directory) => firstObstacle(ofInput, (read) => judge.judge(read, directory)),
+      comparedColumns: [
+        ...new Set(steps.flatMap((step) => (step.kind === 'filter' ? step.compares : []))),
+      ],
+    });
   }
   return filters;
 }
@@ -74,8 +81,10 @@ class DirectoryJudge {
       table !== undefined && uses !== undefined,
       'only the read of a table has leading filters',
     );
+    const constants = table.constantsBelow(directory);
+    const ranges = table.rangesBelow?.(directory) ?? new Map();
     return firstObstacle(uses, (steps) => {
-      const verdict = this.#judgeRows(steps, table.constantsBelow(directory));
+      const verdict = this.#judgeRows(steps, { constants, ranges });
       const mayKeepNonRows =
         verdict === 'skip' && table.mayHaveNonRows === true && !rejectsNonRows(steps, this.#host);
       const { site } = steps.find((step) => step.kind === 'filter')?.call ?? call;
@@ -84,24 +93,25 @@ class DirectoryJudge {
   }
 
   /**
-   * Returns `skip` if the steps drop every row that has the column values in `constants`, before any step could
+   * Returns `skip` if the steps drop every row that has the `given` values, before any step could
    * increment a counter for that row.
    */
-  #judgeRows(
-    steps: readonly LeadingStep[],
-    constants: ReadonlyMap<string, unknown>,
-  ): PartitionVerdict {
-    let known = constants;
+  #judgeRows(steps: readonly LeadingStep[], given: KnownValues): PartitionVerdict {
+    let known = given;
     const obstacles: SkipObstacle[] = [];
     for (const step of steps) {
       if (step.kind === 'select') {
-        known = new Map([...known].filter(([column]) => step.columns.includes(column)));
+        known = {
+          constants: only(known.constants, step.columns),
+          ranges: only(known.ranges, step.columns),
+        };
         continue;
       }
       const probe = new Probe(this.#host);
-      const found = this.#disqualified.get(step.f) ?? this.#ask(step, probe, known);
-      if (found === null) return 'skip';
-      obstacles.push({ ...found, site: step.call.site });
+      const found = this.#disqualified.get(step.f) ?? this.#ask(step, probe, known.constants);
+      const inRanges = found && this.#askForRanges(step, known, found);
+      if (found === null || inRanges === null) return 'skip';
+      obstacles.push({ ...inRanges, site: step.call.site });
       if (probe.hasModifiedRow || (found.cause !== 'accepts' && step.mayUseContext)) break;
     }
     const obstacle = obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0];
@@ -118,10 +128,49 @@ class DirectoryJudge {
       if (outcome === 'rejects') return null;
       if (outcome === 'accepts') return { cause: 'row' }; // native code has looked into the row
     }
+    return this.#explain(f, probe, outcome);
+  }
+
+  /**
+   * Like `#ask`, for a filter that has been stopped by an unknown column, as `found` says. It calls the filter for every
+   * combination of choices that the ranges leave open.
+   */
+  #askForRanges(
+    { f, compares }: LeadingFilter,
+    known: KnownValues,
+    found: Unknown,
+  ): Unknown | null {
+    const ranges = only(known.ranges, compares);
+    if (found.cause !== 'column' || ranges.size === 0) return found;
+    const choices = new Choices();
+    do {
+      const probe = new Probe(this.#host);
+      const standIns = [...ranges].map(
+        ([column, range]) => [column, probe.valueWithin(column, range, choices)] as const,
+      );
+      const outcome = probe.call(f, probe.rowWith(new Map([...standIns, ...known.constants])));
+      if (outcome !== 'rejects' || !probe.hasReadColumn) return this.#explain(f, probe, outcome);
+      if (choices.areTooMany) return found;
+    } while (choices.advance());
+    return null;
+  }
+
+  /** Says why a call does not allow skipping, and disqualifies the filter if necessary. */
+  #explain(f: RowFunction, probe: Probe, outcome: Outcome): Unknown {
     const found = probe.unknown ?? { cause: outcome === 'throws' ? 'throws' : 'accepts' };
     if (DISQUALIFYING.includes(found.cause)) this.#disqualified.set(f, found);
     return found;
   }
+}
+
+/** What is known about all rows of a directory or a file, by column. */
+interface KnownValues {
+  readonly constants: ReadonlyMap<string, unknown>;
+  readonly ranges: ReadonlyMap<string, ColumnRange<unknown>>;
+}
+
+function only<T>(values: ReadonlyMap<string, T>, columns: readonly string[]): Map<string, T> {
+  return new Map([...values].filter(([column]) => columns.includes(column)));
 }
 
 /** Examples of records that are not objects: a truthy and a falsy value, where possible, of each other JSON type. */

@@ -325,7 +325,7 @@ test('a filter that asks a side file skips nothing, even if it catches errors', 
       ...HOST_WITHOUT_FILES,
       analyzer,
     });
-    return partitionFilters.get('t')?.({ path: 't/day=2/' }) === 'skip';
+    return partitionFilters.get('t')?.judge({ path: 't/day=2/' }) === 'skip';
   };
   expect([isFirstDay, isListed].map(rejectsSecondDay)).toEqual([true, false]);
 });

@@ -10,7 +10,7 @@ import {
   runReading,
   type FileRef,
   type FileSystem,
-  type OutputCommitter,
+  type Committer,
   type Part,
 } from '@lisping/io';
 import { asOutputFile } from './empty-file.ts';
@@ -24,7 +24,7 @@ const CHUNK_BYTES = 1024 * 1024;
 export interface CommitOptions {
   /** The file system that holds the parts. */
   readonly files: Pick<FileSystem, 'read'>;
-  readonly committer: Pick<OutputCommitter, 'commitTask' | 'namingOf'>;
+  readonly committer: Pick<Committer, 'commitTask' | 'namingOf'>;
   readonly compress?: 'gzip' | undefined;
   /** Aborts the commit, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;

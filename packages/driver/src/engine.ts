@@ -1,6 +1,14 @@
 // The interface between the driver, which plans every pass, and the engines, which run its tasks:
 // local threads, a live cluster, Hadoop and the simulator.
-import type { Counters, InputOutline, PassOutline, PassRef, Split, Warning } from '@lisping/core';
+import type {
+  Counters,
+  InputOutline,
+  PassOutline,
+  PassRef,
+  Split,
+  TableTarget,
+  Warning,
+} from '@lisping/core';
 import type { JobEnvironment } from '@lisping/host';
 import type { FileRef } from '@lisping/io';
 
@@ -27,6 +35,8 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   readonly reduces: number;
   /** In a preview: the engine may end a pass that writes output once the first `limit` records are written. */
   readonly limit?: number | undefined;
+  /** Present if the pass writes the files of a Delta Lake or Iceberg table. */
+  readonly target?: TableTarget | undefined;
   /** True if a split may begin within a quoted field of a CSV file. See `Engine.runsTentativePasses`. */
   readonly isTentative?: boolean;
   /** The memory that a map task needs for the tables that the driver has chosen to broadcast, if known. */

@@ -26,7 +26,7 @@ export {
   type SplitRequest,
 } from './program.ts';
 export { ReadCache } from './read-cache.ts';
-export type { InputArgument } from './input-request.ts';
+export type { InputArgument, InputRequest } from './input-request.ts';
 export { inputNamesOf, validateInputs } from './bind-inputs.ts';
 export {
   allFilesOf,
@@ -67,3 +67,12 @@ export {
 } from './memory-input.ts';
 export { DISCARDED, isDiscardable, tentativeInputsOf } from './tentative.ts';
 export type { InputProgram } from './inputs.ts';
+export { hasSkipped } from './inputs.ts';
+export { summarizeSkippedRun } from './summary.ts';
+export {
+  summarizeScan,
+  versionsOf,
+  type TableSummary,
+  type TableVersions,
+} from './table-inputs.ts';
+export { openTableOutput } from './table-output.ts';

@@ -2,6 +2,7 @@
 import { LispingError, type ErrorReport } from '@lisping/core';
 import type { FileRef, LockOptions, OverwriteOptions } from '@lisping/io';
 import type { RunSettings } from './settings.ts';
+import type { TableVersions } from './table-inputs.ts';
 
 /** One source of an input: a path, glob or comma-separated list, a resolved file, or the content of a file. */
 export type InputSource = string | FileRef | { readonly path: string; readonly bytes: Uint8Array };
@@ -46,6 +47,10 @@ export interface InputRequest extends LockOptions, Pick<OverwriteOptions, 'overw
   readonly output?: string | undefined;
   /** The location of the output directory. [default: `output`] */
   readonly outputLocation?: string;
+  /** Present if the output is a Delta Lake or Iceberg table. */
+  readonly outputTable?: { readonly isNew: boolean } | null | undefined;
+  /** The versions of the tables that an earlier client of the run has read. [default: the current ones] */
+  readonly tableVersions?: TableVersions | undefined;
   /** Resolves a path to its location. [default: a plain path is local] */
   readonly locate?: (path: string) => string;
 }

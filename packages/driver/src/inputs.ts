@@ -16,12 +16,12 @@ import {
   fileAt,
   findConsistently,
   isHidden,
+  isTableName,
   type FileRef,
   type FileSystems,
   type InputFinder,
   type PartitionSkipper,
   type RunInput,
-  type WalkOptions,
 } from '@lisping/io';
 import { otherTimeZone } from '@lisping/host';
 import { bindInputs } from './bind-inputs.ts';
@@ -31,6 +31,7 @@ import { NewTables } from './new-tables.ts';
 import type { Program } from './program.ts';
 import type { RunSettings } from './settings.ts';
 import { findUnskipped, type SkippedPartitions } from './skipped-partitions.ts';
+import { TableInputs, type TableScan } from './table-inputs.ts';
 
 export interface ResolvedInputs {
   /** The paths and files that each input of the program is bound to, by its name. */
@@ -42,6 +43,8 @@ export interface ResolvedInputs {
   readonly skipped?: readonly SkippedPartitions[];
   /** For each input whose filters have skipped no partition: the most telling reason. */
   readonly obstacles?: ReadonlyMap<string, SkipObstacle>;
+  /** What each input reads of Delta Lake and Iceberg tables. */
+  readonly tables?: readonly TableScan[];
   readonly warnings?: readonly Warning[];
   /** The inputs in the form that the committer needs to protect a table that the run reads. */
   readonly asRunInput?: RunInput;
@@ -81,7 +84,7 @@ export async function resolveInputs(
 ): Promise<ResolvedInputs> {
   const { locate = (path) => path } = request;
   const search = new InputSearch(request, fileSystems);
-  const { bound, files, skipped, obstacles, paths, warnings } = await search.run(program);
+  const { bound, files, skipped, obstacles, tables, paths, warnings } = await search.run(program);
   const sideFiles: Record<string, FileRef> = {};
   const named = Object.entries(request.settings.files).sort(([a], [b]) => compareStrings(a, b));
   for (const [name, path] of named)
@@ -97,8 +100,10 @@ export async function resolveInputs(
     sideFiles,
     skipped,
     obstacles,
+    tables,
     warnings: [
       ...warnings,
+      ...[...new Set(tables.map(({ table }) => table))].flatMap((table) => table.warnings),
       ...mixedInputWarnings(files, request),
       ...(await outputWarnings(bound, request)),
     ],
@@ -134,11 +139,13 @@ class InputSearch {
   readonly #locate: (path: string) => string;
   /** The file created for each in-memory source, so that a repeated search finds the same file. */
   readonly #inMemory = new Map<InputSource, FileRef>();
+  readonly #tables: TableInputs;
 
   constructor(request: InputRequest, fileSystems: FileSystems) {
     this.#request = request;
     this.#fileSystems = fileSystems;
     this.#locate = request.locate ?? ((path) => path);
+    this.#tables = new TableInputs(fileSystems, request.tableVersions);
   }
 
   run(program: InputProgram): Promise<FoundInputs> {
@@ -159,6 +166,7 @@ class InputSearch {
     const files = new Map<string, FileRef[]>();
     const skipped: SkippedPartitions[] = [];
     const obstacles = new Map<string, SkipObstacle>();
+    const tables = new Set<TableScan>();
     const warnings: Warning[] = [];
     const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
       withoutLinkedCopies(found, this.#fileSystems, warnings);
@@ -171,29 +179,39 @@ class InputSearch {
       const hasPartitions = readers.some((reader) => reader.hasPartitions);
       const recursive = this.#request.settings.recursive || (hasPartitions && 'partitions');
       await finder.prefetch(this.#locationsOf(sources));
+      const outline = readers.find(({ partitionFilter }) => partitionFilter)?.partitionFilter;
+      const filter = filterPartitions && outline && { ...outline, input: name, filterPartitions };
+      const scanTable = async (location: string): Promise<readonly FileRef[] | null> => {
+        const scan = await this.#tables.scan(finder, location, name, filter);
+        if (scan !== null) tables.add(scan);
+        return scan?.files ?? null;
+      };
       const find = (skipper?: PartitionSkipper): Promise<FileRef[]> =>
-        this.#findFiles(finder, sources, { recursive, skipper });
-      if (filterPartitions && readers.some(({ hasPartitionFilter }) => hasPartitionFilter)) {
-        const found = await findUnskipped(name, { filterPartitions, find, withoutCopies });
+        this.#findFiles(sources, (list) =>
+          findInList(list, scanTable, (paths) => finder.find(paths, { recursive, skipper })),
+        );
+      if (filter !== undefined) {
+        const found = await findUnskipped(filter, { find, withoutCopies });
         files.set(name, found.unskipped);
         if (found.partitions.locations.length > 0) skipped.push(found.partitions);
         else if (found.obstacle !== undefined) obstacles.set(name, found.obstacle);
       } else files.set(name, withoutCopies(await find()));
     }
-    const paths = this.#locationsOf([...given.values()].flat()).flatMap(splitPathList);
-    return { bound, files, skipped, obstacles, warnings, paths };
+    const paths = this.#locationsOf([...given.values()].flat())
+      .flatMap(splitPathList)
+      .filter((path) => !isTableName(path));
+    return { bound, files, skipped, obstacles, tables: [...tables], warnings, paths };
   }
 
   async #findFiles(
-    finder: InputFinder,
     sources: readonly InputSource[],
-    options: WalkOptions,
+    find: (list: string) => Promise<FileRef[]>,
   ): Promise<FileRef[]> {
     const found: FileRef[][] = [];
-    for (const source of sources) {
-      if (typeof source === 'string') found.push(await finder.find(this.#locate(source), options));
-      else found.push([this.#fileOf(source)]);
-    }
+    for (const source of sources)
+      found.push(
+        typeof source === 'string' ? await find(this.#locate(source)) : [this.#fileOf(source)],
+      );
     return found.flat();
   }
 
@@ -210,6 +228,21 @@ class InputSearch {
   }
 }
 
+/** Finds the files of a comma-separated list, in which each item may be a table. */
+async function findInList(
+  list: string,
+  scanTable: (location: string) => Promise<readonly FileRef[] | null>,
+  findPlain: (list: string) => Promise<FileRef[]>,
+): Promise<FileRef[]> {
+  const scans = new Map<string, readonly FileRef[] | null>();
+  for (const location of splitPathList(list)) scans.set(location, await scanTable(location));
+  if ([...scans.values()].every((files) => files === null)) return await findPlain(list);
+  const found: (readonly FileRef[])[] = [];
+  for (const location of splitPathList(list))
+    found.push(scans.get(location) ?? (await findPlain(location)));
+  return found.flat();
+}
+
 async function withoutNewTables(
   sources: readonly InputSource[],
   newTables: NewTables,
@@ -220,6 +253,11 @@ async function withoutNewTables(
     if (left !== null) existing.push(left);
   }
   return existing;
+}
+
+/** Returns true if the program's filters have kept a run from reading some files. */
+export function hasSkipped({ skipped = [], tables = [] }: ResolvedInputs): boolean {
+  return skipped.length > 0 || tables.some(({ table, files }) => files.length < table.files.length);
 }
 
 /** Returns the input files, and then the side files. */

@@ -1,6 +1,7 @@
 // Lets a program that merges rows into a table read that table before it exists. On the first run, the input is empty.
 import { splitPathList, type PassOutline } from '@lisping/core';
 import {
+  canonical,
   childOf,
   createRelativizer,
   isPattern,
@@ -17,17 +18,21 @@ export class NewTables {
   readonly #locate: (path: string) => string;
   /** The locations of the tables that the run writes. Empty unless the run may read its own output. */
   readonly #tables: readonly string[] = [];
+  /** The location of the output, if that is a Delta Lake or Iceberg table which the run creates. */
+  readonly #newTable: string | undefined;
 
   constructor(passes: readonly PassOutline[], request: InputRequest, finder: InputFinder) {
     const {
       output,
       outputLocation = output,
       overwritePartitions,
+      outputTable,
       locate = (path) => path,
     } = request;
     this.#finder = finder;
     this.#locate = locate;
-    if (outputLocation === undefined || overwritePartitions === undefined) return;
+    if (outputTable?.isNew === true) this.#newTable = outputLocation;
+    if (outputTable || outputLocation === undefined || overwritePartitions === undefined) return;
     const members = outputLayouts(passes).map(({ directory }) =>
       childOf(outputLocation, directory),
     );
@@ -37,6 +42,7 @@ export class NewTables {
   /** Returns true if `path` is a new table, or a partition or a pattern within one. */
   async includes(path: string): Promise<boolean> {
     const location = this.#locate(path);
+    if (this.#newTable !== undefined) return isSameTable(location, this.#newTable);
     for (const table of this.#tables) {
       if (splitOrigin(table)[0] !== splitOrigin(location)[0]) continue;
       const inner = createRelativizer(table)(location);
@@ -48,9 +54,13 @@ export class NewTables {
 
   /** Removes the paths of new tables from a comma-separated list. Returns null if no path is left. */
   async removeFrom(list: string): Promise<string | null> {
-    if (this.#tables.length === 0) return list;
+    if (this.#tables.length === 0 && this.#newTable === undefined) return list;
     const others: string[] = [];
     for (const path of splitPathList(list)) if (!(await this.includes(path))) others.push(path);
     return others.length === 0 ? null : others.join();
   }
+}
+
+function isSameTable(a: string, b: string): boolean {
+  return splitOrigin(a)[0] === splitOrigin(b)[0] && canonical(a) === canonical(b);
 }

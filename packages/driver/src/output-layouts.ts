@@ -4,7 +4,9 @@ import type { OutputLayout } from '@lisping/io';
 
 /** Describes the directories that the passes of a program write. */
 export function outputLayouts(passes: readonly PassOutline[]): OutputLayout[] {
-  return passes.flatMap(({ directory, partitionBy = [], fileSchema }) =>
-    directory === null ? [] : [{ directory, partitionBy, schema: fileSchema }],
+  return passes.flatMap(({ directory, partitionBy = [], fileSchema, kind }) =>
+    directory === null
+      ? []
+      : [{ directory, partitionBy, schema: fileSchema, isOfJob: kind === 'job' }],
   );
 }

@@ -7,6 +7,7 @@ import {
   withInstructions,
   type InputOutline,
   type PassOutline,
+  type TableTarget,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { PassPlan } from './engine.ts';
@@ -21,6 +22,8 @@ import { bytesOf, planMapTasks, planWholeFiles, usefulSlots, type Capacity } fro
 export interface PlanRequest extends Pick<PassPlan, 'environment' | 'limit'> {
   readonly settings: RunSettings;
   readonly inputs: ResolvedInputs;
+  /** Present if the output is a Delta Lake or Iceberg table. */
+  readonly target?: TableTarget | undefined;
 }
 
 /** A placeholder file for the records of a `source`, so that they get one map task. It is never opened. */
@@ -102,6 +105,7 @@ export async function planPass(
   );
   const isOutput = outline.directory !== null;
   const limit = isOutput ? request.limit : undefined;
+  const target = isOutput ? request.target : undefined;
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
   const maps = readsOnlyStart
     ? planWholeFiles(outline, allFiles)
@@ -124,9 +128,11 @@ export async function planPass(
     step: cursor.step,
     pass: cursor.pass,
     ...(limit !== undefined && { limit }),
+    ...(target !== undefined && { target }),
     reduces: reducesOfPass(outline, program.passes, wanted, sized),
     parameters: withInstructions(settings.parameters, {
       analysis: program.facts.analysis ?? undefined,
+      target,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
     }),
     environment,

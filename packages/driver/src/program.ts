@@ -19,7 +19,7 @@ import { requestAll, runReading, type FileRef, type FileSystem } from '@lisping/
 import { ReadCache } from './read-cache.ts';
 
 export interface Program extends ProgramOutline {
-  /** Calls the `PartitionFilter` of an input. The input must have `hasPartitionFilter` set. */
+  /** Calls the `PartitionFilter` of an input. The input must have a `partitionFilter`. */
   filterPartitions(request: PartitionRequest): Promise<PartitionVerdicts>;
   /** Calls the `planSplits` or `csv.scanSplits` of the format of each file, concurrently. */
   planSplits(request: SplitRequest): Promise<readonly (readonly ByteRange[])[]>;
@@ -81,7 +81,7 @@ export function programOf(
   return {
     ...outlineProgram(compiled),
     async filterPartitions({ input, directories }) {
-      const judge = compiled.partitionFilters.get(input);
+      const judge = compiled.partitionFilters.get(input)?.judge;
       assert(judge !== undefined, 'the input has a partition filter');
       const verdicts = observingImpureSources(() =>
         directories.map((directory) => judge(directory)),

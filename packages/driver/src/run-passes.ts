@@ -147,7 +147,7 @@ class Run {
     const { index, directory, writesArchives } = outline;
     const step = this.#cursor.step - 1;
     if (directory !== null) {
-      const emptyFile = emptyFileOf(outline, directory);
+      const emptyFile = emptyFileOf({ ...outline, target: this.#request.target }, directory);
       this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
       return undefined;
     }

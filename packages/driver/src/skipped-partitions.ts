@@ -1,6 +1,6 @@
 // Finds the files of an input, without the `column=value` directories that the program's filters reject.
 import { posix, resolve, sep } from 'node:path';
-import { isUrl, type SkipObstacle } from '@lisping/core';
+import { isTableFile, isUrl, type InputDirectory, type SkipObstacle } from '@lisping/core';
 import { canonical, type FileRef, type PartitionSkipper } from '@lisping/io';
 import type { Program } from './program.ts';
 
@@ -13,7 +13,39 @@ export interface SkippedPartitions {
   readonly parametersRead: readonly string[];
 }
 
-interface Search extends Pick<Program, 'filterPartitions'> {
+/** The filters of one input, which run where the program is loaded. */
+export interface InputFilter extends Pick<Program, 'filterPartitions'> {
+  readonly input: string;
+  readonly comparedColumns: readonly string[];
+}
+
+/** Asks the filters of an input, and remembers what their answers have shown. */
+export class InputJudge {
+  readonly comparedColumns: readonly string[];
+  /** The parameters that the program and its filters have read. */
+  parametersRead: readonly string[] = [];
+  /** The most telling reason for which something was not skipped. */
+  obstacle: SkipObstacle | undefined;
+  readonly #filter: InputFilter;
+
+  constructor(filter: InputFilter) {
+    this.#filter = filter;
+    this.comparedColumns = filter.comparedColumns;
+  }
+
+  async rejects(directories: readonly InputDirectory[]): Promise<boolean[]> {
+    const { filterPartitions, input } = this.#filter;
+    const { verdicts, parametersRead } = await filterPartitions({ input, directories });
+    this.parametersRead = parametersRead;
+    // Directories are listed from the top down, and a filter may need the column of a deeper one.
+    const obstacles = verdicts.filter((verdict) => verdict !== 'skip');
+    this.obstacle =
+      obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0] ?? this.obstacle;
+    return verdicts.map((verdict) => verdict === 'skip');
+  }
+}
+
+interface Search {
   /** Lists the files under all paths of the input. */
   readonly find: (skipper?: PartitionSkipper) => Promise<FileRef[]>;
   /** Removes the duplicates of a file that symbolic links reach by several paths. */
@@ -22,28 +54,21 @@ interface Search extends Pick<Program, 'filterPartitions'> {
 
 /** Lists the files of an input, and the partition directories that the program's filters have skipped. */
 export async function findUnskipped(
-  input: string,
-  { filterPartitions, find, withoutCopies }: Search,
+  filter: InputFilter,
+  { find, withoutCopies }: Search,
 ): Promise<{
   unskipped: FileRef[];
   partitions: SkippedPartitions;
   obstacle?: SkipObstacle | undefined;
 }> {
   const locations = new Set<string>();
-  let parametersRead: readonly string[] = [];
-  let obstacle: SkipObstacle | undefined;
+  const judge = new InputJudge(filter);
   const found = await find({
-    async rejects(directories) {
-      const answer = await filterPartitions({ input, directories });
-      parametersRead = answer.parametersRead;
-      // Directories are listed from the top down, and a filter may need the column of a deeper one.
-      const obstacles = answer.verdicts.filter((verdict) => verdict !== 'skip');
-      obstacle = obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0] ?? obstacle;
-      return answer.verdicts.map((verdict) => verdict === 'skip');
-    },
+    rejects: (directories) => judge.rejects(directories),
     onSkipped: (location) => void locations.add(location),
   });
-  const partitions = { input, locations: [...locations], parametersRead };
+  const { parametersRead, obstacle } = judge;
+  const partitions = { input: filter.input, locations: [...locations], parametersRead };
   if (locations.size === 0 || !found.some(isBehindLink))
     return { unskipped: withoutCopies(found), partitions, obstacle };
   // If `day=latest` is a link to `day=5`, its files belong to `day=5`, even if `day=5` is skipped. So remove the
@@ -53,8 +78,8 @@ export async function findUnskipped(
   return { unskipped, partitions };
 }
 
-function isBehindLink({ location }: FileRef): boolean {
-  return !isUrl(location) && canonical(location) !== resolve(location) + sep;
+function isBehindLink({ location, place }: FileRef): boolean {
+  return !isTableFile(place) && !isUrl(location) && canonical(location) !== resolve(location) + sep;
 }
 
 /** The partitions of one input. */
@@ -74,7 +99,9 @@ export function countPartitions(
   skipped: readonly SkippedPartitions[] = [],
 ): InputPartitions {
   const locations = skipped.find((each) => each.input === input)?.locations ?? [];
-  const directories = new Set(files.map(({ path }) => posix.dirname(path)));
+  const directories = new Set(
+    files.filter(({ place }) => !isTableFile(place)).map(({ path }) => posix.dirname(path)),
+  );
   return {
     read: [...directories].filter((directory) => directory.includes('=')).length,
     skipped: locations.length,

@@ -19,6 +19,7 @@ import { warningsWithHeaders } from './headers.ts';
 import type { JoinSummary } from './joins/chooser.ts';
 import type { PlanRequest } from './plan.ts';
 import type { Header } from './program.ts';
+import { summarizeScan, type TableSummary } from './table-inputs.ts';
 
 /** One pass of a finished run. */
 export interface PassSummary extends PassRef {
@@ -40,6 +41,8 @@ export interface RunSummary {
   readonly inputFiles: number;
   /** The number of `column=value` directories that were not read, since the filters reject all their rows. */
   readonly skippedPartitions: number;
+  /** The Delta Lake and Iceberg tables that were read. Absent if there are none. */
+  readonly tables?: readonly TableSummary[];
   /** The number of records that were read from the input. An input that is read twice counts once. */
   readonly inputRecords: number;
   /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
@@ -76,7 +79,7 @@ export function summarize(
   history: RunHistory,
 ): RunSummary {
   const { finished } = history;
-  const { files, skipped = [] } = request.inputs;
+  const { files, skipped = [], tables = [] } = request.inputs;
   const passes = finished.map(summarizePass);
   const forcedJoins = program.facts.joins.flatMap(({ strategy, ...join }) =>
     strategy === 'auto' ? [] : [{ ...join, strategy }],
@@ -85,12 +88,26 @@ export function summarize(
     job: program.facts.name,
     inputFiles: [...files.values()].flat().length,
     skippedPartitions: skipped.reduce((sum, { locations }) => sum + locations.length, 0),
+    ...(tables.length > 0 && { tables: tables.map(summarizeScan) }),
     inputRecords: finished.reduce((sum, pass) => sum + countInputRecords(pass), 0),
     passes,
     joins: [...forcedJoins, ...history.joins].sort((a, b) => a.pass - b.pass),
     counters: sumCounters(passes.map(({ counters }) => counters)),
     warnings: collectWarnings(program, request, history),
   };
+}
+
+/** Returns the summary of a run that has not started, since its table already has its rows. */
+export function summarizeSkippedRun({ facts }: ProgramOutline): RunSummary {
+  const nothing = {
+    inputFiles: 0,
+    skippedPartitions: 0,
+    inputRecords: 0,
+    passes: [],
+    joins: [],
+    counters: {},
+  };
+  return { job: facts.name, ...nothing, warnings: [] };
 }
 
 function summarizePass({ plan, result, wallMilliseconds, trial }: FinishedPass): PassSummary {
@@ -175,7 +192,9 @@ function unusedOptionWarnings(
   finished: readonly FinishedPass[],
 ): Warning[] {
   const totals = sumCounters(finished.map(({ result }) => result.counters));
-  const readByFilters = (inputs.skipped ?? []).flatMap(({ parametersRead }) => parametersRead);
+  const readByFilters = [...(inputs.skipped ?? []), ...(inputs.tables ?? [])].flatMap(
+    ({ parametersRead }) => parametersRead,
+  );
   return [
     ...unusedWarnings('parameters', parameters, totals, [
       ...facts.parametersRead,

@@ -26,8 +26,14 @@ export type ReportReads = (counters: Counters, locate: Locate) => Counters;
 export const NODE_MAJOR: number = Number.parseInt(process.versions.node);
 
 const LOCALE = 'en-US';
-/** The credentials for S3, which a task gets only if the user passes them. */
-const SECRETS = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'];
+/** The credentials for S3 and for a catalog, which a task gets only if the user passes them. */
+const SECRETS = [
+  'AWS_ACCESS_KEY_ID',
+  'AWS_SECRET_ACCESS_KEY',
+  'AWS_SESSION_TOKEN',
+  'LISPING_CATALOG_TOKEN',
+  'LISPING_CATALOG_CREDENTIAL',
+];
 const MAX_NAMES_LISTED = 5;
 /** The stack's line for the code that read a variable. It follows the message, `onRead` and the trap. */
 const READER_STACK_LINE = 3;

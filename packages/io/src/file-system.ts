@@ -68,6 +68,11 @@ export interface FileSystem {
    */
   createExclusive(location: string, bytes: Uint8Array): Promise<boolean>;
   /**
+   * Tests with a temporary file in `directory` whether the server makes `createExclusive` atomic. Absent if every
+   * server does.
+   */
+  probeExclusiveCreate?(directory: string): Promise<boolean>;
+  /**
    * Moves a file or a directory to an unused location whose parent exists. This is atomic, except in
    * S3. A failed move there leaves each file in at least one place, and a move back restores them.
    */

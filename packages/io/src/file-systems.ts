@@ -82,6 +82,10 @@ export class FileSystems implements Required<FileSystem> {
     return await (await this.#of(location)).createExclusive(location, bytes);
   }
 
+  async probeExclusiveCreate(directory: string): Promise<boolean> {
+    return (await (await this.#of(directory)).probeExclusiveCreate?.(directory)) ?? true;
+  }
+
   async move(source: string, target: string): Promise<void> {
     await (await this.#of(source)).move(source, target);
   }

@@ -41,6 +41,7 @@ export {
 export { escapeName } from './input/glob/name-pattern.ts';
 export type { OnNotice } from './input/listing-cache.ts';
 export { readRange, readSplit, splitFiles, type SplitFilesOptions } from './input/read-split.ts';
+export { locateTable, type TableLocation } from './input/table-location.ts';
 export { assertUnchanged } from './input/unchanged.ts';
 export {
   ambiguousPathError,
@@ -63,9 +64,23 @@ export { isAlive, pidNamespaceId } from './local/owner.ts';
 export { removeQuietly } from './local/remove.ts';
 export { createWorkspace, type LocalWorkspace } from './local/workspace.ts';
 export { createPart, type Part } from './local/part-file.ts';
-export { canonical, childOf, isS3, isWithin, splitOrigin } from './location.ts';
+export {
+  canonical,
+  childOf,
+  isS3,
+  isTableName,
+  isWithin,
+  splitOrigin,
+  TABLE_SCHEME,
+} from './location.ts';
 export type { PartitionChanges, ReplacedDirectory } from './output/changes.ts';
-export { committing, OutputCommitter, type CommitterOptions } from './output/committer.ts';
+export {
+  committing,
+  OutputCommitter,
+  type Committer,
+  type CommitterOptions,
+  type TableCommit,
+} from './output/committer.ts';
 export {
   directoryStaging,
   findWorkspaceDirectories,
@@ -79,11 +94,13 @@ export {
   keepsPartitions,
   overwriteRulesOf,
   type OverwriteOptions,
+  type OverwriteRules,
 } from './output/overwrite.ts';
 export { createRelativizer, type RunInput } from './output/own-input.ts';
 export { describeRecovery } from './output/recovery.ts';
 export { repairTable, type RepairOptions, type RepairResult } from './output/repair.ts';
 export type { OutputLayout } from './output/partitions.ts';
+export { assertNotInTable } from './output/table-checks.ts';
 export { readRecord, tableOf } from './output/table.ts';
 export { connectToThread } from './thread/client.ts';
 export { streamedFile } from './thread/streamed-file.ts';

@@ -7,6 +7,13 @@ export function isS3(location: string): boolean {
   return location.startsWith('s3://');
 }
 
+export const TABLE_SCHEME = 'table://';
+
+/** Returns true for the name of a table in a catalog, such as `table://shop.sales`. */
+export function isTableName(location: string): boolean {
+  return location.startsWith(TABLE_SCHEME);
+}
+
 /** Splits `hdfs://prod/a/b` into `hdfs://prod` and `/a/b`. A local path has the origin ''. */
 export function splitOrigin(location: string): [origin: string, path: string] {
   if (!isUrl(location)) return ['', location];

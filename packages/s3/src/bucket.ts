@@ -180,6 +180,22 @@ export class Bucket {
     return status !== 412;
   }
 
+  /** Tests whether the server refuses to replace an object under If-None-Match. `key` must be unused. */
+  async obeysIfNoneMatch(key: string): Promise<boolean> {
+    const request = { method: 'PUT', key, body: new Uint8Array(0) } as const;
+    await this.client.send(request);
+    try {
+      const { status } = await this.client.send({
+        ...request,
+        headers: { 'if-none-match': '*' },
+        accept: [412, 501],
+      });
+      return status === 412;
+    } finally {
+      await this.client.send({ method: 'DELETE', key });
+    }
+  }
+
   /** Copies an object on the server, or through this client if it is too large for that. */
   async copy(source: StoredObject, key: string): Promise<void> {
     const { size: length, etag } = source;

@@ -1,4 +1,5 @@
 // S3 as a `FileSystem`. A directory is a common prefix of keys, and the version of a file is its ETag.
+import { randomUUID } from 'node:crypto';
 import { errorCode, LispingError, parseJson } from '@lisping/core';
 import {
   inParallel,
@@ -102,6 +103,9 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
     create: async (location, content) => await bucket.create(keyOf(location), content),
     createExclusive: async (location, bytes) =>
       await bucket.createExclusive(keyOf(location), bytes),
+
+    probeExclusiveCreate: async (directory) =>
+      await bucket.obeysIfNoneMatch(`${prefixOf(keyOf(directory))}.lisping-probe-${randomUUID()}`),
 
     async move(source, target) {
       const from = keyOf(source);

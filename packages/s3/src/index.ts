@@ -2,3 +2,4 @@
 export type { PendingUpload } from './bucket.ts';
 export { s3Connector, type S3FileSystem } from './file-system.ts';
 export type { S3Staging } from './staging.ts';
+export { accessFrom } from './access.ts';

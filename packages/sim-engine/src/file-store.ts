@@ -37,21 +37,21 @@ export class FileStore {
     const hasSeveralInputs = plan.inputs.length > 1;
     return plan.files
       .filter((file) => hasSeveralInputs || !isSource(file))
-      .map(({ path, basePath, location, input }) => ({
+      .map(({ path, place, location, input }) => ({
         path,
-        basePath,
+        place,
         ...(this.#contents.get(location) ?? { bytes: new Uint8Array(0) }),
         ...(hasSeveralInputs && { input }),
       }));
   }
 
   /** The driver plans with the size that a compressed file has on disk. */
-  #add({ path, basePath, bytes, compressedSize }: InputBytes): FileRef {
+  #add({ path, place, bytes, compressedSize }: InputBytes): FileRef {
     const file = this.#memory.add(path, bytes);
     this.#contents.set(file.location, {
       bytes,
       ...(compressedSize !== undefined && { compressedSize }),
     });
-    return { ...file, ...(basePath && { basePath }), size: compressedSize ?? file.size };
+    return { ...file, ...(place && { place }), size: compressedSize ?? file.size };
   }
 }

@@ -221,16 +221,16 @@ async function readInputs(
   let missingBytes = 0;
   for (const [name, files] of resolved) {
     for (const file of files) {
-      const { path, basePath, blockSize, size } = file;
+      const { path, place, blockSize, size } = file;
       const isEmbedded = fileSystems.memory.holds(file);
-      const place = { basePath, name, isEmbedded, blockSize };
+      const common = { place, name, isEmbedded, blockSize };
       if (starts === null || isEmbedded) {
         const bytes = await readAll(fileSystems, file);
-        inputs.push({ ...(isEmbedded ? { path, bytes } : decompressed(path, bytes)), ...place });
+        inputs.push({ ...(isEmbedded ? { path, bytes } : decompressed(path, bytes)), ...common });
         continue;
       }
       const start = starts.get(file);
-      if (start !== undefined) inputs.push({ ...contentOf(path, start), ...place });
+      if (start !== undefined) inputs.push({ ...contentOf(path, start), ...common });
       missingBytes += size - (start?.storedBytes ?? 0);
     }
   }
@@ -285,13 +285,13 @@ function decompressed(path: string, bytes: Uint8Array): InputBytes {
 }
 
 async function recordedInput(
-  { path, basePath, hash, content, limit, name = '' }: ReplayRecord['inputs'][number],
+  { path, place, hash, content, limit, name = '' }: ReplayRecord['inputs'][number],
   compiled: CompiledProgram,
   fileSystems: FileSystems,
 ): Promise<SimInput> {
   if (content !== undefined) {
     const bytes = new Uint8Array(Buffer.from(content, 'base64'));
-    return { path, basePath, name, isEmbedded: true, bytes };
+    return { path, place, name, isEmbedded: true, bytes };
   }
   if (!isRegularFile(path)) {
     const message = `The replay id names the input ${JSON.stringify(path)}, which is missing or not a regular file`;
@@ -299,13 +299,13 @@ async function recordedInput(
       hint: 'Run the command in the directory where the id was created, or pass `--input PATH`. For a file in HDFS or S3, pass its URL.',
     });
   }
-  const file = { ...localFile(path, path), ...(basePath && { basePath }) };
+  const file = { ...localFile(path, path), ...(place && { place }) };
   const input =
     limit === undefined
       ? readWhole(path)
       : contentOf(path, await readStart(formatOfInput(compiled, name), file, limit, fileSystems));
   if (contentHash(input.bytes) !== hash) throw recordedFileMismatch(path, '--input PATH');
-  return { ...input, basePath, name, isEmbedded: false };
+  return { ...input, place, name, isEmbedded: false };
 }
 
 /** A replay reads a side file at its recorded path, unless the user names another. */

@@ -148,7 +148,7 @@ class RowParts {
 }
 
 /** Returns the name of a property, unless it is computed at run time. */
-function nameOf(node: MemberExpression | Property): string | undefined {
+export function nameOf(node: MemberExpression | Property): string | undefined {
   const key = node.type === 'Property' ? node.key : node.property;
   if (key.type === 'Literal') return String(key.value);
   return key.type === 'Identifier' && !node.computed ? key.name : undefined;

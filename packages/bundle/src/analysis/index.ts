@@ -2,6 +2,7 @@
 import { unionOf, WHOLE, type Projection, type SourceAnalyzer } from '@lisping/core';
 import type { Node } from 'estree';
 import { isOpaque } from './bindings.ts';
+import { comparedColumnsOf } from './compared-columns.ts';
 import { comparisonsIn } from './comparisons.ts';
 import { projectionOfArgument, type CalleeResolver } from './data-flow.ts';
 import { Locator } from './locator.ts';
@@ -21,6 +22,7 @@ export function createAnalyzer(): SourceAnalyzer {
     mayUseContext: (f) => orElse(true, () => mayUseContext(f)),
     assignsOutside: (f) => orElse(true, () => assignsOutside(f)),
     comparisonsIn: (f, isWanted) => orElse([], () => comparisonsIn(f, isWanted)),
+    comparedColumnsOf: (f) => orElse([], () => comparedColumnsOf(f)),
   };
 }
 

@@ -2,7 +2,7 @@
 // loaded only when a URL needs it.
 import { LispingError } from '@lisping/core';
 import type { RunSettings } from '@lisping/driver';
-import type { Connect, FileSystemSettings } from '@lisping/io';
+import { isTableName, type Connect, type FileSystem, type FileSystemSettings } from '@lisping/io';
 
 /** Returns the settings that the options of a call imply. They also go to the replicas of a cluster. */
 export function fileSystemSettings({
@@ -21,8 +21,13 @@ export function connector(
   const environment = { ...process.env };
   let hdfs: Promise<Connect> | undefined;
   let s3: Promise<Connect> | undefined;
+  let catalog: Promise<FileSystem> | undefined;
   return async (origin, credentials) => {
     const [scheme] = origin.split(':');
+    if (isTableName(origin))
+      return await (catalog ??= import('@lisping/tables').then(({ catalogFileSystem }) =>
+        catalogFileSystem(environment),
+      ));
     if (scheme === 's3') {
       s3 ??= import('@lisping/s3').then(({ s3Connector }) => s3Connector({ environment, onWait }));
       return await (
@@ -31,7 +36,7 @@ export function connector(
     }
     if (!['hdfs', 'webhdfs', 'swebhdfs'].includes(scheme!)) {
       throw new LispingError('LISPING_E_USAGE', `Unsupported URI scheme "${scheme}"`, {
-        hint: 'Use a local path, or one of hdfs://, webhdfs://, swebhdfs:// and s3://.',
+        hint: 'Use a local path, or one of hdfs://, webhdfs://, swebhdfs://, s3:// and table://.',
       });
     }
     const nameNode = settings['hdfs']?.['nameNode'];

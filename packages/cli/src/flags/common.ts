@@ -52,6 +52,14 @@ export const overwriteFlags = {
     summary:
       'With --overwrite-partitions all, let a run that reads the table drop or retype its columns',
   }),
+  append: nonEmptyFlag({
+    helpValue: 'NAME',
+    summary:
+      'Add the rows to a Delta Lake or Iceberg table, unless it already has a change with this name',
+  }),
+  delta: Flags.boolean({
+    summary: 'Create the output as a Delta Lake table, if it does not exist',
+  }),
 };
 
 export function toOverwriteOptions(
@@ -69,6 +77,8 @@ export function toOverwriteOptions(
     overwrite: flags.overwrite,
     overwritePartitions: keyword ?? given,
     overwriteSchema: flags['overwrite-schema'],
+    append: flags.append,
+    delta: flags.delta,
   };
 }
 

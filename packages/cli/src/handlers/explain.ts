@@ -15,6 +15,7 @@ import {
   OutputSizer,
   reducesOf,
   resolveInputs,
+  summarizeScan,
   withSettings,
   type ResolvedInputs,
   type SettingOptions,
@@ -56,14 +57,23 @@ export async function explainJob(
     job: outline.facts.name,
     inputs: [...(inputs?.files ?? [])].map(([name, files]) => {
       const partitions = countPartitions(name, files, inputs?.skipped);
-      const readsAll = partitions.read > 0 && partitions.skipped === 0;
+      const scans = inputs?.tables?.filter(({ input }) => input === name) ?? [];
+      const unskipped = scans.find(
+        ({ table }) => table.files.length > 1 && table.files.length === files.length,
+      );
+      const readsAll = unskipped !== undefined || (partitions.read > 0 && partitions.skipped === 0);
       return {
         name,
         files: files.length,
         bytes: files.reduce((sum, { size }) => sum + size, 0),
         partitions,
+        ...(scans.length > 0 && { tables: scans.map(summarizeScan) }),
         ...(readsAll && {
-          obstacle: explainObstacle(outline, inputs?.obstacles?.get(name), locator),
+          obstacle: explainObstacle(
+            outline,
+            inputs?.obstacles?.get(name) ?? unskipped?.obstacle,
+            locator,
+          ),
         }),
       };
     }),

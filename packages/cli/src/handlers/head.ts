@@ -6,8 +6,15 @@ import {
   type FormatContext,
   type Warning,
 } from '@lisping/core';
-import { preview } from '@lisping/formats/preview';
-import { FileSystems, findFiles, runReading } from '@lisping/io';
+import { preview, type Preview } from '@lisping/formats/preview';
+import {
+  FileSystems,
+  findFiles,
+  isTableName,
+  locateTable,
+  runReading,
+  type TableLocation,
+} from '@lisping/io';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -30,10 +37,50 @@ export async function head(options: HeadOptions, io: CommandIO): Promise<Outcome
 }
 
 async function show(
-  { input, rows, recursive, nameNode }: HeadOptions,
+  options: HeadOptions,
   fileSystems: FileSystems,
   io: CommandIO,
 ): Promise<Outcome> {
+  const { input, rows } = options;
+  const table = await locateTable(fileSystems, input).catch(() => null);
+  const found =
+    table === null
+      ? await readFirstFile(options, fileSystems, io)
+      : await readTable(table, rows, fileSystems);
+  const result = { ...found, call: formatCall(inputNameOf(input), found) };
+  return success({ ...result, rows: toJson(found.rows) }, formatHead(result, io.stdout));
+}
+
+type Found = Preview & { readonly file: string; readonly warnings: readonly Warning[] };
+
+/** Suggests a name for an input: that of its table, or of the last plain directory or file in its path. */
+function inputNameOf(input: string): string {
+  const path = input.replace(/\/metadata\/[^/]+\.metadata\.json.*$/, '');
+  const last = isTableName(path)
+    ? path.replace(/@.*/, '').split('.').at(-1)
+    : path.split('/').findLast((part) => /^\w[^=*]*$/.test(part));
+  return /^[\w-]+/.exec(last ?? '')?.[0] ?? 'input';
+}
+
+async function readTable(
+  location: TableLocation,
+  rows: number,
+  fileSystems: FileSystems,
+): Promise<Found> {
+  const { openTable, previewTable } = await import('@lisping/tables');
+  const table = await openTable(fileSystems, location);
+  return {
+    file: location.location,
+    ...(await previewTable(fileSystems, table, rows)),
+    warnings: table.warnings,
+  };
+}
+
+async function readFirstFile(
+  { input, rows, recursive, nameNode }: HeadOptions,
+  fileSystems: FileSystems,
+  io: CommandIO,
+): Promise<Found> {
   const files = await findFiles(fileSystems, input, {
     recursive: recursive || 'partitions',
     onNotice: io.progress.note,
@@ -52,13 +99,9 @@ async function show(
   };
   const paths = files.map(({ path }) => path);
   const found = await runReading(fileSystems, file, preview(file, paths, rows, warn));
-  const name = /^[\w-]+/.exec(input.split('/').findLast((part) => /^\w[^=*]*$/.test(part)) ?? '');
-  const call = formatCall(name?.[0] ?? 'input', found);
-  const result = {
+  return {
     file: isUrl(file.location) ? file.location : file.path,
     ...found,
-    call,
     warnings: [...byKind.values()],
   };
-  return success({ ...result, rows: toJson(found.rows) }, formatHead(result, io.stdout));
 }

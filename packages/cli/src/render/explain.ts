@@ -8,8 +8,9 @@ import {
   type SourceRef,
   type Warning,
 } from '@lisping/core';
-import type { InputPartitions } from '@lisping/driver';
+import type { InputPartitions, TableSummary } from '@lisping/driver';
 import { warningLines } from './diagnostics/warnings.ts';
+import { tableRow } from './table-row.ts';
 import { escapeControls } from './terminal/escape.ts';
 import { header, row, wrapItems } from './terminal/layout.ts';
 import { formatBytes } from './terminal/numbers.ts';
@@ -67,6 +68,8 @@ export interface Explanation {
     readonly files: number;
     readonly bytes: number;
     readonly partitions: InputPartitions;
+    /** Present if the input reads Delta Lake or Iceberg tables. */
+    readonly tables?: readonly TableSummary[];
     /** Present if the input has partitions, and none is skipped. */
     readonly obstacle?: ExplainedObstacle;
   }[];
@@ -129,13 +132,14 @@ export function formatExplanation(
       return row('Columns', text, output) + place(cause.where);
     });
   lines.push(...new Set(wholeReads));
-  for (const { name, files, bytes, partitions, obstacle } of inputs)
+  for (const { name, files, bytes, partitions, tables = [], obstacle } of inputs)
     lines.push(
       row(
         'Input',
         [...(name === '' ? [] : [name]), plural(files, 'file'), formatBytes(bytes)],
         output,
       ),
+      ...tables.map((table) => tableRow(table, output)),
       ...partitionRows(partitions, output),
       ...(obstacle
         ? [row('Skipped', describeObstacle(obstacle), output) + place(obstacle.where)]

@@ -8,6 +8,7 @@ import {
   isLispingError,
   LispingError,
   nodeVersionWarnings,
+  PlacePacker,
   sideFileSuffix,
   sumCounters,
   type ErrorCode,
@@ -19,15 +20,17 @@ import {
   identityOfSettings,
   isDiscardable,
   isSource,
+  versionsOf,
   type PassPlan,
   type PassResult,
-  type ResolvedInputs,
+  type TableVersions,
 } from '@lisping/driver';
 import { NODE_MAJOR, type LoadConditions } from '@lisping/host';
 import { isS3, localFile, type FileRef, type FileSystemSettings } from '@lisping/io';
 import {
   capturesResults,
   passDirectory,
+  type ClusterRun,
   type ClusterSession,
   type EngineContext,
   type ResolvedRunOptions,
@@ -112,16 +115,38 @@ class Session implements ClusterSession {
     return loadConditionsOf(this.#start, readSecret(this.#options.secretFile));
   }
 
+  async tableVersions({
+    signal,
+    onNotice,
+  }: Pick<EngineContext, 'signal' | 'onNotice'>): Promise<TableVersions | undefined> {
+    if (this.#options.attach === undefined) return undefined;
+    const connection = await this.#open(signal, onNotice);
+    return await connection.retry(
+      (abort) => connection.api.getTableVersions(this.#start, abort),
+      signal,
+    );
+  }
+
+  /** Connects to the primary, unless the session has already. */
+  async #open(signal: AbortSignal, onNotice: (message: string) => void): Promise<Connection> {
+    const { reconnectTimeout = RECONNECT_TIMEOUT_DEFAULT } = this.#options;
+    return (this.#connection ??= await Connection.open({
+      ...this.#options,
+      reconnectTimeout,
+      signal,
+      onNotice,
+    }));
+  }
+
   async connect(context: EngineContext): ReturnType<ClusterSession['connect']> {
     const { jobFile, signal, onNotice } = context;
-    const { jobApi, reconnectTimeout = RECONNECT_TIMEOUT_DEFAULT } = this.#options;
+    const { jobApi } = this.#options;
     assert(jobFile !== null, 'only a job file runs on a cluster');
-    const options = { ...this.#options, reconnectTimeout, signal, onNotice };
     const bundle = bundleForCluster({ file: jobFile, jobApi });
     bundle.catch(() => undefined); // an unreachable primary is reported first
-    const connection = (this.#connection = await Connection.open(options));
+    const connection = await this.#open(signal, onNotice);
     const { code } = await bundle;
-    return (inputs, passes) => ({
+    return ({ inputs, passes, target }) => ({
       parallelism: PARALLELISM,
       taskMemoryBytes: TASK_MEMORY_BYTES,
       runsTentativePasses: true,
@@ -129,7 +154,7 @@ class Session implements ClusterSession {
         const transfer = { ...context, connection, jobFile, onProgress };
         checkJobLimits(plan);
         checkTaskCounts(plan.splits.length, plan.reduces);
-        if (plan.step === 0) await this.#begin(transfer, { code, inputs, passes });
+        if (plan.step === 0) await this.#begin(transfer, { code, inputs, passes, target });
         try {
           return await this.#runPass(transfer, code, plan);
         } catch (error) {
@@ -179,13 +204,21 @@ class Session implements ClusterSession {
   /** Uploads the files of all passes, and chooses the ids of their jobs. */
   async #begin(
     context: TransferContext,
-    { code, inputs, passes }: { code: Uint8Array; inputs: ResolvedInputs; passes: number },
+    { code, inputs, passes, target }: ClusterRun & { readonly code: Uint8Array },
   ): Promise<void> {
     const { attach, settings } = this.#options;
     this.#sources = await uploadInput(context, allFilesOf(inputs), attach !== undefined);
-    const identify = ({ path, basePath, blockSize, location }: FileRef): unknown => [
+    const versions = versionsOf(inputs.tables);
+    const { connection, signal } = context;
+    if (attach === undefined && Object.keys(versions).length > 0)
+      await connection.retry(
+        (abort) => connection.api.putTableVersions(this.#start, versions, abort),
+        signal,
+      );
+    const packer = new PlacePacker();
+    const identify = ({ path, place, blockSize, location }: FileRef): unknown => [
       path,
-      basePath,
+      packer.pack({ place }).place,
       blockSize,
       this.#sources.get(location),
     ];
@@ -200,6 +233,8 @@ class Session implements ClusterSession {
       sideFiles,
       identityOfSettings(settings),
       context.returnsPairs,
+      packer.tables,
+      target,
     ];
     this.#ids = passIds(identity, this.#start, passes, attach);
   }
@@ -323,7 +358,7 @@ class Session implements ClusterSession {
       files: plan.files.map((file) => ({
         path: file.path,
         size: file.size,
-        ...(file.basePath !== undefined && { basePath: file.basePath }),
+        ...(file.place !== undefined && { place: file.place }),
         input: file.input,
         source: sourceOf(file),
       })),

@@ -33,7 +33,8 @@ import { OutputStore } from './output-store.ts';
 import { planJob } from './plan.ts';
 import { probeRoute } from './probe.ts';
 import { sweep, type Stores } from './retention.ts';
-import { primaryRoutes } from './routes.ts';
+import { primaryRoutes, type RunStores } from './routes.ts';
+import { VersionStore } from './version-store.ts';
 
 export interface PrimaryOptions {
   /** `HOST:PORT`. Port 0 picks a free port. */
@@ -52,7 +53,7 @@ export interface PrimaryOptions {
   readonly retentionMs: number;
 }
 
-const FOLDERS = ['journal', 'blobs', 'jobs', 'credentials', 'staging'] as const;
+const FOLDERS = ['journal', 'blobs', 'jobs', 'credentials', 'table-versions', 'staging'] as const;
 const identitySchema = v.object({ cluster: v.string() });
 const SWEEP_INTERVAL_MS = 60_000;
 /** How long running transfers may take to finish when the primary stops. */
@@ -109,6 +110,7 @@ async function serve(
   };
 
   const credentials = new CredentialStore(folder('credentials'));
+  const runStores = { credentials, versions: new VersionStore(folder('table-versions')) };
 
   let finish: (error?: unknown) => void;
   const finished = new Promise<unknown>((resolve) => (finish = resolve));
@@ -173,7 +175,7 @@ async function serve(
     },
   });
   const routes = [
-    ...primaryRoutes(stores, credentials, attempts, running),
+    ...primaryRoutes(stores, runStores, attempts, running),
     probeRoute(secret, log),
     clusterLogsRoute(secret, () => machine.scoreboard()),
   ];
@@ -182,7 +184,7 @@ async function serve(
   driver.call('start');
 
   const sweeper = setInterval(
-    () => void track(applyRetention(stores, credentials, running(), retentionMs, log)),
+    () => void track(applyRetention(stores, runStores, running(), retentionMs, log)),
     Math.min(retentionMs, SWEEP_INTERVAL_MS),
   );
   const stopped = finished.then(async (error) => {
@@ -225,7 +227,7 @@ function isJournalEffect(effect: HostEffect): effect is Parameters<JournalFiles[
 
 async function applyRetention(
   stores: Stores,
-  credentials: CredentialStore,
+  { credentials, versions }: RunStores,
   running: readonly JobSpec[] | null,
   retentionMs: number,
   log: Logger,
@@ -234,6 +236,7 @@ async function applyRetention(
   try {
     const cutoff = Date.now() - retentionMs;
     await credentials.sweep(running, cutoff);
+    await versions.sweep(running, cutoff);
     const deleted = await sweep(stores, running, cutoff);
     if (deleted.blobs + deleted.outputs === 0) return;
     log.info({ event: 'files-expired', ...deleted }, 'Deleted unused uploads and output');

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { parseJson } from '@lisping/core';
 import type { JobSpec } from '@lisping/protocol';
 import * as v from 'valibot';
-import { UPLOAD_HEADER, uploadSchema } from '../transport/primary-api.ts';
+import { tableVersionsSchema, UPLOAD_HEADER, uploadSchema } from '../transport/primary-api.ts';
 import {
   badRequest,
   parseRequest,
@@ -18,6 +18,7 @@ import { readVerified, type Extent } from './checksums.ts';
 import type { CredentialStore } from './credential-store.ts';
 import { missingError } from './files.ts';
 import { usedBy, type Stores } from './retention.ts';
+import type { VersionStore } from './version-store.ts';
 
 const SHA256 = '([0-9a-f]{64})';
 const BLOB = new RegExp(`^/blobs/${SHA256}$`);
@@ -28,10 +29,18 @@ function jobPath(rest: string): RegExp {
   return new RegExp(String.raw`^/jobs/([A-Za-z0-9][\w-]{0,99})${rest}$`);
 }
 
+const TABLE_VERSIONS = /^\/runs\/([\da-f]{16})\/table-versions$/;
+
+/** What the primary keeps for the clients and the replicas of a run, apart from its data. */
+export interface RunStores {
+  readonly credentials: CredentialStore;
+  readonly versions: VersionStore;
+}
+
 /** `running` returns the unfinished jobs, or null while the journal is being read. */
 export function primaryRoutes(
   stores: Stores,
-  credentials: CredentialStore,
+  { credentials, versions }: RunStores,
   attempts: AttemptLog,
   running: () => readonly JobSpec[] | null,
 ): Route[] {
@@ -108,6 +117,19 @@ export function primaryRoutes(
       method: 'GET',
       path: jobPath('/credentials'),
       handle: async (_request, response, job) => sendJson(response, await credentials.get(job)),
+    },
+    {
+      method: 'PUT',
+      path: TABLE_VERSIONS,
+      handle: async (request, response, run) => {
+        await versions.put(run, await readJsonRequest(tableVersionsSchema, request));
+        response.writeHead(204).end();
+      },
+    },
+    {
+      method: 'GET',
+      path: TABLE_VERSIONS,
+      handle: async (_request, response, run) => sendJson(response, await versions.get(run)),
     },
     {
       method: 'DELETE',

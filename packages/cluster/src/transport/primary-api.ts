@@ -2,6 +2,7 @@
 import { buffer } from 'node:stream/consumers';
 import { sha256Of } from '@lisping/bundle';
 import { isLispingError } from '@lisping/core';
+import type { TableVersions } from '@lisping/driver';
 import type { Part } from '@lisping/io';
 import type { AttemptEvent } from '@lisping/runtime';
 import { natural, type AttemptId, type NodeId, type StoreStatus } from '@lisping/protocol';
@@ -55,6 +56,8 @@ export const partNameSchema: v.GenericSchema<string> = v.pipe(
   v.string(),
   v.regex(/^part-\d{5,10}$/),
 );
+
+export const tableVersionsSchema: v.GenericSchema<TableVersions> = v.record(v.string(), v.string());
 
 const digest = { bytes: natural, sha256: sha256Schema };
 const part = { bytes: natural, records: natural, sha256: sha256Schema };
@@ -238,6 +241,26 @@ export class PrimaryApi {
   getCredentials(job: string, signal?: AbortSignal): Promise<string | null> {
     const request = { method: 'GET', path: `/jobs/${job}/credentials`, signal };
     return this.#http.json(this.#endpoint, request, v.nullable(v.string()));
+  }
+
+  /** `run` is the text that the ids of all jobs of a run contain. */
+  async putTableVersions(
+    run: string,
+    versions: TableVersions,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const request = {
+      method: 'PUT',
+      path: `/runs/${run}/table-versions`,
+      body: JSON.stringify(versions),
+      signal,
+    };
+    (await this.#http.request(this.#endpoint, request)).resume();
+  }
+
+  getTableVersions(run: string, signal?: AbortSignal): Promise<TableVersions> {
+    const request = { method: 'GET', path: `/runs/${run}/table-versions`, signal };
+    return this.#http.json(this.#endpoint, request, tableVersionsSchema);
   }
 
   /** Deletes a job's credentials, and its output once no running job reads it. */

@@ -68,4 +68,9 @@ export interface FunctionAnalyzer {
 export interface SourceAnalyzer extends FunctionAnalyzer {
   /** Returns the comparisons that `f` certainly makes of the `wanted` parts of its first argument. */
   comparisonsIn(f: object, isWanted: (path: readonly string[]) => boolean): Comparison[];
+  /**
+   * Returns the columns of its first argument that `f` uses only as an operand of `<`, `<=`, `>` or `>=`, in a test for
+   * null, or to read a property of the value. It is empty if `f` may use the argument in any other way.
+   */
+  comparedColumnsOf(f: object): readonly string[];
 }

@@ -255,8 +255,8 @@ export const ERRORS = {
   },
   LISPING_E_TABLE_FORMAT: {
     exit: 2,
-    title: 'The path is in a table that has a transaction log',
-    hint: "Export or load the data with the table's own tools. Lisping reads and writes only plain files.",
+    title: 'A table is corrupt or has an unsupported feature, or a path lies within a table',
+    hint: "Name a whole Delta Lake or Iceberg table. For any other, export or load the data with the table's own tools.",
   },
   LISPING_E_TABLE_MISMATCH: {
     exit: 2,

@@ -108,6 +108,10 @@ export const WARNINGS = {
     summary: 'Simulated tasks share module-level variables',
     hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',
   },
+  LISPING_W_NO_CHECKPOINT: {
+    summary: 'A Delta Lake table has many commits since its last checkpoint',
+    hint: "Lisping writes no checkpoints. Write one with another tool, such as `DeltaTable(path).create_checkpoint()` in Python's deltalake.",
+  },
   LISPING_W_SMALL_SAMPLE: {
     summary: 'The time limit of a check left a function only a small part of its rows',
     hint: 'Raise `--time-limit`, pass `--sample all`, or check a smaller input that is complete.',
@@ -161,6 +165,7 @@ export type WarningCode = keyof typeof WARNINGS;
 const ADVISORY: readonly WarningCode[] = [
   'LISPING_W_GROUP_MEMORY',
   'LISPING_W_LOGS_INCOMPLETE',
+  'LISPING_W_NO_CHECKPOINT',
   'LISPING_W_NOT_MINIMIZED',
   'LISPING_W_REDUCES_IGNORED',
   'LISPING_W_SMALL_SAMPLE',

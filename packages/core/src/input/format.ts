@@ -3,6 +3,7 @@
 import type { Decoder } from '../bytes/utf8-decode.ts';
 import type { DescribeWarning, WarningKind } from '../errors/warnings.ts';
 import type { ColumnTests } from './column-tests.ts';
+import type { ColumnRange, FilePlace } from './table-file.ts';
 
 /**
  * The split that a parser reads, in bytes. The first byte written to the parser is the one at
@@ -36,11 +37,8 @@ export interface FormatContext {
    * overlap the split, and may be absent if the split starts the file.
    */
   readonly header?: Uint8Array | undefined;
-  /**
-   * The directories at the start of the file's path that the user has named as the input, with a final
-   * `/`. It is absent if there are none.
-   */
-  readonly basePath?: string | undefined;
+  /** Where the file belongs: in a table, or below the directories that the user has named. Absent if there are none. */
+  readonly place?: FilePlace | undefined;
   /** @internal Present in `tryRead()`. It takes each record that cannot be parsed, and the parser continues. */
   readonly reject?: (record: { offset: number; text: string; reason: string }) => void;
   /** @internal Lets a columnar format drop rows that the task would drop anyway. */
@@ -115,12 +113,14 @@ interface TextInput<R> {
   openNumbered?(file: string, emit: OnRecord<R>, context: FormatContext): RecordParser;
 }
 
-/** A directory of an input. */
+/** A directory of an input, or one or more files of a table. */
 export interface InputDirectory {
   /** It ends with a slash. */
   readonly path: string;
   /** As in `FormatContext`. */
-  readonly basePath?: string | undefined;
+  readonly place?: FilePlace | undefined;
+  /** For a file of a table: the known ranges of some columns, by name. */
+  readonly ranges?: ReadonlyMap<string, ColumnRange> | undefined;
 }
 
 /** What a dataset needs of a format whose records are rows. */
@@ -143,6 +143,8 @@ export interface TableInput {
   typeNameOf?(column: string): string | undefined;
   /** Returns the columns whose values are the same in every row below a directory, whatever its files hold. */
   constantsBelow(directory: InputDirectory): ReadonlyMap<string, unknown>;
+  /** Converts the `ranges` of a directory to values. It leaves out the columns whose values `<` does not order. */
+  rangesBelow?(directory: InputDirectory): ReadonlyMap<string, ColumnRange<unknown>>;
   /** Present with a schema. The result returns a row in memory as a parser would give it, or throws `LISPING_E_VALUE`. */
   readonly createRowChecker?: () => (row: unknown) => unknown;
   /** A record may be something other than an object, such as a number. It then has none of those columns. */

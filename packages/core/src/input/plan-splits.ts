@@ -1,6 +1,7 @@
 // Divides input files into splits and numbers them exactly as Hadoop's FileInputFormat does.
 import { compressionOf } from './compression.ts';
 import type { ByteRange } from './format.ts';
+import type { FilePlace } from './table-file.ts';
 
 const SLOP = 1.1; // Hadoop's SPLIT_SLOP: the last split may be 10% larger, to avoid a tiny one
 
@@ -14,7 +15,7 @@ export interface InputFile {
   /** Absent if the file system has no blocks. */
   readonly blockSize?: number;
   /** As in `FormatContext`. */
-  readonly basePath?: string;
+  readonly place?: FilePlace;
   /** The index of the pass's input that the file belongs to. [default: 0] */
   readonly input?: number | undefined;
 }

@@ -1,5 +1,6 @@
 // The `context` argument of a job's functions.
 import type { WarningCode } from '../errors/warnings.ts';
+import type { FilePlace } from '../input/table-file.ts';
 
 /** The location of the record being mapped. */
 export interface InputPosition {
@@ -85,6 +86,6 @@ export interface TotalsSink {
 export interface MapContext extends Context {
   /** The location of the current record. */
   readonly input: InputPosition;
-  /** @internal Returns the `basePath` of the current file, as in `FormatContext`. */
-  readonly basePath?: () => string | undefined;
+  /** @internal Returns the `place` of the current file, as in `FormatContext`. */
+  readonly place?: () => FilePlace | undefined;
 }

@@ -1,6 +1,7 @@
 // The interface between the engine and output formats. The built-in ones are in @lisping/formats.
 import { describeValue } from '../errors/describe.ts';
 import type { InputFormat, Reading } from '../input/format.ts';
+import type { TableTarget } from '../input/table-file.ts';
 
 /** Formats the pairs of one part. */
 export interface PartFormatter {
@@ -68,6 +69,8 @@ export interface OutputFormat<R = unknown> {
   readonly delimiter?: string;
   /** @internal For a format with a schema: returns one that leaves out these columns. */
   without?(columns: readonly string[]): OutputFormat;
+  /** @internal For Parquet with a schema: returns a format whose files fit a table. */
+  into?(target: TableTarget): OutputFormat;
   /** @internal For a format with a schema: returns the type of a column, if it has that column. */
   typeOf?(column: string): string | undefined;
   /** @internal Present if the format is not text. */

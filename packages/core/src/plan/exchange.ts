@@ -8,6 +8,7 @@ import {
   type Warning,
   type WarningKind,
 } from '../errors/warnings.ts';
+import type { TableTarget } from '../input/table-file.ts';
 import { compareStrings } from '../strings.ts';
 import type { SampleSize } from './output-parts.ts';
 
@@ -33,6 +34,8 @@ export interface TaskInstructions {
   readonly quota?: TrialQuota | undefined;
   /** For the pass that samples the keys of a sort: the size of the sample. */
   readonly sampleSize?: SampleSize | undefined;
+  /** For a pass that writes to a Delta Lake or Iceberg table: the layout of the table's files. */
+  readonly target?: TableTarget | undefined;
 }
 
 /** The limits for one map task of a trial, in bytes of table memory. */
@@ -46,17 +49,19 @@ export interface TrialQuota {
 const ANALYSIS = 'lisping.analysis';
 const QUOTA = 'lisping.quota';
 const SAMPLE = 'lisping.sample';
+const TARGET = 'lisping.target';
 
 /** Adds instructions to the parameters of a pass. */
 export function withInstructions(
   parameters: Parameters,
-  { analysis, quota, sampleSize }: TaskInstructions,
+  { analysis, quota, sampleSize, target }: TaskInstructions,
 ): Parameters {
   return {
     ...parameters,
     ...(analysis !== undefined && { [ANALYSIS]: analysis }),
     ...(sampleSize !== undefined && { [SAMPLE]: JSON.stringify(sampleSize) }),
     ...(quota !== undefined && { [QUOTA]: JSON.stringify(quota) }),
+    ...(target !== undefined && { [TARGET]: JSON.stringify(target) }),
   };
 }
 
@@ -78,6 +83,7 @@ export function instructionsOf(context: {
     // `withInstructions` has written these values.
     quota: decode(QUOTA, (text) => JSON.parse(text) as TrialQuota),
     sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize),
+    target: decode(TARGET, (text) => JSON.parse(text) as TableTarget),
   };
 }
 

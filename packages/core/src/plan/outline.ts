@@ -7,7 +7,7 @@ import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
 import type { CompiledPass } from './graph.ts';
 import type { FinalShuffle } from './output-parts.ts';
 import type { Origin, PassLinks } from './pass.ts';
-import { mainPassesOf, passAt, type CompiledProgram } from './program.ts';
+import { mainPassesOf, passAt, type CompiledProgram, type PartitionFilter } from './program.ts';
 
 /** What the driver needs to know about a program. */
 export interface ProgramOutline extends Pick<CompiledProgram, 'kind' | 'facts'> {
@@ -67,8 +67,8 @@ export interface InputOutline {
   readonly compressionRatio?: number | undefined;
   /** True if `column=value` subdirectories are read too. */
   readonly hasPartitions?: boolean;
-  /** True if the program has a `PartitionFilter` for this input. */
-  readonly hasPartitionFilter?: boolean;
+  /** Present if the program has a `PartitionFilter` for this input. */
+  readonly partitionFilter?: Pick<PartitionFilter, 'comparedColumns'> | undefined;
   /** True if the format can parse lines that another reader, such as Hadoop's, has already split. */
   readonly acceptsLines?: boolean;
   /** True if the format parses text into columns, as CSV and JSON Lines do. */
@@ -127,6 +127,7 @@ export function outlinePass(
     const { source, input } = withInput(job, at);
     const alternative = alternatives?.[at];
     if (source !== null) return { origin: null, alternative, splitting: 'none' };
+    const filter = origin.input === undefined ? undefined : partitionFilters.get(origin.input);
     return {
       origin,
       alternative,
@@ -134,7 +135,7 @@ export function outlinePass(
       csvObstacles: input?.csv?.splitObstacles,
       compressionRatio: input?.compressionRatio,
       hasPartitions: kind === 'dataset' || Boolean(input?.table?.select),
-      hasPartitionFilter: origin.input !== undefined && partitionFilters.has(origin.input),
+      partitionFilter: filter && { comparedColumns: filter.comparedColumns },
       acceptsLines: input === null || input.openNumbered !== undefined, // true of the default formats
       hasHeader: input?.headerLength !== undefined,
       parsesColumns: input?.name === 'csv' || input?.name === 'jsonLines',

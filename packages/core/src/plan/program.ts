@@ -77,8 +77,13 @@ export interface JoinRef {
   readonly strategy: 'auto' | 'broadcast' | 'shuffle';
 }
 
-/** Judges a `column=value` directory. It says `skip` only if no row below it can affect the output or the counters. */
-export type PartitionFilter = (directory: InputDirectory) => PartitionVerdict;
+/** Decides which `column=value` directories of an input, or which files of a table, a program need not read. */
+export interface PartitionFilter {
+  /** Says `skip` only if no row below the directory can affect the output or the counters. */
+  readonly judge: (directory: InputDirectory) => PartitionVerdict;
+  /** The columns whose `ranges` can help it. */
+  readonly comparedColumns: readonly string[];
+}
 
 export type PartitionVerdict = 'skip' | SkipObstacle;
 

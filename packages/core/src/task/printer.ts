@@ -8,9 +8,11 @@ import type { Codec, Role } from '../codec/codec.ts';
 import { ESCAPES } from '../codec/escape.ts';
 import { json, writeJson } from '../codec/json.ts';
 import { wireOf } from '../codec/wire.ts';
+import { assert } from '../errors/assert.ts';
 import { recordText } from '../errors/describe.ts';
 import { missingKeyError } from '../errors/invalid-value.ts';
 import { isOutputFormat, type PartFormatter } from '../job/output-format.ts';
+import { instructionsIn } from '../plan/exchange.ts';
 import type { CounterSet } from './counters.ts';
 import type { Position } from './position.ts';
 import type { FailureTracker } from './failure-tracker.ts';
@@ -50,7 +52,12 @@ export function createPrinter(
   { failures, counters, position }: PrinterContext,
 ): Printer {
   const { job, encode, onResult } = config;
-  if (isOutputFormat(job.output)) return printWith(job.output.openOutput(), failures, onResult);
+  if (isOutputFormat(job.output)) {
+    const { target } = instructionsIn(config.parameters);
+    const format = target === undefined ? job.output : job.output.into?.(target);
+    assert(format !== undefined, 'only a format that can fit a table writes to one');
+    return printWith(format.openOutput(), failures, onResult);
+  }
   const warn: OnEscape = (item, role) =>
     counters.warn('LISPING_W_OUTPUT_ESCAPED', () => ({
       message: describeEscape(

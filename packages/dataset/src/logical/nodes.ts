@@ -91,6 +91,8 @@ export interface LeadingFilter extends Pick<FilterNode, 'kind' | 'f' | 'call'> {
   readonly mayUseContext: boolean;
   /** What `f` can observe of a row. */
   readonly observes: Projection;
+  /** The columns that `f` only compares, so that their ranges can stand in for their values. */
+  readonly compares: readonly string[];
 }
 
 /** The in-memory rows of `fromRows()`. */

@@ -5,6 +5,7 @@ import {
   withOverrides,
   type InputFormat,
   type OnRecord,
+  relativePathOf,
 } from '@lisping/core';
 
 /** A record that `tryRead()` could not read. */
@@ -27,11 +28,6 @@ export type RejectedRow<T> = {
   /** The message of the error. */
   reason: string;
 };
-
-/** Strips `basePath` (see `FormatContext`) from the start of `file`, so that the path is the same on every host. */
-export function relativePathOf(file: string, basePath = ''): string {
-  return file.slice(basePath.length);
-}
 
 /** Replaces lone surrogates with U+FFFD. An error message may contain one, and no output format can write it. */
 export function wellFormed(reason: string): string {
@@ -86,7 +82,7 @@ function separating<R>(
     const { onRow, onRejected } = receiversOf(emit, () =>
       context.count(counterOf('inputRecords'), 1),
     );
-    const file = relativePathOf(path, context.basePath);
+    const file = relativePathOf(path, context.place);
     const reject: typeof context.reject = ({ offset, text, reason }) => {
       context.count(counterOf('rejectedRecords'), 1);
       context.reject?.({ offset, text, reason }); // see `warningOfRejected`

@@ -1,10 +1,11 @@
 // Calls a filter with a row of which only some columns are known. A filter that returns false without accessing
 // anything else would return false for every row that has those values. The driver skips partitions with this, and
 // a task derives the tests for its reader.
-import type { ProgramHost, SkipObstacle } from '@lisping/core';
+import type { ColumnRange, ProgramHost, SkipObstacle } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { RowFunction } from '../logical/expressions.ts';
 import { TASK_FILES } from '../logical/task-files.ts';
+import type { Choices } from './choices.ts';
 
 export type ProbeHost = Pick<ProgramHost, 'parameter' | 'takeImpureSource'>;
 
@@ -12,7 +13,7 @@ export type ProbeHost = Pick<ProgramHost, 'parameter' | 'takeImpureSource'>;
 export type Unknown = Pick<SkipObstacle, 'cause' | 'column'>;
 
 /** The result of probing a filter. `unknown` means that the filter accessed something that the probe does not know. */
-type Outcome = 'accepts' | 'rejects' | 'throws' | 'unknown';
+export type Outcome = 'accepts' | 'rejects' | 'throws' | 'unknown';
 
 /** Thrown to abort a filter that accesses an unknown value. One instance is reused, because stack traces are slow. */
 const UNKNOWN = new Error('This value is not known before the row is read');
@@ -60,6 +61,43 @@ export class Probe {
         set: modify,
         setPrototypeOf: refuse,
       },
+    );
+  }
+
+  /**
+   * Returns null, or a stand-in for any value in a range. If a comparison has some outcome within the range, it also has
+   * that outcome at one end, so each comparison gets the end that `choices` selects. The text of a time can also be
+   * tested for a prefix. Any other access aborts the filter.
+   */
+  valueWithin(
+    column: string,
+    { min, max, mayBeNull }: ColumnRange<unknown>,
+    choices: Choices,
+  ): object | null {
+    if (mayBeNull && choices.next()) return null;
+    const refuse = (): never => this.#refuse({ cause: 'column', column });
+    const toPrimitive = (): unknown => Object(choices.next() ? max : min).valueOf();
+    const methods = new Map<PropertyKey, unknown>([[Symbol.toPrimitive, toPrimitive]]);
+    if (typeof min === 'string' && typeof max === 'string') {
+      const sharedPrefix = (length: unknown): string => {
+        const isShared =
+          typeof length === 'number' &&
+          length >= 0 &&
+          min.slice(0, length) === max.slice(0, length);
+        return isShared ? min.slice(0, length) : refuse();
+      };
+      methods.set('slice', (start: unknown, end: unknown) =>
+        start === 0 ? sharedPrefix(end) : refuse(),
+      );
+      methods.set('startsWith', (prefix: unknown, position: unknown) => {
+        if (typeof prefix !== 'string' || position !== undefined) return refuse();
+        const isOutside = max < prefix || min.slice(0, prefix.length) > prefix;
+        return !isOutside && (choices.next() || (min.startsWith(prefix) && max.startsWith(prefix)));
+      });
+    }
+    return new Proxy(
+      {},
+      { get: (_, name) => methods.get(name) ?? refuse(), set: refuse, deleteProperty: refuse },
     );
   }
 

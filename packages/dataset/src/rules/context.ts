@@ -1,9 +1,9 @@
 // What rules may ask about the user's functions and the run.
-import type { FunctionAnalyzer } from '@lisping/core';
+import type { FunctionAnalyzer, SourceAnalyzer } from '@lisping/core';
 
 export interface RuleContext {
   /** Analyzes the user's functions. Tasks have no analyzer, so a rule that uses it must not change what tasks do. */
-  readonly analyzer?: FunctionAnalyzer | undefined;
+  readonly analyzer?: SourceAnalyzer | undefined;
   /** The analyzer's answers, which are the same in every task. Absent if the optimizer is off. */
   readonly analysis?: FunctionAnalyzer | undefined;
   /** Only the first rows of each output are needed, as in `lisping head`. */

@@ -2,7 +2,7 @@
 //
 // The driver can then skip the partitions that the filters reject (partition-filters.ts). The filters
 // stay in the plan, so that tasks, which run without this rule, have the same passes.
-import { NOTHING, type FunctionAnalyzer } from '@lisping/core';
+import { NOTHING, type SourceAnalyzer } from '@lisping/core';
 import type { LeadingStep, Node, Plan } from '../logical/nodes.ts';
 import { nodesOf, parentsOf, transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
@@ -23,10 +23,12 @@ export function pushFiltersIntoRead(plan: Plan, { analyzer }: RuleContext): Plan
   );
 }
 
-function asLeadingStep(node: Node, analyzer: FunctionAnalyzer): LeadingStep | null {
+function asLeadingStep(node: Node, analyzer: SourceAnalyzer): LeadingStep | null {
   if (node.kind === 'select') return { kind: 'select', columns: node.columns };
   if (node.kind !== 'filter') return null;
   const { f, call } = node;
   const mayUseContext = analyzer.mayUseContext(f);
-  return { kind: 'filter', f, call, mayUseContext, observes: analyzer.projectionOf(f, NOTHING) };
+  const observes = analyzer.projectionOf(f, NOTHING);
+  const compares = analyzer.assignsOutside(f) ? [] : analyzer.comparedColumnsOf(f);
+  return { kind: 'filter', f, call, mayUseContext, observes, compares };
 }

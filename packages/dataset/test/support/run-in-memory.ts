@@ -194,7 +194,7 @@ export async function runInMemory(
   const add = (file: string | InputBytes): FileRef =>
     typeof file === 'string'
       ? store(new Bytes(file))
-      : { ...store(new Bytes(file.bytes)), path: file.path, basePath: file.basePath ?? '' };
+      : { ...store(new Bytes(file.bytes)), path: file.path, place: file.place ?? '' };
   const given = Object.entries(inputs).map(([name, texts]) => [name, texts.map(add)] as const);
   const request = {
     inputs: { bound: new Map(), files: new Map(given), sideFiles: {} },

@@ -77,7 +77,7 @@ function needsSchema(format: string): never {
 
 function typed(read: readonly Column[], skips: boolean): Project {
   return (input, all, context) => {
-    const overridden = overriddenColumns(input, context.basePath);
+    const overridden = overriddenColumns(input, context.place);
     const columns = read.filter(({ name }) => all.includes(name) && !overridden.includes(name));
     const file = { input, names: columns.map(({ name }) => name), all };
     const onMalformed = createMalformedHandler(skips, context);
@@ -87,8 +87,8 @@ function typed(read: readonly Column[], skips: boolean): Project {
 }
 
 function untyped(wanted: readonly string[] | undefined, optional: readonly string[]): Project {
-  return (input, all, { basePath }) => {
-    const inPath = partitionsOf(input, basePath);
+  return (input, all, { place }) => {
+    const inPath = partitionsOf(input, place);
     const names = [...new Set(wanted ?? [...all, ...inPath.keys(), ...optional])];
     const missing = names.find(
       (name) => ![...all, ...optional].includes(name) && !inPath.has(name),

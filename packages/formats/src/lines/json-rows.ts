@@ -113,8 +113,8 @@ export function createJsonRowReader(
   context: FormatContext,
   onMalformed: OnMalformed,
 ): JsonRowReader {
-  const constants = columns.map((column) => partitionValue(column, input, context.basePath));
-  const overridden = overriddenColumns(input, context.basePath);
+  const constants = columns.map((column) => partitionValue(column, input, context.place));
+  const overridden = overriddenColumns(input, context.place);
   const isFound = constants.map((constant) => constant !== undefined);
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const conversion = context.reject === undefined ? FROM_JSON : FROM_WELL_FORMED_JSON;

@@ -16,6 +16,8 @@ export interface Footer {
 
 export interface Group extends ByteRange {
   readonly rows: number;
+  /** The number of rows in the file before this group. */
+  readonly firstRow: number;
   /** For each column, the chunks of its leaves. */
   readonly chunks: readonly (readonly Chunk[])[];
 }
@@ -41,10 +43,13 @@ export function* readFooter(size: number): Reading<Footer> {
   const { length } = tail;
   const metadata = hyparquet().parquetMetadata(tail, { geoparquet: false });
   const columns = hyparquet().parquetSchema(metadata).children;
-  const groups = metadata.row_groups
-    .filter((group) => group.num_rows !== 0n)
-    .map((group) => locate(group, columns))
-    .sort((a, b) => a.start - b.start);
+  const groups: Omit<Group, 'length'>[] = [];
+  let firstRow = 0;
+  for (const group of metadata.row_groups.filter(({ num_rows: rows }) => rows !== 0n)) {
+    groups.push({ ...locate(group, columns), firstRow });
+    firstRow += Number(group.num_rows);
+  }
+  groups.sort((a, b) => a.start - b.start);
   if (groups.some(({ start }) => !(start >= 0 && start < size - length)))
     throw new Error('a row group lies outside the file');
   return {
@@ -60,7 +65,10 @@ export function leavesOf(node: SchemaTree): SchemaTree[] {
   return node.children.length === 0 ? [node] : node.children.flatMap(leavesOf);
 }
 
-function locate(group: RowGroup, columns: readonly SchemaTree[]): Omit<Group, 'length'> {
+function locate(
+  group: RowGroup,
+  columns: readonly SchemaTree[],
+): Omit<Group, 'length' | 'firstRow'> {
   const rows = Number(group.num_rows);
   let next = 0;
   let first = Infinity;

@@ -10,6 +10,7 @@ import {
   type SchemaOptions,
   type Table,
 } from '../schema/schema.ts';
+import { fitToTable } from '../tables/target.ts';
 import { parquetInput } from './reader.ts';
 import { parquetOutput } from './writer.ts';
 
@@ -40,9 +41,11 @@ export function parquet(
 ): InputFormat<unknown> & OutputFormat<never> {
   const input = tableInput('parquet', options, parquetInput);
   const columns = options.schema === undefined ? null : columnsOf('parquet', options);
+  if (columns === null) return { ...input, openOutput: needsSchema };
   return {
     ...input,
-    ...(columns ? outputOf('parquet', columns, parquetOutput) : { openOutput: needsSchema }),
+    ...outputOf('parquet', columns, parquetOutput),
+    into: (target) => parquetOutput(fitToTable(columns, target)),
   };
 }
 

@@ -2,6 +2,7 @@
 // only for the groups in which a row may pass.
 import {
   assert,
+  isTableFile,
   type ByteRange,
   type Decoder,
   type FormatContext,
@@ -13,11 +14,13 @@ import type { SchemaTree } from 'hyparquet';
 import { binaryFormat, offsetInBlock } from '../binary/binary-format.ts';
 import type { FileColumns, Project } from '../binary/table-input.ts';
 import type { Vector } from '../schema/vectors.ts';
+import { DeletedRows } from '../tables/deleted-rows.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import type { ColumnType } from '../types/column-type.ts';
 import { ColumnCursor, type Rows } from './column-cursor.ts';
 import { readFooter, type Chunk, type Group } from './footer.ts';
 import { RowSelector, type Batch } from './row-selector.ts';
+import { applyTableColumns } from './table-columns.ts';
 
 export function parquetInput(project: Project): InputFormat<unknown> {
   return binaryFormat({
@@ -35,12 +38,16 @@ export function parquetInput(project: Project): InputFormat<unknown> {
     },
     *read({ file, fileSize, start, length }, emit, context) {
       const footer = yield* readFooter(fileSize);
-      const names = footer.columns.map(({ element }) => element.name);
-      const projection = project(file, names, context);
+      const { nodes, place } = applyTableColumns(footer.columns, context.place);
+      const names = nodes.map(({ element, isDropped }) => (isDropped ? null : element.name));
+      const live = names.filter((name) => name !== null);
+      const projection = project(file, live, isTableFile(place) ? { ...context, place } : context);
+      const deleted = isTableFile(place) ? place.deletedRows : undefined;
+      const deletedRows = deleted === undefined ? null : new DeletedRows(deleted);
       const columns = projection.columns.map(({ name, type }): ReadColumn => {
         const index = names.indexOf(name);
         if (index !== names.lastIndexOf(name)) throw new Error(`it has two columns "${name}"`);
-        return { index, type, node: footer.columns[index]! };
+        return { index, type, node: nodes[index]! };
       });
       const { columnTests } = context;
       const takesTests = projection.mayDropRows === true && columnTests?.emit === emit;
@@ -48,7 +55,10 @@ export function parquetInput(project: Project): InputFormat<unknown> {
       for (const group of footer.groups) {
         if (group.start < start || group.start >= start + length) continue;
         const reader = new GroupReader({ file, group, columns, context });
-        const tested = selector.beginGroup(group.rows);
+        const tested = selector.beginGroup(
+          group.rows,
+          deletedRows?.maskOf(group.firstRow, group.rows) ?? null,
+        );
         yield* reader.open(tested);
         for (let first = 0; first < group.rows;) {
           const batch = selector.select((at) => reader.cursorAt(at), first, group.rows);

@@ -1,5 +1,5 @@
-// Applies a task's column tests to the rows of a Parquet file (ADR 81). A test judges each entry of a dictionary
-// once, however many rows have it.
+// Selects the rows of a Parquet file that its table has not deleted, and that pass a task's column tests (ADR 81). A
+// test judges each entry of a dictionary once, however many rows have it.
 import type { ColumnTest, ColumnTests } from '@lisping/core';
 import type { FileColumns } from '../binary/table-input.ts';
 import type { ColumnCursor, Rows } from './column-cursor.ts';
@@ -36,6 +36,7 @@ export class RowSelector {
   readonly #onDropped: ColumnTests['onDropped'] | undefined;
   readonly #selected = new ReusedArray();
   #active: readonly ColumnFilter[] = [];
+  #deleted: Uint8Array | null = null;
 
   /** Without `tests`, it selects every row. */
   constructor(tests: ColumnTests | undefined, columns: FileColumns['columns']) {
@@ -48,8 +49,9 @@ export class RowSelector {
     });
   }
 
-  /** Chooses the tests for a row group, and returns the positions of their columns. */
-  beginGroup(rows: number): number[] {
+  /** Chooses the tests for a row group, and returns the positions of their columns. `deleted` is 1 for each deleted row. */
+  beginGroup(rows: number, deleted: Uint8Array | null): number[] {
+    this.#deleted = deleted;
     for (const test of this.#tests) test.earn(rows * CREDIT.perRow);
     this.#active = this.#tests.filter((test) => test.hasCredit);
     return this.#active.map(({ column }) => column.at);
@@ -64,15 +66,26 @@ export class RowSelector {
       cursor.seek(first);
       end = Math.min(end, cursor.end);
     }
-    let selected: Int32Array | null = null;
+    let selected = this.#liveRows(first, end);
+    const liveCount = selected?.length ?? end - first;
     for (const test of tests) {
       const rows = cursorAt(test.column.at).read(first);
       selected = test.narrow(rows, { first, end, selected }, this.#selected.take(end - first));
       if (selected?.length === 0) break;
     }
     if (selected === null || selected.length === end - first) return { first, end, selected: null };
-    this.#onDropped?.(end - first - selected.length);
+    if (selected.length < liveCount) this.#onDropped?.(liveCount - selected.length);
     return { first, end, selected };
+  }
+
+  /** Returns the rows in a range that are not deleted, or null if the group has no deleted rows. */
+  #liveRows(first: number, end: number): Int32Array | null {
+    const deleted = this.#deleted;
+    if (deleted === null) return null;
+    const live = this.#selected.take(end - first);
+    let count = 0;
+    for (let row = first; row < end; row++) if (deleted[row] === 0) live[count++] = row;
+    return live.subarray(0, count);
   }
 }
 

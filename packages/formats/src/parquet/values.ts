@@ -22,6 +22,12 @@ const JULIAN_DAY_OF_1970 = 2_440_588n;
 export const EXACT_SCALE_MAX = 22;
 const SCALE_MAX = 1000;
 
+/** A column of a file, or a part of a nested one. */
+export interface ColumnNode extends SchemaTree {
+  /** True if the file's table no longer has it. It must not be read, whatever its name. */
+  readonly isDropped?: boolean;
+}
+
 /** The parameter has the physical type of the column. */
 export type Convert = (value: never) => unknown;
 
@@ -114,13 +120,13 @@ function groupConverter(node: SchemaTree, wanted: ColumnType | undefined): Conve
     }
     case 'struct': {
       const parts = wanted?.kind === 'struct' ? wanted.fields : [];
-      const fields = node.children.map((child) => {
+      const fields = node.children.flatMap((child: ColumnNode, at) => {
         const { name } = child.element;
         const part = parts.find((each) => each.name === name);
-        return [name, converterOf(child, wantedPart(part))] as const;
+        return child.isDropped ? [] : [{ name, at, convert: converterOf(child, wantedPart(part)) }];
       });
       return (struct: Fields) =>
-        Object.fromEntries(fields.map(([name, convert], at) => [name, convert(struct[at]!)]));
+        Object.fromEntries(fields.map(({ name, at, convert }) => [name, convert(struct[at]!)]));
     }
   }
 }

@@ -73,7 +73,7 @@ function* firstLines(
 /** Returns null unless a whole record precedes the last one. */
 function startOfLastRecord(
   format: InputFormat<unknown>,
-  { path, basePath }: InputFile,
+  { path, place }: InputFile,
   bytes: Uint8Array,
 ): number | null {
   let records = 0;
@@ -83,7 +83,7 @@ function startOfLastRecord(
     last = offset;
   };
   const split = { file: path, fileSize: Infinity, start: 0, length: Infinity };
-  const context = { decode: createDecoder(), basePath, count() {}, warn() {} };
+  const context = { decode: createDecoder(), place, count() {}, warn() {} };
   try {
     const parser = format.open(split, onRecord, context);
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES)

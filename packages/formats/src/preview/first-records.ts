@@ -61,7 +61,7 @@ interface RecordVisitor<R> extends Pick<FormatContext, 'warn'> {
 /** Decompresses and parses a file from its start, until it ends or the visitor has seen enough. */
 export function* visitRecords<R>(
   format: InputFormat<R>,
-  { path, size, basePath }: InputFile,
+  { path, size, place }: InputFile,
   visitor: RecordVisitor<R>,
 ): Reading<void> {
   const { chunkBytes, warn } = visitor;
@@ -72,7 +72,7 @@ export function* visitRecords<R>(
     (record) => {
       if (!visitor.onRecord(record)) throw ENOUGH;
     },
-    { decode: createDecoder(), basePath, count() {}, warn },
+    { decode: createDecoder(), place, count() {}, warn },
   );
   const parser = compression === null ? inner : createDecompressingParser(path, compression, inner);
   try {

@@ -79,7 +79,7 @@ export function* preview(
   if (paths.length > 1)
     notes.push('Only one file was read. The others may have nulls or more columns.');
   const partitions = paths.map((path) => partitionsOf(path));
-  const inPath = [...partitionsOf(file.path, file.basePath)].flatMap(([name, { overridesFile }]) =>
+  const inPath = [...partitionsOf(file.path, file.place)].flatMap(([name, { overridesFile }]) =>
     overridesFile || !columns.has(name) ? [name] : [],
   );
   for (const name of inPath)
@@ -91,7 +91,7 @@ export function* preview(
   const schema = Object.fromEntries(typed);
   const constants = columnsOf(format, { schema })!
     .filter(({ name }) => inPath.includes(name))
-    .map((column) => [column.name, partitionValue(column, file.path, file.basePath)] as const);
+    .map((column) => [column.name, partitionValue(column, file.path, file.place)] as const);
   return {
     format,
     options: { ...options, schema },

@@ -22,7 +22,7 @@ export const UNTYPED_TEXT_TABLE: TableInput = {
 };
 
 function addingColumns<R>(emit: OnRecord<R>, file: string, context: FormatContext): OnRecord<R> {
-  const partitions = [...partitionsOf(file, context.basePath)];
+  const partitions = [...partitionsOf(file, context.place)];
   if (partitions.length === 0) return emit;
   return (record, offset) => {
     if (isRow(record)) {

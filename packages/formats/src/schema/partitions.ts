@@ -4,6 +4,9 @@ import {
   InvalidValueError,
   isDate,
   isDecimal,
+  isTableFile,
+  type ColumnRange,
+  type FilePlace,
   type InputDirectory,
   type PartitionColumn,
 } from '@lisping/core';
@@ -31,12 +34,16 @@ export interface Partition {
 }
 
 /**
- * Returns the values that the directories of a file give to columns. `basePath` is as in `FormatContext`.
+ * Returns the values that the directories of a file, or its table, give to columns. `place` is as in `FormatContext`.
  * If several directories below it name one column, the outermost counts, so that a directory can be
  * skipped without a look inside.
  */
-export function partitionsOf(path: string, basePath = ''): Map<string, Partition> {
-  const baseDepth = basePath.split('/').length - 1; // each of its directories ends with a slash
+export function partitionsOf(path: string, place: FilePlace = ''): Map<string, Partition> {
+  if (isTableFile(place)) {
+    const constants = Object.entries(place.constants);
+    return new Map(constants.map(([column, text]) => [column, { text, overridesFile: true }]));
+  }
+  const baseDepth = place.split('/').length - 1; // each of its directories ends with a slash
   const partitions = new Map<string, Partition>();
   for (const [depth, name] of path.split('/').slice(0, -1).entries()) {
     const parsed = parsePartitionName(name);
@@ -47,14 +54,14 @@ export function partitionsOf(path: string, basePath = ''): Map<string, Partition
 }
 
 /** Returns the columns whose values in a file are replaced by those in its path. */
-export function overriddenColumns(path: string, basePath: string | undefined): string[] {
-  return [...overridingTexts({ path, basePath }).keys()];
+export function overriddenColumns(path: string, place: FilePlace | undefined): string[] {
+  return [...overridingTexts({ path, place }).keys()];
 }
 
 /** Returns the values, as text, that replace those in the files below a directory. */
-export function overridingTexts({ path, basePath }: InputDirectory): Map<string, string | null> {
+export function overridingTexts({ path, place }: InputDirectory): Map<string, string | null> {
   return new Map(
-    [...partitionsOf(path, basePath)].flatMap(([column, { text, overridesFile }]) =>
+    [...partitionsOf(path, place)].flatMap(([column, { text, overridesFile }]) =>
       overridesFile ? [[column, text]] : [],
     ),
   );
@@ -73,6 +80,26 @@ export function typedConstantsBelow(
       return value === undefined ? [] : [[column.name, value]];
     }),
   );
+}
+
+/** The types whose values `<` orders as a table orders their minimum and maximum. */
+const ORDERED_TYPES = ['int32', 'int', 'bigint', 'number', 'day', 'date', 'timestamp', 'datetime'];
+
+/** Implements `TableInput.rangesBelow`. It leaves out a range whose ends do not fit its column. */
+export function typedRangesBelow(
+  columns: readonly Field[],
+  { ranges }: InputDirectory,
+): Map<string, ColumnRange<unknown>> {
+  const typed = new Map<string, ColumnRange<unknown>>();
+  for (const [name, range] of ranges ?? []) {
+    const column = columns.find((each) => each.name === name);
+    if (column === undefined || !ORDERED_TYPES.includes(column.type.name)) continue;
+    const min = parsePartitionValue(column, range.min);
+    const max = parsePartitionValue(column, range.max);
+    if (min === undefined || max === undefined) continue;
+    typed.set(name, { min, max, mayBeNull: range.mayBeNull && column.isNullable });
+  }
+  return typed;
 }
 
 /** Returns undefined if the value does not fit the column. */

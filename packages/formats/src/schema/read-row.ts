@@ -1,5 +1,13 @@
 // What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
-import { LispingError, recordText, shorten, type FormatContext } from '@lisping/core';
+import {
+  isTableFile,
+  LispingError,
+  recordText,
+  shorten,
+  type FilePlace,
+  type FormatContext,
+  type TableColumn,
+} from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
 import { type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
@@ -14,14 +22,15 @@ import type { Column } from './schema.ts';
 export function partitionValue(
   column: Column,
   file: string,
-  basePath: string | undefined,
+  place: FilePlace | undefined,
 ): unknown {
-  const text = partitionsOf(file, basePath).get(column.name)?.text;
+  const text = partitionsOf(file, place).get(column.name)?.text;
   if (text === undefined) return undefined;
   const value = parsePartitionValue(column, text);
   if (value !== undefined) return value;
   const { problem, hint } = describeMismatch(column, text);
-  throw new LispingError('LISPING_E_RECORD', `${problem} in the path ${file}`, { hint });
+  const where = isTableFile(place) ? `in all rows of ${file}` : `in the path ${file}`;
+  throw new LispingError('LISPING_E_RECORD', `${problem} ${where}`, { hint });
 }
 
 /**
@@ -33,9 +42,9 @@ export function locateColumn(
   { input, names, all = names }: FileColumns,
   context: FormatContext,
 ): { index: number; constant: unknown } {
-  const isOverridden = overriddenColumns(input, context.basePath).includes(column.name);
+  const isOverridden = overriddenColumns(input, context.place).includes(column.name);
   const index = isOverridden ? -1 : names.indexOf(column.name);
-  const constant = index < 0 ? partitionValue(column, input, context.basePath) : null;
+  const constant = index < 0 ? partitionValue(column, input, context.place) : null;
   if (constant === undefined) reportMissing(column, input, all, context);
   return { index, constant: constant ?? null };
 }
@@ -63,12 +72,20 @@ export function reportMissing(
       "Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type.";
     throw missingColumnError(name, file, found, remedy);
   }
-  if (optional.includes(name)) return;
+  if (optional.includes(name) || isInTable(name, context.place)) return;
   context.warn('LISPING_W_MISSING_COLUMN.schema', () => {
     const remedy = `If that is expected, add \`optional: ['${name}']\` to the format.`;
     const { message, hint } = missingColumnError(name, file, found, remedy);
     return { message: `${message}, so it is null there`, hint };
   });
+}
+
+/** Returns true if the file's table has the field at `path`. The file is then from before that field was added. */
+function isInTable(path: string, place: FilePlace | undefined): boolean {
+  const contains = ({ type, children = [] }: TableColumn, at: string): boolean =>
+    at === path ||
+    children.some((child) => contains(child, type === 'list' ? `${at}[]` : `${at}.${child.name}`));
+  return isTableFile(place) && place.columns.some((column) => contains(column, column.name));
 }
 
 export function missingColumnError(

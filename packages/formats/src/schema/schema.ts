@@ -18,7 +18,7 @@ import {
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
 import { createRowChecker } from './check-row.ts';
-import { typedConstantsBelow } from './partitions.ts';
+import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
 import type { OutputColumns } from './write-row.ts';
 
 /**
@@ -116,6 +116,7 @@ export function inputOf(
     prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
     typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
     constantsBelow: (directory) => typedConstantsBelow(columns, directory),
+    rangesBelow: (directory) => typedRangesBelow(columns, directory),
     createRowChecker: () => createRowChecker(schema, columns),
   };
   const own: InputFormat<unknown> = { ...reader(columns), table };

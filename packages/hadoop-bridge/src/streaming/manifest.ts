@@ -1,6 +1,12 @@
 // The input of a pass whose mappers read their splits themselves. It has one line per map task, and
 // Hadoop gives each task one line.
-import type { TaskSlices } from '@lisping/core';
+import {
+  PlacePacker,
+  unpackPlace,
+  type PackedPlace,
+  type TaskSlices,
+  type WithPlace,
+} from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { ByteStream } from './standard-input.ts';
 
@@ -10,12 +16,29 @@ export interface ManifestLine {
   readonly slices: TaskSlices<FileRef>;
 }
 
+/** A line as it is stored, with the columns of each table only once. */
+interface PackedLine {
+  readonly task: number;
+  readonly slices: TaskSlices<WithPlace<FileRef, PackedPlace>>;
+  readonly tables: PlacePacker['tables'];
+}
+
+function packLine({ task, slices }: ManifestLine): PackedLine {
+  const packer = new PlacePacker();
+  return { task, slices: mapFiles(slices, (file) => packer.pack(file)), tables: packer.tables };
+}
+
+function mapFiles<A, B>([first, ...rest]: TaskSlices<A>, convert: (file: A) => B): TaskSlices<B> {
+  const convertSlice = (slice: typeof first) => ({ ...slice, file: convert(slice.file) });
+  return [convertSlice(first), ...rest.map(convertSlice)];
+}
+
 /** Returns the content of a manifest, and the offset of each line. */
 export function encodeManifest(lines: readonly ManifestLine[]): {
   bytes: Buffer;
   offsets: number[];
 } {
-  const encoded = lines.map((line) => Buffer.from(`${JSON.stringify(line)}\n`));
+  const encoded = lines.map((line) => Buffer.from(`${JSON.stringify(packLine(line))}\n`));
   let end = 0;
   const offsets = encoded.map(({ length }) => (end += length) - length);
   return { bytes: Buffer.concat(encoded), offsets };
@@ -26,5 +49,6 @@ export function readManifestLine(input: ByteStream): ManifestLine {
   const chunks: Uint8Array[] = [];
   for (let chunk = input.next(); chunk !== null; chunk = input.next()) chunks.push(chunk.slice());
   const text = Buffer.concat(chunks).toString();
-  return JSON.parse(text.slice(text.indexOf('\t') + 1)) as ManifestLine; // written by encodeManifest
+  const { task, slices, tables } = JSON.parse(text.slice(text.indexOf('\t') + 1)) as PackedLine; // written by encodeManifest
+  return { task, slices: mapFiles(slices, (file) => unpackPlace(file, tables)) };
 }

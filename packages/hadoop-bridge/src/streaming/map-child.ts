@@ -2,6 +2,7 @@
 import {
   createStreamingMapTask,
   type Counters,
+  type FilePlace,
   type FormatContext,
   type MapConfig,
   type MapInput,
@@ -33,7 +34,7 @@ export interface MapChild {
   /** The header of the split's file, if the input format needs one. */
   readonly header?: Uint8Array | undefined;
   /** As in `FormatContext`. */
-  readonly basePath?: string | undefined;
+  readonly place?: FilePlace | undefined;
   /** In the mode `manifest`: the task's line, which was all of its standard input. */
   readonly direct?: DirectSplit | undefined;
   readonly input: ByteStream;
@@ -86,12 +87,7 @@ interface CountingInput extends MapInput {
   recordsRead(): number;
 }
 
-function numberedLines({
-  config: { job, file },
-  header,
-  basePath,
-  input,
-}: MapChild): CountingInput {
+function numberedLines({ config: { job, file }, header, place, input }: MapChild): CountingInput {
   const format = inputFormatOf(job);
   const openNumbered = format.openNumbered?.bind(format);
   if (openNumbered === undefined)
@@ -100,7 +96,7 @@ function numberedLines({
   let countedByFormat = null as number | null;
   let lines = 0;
   return {
-    basePath,
+    place,
     open(record, taskContext) {
       const context: FormatContext = {
         ...taskContext,

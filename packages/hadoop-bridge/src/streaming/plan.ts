@@ -35,7 +35,7 @@ export interface ChildSettings {
   /** See {@link StreamingOptions.headers}. */
   readonly headers: Readonly<Record<string, string>>;
   /** What the plan says about a file, by its path on Hadoop, if that path does not say it all. */
-  readonly aliases: Readonly<Record<string, Pick<InputFile, 'path' | 'basePath' | 'input'>>>;
+  readonly aliases: Readonly<Record<string, Pick<InputFile, 'path' | 'place' | 'input'>>>;
   readonly pairs: PartitionMode;
   /** The tasks that write output upload it themselves. */
   readonly writesFiles: boolean;

@@ -77,7 +77,7 @@ export function runTask(options: Task): ChildResult {
       return runMapChild({
         ...common,
         header,
-        basePath: file.basePath,
+        place: file.place,
         direct,
         config: { ...config, file: path },
       });

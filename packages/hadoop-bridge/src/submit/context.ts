@@ -7,7 +7,7 @@ import {
   webHdfs,
   type Hdfs,
 } from '@lisping/hdfs';
-import { FileSystems, isS3, splitOrigin } from '@lisping/io';
+import { FileSystems, isS3, isTableName, splitOrigin } from '@lisping/io';
 import type { S3FileSystem } from '@lisping/s3';
 import { CLUSTER } from './engine.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
@@ -37,13 +37,21 @@ export interface Context extends Caller {
   readonly createWorkspace: OpenRequest['createWorkspace'];
   readonly home: PathContext;
   readonly program: Program;
-  /**
-   * The absolute HDFS path of the output. For an output in S3, an unused path in the user's staging directory,
-   * next to which the run directories are created.
-   */
+  /** The location of the output: in the cluster's HDFS, in S3, or in a catalog. */
   readonly output: string;
-  /** The bucket of an output in S3. */
-  readonly bucket: S3FileSystem | null;
+  /** An unused HDFS path in the user's staging directory. A run whose output is not in HDFS keeps its data next to it. */
+  readonly spare: string;
+  readonly connectToS3: (origin: string) => Promise<S3FileSystem>;
+}
+
+/** Resolves a path of the user. One without a scheme is in the cluster's HDFS. */
+export function toLocation(path: string, home: PathContext): string {
+  return isS3(path) || isTableName(path) ? path : CLUSTER + toClusterPath(path, home);
+}
+
+/** Returns the HDFS location next to which a run into `output` keeps its data. */
+export function runsNear({ spare }: Context, output: string): string {
+  return CLUSTER + (isS3(output) || isTableName(output) ? spare : splitOrigin(output)[1]);
 }
 
 /** Creates the clients of a submission. The caller closes `hdfs` and `fileSystems`. */
@@ -51,16 +59,15 @@ export async function createContext(caller: Caller, route: Context['route']): Pr
   const { options, onNote } = caller;
   const { user, nameNodes, cluster } = route;
   const home = { user, nameNodes, fileSystem: cluster.fileSystem };
-  const output = isS3(options.output)
-    ? temporaryPathIn(`${cluster.staging}/${user}`)
-    : toClusterPath(options.output, home);
-  const connectToS3 = lazyS3(options.environment ?? process.env, onNote);
-  const bucket = isS3(options.output) ? await connectToS3(splitOrigin(options.output)[0]) : null;
+  const environment = options.environment ?? process.env;
+  const connectToS3 = lazyS3(environment, onNote);
   const hdfsOptions = { ...options.hdfs, nameNodes, user, onWait: onNote };
   const hdfs = webHdfs(hdfsOptions);
-  const fileSystems = new FileSystems(async (origin) =>
-    isS3(origin) ? await connectToS3(origin) : { ...hdfsFileSystem(hdfs), async close() {} },
-  );
+  const fileSystems = new FileSystems(async (origin) => {
+    if (isTableName(origin))
+      return (await import('@lisping/tables')).catalogFileSystem(environment);
+    return isS3(origin) ? await connectToS3(origin) : { ...hdfsFileSystem(hdfs), async close() {} };
+  });
   const permission = permissionFromUmask(route.configuration.get('fs.permissions.umask-mode'));
   return {
     ...caller,
@@ -72,8 +79,9 @@ export async function createContext(caller: Caller, route: Context['route']): Pr
     createWorkspace: async (near, name) =>
       CLUSTER + (await createWorkspace(hdfs, splitOrigin(near)[1], name, permission)),
     home,
-    output,
-    bucket,
+    output: toLocation(options.output, home),
+    spare: temporaryPathIn(`${cluster.staging}/${user}`),
+    connectToS3,
     program: options.connect(fileSystems),
   };
 }

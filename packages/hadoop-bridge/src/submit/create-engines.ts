@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { splitPathList } from '@lisping/core';
 import type { ResolvedInputs } from '@lisping/driver';
 import { defaultAuthority, localConfiguration, nameNodeUrls } from '@lisping/hdfs';
-import { isS3 } from '@lisping/io';
+import { isS3, isTableName } from '@lisping/io';
 import type { HdfsSettings } from '../streaming/plan.ts';
 import { ClientPasses } from './client-passes.ts';
 import type { Context } from './context.ts';
@@ -58,7 +58,7 @@ function createYarnRunner(context: Context, setup: EngineSetup): HadoopEngine {
     hdfs,
     fileSystems,
     patterns: clusterPatterns(inputs, home),
-    s3Output: output.s3Output,
+    s3Output: output.bucket && output.location,
     marksSuccess: output.isInPlace,
     work: output.work,
     compress,
@@ -82,8 +82,8 @@ function createYarnRunner(context: Context, setup: EngineSetup): HadoopEngine {
 
 /** Creates the runner for small passes on the client. Returns null if every pass must run on YARN. */
 function createClientRunner(
-  { options, fileSystems, createDirectory, bucket, stop, onNote }: Context,
-  { output: { s3Output, isInPlace, namingOf }, memory }: EngineSetup,
+  { options, fileSystems, createDirectory, stop, onNote }: Context,
+  { output: { location, bucket, isInPlace, namingOf }, memory }: EngineSetup,
 ): SubmissionEngineOptions['client'] {
   const { local, compress } = options;
   if (local === undefined || isInPlace) return null;
@@ -93,7 +93,7 @@ function createClientRunner(
     createDirectory,
     compress,
     namingOf,
-    s3: bucket === null || s3Output === undefined ? null : { bucket, directory: s3Output },
+    s3: bucket === undefined ? null : { bucket, directory: location },
     stop,
   });
   return { runner, localBytes: local.bytes };
@@ -104,7 +104,7 @@ function clusterPatterns({ bound }: ResolvedInputs, home: PathContext): Map<stri
   const patterns = new Map<string, string[]>();
   for (const [name, sources] of bound) {
     const paths = sources.filter((source) => typeof source === 'string').flatMap(splitPathList);
-    const inHdfs = paths.filter((path) => !isS3(path));
+    const inHdfs = paths.filter((path) => !isS3(path) && !isTableName(path));
     patterns.set(name, toClusterPaths(inHdfs, home));
   }
   return patterns;

@@ -2,6 +2,7 @@
 import {
   compressionOf,
   isLispingError,
+  isTableFile,
   LispingError,
   slicesOf,
   type InputFile,
@@ -253,7 +254,7 @@ export class HadoopEngine implements YarnRunner {
     const needsManifest =
       modeOf(plan) === 'manifest' ||
       hasAmbiguousPaths(files) ||
-      files.some(({ path }) => isS3(path));
+      files.some(({ path, place }) => isS3(path) || isTableFile(place));
     const direct = needsManifest ? null : await this.#tryDirectInput(input, plan.step);
     return direct ?? { ...input, manifest: await this.#writeManifest(plan) };
   }
@@ -322,9 +323,9 @@ type PlannedInput = Omit<StreamingInput, 'files'> & Pick<PassPlan, 'files'>;
 /** Returns true if a path belongs to several inputs or base paths. A mapper knows only the path of its file. */
 function hasAmbiguousPaths(files: PassPlan['files']): boolean {
   const fileOfPath = new Map(files.map((file) => [file.path, file]));
-  return files.some(({ path, basePath, input }) => {
+  return files.some(({ path, place, input }) => {
     const other = fileOfPath.get(path);
-    return other?.input !== input || other.basePath !== basePath;
+    return other?.input !== input || other.place !== place;
   });
 }
 
@@ -339,13 +340,13 @@ function modeOf({ inputs, splits }: PassPlan): InputMode {
  * alone does not give them. `onHadoop` has the files of the plan, with the paths that Hadoop's tasks see.
  */
 function aliasesOf(plan: PassPlan, onHadoop: readonly InputFile[]): ChildSettings['aliases'] {
-  const aliases = plan.files.flatMap(({ path, basePath, input }, at) => {
+  const aliases = plan.files.flatMap(({ path, place, input }, at) => {
     const hadoopPath = onHadoop[at]?.path ?? path;
     // Omit the base path where possible, since there may be very many files. A `job()` needs the base path only
     // if it has `column=value` directories.
-    const usesBase = basePath !== undefined && (plan.kind === 'dataset' || basePath.includes('='));
+    const usesBase = typeof place === 'string' && (plan.kind === 'dataset' || place.includes('='));
     if (path === hadoopPath && !usesBase && input === 0) return [];
-    return [[hadoopPath, { path, ...(usesBase && { basePath }), input }] as const];
+    return [[hadoopPath, { path, ...(usesBase && { place }), input }] as const];
   });
   return Object.fromEntries(aliases);
 }

@@ -1,12 +1,19 @@
 // Checks, before anything is uploaded, for problems that Hadoop would report only later. The checks run
 // concurrently. If several fail, the error of the one listed first is reported.
-import { splitPathList, LispingError } from '@lisping/core';
-import { ambiguousPathError, isS3, localFileSystem, OutputCommitter } from '@lisping/io';
+import { isUrl, splitPathList, LispingError } from '@lisping/core';
+import {
+  ambiguousPathError,
+  isS3,
+  localFileSystem,
+  OutputCommitter,
+  splitOrigin,
+} from '@lisping/io';
 import {
   reducesOf,
   resolveInputs,
   withFiltersOfTasks,
   validateInputs,
+  type InputRequest,
   type ResolvedInputs,
 } from '@lisping/driver';
 import {
@@ -18,12 +25,11 @@ import {
   type WriteProbe,
 } from '@lisping/hdfs';
 import { allInOrder } from './all-in-order.ts';
-import type { Context } from './context.ts';
-import { CLUSTER } from './engine.ts';
+import { runsNear, toLocation, type Context } from './context.ts';
 import { toClusterPath, type PathContext } from './hdfs-location.ts';
 import type { SubmitOptions } from './options.ts';
 import { assertNotReserved } from './reserved-properties.ts';
-import { assertRouteServesS3 } from './s3.ts';
+import { assertRouteServesS3, assertViaServesS3 } from './s3.ts';
 
 /** The paths that a job writes to, and the client to check them with. */
 interface OutputCheck {
@@ -56,18 +62,20 @@ export async function openFetch(fetch: string | null): Promise<OutputCommitter |
   return committer;
 }
 
+/** What the search for the inputs must know about tables. */
+export type TableRequest = Pick<InputRequest, 'outputTable' | 'tableVersions'>;
+
 /** Checks the inputs, the output and the queue, and returns the resolved inputs. */
-export async function checkCluster(context: Context): Promise<ResolvedInputs> {
-  const { options, route, launcher, hdfs, fileSystems, home, program, output } = context;
+export async function checkCluster(
+  context: Context,
+  tables: TableRequest,
+): Promise<ResolvedInputs> {
+  const { options, route, launcher, hdfs, home, program } = context;
   const { user, nameNodes } = route;
   const { settings } = options;
   const reduces = settings.parts ?? Math.max(...reducesOf(program.passes, settings.reduces));
   const staging = `${route.cluster.staging}/${user}`;
-  const locate = (list: string): string =>
-    splitPathList(list)
-      .map((path) => (isS3(path) ? path : CLUSTER + toClusterPath(path, home)))
-      .join();
-  const outputLocation = isS3(options.output) ? options.output : CLUSTER + output;
+  const [, output] = splitOrigin(runsNear(context, context.output));
   const probe = createWriteProbe({ ...options.hdfs, nameNodes, user });
   try {
     await checkLists(
@@ -77,26 +85,46 @@ export async function checkCluster(context: Context): Promise<ResolvedInputs> {
     );
     const [, inputs] = await allInOrder([
       checkOutput({ probe, output, staging, reduces }),
-      resolveInputs(
-        withFiltersOfTasks(program, settings),
-        {
-          ...options,
-          onNotice: context.onNote,
-          signal: context.stop,
-          command: 'submit',
-          locate,
-          outputLocation,
-          nameNode: nameNodes.join(),
-        },
-        fileSystems,
-      ),
+      findInputs(context, tables),
       launcher.check(options.queue),
     ]);
-    for (const { path } of [...inputs.files.values()].flat()) assertNoVariables('input', path);
     return inputs;
   } finally {
     probe.close();
   }
+}
+
+/** Resolves the inputs, and checks that the cluster's tasks can read them. */
+export async function findInputs(context: Context, tables: TableRequest): Promise<ResolvedInputs> {
+  const { options, route, fileSystems, home, program } = context;
+  const request = {
+    ...options,
+    ...tables,
+    onNotice: context.onNote,
+    signal: context.stop,
+    command: 'submit',
+    locate: (list: string) =>
+      splitPathList(list)
+        .map((path) => toLocation(path, home))
+        .join(),
+    outputLocation: context.output,
+    nameNode: route.nameNodes.join(),
+  };
+  const inputs = await resolveInputs(
+    withFiltersOfTasks(program, options.settings),
+    request,
+    fileSystems,
+  );
+  for (const { path } of [...inputs.files.values()].flat()) assertNoVariables('input', path);
+  for (const { files } of inputs.tables ?? [])
+    for (const { location } of files) assertReachable(context, location);
+  return inputs;
+}
+
+/** Throws unless tasks can reach a location that a table's metadata names. */
+export function assertReachable({ route, home }: Context, location: string): void {
+  if (isS3(location)) assertViaServesS3(route.via);
+  else toClusterPath(isUrl(location) ? location : `file://${location}`, home);
 }
 
 /** @throws LISPING_E_USAGE if a comma-separated list is also the name of a file. */

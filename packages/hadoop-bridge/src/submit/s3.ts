@@ -19,7 +19,12 @@ export function assertRouteServesS3(via: Via | null, { inputs, output, settings 
   const usesS3 =
     [output, ...Object.values(settings.files)].some(isS3) ||
     lists.some((list) => typeof list === 'string' && /(^|[,=])s3:\/\//.test(list));
-  if (via !== 'cli' || !usesS3) return;
+  if (usesS3) assertViaServesS3(via);
+}
+
+/** @throws LISPING_E_USAGE if the route is the `hadoop` command. */
+export function assertViaServesS3(via: Via | null): void {
+  if (via !== 'cli') return;
   const message =
     'Cannot use s3:// with `--via cli`: the job configuration would expose the credentials';
   throw new LispingError('LISPING_E_USAGE', message, {

@@ -1,23 +1,32 @@
 // Opens the output of a submission, and prepares the place to which its passes write.
+import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { isLispingError } from '@lisping/core';
-import { outputLayouts, stepsMax, tentativeInputsOf, type ResolvedInputs } from '@lisping/driver';
-import { keepsPartitions, overwriteRulesOf } from '@lisping/io';
-import type { Context } from './context.ts';
-import { CLUSTER } from './engine.ts';
+import {
+  outputLayouts,
+  stepsMax,
+  tentativeInputsOf,
+  versionsOf,
+  type ResolvedInputs,
+  type TableVersions,
+} from '@lisping/driver';
+import { isS3, keepsPartitions, overwriteRulesOf, splitOrigin } from '@lisping/io';
+import { runsNear, type Context } from './context.ts';
 import { dataBytesOfTask, type TaskMemory } from './memory.ts';
 import { openHdfsOutput } from './output/hdfs-output.ts';
 import type { JobOutput, OpenOutput } from './output/job-output.ts';
 import { openS3Output } from './output/uploaded.ts';
 import { identityOf } from './resume/identity.ts';
 import { keepOrAbort, type OwnedRun } from './resume/keep-or-abort.ts';
-import { createRun, findRun, type OpenRequest } from './resume/open-run.ts';
+import { createRun, findClosestRun, findRun, type OpenRequest } from './resume/open-run.ts';
 
 /**
- * Opens the output, and checks that it can be written. Call this function before the inputs are resolved, since
+ * Opens an output that is no Delta Lake or Iceberg table, and checks that it can be written. Call this function before the inputs are resolved, since
  * it may repair a table that the job also reads.
  */
-export async function openOutput(context: Context): Promise<OpenOutput> {
-  const { options, route, launcher, hdfs, fileSystems: files, output, bucket } = context;
+export async function openDirectory(context: Context): Promise<OpenOutput> {
+  const { options, route, launcher, hdfs, fileSystems: files, output: location } = context;
+  const [origin, path] = splitOrigin(location);
   const rules = {
     ...overwriteRulesOf(options),
     compress: options.compress,
@@ -25,17 +34,14 @@ export async function openOutput(context: Context): Promise<OpenOutput> {
     onNotice: context.onNote,
     signal: context.stop,
   };
-  if (bucket !== null) {
-    const place = { bucket, files, location: options.output, runsNear: CLUSTER + output };
-    return await openS3Output(place, rules);
+  if (isS3(location)) {
+    const bucket = await context.connectToS3(origin);
+    return await openS3Output({ bucket, files, location }, runsNear(context, location), rules);
   }
   const { configuration } = route;
   const launcherCreatesOutput = launcher.createsOutput;
   try {
-    return await openHdfsOutput(
-      { hdfs, files, path: output, configuration, launcherCreatesOutput },
-      rules,
-    );
+    return await openHdfsOutput({ hdfs, files, path, configuration, launcherCreatesOutput }, rules);
   } catch (error) {
     throw options.resume === true ? withNothingToResumeHint(error) : error;
   }
@@ -82,26 +88,44 @@ export async function setUpOutput(
   }
 }
 
+/** Returns the versions of the tables that the run to resume has read, if this submission has found others. */
+export async function findEarlierVersions(
+  context: Context,
+  opened: OpenOutput,
+  inputs: ResolvedInputs,
+  memory: TaskMemory,
+): Promise<TableVersions | null> {
+  if (context.options.resume !== true || inputs.tables?.length === 0) return null;
+  const earlier = (await findClosestRun(describeRun(context, opened, inputs, memory)))?.start
+    .tableVersions;
+  return earlier === undefined || isDeepStrictEqual(earlier, versionsOf(inputs.tables))
+    ? null
+    : earlier;
+}
+
 function describeRun(
   context: Context,
   opened: OpenOutput,
   inputs: ResolvedInputs,
   memory: TaskMemory,
 ): OpenRequest {
-  const { options, route, output, bucket } = context;
+  const { options, route, output } = context;
   const { bundle, settings, compress, resume = false, resumeCommand } = options;
-  const isShared = keepsPartitions(overwriteRulesOf(options).mode);
+  const replacesSome = keepsPartitions(overwriteRulesOf(options).mode);
   const flags = {
     '--compress': compress,
-    '--overwrite-partitions': isShared && String(options.overwritePartitions),
+    '--overwrite-partitions': replacesSome && String(options.overwritePartitions),
+    '--append': options.append,
   };
   return {
     files: context.fileSystems,
     createWorkspace: context.createWorkspace,
-    output: bucket === null ? CLUSTER + output : options.output,
+    output,
     near: opened.runsNear,
-    isShared,
-    identity: identityOf({ program: bundle.hash, settings, flags, inputs }),
+    isShared: replacesSome || options.append !== undefined,
+    identity: identityOf({ program: bundle.hash, settings, flags, inputs, target: opened.target }),
+    runId: randomUUID(),
+    tableVersions: versionsOf(inputs.tables),
     taskMemoryBytes: dataBytesOfTask(memory),
     loading: context.program.facts.usesLoadConditions === true ? settings.loading : undefined,
     resume,

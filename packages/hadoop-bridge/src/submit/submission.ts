@@ -2,24 +2,39 @@
 // gives the program to the driver, and reads the output.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createWarning, isLispingError, LispingError, type Warning } from '@lisping/core';
-import { environmentOf, runPasses, type ResolvedInputs, type RunRequest } from '@lisping/driver';
+import { assert, createWarning, isLispingError, LispingError, type Warning } from '@lisping/core';
+import {
+  environmentOf,
+  openTableOutput,
+  outputLayouts,
+  runPasses,
+  summarizeSkippedRun,
+  type ResolvedInputs,
+  type RunRequest,
+} from '@lisping/driver';
+import type { TableOutput } from '@lisping/tables';
 import { createContext, type Caller, type Context } from './context.ts';
 import { createEngines, type Engines } from './create-engines.ts';
 import { CLUSTER } from './engine.ts';
 import { interruptionError, type Interruption, type Position } from './interruption.ts';
-import { taskMemory } from './memory.ts';
+import { taskMemory, type TaskMemory } from './memory.ts';
 import { shipNode } from './node-archive.ts';
 import type { SubmitEvent, SubmitOptions } from './options.ts';
 import { removeQuietly } from './output/directory.ts';
-import type { CommittedOutput } from './output/job-output.ts';
+import type { CommittedOutput, OpenOutput } from './output/job-output.ts';
 import { findParts, readParts } from './output/parts.ts';
-import { checkCluster, checkOptions, openFetch } from './preflight.ts';
+import { toOpenOutput } from './output/table.ts';
+import { checkCluster, checkOptions, findInputs, openFetch } from './preflight.ts';
 import { withPlaces, type SubmitResult, type SubmitSummary } from './result.ts';
 import { hintToResume, keepOrAbort } from './resume/keep-or-abort.ts';
 import { findRoute } from './route.ts';
 import { assertRouteServesS3 } from './s3.ts';
-import { openOutput, setUpOutput, type Destination } from './set-up-output.ts';
+import {
+  findEarlierVersions,
+  openDirectory,
+  setUpOutput,
+  type Destination,
+} from './set-up-output.ts';
 
 /** How long an interruption waits for the cleanup if YARN has not received the job yet. */
 const CLEANUP_TIMEOUT_MS = 10_000;
@@ -154,35 +169,52 @@ export class Submission {
     const context = await createContext(this.#caller, route);
     this.#state = { kind: 'preparing', context };
 
-    const opened = await openOutput(context);
-    const inputs = await checkCluster(context);
+    const table = await openTableOutput(context.fileSystems, context.output, {
+      ...options,
+      environment: options.environment ?? process.env,
+      signal: stop,
+    });
+    const result = { output: options.output, via: route.via };
+    if (table?.duplicate)
+      return {
+        ...withPlaces(summarizeSkippedRun(options.outline), []),
+        ...result,
+        parts: [],
+        commit: table.duplicate,
+      };
+    const memory = taskMemory(route.configuration, context.launcher.memoryMax);
+    const { opened, inputs } = await prepare(context, table, memory);
     for (const { message } of inputs.warnings ?? []) onNote(message);
     const node = options.shipNode ? await shipNode(context.hdfs, route.user, stop) : null;
-    const memory = taskMemory(route.configuration, context.launcher.memoryMax);
     const destination = await setUpOutput(context, opened, inputs, memory);
     const engines = createEngines(context, { ...destination, inputs, memory, node });
 
     const running: Running = { kind: 'running', context, ...destination, ...engines };
-    const { summary, parts, partitions } = await this.#runAndCommit(running, inputs);
-    const location = context.bucket === null ? CLUSTER + context.output : options.output;
+    const request = createRequest(
+      context,
+      { inputs, target: opened.target },
+      table?.warningsBeyond(inputs.tables ?? []),
+    );
+    const { summary, parts, partitions, commit } = await this.#runAndCommit(running, request);
+    const { location } = destination.output;
     return {
       ...summary,
-      output: options.output,
-      via: route.via,
+      ...result,
       parts: await readParts(context.fileSystems, parts, { output: location, fetch, stop }),
       ...(partitions && { partitions }),
+      ...(commit && { commit }),
     };
   }
 
   async #runAndCommit(
     running: Running,
-    inputs: ResolvedInputs,
+    request: RunRequest,
   ): Promise<CommittedOutput & { readonly summary: SubmitSummary }> {
     const { context, output, engine, yarn } = running;
     const { options, hdfs, fileSystems, program } = context;
     this.#state = running;
     try {
-      const { summary } = await runPasses(program, createRequest(context, inputs), engine);
+      const { summary } = await runPasses(program, request, engine);
       // Hadoop has committed an output in place, and a later failure must not remove it.
       if (output.isInPlace) this.#state = { kind: 'succeeded', context };
       const directory = CLUSTER + output.directory;
@@ -209,6 +241,26 @@ export class Submission {
   }
 }
 
+/** Finds the inputs, and checks them and the output. `table` is the output, if that is a Delta Lake or Iceberg table. */
+async function prepare(
+  context: Context,
+  table: TableOutput | null,
+  memory: TaskMemory,
+): Promise<{ opened: OpenOutput; inputs: ResolvedInputs }> {
+  const directory = table === null ? await openDirectory(context) : null;
+  const withOutput = async (inputs: ResolvedInputs) => {
+    const plan = await table?.plan(outputLayouts(context.program.passes), inputs.tables ?? []);
+    const opened = plan === undefined ? directory : toOpenOutput(context, plan);
+    assert(opened !== null, 'an output is a table or a directory');
+    return { opened, inputs };
+  };
+  const current = await withOutput(await checkCluster(context, { outputTable: table }));
+  const tableVersions = await findEarlierVersions(context, current.opened, current.inputs, memory);
+  return tableVersions === null
+    ? current
+    : await withOutput(await findInputs(context, { outputTable: table, tableVersions }));
+}
+
 /** Chooses the route to the cluster, HTTP or the `hadoop` command, and reports it to the caller. */
 async function chooseRoute({ options, stop, onNote }: Caller): Promise<Context['route']> {
   const { environment = process.env, onEvent } = options;
@@ -225,13 +277,17 @@ async function chooseRoute({ options, stop, onNote }: Caller): Promise<Context['
   return route;
 }
 
-function createRequest({ options, route, onNote }: Context, inputs: ResolvedInputs): RunRequest {
+function createRequest(
+  { options, route, onNote }: Context,
+  resolved: Pick<RunRequest, 'inputs' | 'target'>,
+  ofOutput: readonly Warning[] = [],
+): RunRequest {
   const { settings, bundle, onEvent, environment = process.env } = options;
-  const warnings: Warning[] = [...bundle.warnings];
+  const warnings: Warning[] = [...bundle.warnings, ...ofOutput];
   if (route.warning !== null)
     warnings.push(createWarning('LISPING_W_CLUSTER_MISMATCH', route.warning));
   return {
-    inputs,
+    ...resolved,
     settings,
     environment: environmentOf(settings, environment),
     warnings,

@@ -4,11 +4,12 @@ import { errorCode, isLispingError, isUrl, LispingError, splitPathList } from '@
 import { inputChangedError } from '../errors.ts';
 import { fileAt, type FileRef, type FileSystem, type Listing } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';
-import { canonical, isS3, splitOrigin } from '../location.ts';
+import { canonical, isS3, isTableName, splitOrigin } from '../location.ts';
 import type { LockOptions } from '../output/lock.ts';
 import { retryAfterCommits, waitForCommit } from '../output/recovery.ts';
 import { FileTree } from './file-tree.ts';
 import { ListingCache, type OnNotice } from './listing-cache.ts';
+import { locateTable, type TableLocation } from './table-location.ts';
 import { assertReadable } from './readable.ts';
 import {
   isHidden,
@@ -45,11 +46,16 @@ export class InputFinder {
     return pathsAt(this.#cache, location);
   }
 
+  /** Like the function `locateTable`. A path that cannot be examined is no table, and `find` reports the error. */
+  async locateTable(location: string): Promise<TableLocation | null> {
+    return await locateTable(this.#cache, location).catch(() => null);
+  }
+
   /** Examines the literal paths in several arguments of `find` concurrently. Only `find` reports errors. */
   async prefetch(given: readonly string[]): Promise<void> {
     const examine = async (location: string): Promise<void> => {
       const [origin, path] = splitOrigin(location);
-      if (isPattern(path)) return;
+      if (isPattern(path) || isTableName(location)) return;
       const normalized = origin + normalizePath(path);
       const status = await this.#cache.status(normalized);
       if (status?.kind === 'directory') await this.#cache.list(normalized);
@@ -200,6 +206,7 @@ export function findPaths(
 }
 
 async function pathsAt(files: Listing, location: string): Promise<string[]> {
+  if (isTableName(location)) return [];
   const [origin, pattern] = splitOrigin(location);
   const paths = await walkPattern(new FileTree(files, origin), pattern);
   return paths.map((path) => origin + path);
@@ -207,6 +214,7 @@ async function pathsAt(files: Listing, location: string): Promise<string[]> {
 
 /** Returns whether one path or glob would reach the parts in `output`, which need not exist yet. */
 export async function reachesOutput(given: string, output: string): Promise<boolean> {
+  if (isTableName(given) || isTableName(output)) return false;
   const part = `${canonical(output)}part-00000/`;
   const below = (location: string): string | null => {
     const prefix = canonical(location);

@@ -68,7 +68,7 @@ export function readSplit<T>(
     let at = start;
     const result = map({
       start,
-      basePath: file.basePath,
+      place: file.place,
       open: (record, context) => openParser(format, file, split, record, { ...context, header }),
       next() {
         onRead?.(Math.min(at - start, length));

@@ -100,7 +100,7 @@ function withBasePath<T extends Pick<InputFile, 'path'>>(file: T, pattern: strin
   const directories = file.path.split('/').slice(0, -1);
   const end = directories.findIndex((name, at) => name !== unescapeName(given[at] ?? '/'));
   const base = end < 0 ? directories : directories.slice(0, end);
-  return base.length === 0 ? file : { ...file, basePath: `${base.join('/')}/` };
+  return base.length === 0 ? file : { ...file, place: `${base.join('/')}/` };
 }
 
 /** Expands a glob in Hadoop's order. Only `**` skips hidden files and directories. */

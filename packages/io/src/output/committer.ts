@@ -22,6 +22,27 @@ import { INTENT, LOCK, SUCCESS, tableOf, type TableOutput } from './table.ts';
 
 export type CommitterOptions = LoadOptions & LockOptions;
 
+/** What a run has committed to a Delta Lake or Iceberg table. */
+export interface TableCommit {
+  /** The table's version after the run: Delta Lake's number, or the id of Iceberg's snapshot. Null if it has none. */
+  readonly version: string | null;
+  /** The number of data files that the commit has added. */
+  readonly addedFiles: number;
+  /** The number of data files that the commit has removed. They stay in storage, for older versions. */
+  readonly removedFiles: number;
+  /** True if the table already had a change with the name of `append`, so that the run has committed nothing. */
+  readonly isDuplicate: boolean;
+}
+
+/** What an engine needs in order to commit an output, be it a directory or a table. See `OutputCommitter`. */
+export interface Committer extends Pick<
+  OutputCommitter,
+  'setupJob' | 'namingOf' | 'commitTask' | 'commitJob' | 'abortJob'
+> {
+  /** For a Delta Lake or Iceberg table: the result of `commitJob`. */
+  readonly commit?: TableCommit | undefined;
+}
+
 type Files<Area extends StagingArea> = Omit<FileSystem, 'stage'> & {
   stage(location: string): Promise<Area>;
 };

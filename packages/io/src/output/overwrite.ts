@@ -50,6 +50,13 @@ export interface OverwriteOptions {
    * `overwritePartitions: 'all'`. [default: false]
    */
   readonly overwriteSchema?: boolean | undefined;
+  /**
+   * Adds the rows to a Delta Lake or Iceberg table, unless the table already has a change with this name. So a run can be
+   * repeated safely. Name the change after its input, such as `sales-2026-03-02`.
+   */
+  readonly append?: string | undefined;
+  /** Creates the output as a Delta Lake table, if it does not exist. [default: false] */
+  readonly delta?: boolean | undefined;
 }
 
 export function overwriteRulesOf(options: OverwriteOptions): OverwriteRules {

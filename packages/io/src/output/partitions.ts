@@ -21,6 +21,8 @@ export interface OutputLayout {
   readonly partitionBy: readonly PartitionColumn[];
   /** The schema of the output's files. If absent, the files are not compared with the table's files. */
   readonly schema?: FileSchema | undefined;
+  /** True if a `job()` writes it, and not a dataset. */
+  readonly isOfJob?: boolean;
 }
 
 /** Returns the output that a path belongs to. */

@@ -3,7 +3,7 @@
 import { errorCode, LispingError } from '@lisping/core';
 import type { FileSystem, Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
-import { childOf, isWithin } from '../location.ts';
+import { ancestorsOf, childOf, isWithin } from '../location.ts';
 import { nameOf, readRecord, repairCommand, type RepairFlags } from './table.ts';
 
 export type Access = 'read' | 'write';
@@ -16,7 +16,8 @@ const MARKERS = {
   _spark_metadata: 'the output of a Spark stream, whose log is _spark_metadata',
 };
 /** The names that Iceberg's catalogs give to the files in `metadata`. */
-const ICEBERG_METADATA = /^(v\d+|(\d+-)?[\da-f-]{36})(\.gz)?\.metadata\.json(\.gz)?$/;
+export const ICEBERG_METADATA: RegExp =
+  /^(v\d+|(\d+-)?[\da-f-]{36})(\.gz)?\.metadata\.json(\.gz)?$/;
 /** Matches the directories of Hive's transactional tables. The capture group is the first write id. */
 const HIVE_DIRECTORY = /^(?:base|(?:delete_)?delta(?=_\d+_\d))_(\d+)(?:_v?\d+)*$/;
 const HIVE_ID_DIGITS = 7;
@@ -28,6 +29,28 @@ const HINTS: Readonly<Record<Access, string>> = {
   write:
     "A change to its files would corrupt it. Write to a directory outside the table, and load that with the table's own tools.",
 };
+
+/** Lisping reads and writes these two formats, but only as whole tables. */
+const HINTS_BY_MARKER: Readonly<Record<string, Record<Access, (table: string) => string>>> = {
+  _delta_log: {
+    read: (table) =>
+      `Only its log says which files hold its rows. Pass the whole table, ${table}, as the input, and select rows with filter().`,
+    write: (table) =>
+      `Only \`lisping run\` and \`lisping submit\` write to it, with the whole table, ${table}, as the output. To replace one partition, name it in \`--overwrite-partitions\`.`,
+  },
+  metadata: {
+    read: () =>
+      'Only its current metadata says which files hold its rows. Pass table://NAMESPACE.NAME with a REST catalog, or the *.metadata.json file that its catalog names, and select rows with filter().',
+    write: () =>
+      'Lisping writes to an Iceberg table only through a REST catalog. Pass table://NAMESPACE.NAME as the output.',
+  },
+};
+
+/** @throws `LISPING_E_TABLE_FORMAT` if the new or existing Delta Lake table `root` would lie within another table. */
+export async function assertNotInTable(files: Listing, root: string): Promise<void> {
+  const outer = ancestorsOf(root).slice(1);
+  await Promise.all(outer.map(({ directory }) => assertNoTableFormat(files, directory, 'write')));
+}
 
 /**
  * Checks that `directory` is not managed by a table format, such as Delta Lake or Iceberg. `names` are the
@@ -42,9 +65,9 @@ export async function assertNoTableFormat(
   access: Access,
   names?: readonly string[],
 ): Promise<void> {
-  const refuse = (table: string): never => {
+  const refuse = (table: string, hint = HINTS[access]): never => {
     const message = `Cannot ${access} in ${directory}: it is ${table}`;
-    throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint: HINTS[access] });
+    throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint });
   };
   const hasMarker = async (marker: string): Promise<boolean> => {
     if (names?.includes(marker) === false) return false;
@@ -54,7 +77,8 @@ export async function assertNoTableFormat(
   };
   const markers = Object.entries(MARKERS);
   await inParallel(markers.length, markers, async ([marker, table]) => {
-    if ((await unlessDenied(hasMarker(marker))) === true) refuse(table);
+    if ((await unlessDenied(hasMarker(marker))) === true)
+      refuse(table, HINTS_BY_MARKER[marker]?.[access](directory));
   });
   const inside = (names ?? []).filter((name) => HIVE_DIRECTORY.test(name));
   for (const location of [directory, ...inside.map((name) => childOf(directory, name))]) {

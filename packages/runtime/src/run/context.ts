@@ -1,7 +1,7 @@
 // What `run()` provides to the engine that it uses: the local one, or that of a live cluster.
 import { join } from 'node:path';
-import { passName } from '@lisping/core';
-import type { Engine, PassPlan, ResolvedInputs } from '@lisping/driver';
+import { passName, type TableTarget } from '@lisping/core';
+import type { Engine, PassPlan, ResolvedInputs, TableVersions } from '@lisping/driver';
 import type { LoadConditions } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import { resultsPath } from '../task/result-capture.ts';
@@ -26,12 +26,25 @@ export interface EngineContext {
   readonly observer?: RunObserver | undefined;
 }
 
+/** What a cluster must know of a run before its first pass. */
+export interface ClusterRun {
+  readonly inputs: ResolvedInputs;
+  /** The most passes that will run. */
+  readonly passes: number;
+  /** Present if the output is a Delta Lake or Iceberg table. */
+  readonly target: TableTarget | undefined;
+}
+
 /** A run's use of a cluster. It ends with one call of `release` or `abandon`. */
 export interface ClusterSession {
   /** Returns the conditions under which the program must be loaded. A client that attaches gets those of the first. */
   loadConditions(): LoadConditions;
-  /** The result creates the engine, once the input can be read. `passes` is the most that will run. */
-  connect(context: EngineContext): Promise<(inputs: ResolvedInputs, passes: number) => Engine>;
+  /** For a client that attaches: returns the versions of the tables that the first one has read. */
+  tableVersions(
+    context: Pick<EngineContext, 'signal' | 'onNotice'>,
+  ): Promise<TableVersions | undefined>;
+  /** The result creates the engine, once the input can be read. */
+  connect(context: EngineContext): Promise<(run: ClusterRun) => Engine>;
   /** Deletes the cluster's copy of the output, which has been delivered. Returns the job id. */
   release(): Promise<string>;
   /** Cleans up after the run has failed with `error`, and returns the error to report. */

@@ -3,27 +3,32 @@ import { createReadStream } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
+  assert,
   errorCode,
   isUrl,
   LispingError,
   type PassOutline,
   type ProgramOutline,
   type Result,
+  type TableTarget,
 } from '@lisping/core';
-import { commitOutputs, type CallerWatch } from '@lisping/driver';
+import { commitOutputs, openTableOutput, type CallerWatch } from '@lisping/driver';
 import {
   createWorkspace,
   OutputCommitter,
   overwriteRulesOf,
   withWriteErrors,
   writeError,
+  type Committer,
   type FileSystems,
   type JobSetup,
   type LocalWorkspace,
   type Part,
   type PartitionChanges,
   type StagingArea,
+  type TableCommit,
 } from '@lisping/io';
+import type { TableOutput, TableSource } from '@lisping/tables';
 import { readResults } from '../task/result-capture.ts';
 import { resultsOf } from './context.ts';
 import type { ResolvedRunOptions } from './run-options.ts';
@@ -45,6 +50,11 @@ interface RunDirectories {
   readonly workspace: string;
 }
 
+interface PreparedOutput extends RunDirectories {
+  /** Present if the output is a Delta Lake or Iceberg table. */
+  readonly target: TableTarget | undefined;
+}
+
 /** The output of a run whose passes have ended. It is ready to be staged. */
 export interface PendingOutput extends RunDirectories {
   readonly program: ProgramOutline;
@@ -54,6 +64,7 @@ export interface PendingOutput extends RunDirectories {
 interface DeliveredOutput {
   readonly parts: readonly Part[];
   readonly partitions: PartitionChanges | null;
+  readonly commit?: TableCommit | undefined;
   /** The option `output`, or the results if the option is not set. */
   readonly destination: { readonly output: string } | Results;
 }
@@ -70,26 +81,21 @@ export class OutputDelivery {
   /** Stands for the workspace in errors. */
   readonly displayPath: string;
   readonly #context: DeliveryContext;
-  readonly #committer: OutputCommitter;
+  /** The output, if it is a Delta Lake or Iceberg table. */
+  readonly table: TableOutput | null;
+  /** That of a table exists once the output is set up. */
+  #committer: Committer | null;
   /** Holds output that is not kept, or the workspace for remote output. */
   readonly #temporary: LocalWorkspace | null;
-  #setup: Promise<StagingArea> | undefined;
+  #setup: Promise<PreparedOutput> | undefined;
 
   /** Opens the committer, which rejects an existing output directory. */
   static async open(context: DeliveryContext): Promise<OutputDelivery> {
-    const { options, files, watch, onNotice } = context;
+    const { options, watch } = context;
     const { location, temporary } = await createLocation(options.output);
     try {
-      const committer = await watch.race(
-        OutputCommitter.open(files, location, {
-          ...overwriteRulesOf(options),
-          compress: options.compress,
-          nameNode: options.nameNode,
-          onNotice,
-          signal: watch.stopped,
-        }),
-      );
-      return new OutputDelivery(context, committer, { location, temporary });
+      const opened = await watch.race(openOutput(context, location));
+      return new OutputDelivery(context, opened, { location, temporary });
     } catch (error) {
       temporary?.remove();
       throw error;
@@ -98,11 +104,12 @@ export class OutputDelivery {
 
   constructor(
     context: DeliveryContext,
-    committer: OutputCommitter,
+    opened: OpenedOutput,
     { location, temporary }: OutputLocation,
   ) {
     this.#context = context;
-    this.#committer = committer;
+    this.table = opened.table;
+    this.#committer = opened.committer;
     this.#temporary = temporary;
     this.displayPath = temporary === null ? location : tmpdir();
   }
@@ -117,10 +124,18 @@ export class OutputDelivery {
     }
   }
 
-  async setUp(setup: JobSetup): Promise<RunDirectories> {
-    this.#setup = this.#committer.setupJob(setup);
-    const staging = await this.#setup;
-    return { staging, workspace: this.#temporary?.path ?? staging.workspace };
+  /** `sources` are the Delta Lake and Iceberg tables that the run reads. */
+  setUp(setup: JobSetup, sources: readonly TableSource[]): Promise<PreparedOutput> {
+    this.#setup = this.#setUp(setup, sources);
+    return this.#setup;
+  }
+
+  async #setUp(setup: JobSetup, sources: readonly TableSource[]): Promise<PreparedOutput> {
+    const plan = await this.table?.plan(setup.layouts ?? [], sources);
+    const committer = (this.#committer ??= plan?.createCommitter() ?? null);
+    assert(committer !== null, 'an output is a table or a directory');
+    const staging = await committer.setupJob(setup);
+    return { staging, workspace: this.#temporary?.path ?? staging.workspace, target: plan?.target };
   }
 
   async deliver(pending: PendingOutput): Promise<DeliveredOutput> {
@@ -132,6 +147,7 @@ export class OutputDelivery {
     const { options, files, watch } = this.#context;
     const { output, compress } = options;
     const committer = this.#committer;
+    assert(committer !== null, 'the output is set up');
     const parts = await commitOutputs(outputs, {
       files,
       committer,
@@ -147,7 +163,7 @@ export class OutputDelivery {
       return { parts, partitions: null, destination: this.#resultsOf(pending) };
     const partitions = output === STANDARD_STREAM ? null : await committer.commitJob();
     this.#temporary?.remove();
-    return { parts, partitions, destination: { output } };
+    return { parts, partitions, commit: committer.commit, destination: { output } };
   }
 
   /** Members of `outputs()` are read at once, so that the files can be removed whichever of them the caller uses. */
@@ -170,9 +186,30 @@ export class OutputDelivery {
   async abort(): Promise<void> {
     // An interrupted run does not wait for `setUp`, which may still be creating directories.
     await this.#setup?.catch(() => undefined);
-    await this.#committer.abortJob();
+    await this.#committer?.abortJob();
     this.#temporary?.remove();
   }
+}
+
+/** A table, or the committer of a directory. */
+type OpenedOutput =
+  | { readonly table: TableOutput; readonly committer: null }
+  | { readonly table: null; readonly committer: Committer };
+
+async function openOutput(
+  { options, files, watch, onNotice }: DeliveryContext,
+  location: string,
+): Promise<OpenedOutput> {
+  const signal = watch.stopped;
+  const table = await openTableOutput(files, location, {
+    ...options,
+    environment: process.env,
+    signal,
+  });
+  if (table !== null) return { table, committer: null };
+  const { compress, nameNode } = options;
+  const rules = { ...overwriteRulesOf(options), compress, nameNode, onNotice, signal };
+  return { table, committer: await OutputCommitter.open(files, location, rules) };
 }
 
 interface OutputLocation {

@@ -9,7 +9,7 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { evict, privateDirectory, sha256Of } from '@lisping/bundle';
 import { errorCode, LispingError, shellQuote, shorten } from '@lisping/core';
 import { isRegularFile } from '../files/regular-file.ts';
-import { parseReplayRecord, type ReplayRecord } from './record.ts';
+import { packRecord, parseReplayRecord, type ReplayRecord } from './record.ts';
 
 const PREFIX = 'r1.';
 const CHECKSUM_BYTES = 6;
@@ -19,7 +19,7 @@ const INFLATED_MIB_MAX = 32;
 
 /** Encodes a record as a replay id of any length. The order in which its fields were set does not matter. */
 export function encodeReplayId(record: ReplayRecord): string {
-  const fields = Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1));
+  const fields = Object.entries(packRecord(record)).sort(([a], [b]) => (a < b ? -1 : 1));
   const deflated = deflateRawSync(JSON.stringify(Object.fromEntries(fields)), { level: 9 });
   return PREFIX + Buffer.concat([checksumOf(deflated), deflated]).toString('base64url');
 }

@@ -51,15 +51,15 @@ export function recordOf(
 
 export function inputRecord({
   path,
-  basePath,
+  place,
   bytes,
   name,
   isEmbedded,
   limit,
 }: SimInput): ReplayRecord['inputs'][number] {
   const content = isEmbedded && { content: Buffer.from(bytes).toString('base64') };
-  const place = { ...(name !== '' && { name }), ...(basePath && { basePath }) };
-  return { path, hash: contentHash(bytes), ...content, ...place, ...(limit && { limit }) };
+  const origin = { ...(name !== '' && { name }), ...(place && { place }) };
+  return { path, hash: contentHash(bytes), ...content, ...origin, ...(limit && { limit }) };
 }
 
 /** Stores the swarm's faults as lists, so that a replay does not depend on the swarm. */

@@ -1,5 +1,17 @@
 // The content of a replay id: everything that a schedule depends on, by value or by hash.
-import { LispingError, MAX_PARTS, shorten } from '@lisping/core';
+import {
+  canUnpack,
+  isPackedPlace,
+  isTableColumns,
+  LispingError,
+  MAX_PARTS,
+  PlacePacker,
+  shorten,
+  unpackPlace,
+  type FilePlace,
+  type PackedPlace,
+  type TableColumn,
+} from '@lisping/core';
 import type { IdentifyingSettings } from '@lisping/driver';
 import type { LoadConditions } from '@lisping/host';
 import type { Knobs } from '@lisping/sim';
@@ -18,7 +30,7 @@ interface ReplayInput extends HashedFile {
   /** The input of the program that it belongs to, if those have names. */
   readonly name?: string | undefined;
   /** As in `FormatContext`. */
-  readonly basePath?: string | undefined;
+  readonly place?: FilePlace | undefined;
   /** Present if only the start of the file was read, with this limit. `hash` is then that of the start. */
   readonly limit?: number | undefined;
 }
@@ -75,7 +87,7 @@ const Base64 = v.pipe(v.string(), v.regex(/^[A-Za-z0-9+/]*={0,2}$/));
 const Input = v.object({
   ...File.entries,
   name: v.optional(v.string()),
-  basePath: v.optional(v.string()),
+  place: v.optional(v.custom<PackedPlace>(isPackedPlace)),
   limit: v.optional(Positive),
   content: v.optional(Base64),
 });
@@ -115,10 +127,11 @@ const SETTINGS = {
   optimize: v.exactOptional(v.boolean()),
 } satisfies Record<keyof IdentifyingSettings, v.GenericSchema>;
 
-const Schema: v.GenericSchema<unknown, ReplayRecord> = v.object({
+const Packed = v.object({
   fingerprint: Hash,
   job: v.nullable(File),
   inputs: v.array(Input),
+  tables: v.optional(v.array(v.custom<readonly TableColumn[]>(isTableColumns))),
   pass: v.optional(NonNegative),
   replicas: v.pipe(Positive, v.maxValue(100_000)),
   ...SETTINGS,
@@ -135,6 +148,25 @@ const Schema: v.GenericSchema<unknown, ReplayRecord> = v.object({
   ]),
   traceHash: Hash,
 });
+
+const Schema: v.GenericSchema<unknown, ReplayRecord> = v.pipe(
+  Packed,
+  v.check(
+    ({ inputs, tables }) => canUnpack(inputs, tables),
+    'An input belongs to an unknown table',
+  ),
+  v.transform(({ inputs, tables, ...record }) => ({
+    ...record,
+    inputs: inputs.map((input) => unpackPlace(input, tables)),
+  })),
+);
+
+/** Returns a record in the form that `parseReplayRecord` takes, in which each table's columns appear once. */
+export function packRecord(record: ReplayRecord): object {
+  const packer = new PlacePacker();
+  const inputs = record.inputs.map((input) => packer.pack(input));
+  return { ...record, inputs, tables: packer.tables };
+}
 
 /** Validates knobs that a program passed. @throws LISPING_E_USAGE */
 export function parseKnobs(knobs: unknown): Knobs {

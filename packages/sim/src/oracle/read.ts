@@ -123,12 +123,12 @@ function contains({ start, length }: Split, offset: number): boolean {
   return start <= offset && offset < start + length;
 }
 
-function readFile(job: AnyJob, { path, basePath, bytes }: InputBytes): OracleRecord[] {
+function readFile(job: AnyJob, { path, place, bytes }: InputBytes): OracleRecord[] {
   const records: OracleRecord[] = [];
   const parser = inputFormatOf(job).open(
     { file: path, fileSize: bytes.length, start: 0, length: bytes.length },
     (record, offset) => records.push({ record, offset }),
-    { ...FORMAT_CONTEXT, basePath },
+    { ...FORMAT_CONTEXT, place },
   );
   for (let range; (range = parser.nextRange?.());)
     parser.write(bytes.subarray(range.start, range.start + range.length));

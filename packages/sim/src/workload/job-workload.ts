@@ -295,13 +295,13 @@ export class JobWorkload {
   }
 
   private bytesOf(job: AnyJob, slice: FileSlice<InputBytes>): MapInput {
-    const { path, basePath, bytes } = slice.file;
+    const { path, place, bytes } = slice.file;
     const { start, length } = slice.range;
     const range = { file: path, fileSize: bytes.length, start, length };
     let at = start;
     return {
       start,
-      basePath,
+      place,
       open(record, context) {
         const format = inputFormatOf(job);
         const header =

@@ -3,7 +3,7 @@
 import { totalmem } from 'node:os';
 import { inspect } from 'node:util';
 import { assertKnownOptions, isProgram, LispingError, shorten } from '@lisping/core';
-import type { OverwriteOptions } from '@lisping/io';
+import { isTableName, type OverwriteOptions } from '@lisping/io';
 import type { RunOptions } from '@lisping/runtime';
 import * as v from 'valibot';
 import { usageError } from '../../usage-error.ts';
@@ -41,7 +41,7 @@ export function validateRun(job: unknown, options: RunOptions): void {
       "Pass the table's directory with `--output DIR`.",
     );
   }
-  validateOverwriteSchema(options);
+  validateOutputRules({ ...options, output });
   if (options.on !== undefined) return validateClusterRun(job, options);
   for (const name of ['secretFile', 'attach', 'reconnectTimeout'] as const) {
     if (options[name] === undefined) continue;
@@ -52,7 +52,24 @@ export function validateRun(job: unknown, options: RunOptions): void {
   }
 }
 
-function validateOverwriteSchema({ overwriteSchema, overwritePartitions }: OverwriteOptions): void {
+function validateOutputRules(options: OverwriteOptions & { readonly output: string }): void {
+  const { output, append, delta, overwrite, overwriteSchema, overwritePartitions } = options;
+  if (append !== undefined && (overwrite === true || overwritePartitions !== undefined)) {
+    throw usageError(
+      `Cannot use --append with ${overwrite === true ? '--overwrite' : '--overwrite-partitions'}`,
+      'Keep `--append NAME` to add rows. Keep the other flag to replace rows, which deletes the old ones.',
+    );
+  }
+  if (output === '-' && (append !== undefined || delta === true))
+    throw usageError(
+      `${delta === true ? '--delta' : '--append'} requires an output table`,
+      'Pass the table with `--output TABLE`.',
+    );
+  if (delta === true && isTableName(output))
+    throw usageError(
+      `Cannot use --delta with ${output}, which is an Iceberg table`,
+      'Remove `--delta`, or pass a directory as the output.',
+    );
   if (overwriteSchema !== true || overwritePartitions === 'all') return;
   throw usageError(
     '--overwrite-schema requires --overwrite-partitions all',
@@ -83,7 +100,8 @@ export function validateSubmit(job: unknown, options: SubmitOptions | undefined)
     });
   }
   validateCall('submit', job, options ?? {}, SUBMIT);
-  if (options?.output !== undefined) return validateOverwriteSchema(options);
+  if (options?.output !== undefined)
+    return validateOutputRules({ ...options, output: options.output });
   throw usageError(
     'The submit() option "output" is required',
     "Pass the path of a new directory in HDFS, as in `{ output: 'out' }`.",

@@ -80,6 +80,8 @@ export class JobSubmission {
       overwrite: options.overwrite,
       overwritePartitions: options.overwritePartitions,
       overwriteSchema: options.overwriteSchema,
+      append: options.append,
+      delta: options.delta,
       compress: options.compress,
       fetch: options.fetch ?? null,
       onEvent: report,

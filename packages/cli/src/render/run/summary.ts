@@ -8,7 +8,7 @@ import {
   type Counters,
 } from '@lisping/core';
 import type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
-import type { PartitionChanges, ReplacedDirectory } from '@lisping/io';
+import type { PartitionChanges, ReplacedDirectory, TableCommit } from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
 import { type JoinSummary } from '@lisping/driver';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
@@ -16,6 +16,7 @@ import { escapeControls } from '../terminal/escape.ts';
 import { header, row, unwrappedRow } from '../terminal/layout.ts';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
+import { tableRow } from '../table-row.ts';
 import { passTotals } from './pass-totals.ts';
 
 const MAX_LISTED = 8;
@@ -31,11 +32,18 @@ export function formatJobSummary(
 ): string {
   const { counters, passes, joins, parts, warnings } = result;
   const isSubmit = 'applications' in result;
+  const title = header(isSubmit ? 'lisping submit' : 'lisping run', [result.job], output);
+  if (result.commit?.isDuplicate === true) {
+    const text = `${result.output} already has a change with this name, so nothing was written`;
+    return `${title}${successBadge('DONE', warnings, output)} ${text}\n`;
+  }
   const lines = [
     ...partLines(parts, output),
     '',
     row('Input', inputTotals(result), output),
+    ...(result.tables ?? []).map((table) => tableRow(table, output)),
     row('Output', outputTotals(parts), output),
+    ...(result.commit === undefined ? [] : [commitRow(result.commit, output)]),
     ...(result.partitions === undefined ? [] : partitionRows(result.partitions, output)),
   ];
   if (passes.length > 1 || joins.length > 0) {
@@ -56,8 +64,18 @@ export function formatJobSummary(
     lines.push(...smallFilesNote(result.partitions, parts, output));
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
   lines.push('', `${successBadge('DONE', warnings, output)} Wrote ${result.output}`, '');
-  return (
-    header(isSubmit ? 'lisping submit' : 'lisping run', [result.job], output) + lines.join('\n')
+  return title + lines.join('\n');
+}
+
+function commitRow({ version, addedFiles, removedFiles }: TableCommit, output: Output): string {
+  return row(
+    'Commit',
+    [
+      `version ${version}`,
+      `${plural(addedFiles, 'file')} added`,
+      `${formatCount(removedFiles)} removed`,
+    ],
+    output,
   );
 }
 

@@ -17,6 +17,8 @@ export function commandOf(jobFile: string, options: ResolvedRunOptions): string 
     ...flag('overwrite', options.overwrite),
     ...[options.overwritePartitions].flat().flatMap((value) => flag('overwrite-partitions', value)),
     ...flag('overwrite-schema', options.overwriteSchema),
+    ...flag('append', options.append),
+    ...flag('delta', options.delta),
     ...flag('compress', options.compress),
     ...settingsAsFlags(options.settings).map(formatSetting),
     ...flag('workers', options.workers),

@@ -17,6 +17,7 @@ import type { EmitRange, CollectorContext, Collector } from './collector.ts';
 import { createMapContext } from '../context.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
 import { surplusEmitError } from '../../errors/surplus-arguments.ts';
+import type { FilePlace } from '../../input/table-file.ts';
 import type { Counters } from '../../plan/exchange.ts';
 
 /** The result of a map attempt. */
@@ -37,8 +38,8 @@ export interface MapTask {
   readonly formatContext: FormatContext;
   /** Calls the job's `mapSetup`. */
   start(): void;
-  /** Sets the file of the records that follow. `basePath` is as in `FormatContext`, and `start` as in `MapInput`. */
-  beginFile(path: string, basePath: string | undefined, start?: number): void;
+  /** Sets the file of the records that follow. `place` is as in `FormatContext`, and `start` as in `MapInput`. */
+  beginFile(path: string, place: FilePlace | undefined, start?: number): void;
   /** Maps one record. */
   readonly record: OnRecord<unknown>;
   /** Whether the job has asked to skip the rest of the split. `record` then does nothing. */
@@ -77,7 +78,7 @@ export function beginMapTask(
 ): MapTask {
   const { job, decode = decodeUtf8 } = config;
   let { file } = config;
-  let basePath: string | undefined;
+  let place: FilePlace | undefined;
   const counters = new CounterSet();
   let current: unknown;
   const currentText = (): string => recordText(current);
@@ -96,7 +97,7 @@ export function beginMapTask(
   const context = createMapContext(config, counters, failures, inputPosition, {
     skipRest,
     bytesRead,
-    basePath: () => basePath,
+    place: () => place,
     totalsSink: () => collector.totalsSink,
   });
   const collector: Collector = createCollector(config, { counters, position, failures, context });
@@ -136,7 +137,7 @@ export function beginMapTask(
       bytesOfEarlierFiles = bytesRead();
       fileStart = start;
       file = position.input = path;
-      basePath = base;
+      place = base;
       position.offset = 0;
       current = undefined;
     },

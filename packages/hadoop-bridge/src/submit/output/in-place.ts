@@ -14,6 +14,7 @@ export async function setUpInPlace(output: HdfsOutput): Promise<JobOutput> {
   // Hadoop deletes `_temporary` when the job ends, even if the client has died.
   const work = launcherCreatesOutput ? sibling : `${path}/_temporary/lisping`;
   return {
+    location: CLUSTER + path,
     directory: path,
     work,
     isInPlace: true,

@@ -1,7 +1,17 @@
 // Where the tasks of a submission write its output, and how that is committed. There are three ways:
 // `in-place.ts` and `staged.ts` for HDFS, between which `hdfs-output.ts` chooses, and `uploaded.ts` for S3.
+// `table.ts` uses one of the last two for the new files of a Delta Lake or Iceberg table.
+import type { TableTarget } from '@lisping/core';
 import type { Configuration, Hdfs } from '@lisping/hdfs';
-import type { FileSystem, JobSetup, OutputLayout, PartitionChanges, PartNaming } from '@lisping/io';
+import type {
+  FileSystem,
+  JobSetup,
+  OutputLayout,
+  PartitionChanges,
+  PartNaming,
+  TableCommit,
+} from '@lisping/io';
+import type { S3FileSystem } from '@lisping/s3';
 import type { RunLog } from '../resume/run-log.ts';
 import type { FoundParts, StoredPart } from './parts.ts';
 
@@ -12,6 +22,8 @@ export interface OpenOutput {
    * it.
    */
   readonly runsNear: string;
+  /** Present if the output is a Delta Lake or Iceberg table. */
+  readonly target?: TableTarget;
   /** Lets Hadoop commit the output of a single pass. Returns null if only the client can commit it. */
   setUpInPlace(layouts: readonly OutputLayout[]): Promise<JobOutput | null>;
   /** Stages the output in the directory of a run, which `commit` and `abort` delete. */
@@ -24,8 +36,10 @@ export interface JobOutput {
   readonly directory: string;
   /** An unused HDFS path for intermediate output and temporary files. */
   readonly work: string;
-  /** The output directory in S3, if the tasks upload their files. */
-  readonly s3Output?: string;
+  /** The location of the directory that has the files after the commit. */
+  readonly location: string;
+  /** The bucket of `location`, if the tasks upload their files. */
+  readonly bucket?: S3FileSystem;
   /** Whether Hadoop's own committer commits the output, rather than the client. */
   readonly isInPlace: boolean;
   /** Returns how the files of the output in `directory` must be named. */
@@ -39,6 +53,7 @@ export interface JobOutput {
 export interface CommittedOutput {
   readonly parts: readonly StoredPart[];
   readonly partitions: PartitionChanges | null;
+  readonly commit?: TableCommit | undefined;
 }
 
 /** The progress of the latest pass on YARN. */

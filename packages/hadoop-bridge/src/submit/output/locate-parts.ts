@@ -1,9 +1,22 @@
 // Finds the files of a job in its output, after the commit.
 import { compareStrings, LispingError } from '@lisping/core';
 import { fileAt, inParallel, type FileSystem } from '@lisping/io';
+import type { CommittedOutput } from './job-output.ts';
 import type { FoundParts, StoredPart } from './parts.ts';
 
 const CONCURRENCY = 8;
+
+/** Returns the result of a commit to `output`. A duplicate append has committed no part. */
+export async function describeCommit(
+  files: FileSystem,
+  output: string,
+  { parts, ...result }: Omit<CommittedOutput, 'parts'> & { readonly parts: FoundParts },
+): Promise<CommittedOutput> {
+  return {
+    ...result,
+    parts: result.commit?.isDuplicate === true ? [] : await locateParts(files, output, parts),
+  };
+}
 
 /** Finds the committed parts by their names, since the output may also hold the files of other runs. */
 export function locateParts(

@@ -1,17 +1,17 @@
 // Commits an output in HDFS that has partitions or several directories, may replace existing files, or
 // takes several passes. Tasks write to the staging area, and the client commits it.
 import { asOutputFile } from '@lisping/driver';
-import { directoryStaging, splitOrigin, type JobSetup, type OutputCommitter } from '@lisping/io';
+import { directoryStaging, splitOrigin, type JobSetup, type Committer } from '@lisping/io';
 import { CLUSTER } from '../engine.ts';
 import type { RunLog } from '../resume/run-log.ts';
 import { loggedStaging } from '../resume/staging.ts';
 import { rethrowAsHdfsExists } from './directory.ts';
 import type { HdfsOutput, JobOutput } from './job-output.ts';
-import { locateParts } from './locate-parts.ts';
+import { describeCommit } from './locate-parts.ts';
 
 export async function setUpStaged(
-  { files, path }: HdfsOutput,
-  committer: OutputCommitter,
+  { files, path }: Pick<HdfsOutput, 'files' | 'path'>,
+  committer: Committer,
   setup: JobSetup,
   log: RunLog,
 ): Promise<JobOutput> {
@@ -19,6 +19,7 @@ export async function setUpStaged(
   const staging = loggedStaging(directoryStaging(files, CLUSTER + path, log.staging), log);
   await committer.setupJob(setup, staging).catch(rethrowAsHdfsExists);
   return {
+    location: CLUSTER + path,
     directory: splitOrigin(staging.directory)[1],
     work: splitOrigin(log.work)[1],
     isInPlace: false,
@@ -26,7 +27,11 @@ export async function setUpStaged(
     async commit(parts) {
       await committer.commitTask(parts.empty.map(asOutputFile));
       const partitions = await committer.commitJob().catch(rethrowAsHdfsExists);
-      return { parts: await locateParts(files, CLUSTER + path, parts), partitions };
+      return await describeCommit(files, CLUSTER + path, {
+        parts,
+        partitions,
+        commit: committer.commit,
+      });
     },
     abort: () => committer.abortJob(),
   };

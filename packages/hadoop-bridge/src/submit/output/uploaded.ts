@@ -8,15 +8,18 @@ import {
   OutputCommitter,
   readAll,
   splitOrigin,
+  type Committer,
   type CommitterOptions,
   type FileRef,
   type FileSystem,
+  type JobSetup,
 } from '@lisping/io';
 import type { PendingUpload, S3FileSystem } from '@lisping/s3';
+import type { RunLog } from '../resume/run-log.ts';
 import { loggedStaging } from '../resume/staging.ts';
 import { ignoreFileErrors } from './directory.ts';
-import type { OpenOutput } from './job-output.ts';
-import { locateParts } from './locate-parts.ts';
+import type { JobOutput, OpenOutput } from './job-output.ts';
+import { describeCommit } from './locate-parts.ts';
 import { listParts } from './parts.ts';
 
 const CONCURRENCY = 8;
@@ -26,50 +29,56 @@ interface S3Output {
   /** The cluster's HDFS, which holds the receipts. */
   readonly files: FileSystem;
   readonly location: string;
-  /** An unused location in HDFS, next to the directories of the user's runs. */
-  readonly runsNear: string;
 }
 
+/** `runsNear` is an unused location in HDFS, next to the directories of the user's runs. */
 export async function openS3Output(
-  { bucket, files, location, runsNear }: S3Output,
+  output: S3Output,
+  runsNear: string,
   options: CommitterOptions,
 ): Promise<OpenOutput> {
-  const committer = await OutputCommitter.open(bucket, location, options);
+  const committer = await OutputCommitter.open(output.bucket, output.location, options);
   return {
     runsNear,
     setUpInPlace: async () => null,
-    async setUp(setup, log) {
-      const staging = loggedStaging(await bucket.stage(location), log);
-      await committer.setupJob(setup, staging);
-      const receipts = childOf(log.staging, 'output');
-      return {
-        directory: splitOrigin(receipts)[1],
-        work: splitOrigin(log.work)[1],
-        s3Output: staging.directory,
-        isInPlace: false,
-        namingOf: (directory) => committer.namingOf(directory),
-        async commit(parts) {
-          // Hadoop has kept only the receipts of successful attempts.
-          for (const upload of await readReceipts(
-            files,
-            parts.stored.map(({ file }) => file),
-          ))
-            staging.addUpload(upload);
-          await committer.commitTask(parts.empty.map(asOutputFile));
-          const partitions = await committer.commitJob();
-          return { parts: await locateParts(bucket, staging.directory, parts), partitions };
-        },
-        async abort() {
-          // Abort the uploads that have receipts. Nothing else distinguishes this run's uploads from another
-          // run's.
-          const addUploads = async (): Promise<void> => {
-            for (const upload of await readReceipts(files, await listParts(files, receipts, true)))
-              staging.addUpload(upload);
-          };
-          await ignoreFileErrors(addUploads());
-          await committer.abortJob();
-        },
-      };
+    setUp: (setup, log) => setUpUploaded(output, committer, setup, log),
+  };
+}
+
+export async function setUpUploaded(
+  { bucket, files, location }: S3Output,
+  committer: Committer,
+  setup: JobSetup,
+  log: RunLog,
+): Promise<JobOutput> {
+  const staging = loggedStaging(await bucket.stage(location), log);
+  await committer.setupJob(setup, staging);
+  const receipts = childOf(log.staging, 'output');
+  const addUploads = async (stored: readonly FileRef[]): Promise<void> => {
+    for (const upload of await readReceipts(files, stored)) staging.addUpload(upload);
+  };
+  return {
+    location: staging.directory,
+    bucket,
+    directory: splitOrigin(receipts)[1],
+    work: splitOrigin(log.work)[1],
+    isInPlace: false,
+    namingOf: (directory) => committer.namingOf(directory),
+    async commit(parts) {
+      // Hadoop has kept only the receipts of successful attempts.
+      await addUploads(parts.stored.map(({ file }) => file));
+      await committer.commitTask(parts.empty.map(asOutputFile));
+      const partitions = await committer.commitJob();
+      return await describeCommit(bucket, staging.directory, {
+        parts,
+        partitions,
+        commit: committer.commit,
+      });
+    },
+    async abort() {
+      // Abort the uploads that have receipts. Nothing else distinguishes this run's uploads from another run's.
+      await ignoreFileErrors(listParts(files, receipts, true).then(addUploads));
+      await committer.abortJob();
     },
   };
 }

@@ -1,6 +1,6 @@
 // Describes everything that determines the output of a run, so that `--resume` can say what has changed.
 import { sha256Of } from '@lisping/bundle';
-import { formatCount } from '@lisping/core';
+import { formatCount, isTableFile, type TableTarget } from '@lisping/core';
 import { identityOfSettings, type ResolvedInputs, type RunSettings } from '@lisping/driver';
 import type { FileRef } from '@lisping/io';
 
@@ -19,7 +19,8 @@ export interface RunDescription {
   readonly settings: RunSettings;
   /** The values of the other flags that affect the files, by flag. */
   readonly flags: Readonly<Record<string, string | boolean | undefined>>;
-  readonly inputs: Pick<ResolvedInputs, 'files' | 'sideFiles'>;
+  readonly inputs: Pick<ResolvedInputs, 'files' | 'sideFiles' | 'tables'>;
+  readonly target?: TableTarget | undefined;
 }
 
 export function digestOf(value: unknown): string {
@@ -34,17 +35,29 @@ export function identityOf(run: RunDescription): RunIdentity {
     identity[`--file ${name}`] = digestOfFile(file);
   for (const [name, files] of run.inputs.files) {
     const suffix = name === '' ? '' : ` of "${name}"`;
-    for (const file of files) {
+    for (const file of files.filter(({ place }) => !isTableFile(place))) {
       // An input may name a file several times.
       const key = `the input file ${file.path}${suffix}`;
       identity[key] = digestOf([identity[key], digestOfFile(file)]);
     }
   }
+  // A table is one entry, so that the runs of two days are not told apart by their numbers of files.
+  for (const { input, location, table, files } of run.inputs.tables ?? []) {
+    if (table.version === null) continue; // the first run may have created it
+    const key = `the table ${location} of "${input}"`;
+    identity[key] = digestOf([
+      identity[key],
+      table.version,
+      table.columns,
+      files.map((file) => [file.location, file.version]),
+    ]);
+  }
+  if (run.target !== undefined) identity['the schema of the output table'] = digestOf(run.target);
   return identity;
 }
 
-function digestOfFile({ location, size, version, basePath }: FileRef): string {
-  return digestOf([location, size, version, basePath]);
+function digestOfFile({ location, size, version, place }: FileRef): string {
+  return digestOf([location, size, version, place]);
 }
 
 /**

@@ -3,7 +3,7 @@
 import { errorCode, LispingError, plural, shellQuote } from '@lisping/core';
 import { parentOf } from '@lisping/hdfs';
 import type { LoadConditions } from '@lisping/host';
-import { childOf, splitOrigin, workspaceTag, type FileSystem } from '@lisping/io';
+import { childOf, isTableName, splitOrigin, workspaceTag, type FileSystem } from '@lisping/io';
 import { changesBetween, describeChanges, digestOf } from './identity.ts';
 import { RunLog, type RunStart } from './run-log.ts';
 
@@ -55,9 +55,7 @@ export interface ResumeCommands {
  * the way, or `LISPING_E_TABLE_INCOMPLETE` if a run has stopped during its commit. Also a `ReloadRequest`.
  */
 export async function findRun(request: OpenRequest): Promise<RunLog | null> {
-  const runs = (await readRuns(request))
-    .map((log) => ({ log, changes: changesBetween(log.start.identity, request.identity) }))
-    .sort((a, b) => a.changes.length - b.changes.length);
+  const runs = await findEarlierRuns(request);
   if (request.resume) {
     const loadedAlike = runs.find(({ log }) => log.start.loading?.seed === request.loading?.seed);
     const closest = request.loading === undefined ? runs[0] : (loadedAlike ?? runs[0]);
@@ -68,6 +66,18 @@ export async function findRun(request: OpenRequest): Promise<RunLog | null> {
   }
   for (const run of runs) assertNotInTheWay(run, request);
   return null;
+}
+
+/** Returns the log of the earlier run that differs least from this submission. Changes nothing. */
+export async function findClosestRun(request: OpenRequest): Promise<RunLog | undefined> {
+  return (await findEarlierRuns(request))[0]?.log;
+}
+
+/** Returns the earlier runs into the output, the closest first. */
+async function findEarlierRuns(request: OpenRequest): Promise<EarlierRun[]> {
+  return (await readRuns(request))
+    .map((log) => ({ log, changes: changesBetween(log.start.identity, request.identity) }))
+    .sort((a, b) => a.changes.length - b.changes.length);
 }
 
 interface EarlierRun {
@@ -126,10 +136,17 @@ function assertNotInTheWay({ log, changes }: EarlierRun, request: OpenRequest): 
  * @throws `LISPING_E_HDFS_EXISTS` if another client has just created the same run.
  */
 export async function createRun(request: OpenRequest): Promise<RunLog> {
-  const { files, output, identity, taskMemoryBytes, loading, isShared } = request;
+  const { files, output, identity, taskMemoryBytes, loading, runId, tableVersions, isShared } =
+    request;
   const name = prefixOf(output) + (isShared ? `-${digestOf(identity)}` : '');
   const directory = await request.createWorkspace(request.near, name);
-  const log = await RunLog.create(files, directory, { identity, taskMemoryBytes, loading });
+  const log = await RunLog.create(files, directory, {
+    identity,
+    taskMemoryBytes,
+    loading,
+    runId,
+    tableVersions,
+  });
   if (log !== null) return log;
   const message = `Another client has just started a run into ${nameOf(output)}`;
   throw new LispingError('LISPING_E_HDFS_EXISTS', message, {
@@ -187,7 +204,7 @@ function isDenied(error: unknown): boolean {
 }
 
 function prefixOf(output: string): string {
-  return `.lisping-run-${workspaceTag(output)}`;
+  return `.lisping-run-${isTableName(output) ? digestOf(output) : workspaceTag(output)}`;
 }
 
 function unfinished(output: string): string {

@@ -7,7 +7,7 @@
 // A client that resumes the run appends an entry. This fences the previous client, whose next append fails.
 import { randomBytes } from 'node:crypto';
 import { compareStrings, isLispingError, LispingError } from '@lisping/core';
-import type { PassPlan } from '@lisping/driver';
+import type { PassPlan, TableVersions } from '@lisping/driver';
 import type { LoadConditions } from '@lisping/host';
 import {
   childOf,
@@ -32,6 +32,10 @@ export interface RunStart {
   readonly taskMemoryBytes: number;
   /** The conditions under which the first client loaded the program, if the program has used them. */
   readonly loading?: LoadConditions | undefined;
+  /** Names the directory of the run's files, if the output is a Delta Lake or Iceberg table. */
+  readonly runId?: string | undefined;
+  /** The versions of the tables that the run reads. A resumed run reads them too, even if there are newer ones. */
+  readonly tableVersions?: TableVersions | undefined;
 }
 
 export interface SubmittedStep {

@@ -1,0 +1,38 @@
+// Stores the versions of the tables that a run reads, so that a client that attaches finds the same files after a table
+// has changed.
+import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parseJson } from '@lisping/core';
+import type { TableVersions } from '@lisping/driver';
+import type { JobSpec } from '@lisping/protocol';
+import { nullIfMissing, syncDirectory } from '../disk.ts';
+
+/** A run is named by the text that the ids of all its jobs contain. Callers validate that name. */
+export class VersionStore {
+  readonly #directory: string;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** Need not be atomic: the client submits its first job only after this has succeeded. */
+  async put(run: string, versions: TableVersions): Promise<void> {
+    await writeFile(join(this.#directory, run), JSON.stringify(versions), { flush: true });
+    await syncDirectory(this.#directory);
+  }
+
+  /** Returns what `put` has stored, or an empty object. */
+  async get(run: string): Promise<unknown> {
+    return parseJson(await readFile(join(this.#directory, run), 'utf8').catch(nullIfMissing)) ?? {};
+  }
+
+  /** Deletes the versions that were stored before `cutoff`, unless a job of their run is running. */
+  async sweep(running: readonly JobSpec[], cutoff: number): Promise<void> {
+    for (const run of await readdir(this.#directory)) {
+      if (running.some(({ job }) => job.includes(run))) continue;
+      const file = await stat(join(this.#directory, run)).catch(nullIfMissing);
+      if (file !== null && file.mtimeMs < cutoff)
+        await rm(join(this.#directory, run), { force: true });
+    }
+  }
+}

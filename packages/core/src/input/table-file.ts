@@ -1,0 +1,73 @@
+// What a task knows about a Delta Lake or Iceberg table that it reads or writes. It is plain data, so every engine can
+// ship it, and none knows a table format (ADR 86).
+
+/** A column of a table, or a part of a nested one. */
+export interface TableColumn {
+  readonly name: string;
+  /** A scalar type as a schema spells it, `struct`, `list`, `map`, or the table's name for a type that schemas lack. */
+  readonly type: string;
+  readonly isNullable: boolean;
+  /** The column's field id, which finds it in a file that has ids. */
+  readonly id?: number | undefined;
+  /** The names that the column may have in any other file. Absent if only its id identifies it. */
+  readonly storedNames?: readonly string[] | undefined;
+  /** The column's value, as text, in the files from before it was added. [default: null] */
+  readonly initialValue?: string | undefined;
+  /** The fields of a struct, the item of a list, or the key and the value of a map. */
+  readonly children?: readonly TableColumn[] | undefined;
+}
+
+/** Values as text, by the name of their column. */
+export type ColumnTexts = Readonly<Record<string, string | null>>;
+
+/** How the rows of a file become rows of its table. The file's path says nothing about them. */
+export interface TableFile {
+  /** The path of the table's directory, with a final `/`. */
+  readonly root: string;
+  /** The table's columns. All files of a table share one array. */
+  readonly columns: readonly TableColumn[];
+  /** The values of the partition columns, which replace any in the file. */
+  readonly constants: ColumnTexts;
+  /** The positions of the deleted rows, from `encodeDeletedRows`. */
+  readonly deletedRows?: string | undefined;
+}
+
+/**
+ * Where a file belongs. For a plain file, the directories at the start of its path that the user has named as the input,
+ * with a final `/`.
+ */
+export type FilePlace = string | TableFile;
+
+/** The values of a column in one file, apart from null, lie between `min` and `max` inclusive. */
+export interface ColumnRange<T = string> {
+  readonly min: T;
+  readonly max: T;
+  readonly mayBeNull: boolean;
+}
+
+/** How a partition's value is computed from a column. All but `identity` are periods in UTC. */
+export type PartitionTransform = 'identity' | 'year' | 'month' | 'day' | 'hour';
+
+/** One level of a table's partitions. */
+export interface PartitionField {
+  readonly name: string;
+  readonly column: string;
+  readonly transform: PartitionTransform;
+}
+
+/** The layout of the files that a run adds to a table. */
+export interface TableTarget {
+  /** The columns that the files may have. */
+  readonly columns: readonly TableColumn[];
+  readonly partitions: readonly PartitionField[];
+}
+
+export function isTableFile(place: FilePlace | undefined): place is TableFile {
+  return typeof place === 'object';
+}
+
+/** Returns a file's path without the directories of its place, so that it is the same on every host. */
+export function relativePathOf(path: string, place: FilePlace = ''): string {
+  const root = isTableFile(place) ? place.root : place;
+  return path.startsWith(root) ? path.slice(root.length) : path;
+}

@@ -1,0 +1,34 @@
+// Enumerates the ways in which a computation can make a series of binary choices, by running it once for each.
+
+/** The most choices of one run. There are at most 2 to this power runs. */
+const CHOICES_MAX = 12;
+
+/**
+ * @example
+ * const choices = new Choices();
+ * do console.log(choices.next() || choices.next());
+ * while (choices.advance()); // false, true, true
+ */
+export class Choices {
+  /** True if a run has made so many choices that not all their combinations are tried. */
+  areTooMany = false;
+  /** The choices of the current run. Those after `#made` are still to be repeated from the previous run. */
+  readonly #path: boolean[] = [];
+  #made = 0;
+
+  /** Makes the next choice of the current run. */
+  next(): boolean {
+    this.areTooMany ||= this.#made === CHOICES_MAX;
+    if (this.#made === this.#path.length) this.#path.push(false);
+    return this.#path[this.#made++] === true;
+  }
+
+  /** Prepares the next run. Returns false if all combinations have been tried. */
+  advance(): boolean {
+    const last = this.#path.lastIndexOf(false);
+    this.#path.length = last + 1;
+    if (last >= 0) this.#path[last] = true;
+    this.#made = 0;
+    return last >= 0;
+  }
+}

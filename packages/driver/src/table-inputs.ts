@@ -1,0 +1,109 @@
+// Finds the files of the inputs that are Delta Lake or Iceberg tables. A run reads one version of each table, however
+// often it names the table or repeats its search.
+import type { SkipObstacle } from '@lisping/core';
+import type { FileRef, FileSystems, InputFinder, TableLocation } from '@lisping/io';
+import type { Table, TableKind, TableSource } from '@lisping/tables';
+import { InputJudge, type InputFilter } from './skipped-partitions.ts';
+
+/** A table that a run has read. `LOCATION@VERSION` reads the same rows again. */
+export interface TableSummary {
+  /** The table as the input has named it, without a version. */
+  readonly location: string;
+  readonly kind: TableKind;
+  /** Delta Lake's version, or the id of Iceberg's snapshot. Null if the table has no commit. */
+  readonly version: string | null;
+  /** The number of data files that were read. */
+  readonly files: number;
+  /** The number of data files that were not read, since the filters reject all their rows. */
+  readonly skippedFiles: number;
+}
+
+/** The version of each table, by the location in its `TableSummary`. */
+export type TableVersions = Readonly<Record<string, string>>;
+
+/** What one input of a program reads of a table. */
+export interface TableScan extends TableSource {
+  readonly input: string;
+  readonly location: string;
+  readonly files: readonly FileRef[];
+  /** The parameters that the filters have read. */
+  readonly parametersRead: readonly string[];
+  /** Why the filters have kept a file, if they have. */
+  readonly obstacle: SkipObstacle | undefined;
+}
+
+export class TableInputs {
+  readonly #files: FileSystems;
+  readonly #pinned: TableVersions;
+  readonly #tables = new Map<string, Promise<Table>>();
+  readonly #scans = new Map<string, TableScan>();
+
+  /** `pinned` has the versions that count as current, because an earlier client of the run has read them. */
+  constructor(files: FileSystems, pinned: TableVersions = {}) {
+    this.#files = files;
+    this.#pinned = pinned;
+  }
+
+  /** Returns null unless `given` is the location of a table. */
+  async scan(
+    finder: InputFinder,
+    given: string,
+    input: string,
+    filter?: InputFilter,
+  ): Promise<TableScan | null> {
+    const key = JSON.stringify([given, input, filter !== undefined]);
+    const known = this.#scans.get(key);
+    if (known !== undefined) return known;
+    const found = await finder.locateTable(given);
+    if (found === null) return null;
+    const { version } = found;
+    const location = version === undefined ? given : given.slice(0, -`@${version}`.length);
+    const opened =
+      this.#tables.get(given) ??
+      this.#open(found, version === undefined ? this.#pinned[location] : undefined);
+    this.#tables.set(given, opened);
+    const table = await opened;
+    const judge = filter && new InputJudge(filter);
+    const { scanTable } = await import('@lisping/tables');
+    const files = await scanTable(this.#files, table, judge);
+    const { parametersRead = [], obstacle } = judge ?? {};
+    const scan = {
+      input,
+      location,
+      table,
+      isCurrent: version === undefined,
+      files,
+      parametersRead,
+      obstacle,
+    };
+    this.#scans.set(key, scan);
+    return scan;
+  }
+
+  async #open(found: TableLocation, pinned: string | undefined): Promise<Table> {
+    const { openTable } = await import('@lisping/tables');
+    const table = await openTable(this.#files, found);
+    // The current snapshot of an Iceberg table may have a newer schema than it has as a past one.
+    const isAsPinned = pinned === undefined || table.version === pinned;
+    return isAsPinned ? table : await openTable(this.#files, { ...found, version: pinned });
+  }
+}
+
+export function summarizeScan({ location, table, files }: TableScan): TableSummary {
+  const { kind, version } = table;
+  return {
+    location,
+    kind,
+    version,
+    files: files.length,
+    skippedFiles: table.files.length - files.length,
+  };
+}
+
+/** Returns the versions with which another client finds the same inputs. */
+export function versionsOf(scans: readonly TableScan[] = []): TableVersions {
+  const entries = scans.flatMap(({ location, isCurrent, table: { version } }) =>
+    isCurrent && version !== null ? [[location, version] as const] : [],
+  );
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,94 @@
+// Gives the columns of a Parquet file the names that they now have in its table. A table can rename, drop and add
+// columns without rewriting its files, so it identifies a column by a field id or by a name that never changes.
+import { isTableFile, type FilePlace, type TableColumn } from '@lisping/core';
+import { shapeOf, type ColumnNode } from './values.ts';
+
+interface AppliedColumns {
+  /** The file's columns, in their order. */
+  readonly nodes: readonly ColumnNode[];
+  /** The file's place, with a constant for each column of the table that the file lacks. */
+  readonly place: FilePlace | undefined;
+}
+
+/** Returns the columns and the place unchanged unless the file is in a table. */
+export function applyTableColumns(
+  nodes: readonly ColumnNode[],
+  place: FilePlace | undefined,
+): AppliedColumns {
+  if (!isTableFile(place)) return { nodes, place };
+  const hasIds = nodes.some(({ element }) => element.field_id !== undefined);
+  if (!hasIds && place.columns.every(({ storedNames }) => storedNames === undefined))
+    throw new Error('it has no field ids, and its table has no name mapping');
+  const { renamed, absent } = new Renamer(hasIds).renameFields(nodes, place.columns);
+  const defaults = absent.map(({ name, initialValue = null }) => [name, initialValue] as const);
+  const constants = { ...Object.fromEntries(defaults), ...place.constants };
+  return { nodes: renamed, place: { ...place, constants } };
+}
+
+class Renamer {
+  readonly #hasIds: boolean;
+
+  constructor(hasIds: boolean) {
+    this.#hasIds = hasIds;
+  }
+
+  /** Renames the columns of a file or the fields of a struct. `absent` has those that the table has added since. */
+  renameFields(
+    nodes: readonly ColumnNode[],
+    columns: readonly TableColumn[],
+  ): { renamed: ColumnNode[]; absent: TableColumn[] } {
+    const found = columns.map((column) => this.#find(nodes, column));
+    const renamed = nodes.map((node): ColumnNode => {
+      const column = columns[found.indexOf(node)];
+      if (column === undefined) return { ...node, isDropped: true };
+      const inner = this.#renameWithin(node, column);
+      return { ...inner, element: { ...inner.element, name: column.name } };
+    });
+    return { renamed, absent: columns.filter((_, at) => found[at] === undefined) };
+  }
+
+  #find(
+    nodes: readonly ColumnNode[],
+    { id, storedNames = [] }: TableColumn,
+  ): ColumnNode | undefined {
+    if (this.#hasIds && id !== undefined)
+      return nodes.find(({ element }) => element.field_id === id);
+    // Spark and Hive ignore case, so their files may spell a name otherwise.
+    const inLowerCase = storedNames.map((name) => name.toLowerCase());
+    return (
+      nodes.find(({ element }) => storedNames.includes(element.name)) ??
+      nodes.find(({ element }) => inLowerCase.includes(element.name.toLowerCase()))
+    );
+  }
+
+  #renameWithin(node: ColumnNode, { type, children = [] }: TableColumn): ColumnNode {
+    const [first, second] = children;
+    if (first === undefined) return node;
+    if (type === 'struct') return this.#renameStruct(node, children);
+    const shape = shapeOf(node);
+    // A repeated field without a list around it is its own item.
+    if (shape.kind === 'struct') return this.#renameWithin(node, first);
+    if (shape.kind === 'old list') {
+      // The item's old name may be derived from the list's, which is about to change.
+      const item = this.#renameWithin(shape.repeated, first);
+      return { ...node, children: [{ ...item, element: { ...item.element, name: 'array' } }] };
+    }
+    const renameParts = (entry: ColumnNode): ColumnNode => ({
+      ...entry,
+      children: entry.children.map((part, at) =>
+        this.#renameWithin(part, (at > 0 && second) || first),
+      ),
+    });
+    return { ...node, children: node.children.map(renameParts) };
+  }
+
+  #renameStruct(node: ColumnNode, fields: readonly TableColumn[]): ColumnNode {
+    const { renamed, absent } = this.renameFields(node.children, fields);
+    const withDefault = absent.find(({ initialValue }) => initialValue !== undefined);
+    if (withDefault !== undefined)
+      throw new Error(
+        `it lacks the field "${withDefault.name}", and the default of a nested field is not supported`,
+      );
+    return { ...node, children: renamed };
+  }
+}

@@ -1,0 +1,63 @@
+// Converts between the schema of a program and the columns of a table.
+import { type TableColumn } from '@lisping/core';
+import { childrenOf, isScalar, type Field } from '../types/column-type.ts';
+import {
+  mapOf,
+  orNull,
+  parseColumn,
+  parseScalar,
+  type Declaration,
+  type ScalarName,
+} from '../types/declaration.ts';
+
+/** A table has one type for integers of 64 bits, and one for instants. */
+const TYPES_IN_TABLE: ReadonlyMap<string, string> = new Map([
+  ['int', 'bigint'],
+  ['date', 'timestamp'],
+]);
+
+/** The types of a schema that can read the types of a table which schemas lack. */
+const WIDER_TYPES: ReadonlyMap<string, ScalarName> = new Map([
+  ['byte', 'int32'],
+  ['short', 'int32'],
+  ['time', 'int'],
+  ['uuid', 'string'],
+  ['fixed', 'bytes'],
+]);
+
+/** Returns the column of a table that holds a column of a valid schema. */
+export function toTableColumn(name: string, declaration: unknown): TableColumn {
+  const convert = (field: Field): TableColumn => ({
+    name: field.name,
+    type: TYPES_IN_TABLE.get(field.type.name) ?? field.type.name,
+    isNullable: field.isNullable,
+    ...(!isScalar(field) && { children: childrenOf(field).map(convert) }),
+  });
+  const invalid = (problem: string): never => {
+    throw new Error(problem);
+  };
+  return convert(parseColumn(name, declaration, invalid));
+}
+
+/** Returns the declaration with which a schema reads a column of a table, or null if no type holds its values. */
+export function toDeclaration(column: TableColumn): Declaration | null {
+  const declared = declareType(column);
+  return declared === null ? null : orNull(declared, column.isNullable);
+}
+
+function declareType({ type, children }: TableColumn): Declaration | null {
+  if (children === undefined) {
+    const isKnown = parseScalar(type, '') !== undefined;
+    return isKnown ? (type as ScalarName) : (WIDER_TYPES.get(type) ?? null);
+  }
+  const fields = new Map<string, Declaration>();
+  for (const child of children) {
+    const declared = toDeclaration(child);
+    if (declared === null) return null;
+    fields.set(child.name, declared);
+  }
+  const [first, second] = fields.values();
+  if (first === undefined) return null;
+  if (type === 'struct') return Object.fromEntries(fields);
+  return second === undefined ? [first] : mapOf(first, second);
+}

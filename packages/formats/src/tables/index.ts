@@ -1,0 +1,10 @@
+// The exports of @lisping/formats/tables: what the table formats need to know about types and Parquet files.
+export { Cursor } from '../binary/cursor.ts';
+export { timestampText } from '../binary/exact-values.ts';
+export { convertValue } from '../schema/typed-values.ts';
+export { parseScalar } from '../types/declaration.ts';
+export { dayAt } from '../types/times.ts';
+export { toDeclaration, toTableColumn } from './columns.ts';
+export { encodeDeletedRows } from './deleted-rows.ts';
+export { readStatistics, type ColumnStatistics } from './statistics.ts';
+export { periodOf } from './target.ts';

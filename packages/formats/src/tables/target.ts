@@ -1,0 +1,80 @@
+// Fits the files that a program writes to the table that they are added to.
+import {
+  assert,
+  isDate,
+  type PartitionField,
+  type PartitionTransform,
+  type TableColumn,
+  type TableTarget,
+} from '@lisping/core';
+import { createPartitionNamer } from '../schema/partitions.ts';
+import type { OutputColumns } from '../schema/write-row.ts';
+import type { Field, ScalarType } from '../types/column-type.ts';
+import { DATE, TIMESTAMP } from '../types/times.ts';
+
+/** A table has only one type for instants. */
+const DATE_IN_MICROSECONDS: ScalarType<Date> = {
+  ...DATE,
+  parquet: { ...TIMESTAMP.parquet, store: (value) => BigInt(value.getTime()) * 1000n },
+};
+
+/** Returns the columns that a table's files hold, with its field ids. The committer has checked their types. */
+export function fitToTable(fields: readonly Field[], { columns }: TableTarget): OutputColumns {
+  const isStored = ({ name }: Field): boolean => columns.some((column) => column.name === name);
+  return {
+    columns: fields.filter(isStored).map((field) => fitField(field, columns)),
+    inPath: fields.filter((field) => !isStored(field)).map(({ name }) => name),
+  };
+}
+
+/** The parts of a list or a map have the same names in a schema and in a table. */
+function fitField(field: Field, columns: readonly TableColumn[]): Field {
+  const column = columns.find(({ name }) => name === field.name);
+  assert(column !== undefined, 'the table has every field that is written');
+  const fit = (part: Field): Field => fitField(part, column.children ?? []);
+  const withType = (type: Field['type']): Field => ({ ...field, type, id: column.id });
+  const { type } = field;
+  switch (type.kind) {
+    case 'scalar':
+      return withType(type === DATE ? DATE_IN_MICROSECONDS : type);
+    case 'list':
+      return withType({ ...type, item: fit(type.item) });
+    case 'map':
+      return withType({ ...type, key: fit(type.key), value: fit(type.value) });
+    case 'struct':
+      return withType({ ...type, fields: type.fields.map(fit) });
+  }
+}
+
+/** How much of a time's text in ISO 8601 names each period. */
+const PERIOD_LENGTHS = { year: 4, month: 7, day: 10, hour: 13 } as const;
+
+/** Returns the period of a time as Iceberg spells it: `2026`, `2026-03`, `2026-03-02` or `2026-03-02-08`. */
+export function periodOf(time: string, transform: Exclude<PartitionTransform, 'identity'>): string {
+  return time.slice(0, PERIOD_LENGTHS[transform]).replace('T', '-');
+}
+
+/** Computes one level of a table's partitions. */
+interface Partitioner {
+  /** Returns the partition's value for a value of its column. */
+  readonly valueOf: (value: unknown) => unknown;
+  /** Names the directory of a result of `valueOf`. */
+  readonly nameOf: (value: unknown) => string;
+}
+
+/** `type` is that of the field's column in the program's schema. */
+export function partitionerOf(
+  { name, transform }: PartitionField,
+  type: string | undefined,
+): Partitioner {
+  if (transform === 'identity')
+    return { valueOf: (value) => value, nameOf: createPartitionNamer({ name, type }) };
+  return {
+    valueOf(value) {
+      const text = isDate(value) ? TIMESTAMP.fromValue(value) : value;
+      // The writer of the file refuses any value that is not a time.
+      return typeof text === 'string' && text !== '' ? periodOf(text, transform) : null;
+    },
+    nameOf: createPartitionNamer({ name, type: 'string?' }),
+  };
+}

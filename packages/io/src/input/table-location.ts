@@ -1,0 +1,60 @@
+// Recognizes the inputs that name a Delta Lake or Iceberg table. It reads no metadata, so a run without tables need not
+// load the code that does.
+import type { Listing } from '../file-system.ts';
+import { childOf, isTableName, splitOrigin } from '../location.ts';
+import { ICEBERG_METADATA } from '../output/table-checks.ts';
+import { nameOf } from '../output/table.ts';
+import { isPattern, normalizePath } from './walk.ts';
+
+/** Where the metadata of a table is. */
+export interface TableLocation {
+  /** `location` is a Delta Lake directory, a metadata file of Iceberg, or a name in an Iceberg catalog. */
+  readonly kind: 'delta' | 'iceberg-metadata' | 'catalog';
+  readonly location: string;
+  /** The text after `@`: a version, the id of a snapshot, a tag or a branch. */
+  readonly version?: string | undefined;
+}
+
+const WITH_VERSION = /^(.+)@([\w.-]+)$/s;
+const METADATA_FILE = /\.metadata\.json(\.gz)?$/;
+/** Captures the version of a metadata file whose creation is the commit, as in Iceberg's HadoopCatalog. */
+const NUMBERED_METADATA_FILE = /^v(\d+)(\.gz)?\.metadata\.json(\.gz)?$/;
+
+/** Returns null unless `given` names a whole table. A path that exists is never read as `TABLE@VERSION`. */
+export async function locateTable(files: Listing, given: string): Promise<TableLocation | null> {
+  const [, base, version] = WITH_VERSION.exec(given) ?? [];
+  if (isTableName(given)) return { kind: 'catalog', location: base ?? given, version };
+  if (isPattern(splitOrigin(given)[1])) return null;
+  const hasVersion = base !== undefined && (await files.status(normalize(given))) === null;
+  const table = await tableAt(files, normalize(hasVersion ? base : given));
+  return table && hasVersion ? { ...table, version } : table;
+}
+
+function normalize(location: string): string {
+  const [origin, path] = splitOrigin(location);
+  return origin + normalizePath(path);
+}
+
+async function tableAt(files: Listing, location: string): Promise<TableLocation | null> {
+  const kind = (await files.status(location))?.kind;
+  if (kind === 'file' && ICEBERG_METADATA.test(nameOf(location)))
+    return { kind: 'iceberg-metadata', location };
+  if (kind !== 'directory') return null;
+  const names = await namesIn(files, location);
+  if (names.includes('_delta_log')) return { kind: 'delta', location };
+  if (!names.includes('metadata')) return null;
+  const directory = childOf(location, 'metadata');
+  const candidates = (await namesIn(files, directory)).filter((name) => METADATA_FILE.test(name));
+  // Only a catalog knows which of its files is current. The newest may belong to a commit that has failed.
+  if (!candidates.every((name) => NUMBERED_METADATA_FILE.test(name))) return null;
+  // `version-hint.text` may lag behind.
+  const versionOf = (name: string): number => Number(NUMBERED_METADATA_FILE.exec(name)?.[1]);
+  const newest = candidates.sort((a, b) => versionOf(a) - versionOf(b)).at(-1);
+  return newest === undefined
+    ? null
+    : { kind: 'iceberg-metadata', location: childOf(directory, newest) };
+}
+
+async function namesIn(files: Listing, directory: string): Promise<string[]> {
+  return ((await files.list(directory)) ?? []).map(({ name }) => name);
+}

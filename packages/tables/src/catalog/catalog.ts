@@ -1,0 +1,84 @@
+// The interface to one table of an Iceberg catalog, and its implementation by the REST protocol
+// (open-api/rest-catalog-open-api.yaml in apache/iceberg).
+import { LispingError } from '@lisping/core';
+import { TABLE_SCHEME } from '@lisping/io';
+import * as v from 'valibot';
+import { CommitRefusedError } from '../errors.ts';
+import type { RestClient } from './rest-client.ts';
+
+/** The updates to make, and what must be true of the table for that. */
+export interface CommitRequest {
+  readonly requirements: readonly object[];
+  readonly updates: readonly object[];
+}
+
+/** A name in a catalog, which may or may not be a table's. */
+export interface CatalogTable {
+  /** Such as `table://shop.sales`. */
+  readonly name: string;
+  /** Returns the table's current metadata as `parseExactJson` gives it, or null if there is no such table. */
+  load(): Promise<object | null>;
+  /** Creates the table, unless it exists. `definition` has its schema, its partition spec and its properties. */
+  create(definition: object): Promise<void>;
+  /**
+   * Returns `conflict` if a requirement does not hold.
+   *
+   * @throws `CommitRefusedError`, or any other error if the outcome is unknown.
+   */
+  commit(request: CommitRequest): Promise<'committed' | 'conflict'>;
+}
+
+const NOT_FOUND = 404;
+const CONFLICT = 409;
+/** The catalog has looked at the request, and has rejected it. */
+const REFUSALS = [400, 401, 403, NOT_FOUND, 422];
+
+/** The reply also has a `config`, which may hold credentials. */
+const LoadedTable = v.object({
+  metadata: v.custom<object>((value) => typeof value === 'object' && value !== null),
+});
+
+/** @throws `LISPING_E_USAGE` unless the name is `table://NAMESPACE.NAME`. */
+export function restTable(client: RestClient, name: string): CatalogTable {
+  const namespace = name.slice(TABLE_SCHEME.length).split('.');
+  const table = namespace.pop() ?? '';
+  if (
+    namespace.length === 0 ||
+    [...namespace, table].some((part) => part === '' || part.includes('/'))
+  ) {
+    throw new LispingError('LISPING_E_USAGE', `${name} is not the name of a table`, {
+      hint: 'Write it as table://NAMESPACE.NAME. To read only some partitions, use filter() in the program.',
+    });
+  }
+  const tablesPath = async (): Promise<string> => `${await client.namespacePath(namespace)}/tables`;
+  const tablePath = async (): Promise<string> =>
+    `${await tablesPath()}/${encodeURIComponent(table)}`;
+  return {
+    name,
+    async load() {
+      const reply = await client.request(await tablePath());
+      return reply.status === NOT_FOUND ? null : client.parse(LoadedTable, reply).metadata;
+    },
+    async create(definition) {
+      const reply = await client.request(await tablesPath(), { name: table, ...definition });
+      if (reply.status === NOT_FOUND) {
+        const message = `Cannot create ${name}: the catalog has no namespace ${namespace.join('.')}`;
+        throw new LispingError('LISPING_E_CONFIG', message, {
+          hint: 'Correct the name, or create the namespace first, for example with CREATE NAMESPACE in Spark.',
+        });
+      }
+      if (!reply.isOk && reply.status !== CONFLICT) throw client.errorOf(reply);
+    },
+    async commit(request) {
+      const reply = await client.request(await tablePath(), {
+        identifier: { namespace, name: table },
+        ...request,
+      });
+      if (reply.isOk) return 'committed';
+      if (reply.status === CONFLICT) return 'conflict';
+      const error = client.errorOf(reply);
+      if (!REFUSALS.includes(reply.status)) throw error;
+      throw new CommitRefusedError(error.code, error.message, { hint: error.hint });
+    },
+  };
+}

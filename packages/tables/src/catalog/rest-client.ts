@@ -1,0 +1,182 @@
+// Sends requests to the REST catalog that the variable LISPING_CATALOG names.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage, LispingError, shorten } from '@lisping/core';
+import * as v from 'valibot';
+import { parseExactJson, stringifyExactJson, type Schema } from '../metadata/json.ts';
+import {
+  authorizationFor,
+  type Authorization,
+  type CatalogRequest,
+  type Variables,
+} from './authorization.ts';
+
+const TIMEOUT_MS = 60_000;
+/** The pauses between the attempts of a request that only reads. */
+const RETRY_DELAYS_MS = [200, 1000, 3000];
+const TRANSIENT = [429, 500, 502, 503, 504];
+/** 419 is the protocol's status for an expired token. */
+const UNAUTHENTICATED = [401, 419];
+const FORBIDDEN = 403;
+const MESSAGE_LENGTH_MAX = 300;
+
+const Settings = v.nullish(
+  v.object({ prefix: v.nullish(v.string()), 'namespace-separator': v.nullish(v.string()) }),
+  {},
+);
+const Config = v.object({ defaults: Settings, overrides: Settings });
+const Token = v.object({ access_token: v.string() });
+const ErrorReply = v.object({ error: v.object({ message: v.string() }) });
+
+export interface Reply {
+  readonly status: number;
+  readonly isOk: boolean;
+  readonly text: string;
+}
+
+export class RestClient {
+  readonly #url: string;
+  readonly #environment: Variables;
+  readonly #fetch: typeof fetch;
+  readonly #authorization: Authorization;
+  #config: v.InferOutput<typeof Config> | undefined;
+
+  /** @throws `LISPING_E_CONFIG` if a variable is missing or invalid. */
+  constructor(environment: Variables, send: typeof fetch = fetch) {
+    const url = parseUrl(environment, 'LISPING_CATALOG');
+    this.#url = url.href.replace(/\/+$/, '');
+    this.#environment = environment;
+    this.#fetch = send;
+    this.#authorization = authorizationFor(url, environment, (form) => this.#fetchToken(form));
+  }
+
+  /** Returns the path of a namespace below `/v1/`. The catalog's configuration decides how it is spelled. */
+  async namespacePath(names: readonly string[]): Promise<string> {
+    const warehouse = this.#environment['LISPING_CATALOG_WAREHOUSE'];
+    const query = warehouse ? `?warehouse=${encodeURIComponent(warehouse)}` : '';
+    this.#config ??= this.parse(Config, await this.request(`config${query}`));
+    const { defaults, overrides } = this.#config;
+    const prefix = overrides.prefix ?? defaults.prefix;
+    const separator = overrides['namespace-separator'] ?? defaults['namespace-separator'] ?? '%1F';
+    return `${prefix ? `${prefix}/` : ''}namespaces/${names.map(encodeURIComponent).join(separator)}`;
+  }
+
+  /**
+   * Gets a path below `/v1/`, or posts `body` to it. A POST is repeated only if the catalog has rejected its token.
+   *
+   * @throws `LISPING_E_CONFIG` if there is no reply.
+   */
+  async request(path: string, body?: object): Promise<Reply> {
+    const request: CatalogRequest = {
+      url: `${this.#url}/v1/${path}`,
+      method: body === undefined ? 'GET' : 'POST',
+      headers: { accept: 'application/json', ...(body && { 'content-type': 'application/json' }) },
+      body: body && stringifyExactJson(body),
+    };
+    const attempt = async (): Promise<Reply> =>
+      await this.#sendWithRetries({
+        ...request,
+        headers: await this.#authorization.headersFor(request),
+      });
+    const reply = await attempt();
+    return UNAUTHENTICATED.includes(reply.status) && this.#authorization.renew()
+      ? await attempt()
+      : reply;
+  }
+
+  /** Returns the content of a successful reply. @throws `LISPING_E_CONFIG` for any other. */
+  parse<T>(schema: Schema<T>, reply: Reply): T {
+    if (!reply.isOk) throw this.errorOf(reply);
+    const result = v.safeParse(schema, jsonOf(reply));
+    if (result.success) return result.output;
+    throw this.#error(
+      'did not answer as an Iceberg REST catalog does',
+      'LISPING_CATALOG, which must be the URL without /v1',
+    );
+  }
+
+  errorOf(reply: Reply): LispingError {
+    const json = jsonOf(reply);
+    const message = shorten(
+      this.#withoutSecrets(v.is(ErrorReply, json) ? json.error.message : reply.text),
+      MESSAGE_LENGTH_MAX,
+    );
+    if (reply.status === FORBIDDEN || UNAUTHENTICATED.includes(reply.status))
+      return this.#error(
+        `denied access with ${reply.status}: ${message}`,
+        this.#authorization.variables,
+      );
+    return this.#error(
+      `answered ${reply.status}: ${message}`,
+      'LISPING_CATALOG and LISPING_CATALOG_WAREHOUSE',
+    );
+  }
+
+  async #fetchToken(form: string): Promise<string> {
+    const isElsewhere = Boolean(this.#environment['LISPING_CATALOG_TOKEN_URL']);
+    const url = isElsewhere
+      ? parseUrl(this.#environment, 'LISPING_CATALOG_TOKEN_URL').href
+      : `${this.#url}/v1/oauth/tokens`;
+    const headers = { 'content-type': 'application/x-www-form-urlencoded' };
+    const reply = await this.#send({ url, method: 'POST', headers, body: form });
+    // OAuth answers wrong credentials or a wrong scope with 400.
+    return this.parse(Token, reply.status === 400 ? { ...reply, status: 401 } : reply).access_token;
+  }
+
+  async #sendWithRetries(request: CatalogRequest): Promise<Reply> {
+    for (const delay of request.method === 'GET' ? RETRY_DELAYS_MS : []) {
+      const reply = await this.#send(request).catch(() => null);
+      if (reply !== null && !TRANSIENT.includes(reply.status)) return reply;
+      await sleep(delay);
+    }
+    return await this.#send(request);
+  }
+
+  async #send({ url, method, headers, body }: CatalogRequest): Promise<Reply> {
+    try {
+      // A redirect could take the credentials to another host.
+      const options = {
+        method,
+        headers,
+        redirect: 'error',
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+      } as const;
+      const response = await this.#fetch(url, { ...options, body: body ?? null });
+      return { status: response.status, isOk: response.ok, text: await response.text() };
+    } catch (error) {
+      const reason = errorMessage(error instanceof Error ? (error.cause ?? error) : error);
+      throw this.#error(`did not answer: ${this.#withoutSecrets(reason)}`, 'LISPING_CATALOG');
+    }
+  }
+
+  #withoutSecrets(text: string): string {
+    return this.#authorization.secrets.reduce(
+      (rest, secret) => rest.replaceAll(secret, '***'),
+      text,
+    );
+  }
+
+  #error(problem: string, variables: string): LispingError {
+    return new LispingError('LISPING_E_CONFIG', `The catalog ${this.#url} ${problem}`, {
+      hint: `Check ${variables}.`,
+    });
+  }
+}
+
+/** The error does not quote the value, which may hold a password. */
+function parseUrl(environment: Variables, variable: string): URL {
+  const text = environment[variable]?.trim() ?? '';
+  if (/^https?:\/\/[^@?#]+$/i.test(text) && URL.canParse(text)) return new URL(text);
+  const message =
+    text === '' ? `table:// needs a catalog, but ${variable} is not set` : `${variable} is invalid`;
+  throw new LispingError('LISPING_E_CONFIG', message, {
+    hint: `Set ${variable} to a URL such as https://HOST:PORT/PATH, without a user or a password. The catalog must speak Iceberg's REST protocol.`,
+  });
+}
+
+function jsonOf({ text }: Reply): unknown {
+  try {
+    return parseExactJson(text);
+  } catch {
+    return undefined;
+  }
+}

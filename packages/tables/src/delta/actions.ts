@@ -1,0 +1,120 @@
+// The actions in the log of a Delta Lake table, as PROTOCOL.md in delta-io/delta defines them. A commit is JSON Lines,
+// and a checkpoint is Parquet with the same fields.
+import { parquet } from '@lisping/formats';
+import * as v from 'valibot';
+import { readBytes, readRecords, type ReadableFiles } from '../metadata/files.ts';
+import { Count, mapOf, parseJsonAs, validate, type Schema } from '../metadata/json.ts';
+
+type Optional<T> = T | null | undefined;
+
+/** Says where the deleted rows of a file are. */
+export interface VectorDescriptor {
+  /** `i` is inline, `u` is a file with a UUID in the table's directory, and `p` is a file at an absolute path. */
+  readonly storageType: 'i' | 'u' | 'p';
+  readonly pathOrInlineDv: string;
+  readonly offset?: Optional<number>;
+  readonly sizeInBytes: number;
+  readonly cardinality: number;
+}
+
+/** A path and a deletion vector together identify the rows that an action adds or removes. */
+export interface FileAction {
+  /** A URL, or a path below the table, with percent encoding. */
+  readonly path: string;
+  readonly deletionVector?: Optional<VectorDescriptor>;
+}
+
+export interface AddAction extends FileAction {
+  readonly size: number;
+  /** By the stored name of each partition column. */
+  readonly partitionValues: ReadonlyMap<string, string | null>;
+  /** The statistics, as JSON. */
+  readonly stats?: Optional<string>;
+}
+
+export interface Protocol {
+  readonly minReaderVersion: number;
+  readonly minWriterVersion: number;
+  readonly readerFeatures?: Optional<readonly string[]>;
+  readonly writerFeatures?: Optional<readonly string[]>;
+}
+
+export interface Metadata {
+  readonly id: string;
+  readonly format: { readonly provider: string };
+  readonly schemaString: string;
+  readonly partitionColumns: readonly string[];
+  readonly configuration: ReadonlyMap<string, string | null>;
+}
+
+/** One line of a commit, or one row of a checkpoint. */
+export interface Action {
+  readonly add?: Optional<AddAction>;
+  readonly remove?: Optional<FileAction>;
+  readonly metaData?: Optional<Metadata>;
+  readonly protocol?: Optional<Protocol>;
+  readonly txn?: Optional<{ readonly appId: string }>;
+  /** Names a file with more actions of a checkpoint. */
+  readonly sidecar?: Optional<{ readonly path: string }>;
+  /** It may hold anything. */
+  readonly commitInfo?: unknown;
+}
+
+const Texts = v.nullish(mapOf(v.nullable(v.string())), {});
+const Names = v.array(v.string());
+const FILE_ACTION = {
+  path: v.pipe(v.string(), v.nonEmpty()),
+  deletionVector: v.nullish(
+    v.object({
+      storageType: v.picklist(['i', 'u', 'p']),
+      pathOrInlineDv: v.string(),
+      offset: v.nullish(Count),
+      sizeInBytes: Count,
+      cardinality: Count,
+    }),
+  ),
+};
+
+const ActionSchema: Schema<Action> = v.object({
+  add: v.nullish(
+    v.object({ ...FILE_ACTION, size: Count, partitionValues: Texts, stats: v.nullish(v.string()) }),
+  ),
+  remove: v.nullish(v.object(FILE_ACTION)),
+  metaData: v.nullish(
+    v.object({
+      id: v.string(),
+      format: v.object({ provider: v.string() }),
+      schemaString: v.string(),
+      partitionColumns: v.nullish(Names, []),
+      configuration: Texts,
+    }),
+  ),
+  protocol: v.nullish(
+    v.object({
+      minReaderVersion: Count,
+      minWriterVersion: Count,
+      readerFeatures: v.nullish(Names),
+      writerFeatures: v.nullish(Names),
+    }),
+  ),
+  txn: v.nullish(v.object({ appId: v.string() })),
+  sidecar: v.nullish(v.object({ path: v.string() })),
+  commitInfo: v.optional(v.unknown()),
+});
+
+/** The `remove` actions of a checkpoint matter only to a vacuum. */
+const CHECKPOINT_COLUMNS = ['add', 'metaData', 'protocol', 'txn', 'sidecar'];
+
+/** Reads a commit, or a file of a checkpoint. @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_INPUT_MISSING`. */
+export async function readActions(files: ReadableFiles, location: string): Promise<Action[]> {
+  if (location.endsWith('.json')) {
+    const lines = (await readBytes(files, location)).toString().split('\n');
+    return lines
+      .filter((line) => line.trim() !== '')
+      .map((line) => parseJsonAs(ActionSchema, line, location));
+  }
+  const format = parquet({ columns: CHECKPOINT_COLUMNS, optional: CHECKPOINT_COLUMNS });
+  return (await readRecords(files, location, format)).map((row) =>
+    validate(ActionSchema, row, location),
+  );
+}

@@ -1,0 +1,50 @@
+// Finds the deletion vector of a file in a Delta Lake table.
+import { corruptError } from '../errors.ts';
+import { decodeDeletionVector, FRAME_BYTES, unframe } from '../metadata/deletion-vector.ts';
+import { readBytes, type ReadableFiles } from '../metadata/files.ts';
+import type { VectorDescriptor } from './actions.ts';
+import { logDirectoryOf, resolvePath } from './log.ts';
+
+/** The digits of Z85 (ZeroMQ RFC 32), which writes four bytes as five characters. */
+const Z85 = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#';
+const UUID_CHARACTERS = 20;
+/** A file of vectors starts with the number of its format. */
+const FIRST_OFFSET = 1;
+
+export async function readDeletedRows(
+  files: ReadableFiles,
+  root: string,
+  vector: VectorDescriptor,
+): Promise<number[]> {
+  const { storageType, pathOrInlineDv: text, offset, sizeInBytes, cardinality } = vector;
+  if (storageType === 'i')
+    return decodeDeletionVector(decodeZ85(text, root), cardinality, logDirectoryOf(root));
+  const location = storageType === 'p' ? resolvePath(root, text) : locateByUuid(root, text);
+  const range = { start: offset ?? FIRST_OFFSET, length: sizeInBytes + FRAME_BYTES };
+  return decodeDeletionVector(
+    unframe(await readBytes(files, location, range), location),
+    cardinality,
+    location,
+  );
+}
+
+/** `text` is an optional subdirectory, and then a UUID in Z85. */
+function locateByUuid(root: string, text: string): string {
+  const hex = decodeZ85(text.slice(-UUID_CHARACTERS), root).toString('hex');
+  const uuid = hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+  const directory = text.slice(0, -UUID_CHARACTERS);
+  return `${root}/${directory === '' ? '' : `${directory}/`}deletion_vector_${uuid}.bin`;
+}
+
+function decodeZ85(text: string, root: string): Buffer {
+  const groups = text.match(/.{1,5}/gs) ?? [];
+  const bytes = Buffer.alloc(4 * groups.length);
+  for (const [at, group] of groups.entries()) {
+    const digits = Array.from(group, (character) => Z85.indexOf(character));
+    const value = digits.reduce((sum, digit) => sum * Z85.length + digit, 0);
+    if (digits.length !== 5 || digits.includes(-1) || value >= 2 ** 32)
+      throw corruptError(logDirectoryOf(root), 'a deletion vector is not valid Z85');
+    bytes.writeUInt32BE(value, 4 * at);
+  }
+  return bytes;
+}

@@ -1,0 +1,174 @@
+// Converts between the schema of a Delta Lake table, which is Spark's JSON, and columns.
+import { assert, type TableColumn } from '@lisping/core';
+import * as v from 'valibot';
+import { corruptError, unsupportedError } from '../errors.ts';
+import { Count, mapOf, parseJsonAs, validate, type Schema } from '../metadata/json.ts';
+import { logDirectoryOf, type Snapshot } from './log.ts';
+
+/** Delta Lake's name and a schema's name for each scalar type whose names differ. */
+const TYPE_NAMES: readonly (readonly [delta: string, own: string])[] = [
+  ['long', 'bigint'],
+  ['integer', 'int32'],
+  ['double', 'number'],
+  ['float', 'float32'],
+  ['binary', 'bytes'],
+  ['date', 'day'],
+  ['timestamp_ntz', 'datetime'],
+];
+
+type DeltaType = string | StructType | ArrayType | MapType;
+
+interface StructType {
+  readonly type: 'struct';
+  readonly fields: readonly DeltaField[];
+}
+
+interface ArrayType {
+  readonly type: 'array';
+  readonly elementType: DeltaType;
+  readonly containsNull: boolean;
+}
+
+interface MapType {
+  readonly type: 'map';
+  readonly keyType: DeltaType;
+  readonly valueType: DeltaType;
+  readonly valueContainsNull: boolean;
+}
+
+interface DeltaField {
+  readonly name: string;
+  readonly type: DeltaType;
+  readonly nullable: boolean;
+  readonly metadata: ReadonlyMap<string, unknown>;
+}
+
+const Type: Schema<DeltaType> = v.lazy((input) =>
+  typeof input === 'string' ? v.string() : Nested,
+);
+const Struct = v.object({
+  type: v.literal('struct'),
+  fields: v.array(
+    v.object({
+      name: v.string(),
+      type: Type,
+      nullable: v.boolean(),
+      metadata: v.nullish(mapOf(v.unknown()), {}),
+    }),
+  ),
+});
+const Nested = v.variant('type', [
+  Struct,
+  v.object({ type: v.literal('array'), elementType: Type, containsNull: v.boolean() }),
+  v.object({
+    type: v.literal('map'),
+    keyType: Type,
+    valueType: Type,
+    valueContainsNull: v.boolean(),
+  }),
+]);
+
+/** How a table finds its columns in a file: by their names, by names that never change, or by field ids. */
+type ColumnMapping = 'none' | 'name' | 'id';
+
+export interface DeltaSchema {
+  /** Each has exactly one of `storedNames`, under which the log has its partition values and statistics. */
+  readonly columns: readonly TableColumn[];
+  readonly partitionColumns: readonly TableColumn[];
+  readonly mapping: ColumnMapping;
+  /** The keys in the metadata of all fields. Some of them set rules for writers. */
+  readonly annotations: ReadonlySet<string>;
+}
+
+/** @throws `LISPING_E_TABLE_FORMAT`. */
+export function parseSchema(snapshot: Snapshot): DeltaSchema {
+  const file = logDirectoryOf(snapshot.root);
+  const mapping = columnMappingOf(snapshot);
+  const annotations = new Set<string>();
+  const convertField = ({ name, type, nullable, metadata }: DeltaField): TableColumn => {
+    for (const key of metadata.keys()) annotations.add(key);
+    const stored =
+      mapping === 'none'
+        ? name
+        : validate(v.string(), metadata.get('delta.columnMapping.physicalName'), file);
+    const id =
+      mapping === 'id' ? validate(Count, metadata.get('delta.columnMapping.id'), file) : undefined;
+    return {
+      ...convert(name, type, nullable),
+      storedNames: [stored],
+      ...(id !== undefined && { id }),
+    };
+  };
+  const convert = (name: string, type: DeltaType, isNullable: boolean): TableColumn => {
+    if (typeof type === 'string') return { name, isNullable, type: scalarTypeOf(type) };
+    if (type.type === 'struct')
+      return { name, isNullable, type: 'struct', children: type.fields.map(convertField) };
+    if (type.type === 'array')
+      return {
+        name,
+        isNullable,
+        type: 'list',
+        children: [convert('element', type.elementType, type.containsNull)],
+      };
+    const children = [
+      convert('key', type.keyType, false),
+      convert('value', type.valueType, type.valueContainsNull),
+    ];
+    return { name, isNullable, type: 'map', children };
+  };
+  const columns = parseJsonAs(Struct, snapshot.metadata.schemaString, file).fields.map(
+    convertField,
+  );
+  const partitionColumns = snapshot.metadata.partitionColumns.map((wanted) => {
+    const column = columns.find(({ name }) => name.toLowerCase() === wanted.toLowerCase());
+    if (column === undefined)
+      throw corruptError(file, `its schema lacks the partition column "${wanted}"`);
+    return column;
+  });
+  return { columns, partitionColumns, mapping, annotations };
+}
+
+function scalarTypeOf(name: string): string {
+  return TYPE_NAMES.find(([delta]) => delta === name)?.[1] ?? name.replaceAll(' ', '');
+}
+
+function columnMappingOf({ root, metadata, protocol }: Snapshot): ColumnMapping {
+  const mode = metadata.configuration.get('delta.columnMapping.mode')?.toLowerCase() ?? 'none';
+  if (mode === 'none') return mode;
+  if (mode !== 'name' && mode !== 'id')
+    throw unsupportedError(root, 'read', `the column mapping "${mode}"`);
+  if (protocol.minReaderVersion === 2 || protocol.readerFeatures?.includes('columnMapping'))
+    return mode;
+  // Readers disagree on whether the mapping then applies.
+  throw unsupportedError(root, 'read', 'a column mapping that its protocol does not enable');
+}
+
+/** Returns the `schemaString` of a new table. */
+export function formatSchema(columns: readonly TableColumn[]): string {
+  return JSON.stringify(formatStruct(columns));
+}
+
+function formatStruct(columns: readonly TableColumn[]): object {
+  const fields = columns.map((column) => ({
+    name: column.name,
+    type: formatType(column),
+    nullable: column.isNullable,
+    metadata: {},
+  }));
+  return { type: 'struct', fields };
+}
+
+function formatType({ type, children }: TableColumn): unknown {
+  if (children === undefined) return TYPE_NAMES.find(([, own]) => own === type)?.[0] ?? type;
+  if (type === 'struct') return formatStruct(children);
+  const [first, second] = children;
+  assert(first !== undefined, 'a list has an item, and a map has a key');
+  if (second === undefined)
+    return { type: 'array', elementType: formatType(first), containsNull: first.isNullable };
+  return {
+    type: 'map',
+    keyType: formatType(first),
+    valueType: formatType(second),
+    valueContainsNull: second.isNullable,
+  };
+}

@@ -1,0 +1,73 @@
+// Reads and writes the statistics of a file in a Delta Lake table. They hold times only to the millisecond.
+import type { ColumnRange, TableColumn } from '@lisping/core';
+import { parseExactJson, stringifyExactJson } from '../metadata/json.ts';
+import { canonicalText, hasRanges, integerText, isTime } from '../metadata/values.ts';
+import type { NewFile } from '../table.ts';
+
+/** The last three of a time's six digits after the point. */
+const MICROSECONDS = /(?<=\.\d{3})\d{3}/;
+
+/** Implements `DataFile.rangesOf`. Statistics are optional, so those that cannot be read count as absent. */
+export function parseRanges(
+  json: string,
+  columns: readonly TableColumn[],
+): Map<string, ColumnRange> {
+  const statistics = parseOrNull(json);
+  const ranges = new Map<string, ColumnRange>();
+  for (const { name, type, storedNames: [stored = name] = [] } of columns) {
+    if (!hasRanges(type)) continue;
+    const find = (kind: string): unknown => memberOf(memberOf(statistics, kind), stored);
+    const min = boundText(type, find('minValues'));
+    const max = boundText(type, find('maxValues'));
+    if (min === undefined || max === undefined) continue;
+    // Most writers round the maximum down.
+    ranges.set(name, {
+      min,
+      max: max.replace(MICROSECONDS, '999'),
+      mayBeNull: find('nullCount') !== 0,
+    });
+  }
+  return ranges;
+}
+
+function parseOrNull(json: string): unknown {
+  try {
+    return parseExactJson(json);
+  } catch {
+    return null;
+  }
+}
+
+function memberOf(object: unknown, name: string): unknown {
+  return typeof object === 'object' && object !== null && Object.hasOwn(object, name)
+    ? Reflect.get(object, name)
+    : undefined;
+}
+
+function boundText(type: string, bound: unknown): string | undefined {
+  return typeof bound === 'string' || typeof bound === 'number'
+    ? canonicalText(type, String(bound))
+    : undefined;
+}
+
+/** Returns the `stats` of a new file. */
+export function formatStatistics({ rows, statistics }: NewFile): string {
+  const minValues = new Map<string, unknown>();
+  const maxValues = new Map<string, unknown>();
+  const nullCount = new Map<string, number>();
+  for (const { column, nulls, bounds } of statistics) {
+    const { name, type } = column;
+    nullCount.set(name, nulls);
+    if (bounds === null) continue;
+    minValues.set(name, formatBound(type, bounds.min));
+    // Rounding the maximum up makes it right also for a reader that adds nothing to it.
+    maxValues.set(name, formatBound(type, isTime(type) ? bounds.max + 999n : bounds.max));
+  }
+  return stringifyExactJson({ numRecords: rows, minValues, maxValues, nullCount });
+}
+
+function formatBound(type: string, bound: bigint): bigint | string | undefined {
+  return type === 'day' || isTime(type)
+    ? integerText(type, bound)?.replace(MICROSECONDS, '')
+    : bound;
+}

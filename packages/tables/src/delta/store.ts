@@ -1,0 +1,76 @@
+// Finds or creates the Delta Lake table in an output directory.
+import { randomUUID } from 'node:crypto';
+import { LispingError, type TableColumn } from '@lisping/core';
+import type { FileSystem } from '@lisping/io';
+import { isRunDirectory } from '../run-directory.ts';
+import type { TableDefinition, TableStore, WritableTable } from '../table.ts';
+import type { Protocol } from './actions.ts';
+import { NO_VERSION, readSnapshot, type Snapshot } from './log.ts';
+import { formatSchema } from './schema.ts';
+import { deltaTable } from './table.ts';
+import { DeltaWriter } from './writer.ts';
+
+/** The oldest protocol that has `NOT NULL`, so that as many readers as possible can read a new table. */
+const BASIC_PROTOCOL: Protocol = { minReaderVersion: 1, minWriterVersion: 2 };
+const PROTOCOL_WITH_DATETIME: Protocol = {
+  minReaderVersion: 3,
+  minWriterVersion: 7,
+  readerFeatures: ['timestampNtz'],
+  writerFeatures: ['timestampNtz', 'invariants'],
+};
+
+export function deltaStore(files: FileSystem, root: string): TableStore {
+  const open = (snapshot: Snapshot): WritableTable => ({
+    ...deltaTable(files, snapshot),
+    writer: (options) => new DeltaWriter(files, snapshot, options),
+  });
+  return {
+    async load() {
+      const snapshot = await readSnapshot(files, root);
+      if (snapshot !== null) return open(snapshot);
+      await assertVacant(files, root);
+      return null;
+    },
+    // The first commit creates the table.
+    create: async (definition) => open(emptySnapshot(root, definition)),
+  };
+}
+
+/** Throws unless a directory without a commit holds only what unfinished runs have left. */
+async function assertVacant(files: FileSystem, root: string): Promise<void> {
+  const isLeftover = (name: string): boolean =>
+    name === '_delta_log' || name.startsWith('.lisping-') || isRunDirectory(name);
+  const status = await files.status(root);
+  if (status === null) return;
+  const entries = status.kind === 'directory' ? await files.list(root) : undefined;
+  if (entries !== undefined && (entries ?? []).every(({ name }) => isLeftover(name))) return;
+  throw new LispingError(
+    'LISPING_E_OUTPUT_EXISTS',
+    `${root} already exists, and is not a Delta Lake table`,
+    {
+      hint: 'Choose another directory. To convert this one, read it, and write the rows to a new directory with `--delta`.',
+    },
+  );
+}
+
+function emptySnapshot(root: string, { columns, partitionBy }: TableDefinition): Snapshot {
+  return {
+    root,
+    version: NO_VERSION,
+    protocol: columns.some(hasDatetime) ? PROTOCOL_WITH_DATETIME : BASIC_PROTOCOL,
+    metadata: {
+      id: randomUUID(),
+      format: { provider: 'parquet' },
+      schemaString: formatSchema(columns),
+      partitionColumns: partitionBy,
+      configuration: new Map(),
+    },
+    files: [],
+    applications: new Set(),
+    commitsRead: 0,
+  };
+}
+
+function hasDatetime({ type, children = [] }: TableColumn): boolean {
+  return type === 'datetime' || children.some(hasDatetime);
+}

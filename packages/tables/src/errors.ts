@@ -1,0 +1,47 @@
+// The errors about the metadata of a table.
+import { LispingError } from '@lisping/core';
+
+/** `feature` completes "it has", as in "equality deletes". */
+export function unsupportedError(
+  table: string,
+  access: 'read' | 'write',
+  feature: string,
+  hint?: string,
+): LispingError {
+  const message = `Cannot ${access} the table ${table}: it has ${feature}, which Lisping does not support`;
+  const usualHint =
+    access === 'read'
+      ? 'Copy the table to one without this feature, for example with Spark, and read the copy.'
+      : "Write to another table or directory, and load that with the table's own tools.";
+  return new LispingError('LISPING_E_TABLE_FORMAT', message, { hint: hint ?? usualHint });
+}
+
+export function corruptError(file: string, problem: string, cause?: unknown): LispingError {
+  return new LispingError(
+    'LISPING_E_TABLE_FORMAT',
+    `The table's metadata in ${file} is corrupt: ${problem}`,
+    {
+      hint: "Check whether the table's own tools can read it. An earlier version, TABLE@VERSION, may be intact.",
+      cause,
+    },
+  );
+}
+
+export function missingFileError(file: string, state: 'missing' | 'empty'): LispingError {
+  return new LispingError('LISPING_E_INPUT_MISSING', `The table's file ${file} is ${state}`, {
+    hint: 'If the run reads an old version, that may have expired. Otherwise, restore the file, since the table needs it.',
+  });
+}
+
+export function missingVersionError(table: string, version: string): LispingError {
+  return new LispingError(
+    'LISPING_E_INPUT_MISSING',
+    `The table ${table} has no version ${version}`,
+    {
+      hint: 'The version may have expired. Without @VERSION, a run reads the current one.',
+    },
+  );
+}
+
+/** A catalog has rejected a commit for good, so the commit has not happened. */
+export class CommitRefusedError extends LispingError {}

@@ -1,0 +1,126 @@
+// Finds the delete files that apply to each data file of an Iceberg snapshot, by the rules under "Scan Planning" in the
+// specification, and reads their positions.
+import { parquet } from '@lisping/formats';
+import { corruptError, unsupportedError } from '../errors.ts';
+import { decodeDeletionVector, unframe } from '../metadata/deletion-vector.ts';
+import { readBytes, readRecords, type ReadableFiles } from '../metadata/files.ts';
+import { CONTENT, statisticOf, type ContentFile, type ManifestEntry } from './manifests.ts';
+
+/** The reserved field id of the column `file_path` in a file of position deletes. */
+const FILE_PATH_ID = 2_147_483_546;
+
+export interface PartitionedEntry {
+  readonly entry: ManifestEntry;
+  /** Equal for two files if they have the same partition spec and the same values. */
+  readonly partitionKey: string;
+  readonly isUnpartitioned: boolean;
+}
+
+/** The deleted positions, by the path of their data file. */
+type Positions = ReadonlyMap<string, readonly number[]>;
+
+export class DeleteIndex {
+  readonly #files: ReadableFiles;
+  readonly #table: string;
+  readonly #locate: (url: string) => string;
+  readonly #byDataFile = new Map<string, ManifestEntry[]>();
+  readonly #byPartition = new Map<string, ManifestEntry[]>();
+  readonly #global: ManifestEntry[] = [];
+  readonly #positions = new Map<ContentFile, Promise<Positions>>();
+
+  constructor(files: ReadableFiles, table: string, locate: (url: string) => string) {
+    this.#files = files;
+    this.#table = table;
+    this.#locate = locate;
+  }
+
+  add({ entry, partitionKey, isUnpartitioned }: PartitionedEntry): void {
+    const file = entry.data_file;
+    const dataFile = onlyDataFileOf(file);
+    if (file.content === CONTENT.equalityDeletes && isUnpartitioned) this.#global.push(entry);
+    else if (dataFile === undefined) addTo(this.#byPartition, partitionKey, entry);
+    else addTo(this.#byDataFile, dataFile, entry);
+  }
+
+  /** Returns the delete files that may delete rows of a data file. */
+  deletesOf({ entry, partitionKey }: PartitionedEntry): ContentFile[] {
+    const candidates = [
+      ...(this.#byDataFile.get(entry.data_file.file_path) ?? []),
+      ...(this.#byPartition.get(partitionKey) ?? []),
+      ...this.#global,
+    ];
+    // Only positions can delete rows of their own commit.
+    const applies = ({
+      sequence_number: sequence,
+      data_file: { content },
+    }: ManifestEntry): boolean =>
+      sequence > entry.sequence_number ||
+      (sequence === entry.sequence_number && content === CONTENT.positionDeletes);
+    return candidates.filter(applies).map(({ data_file: file }) => file);
+  }
+
+  /** Reads the positions that the result of `deletesOf` has for a data file. */
+  async readPositions(deletes: readonly ContentFile[], dataFile: string): Promise<number[]> {
+    let all: number[] = [];
+    for (const file of deletes) {
+      const positions = this.#positions.get(file) ?? this.#read(file);
+      this.#positions.set(file, positions);
+      all = all.concat((await positions).get(dataFile) ?? []);
+    }
+    return all;
+  }
+
+  async #read(file: ContentFile): Promise<Positions> {
+    if (file.content === CONTENT.equalityDeletes) {
+      const hint =
+        "Compact the table, for example with Spark's rewrite_data_files, which applies them to the files.";
+      throw unsupportedError(this.#table, 'read', 'equality deletes', hint);
+    }
+    const location = this.#locate(file.file_path);
+    const format = file.file_format.toUpperCase();
+    if (format === 'PUFFIN') return await this.#readVector(file, location);
+    if (format !== 'PARQUET')
+      throw unsupportedError(this.#table, 'read', `deletes in ${format} files`);
+    const positions = new Map<string, number[]>();
+    const rows = parquet({ schema: { file_path: 'string', pos: 'int' } });
+    for (const { file_path: path, pos } of await readRecords(this.#files, location, rows)) {
+      if (pos < 0) throw corruptError(location, 'it has a negative position');
+      addTo(positions, path, pos);
+    }
+    return positions;
+  }
+
+  async #readVector(file: ContentFile, location: string): Promise<Positions> {
+    const {
+      referenced_data_file: dataFile,
+      content_offset: start,
+      content_size_in_bytes: length,
+    } = file;
+    if (typeof dataFile !== 'string' || typeof start !== 'number' || typeof length !== 'number')
+      throw corruptError(
+        location,
+        'its manifest does not say where a deletion vector is, or which file it is for',
+      );
+    const vector = unframe(await readBytes(this.#files, location, { start, length }), location);
+    return new Map([[dataFile, decodeDeletionVector(vector, file.record_count, location)]]);
+  }
+}
+
+/** Returns the path of the data file, if a file has positions for only one. */
+function onlyDataFileOf(file: ContentFile): string | undefined {
+  if (file.content !== CONTENT.positionDeletes) return undefined;
+  if (typeof file.referenced_data_file === 'string') return file.referenced_data_file;
+  const lower = statisticOf(file['lower_bounds'], FILE_PATH_ID);
+  const upper = statisticOf(file['upper_bounds'], FILE_PATH_ID);
+  const isOne =
+    lower instanceof Uint8Array &&
+    upper instanceof Uint8Array &&
+    Buffer.compare(lower, upper) === 0;
+  return isOne ? Buffer.from(lower).toString() : undefined;
+}
+
+function addTo<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
+}

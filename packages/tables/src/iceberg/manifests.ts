@@ -1,0 +1,135 @@
+// Reads the manifests of an Iceberg snapshot: Avro files that list its data files and its delete files.
+import { avro } from '@lisping/formats';
+import { requestAll } from '@lisping/io';
+import * as v from 'valibot';
+import { readRecords, type ReadableFiles } from '../metadata/files.ts';
+import { Count, Long, validate, type Schema } from '../metadata/json.ts';
+
+/** What a file holds, or what the files of a manifest hold. */
+export const CONTENT = { data: 0, positionDeletes: 1, equalityDeletes: 2 } as const;
+/** What the snapshot that has written a manifest did to a file. */
+export const STATUS = { existing: 0, added: 1, deleted: 2 } as const;
+
+type Optional<T> = T | null | undefined;
+
+/** A record of a manifest list. It also has the members that are only copied into the next list. */
+export interface ListedManifest {
+  readonly [member: string]: unknown;
+  readonly manifest_path: string;
+  readonly partition_spec_id: number;
+  readonly content: number;
+  readonly sequence_number: bigint;
+  readonly min_sequence_number: bigint;
+  readonly added_snapshot_id?: Optional<bigint>;
+}
+
+/** A data file or a delete file. It also has the statistics, which are validated only when they are used. */
+export interface ContentFile {
+  readonly [member: string]: unknown;
+  readonly content: number;
+  readonly file_path: string;
+  readonly file_format: string;
+  /** One value for each field of the manifest's partition spec, under any names. */
+  readonly partition: Readonly<Record<string, unknown>>;
+  readonly record_count: number;
+  readonly file_size_in_bytes: number;
+  /** Present if a delete file is only for this data file. */
+  readonly referenced_data_file?: Optional<string>;
+  /** Where a deletion vector lies within its Puffin file. */
+  readonly content_offset?: Optional<number>;
+  readonly content_size_in_bytes?: Optional<number>;
+}
+
+/** A file of a snapshot, with the numbers that it may have inherited from its manifest. */
+export interface ManifestEntry {
+  readonly snapshot_id: bigint | null;
+  /** Orders the rows of the file relative to deletes. */
+  readonly sequence_number: bigint;
+  readonly file_sequence_number: bigint | null;
+  readonly data_file: ContentFile;
+}
+
+export interface Manifest {
+  readonly location: string;
+  readonly listed: ListedManifest;
+  /** Without the entries of deleted files. */
+  readonly entries: readonly ManifestEntry[];
+}
+
+/** Format version 1 has no sequence numbers and no delete files. */
+const Listed: Schema<ListedManifest> = v.looseObject({
+  manifest_path: v.string(),
+  partition_spec_id: Count,
+  content: v.nullish(Count, CONTENT.data),
+  sequence_number: v.nullish(Long, 0),
+  min_sequence_number: v.nullish(Long, 0),
+  added_snapshot_id: v.nullish(Long),
+});
+
+const Entry = v.object({
+  status: v.picklist(Object.values(STATUS)),
+  snapshot_id: v.nullish(Long),
+  sequence_number: v.nullish(Long),
+  file_sequence_number: v.nullish(Long),
+  data_file: v.looseObject({
+    content: v.nullish(v.picklist(Object.values(CONTENT)), CONTENT.data),
+    file_path: v.string(),
+    file_format: v.string(),
+    partition: v.custom<ContentFile['partition']>(
+      (value) => typeof value === 'object' && value !== null,
+    ),
+    record_count: Count,
+    file_size_in_bytes: Count,
+    referenced_data_file: v.nullish(v.string()),
+    content_offset: v.nullish(Count),
+    content_size_in_bytes: v.nullish(Count),
+  }),
+});
+
+/** Reads manifests. They never change, so it reads each only once, for however many snapshots. */
+export class ManifestReader {
+  readonly #files: ReadableFiles;
+  readonly #known = new Map<string, Manifest>();
+
+  constructor(files: ReadableFiles) {
+    this.#files = files;
+  }
+
+  /** Reads all manifests in a manifest list. `locate` gives the location of a URL. */
+  async readAll(list: string, locate: (url: string) => string): Promise<Manifest[]> {
+    const records = await readRecords(this.#files, list, avro());
+    return await requestAll(records, async (record) => {
+      const listed = validate(Listed, record, list);
+      const location = locate(listed.manifest_path);
+      const manifest = this.#known.get(location) ?? {
+        location,
+        listed,
+        entries: await this.#readEntries(location, listed),
+      };
+      this.#known.set(location, manifest);
+      return manifest;
+    });
+  }
+
+  async #readEntries(location: string, listed: ListedManifest): Promise<ManifestEntry[]> {
+    const records = await readRecords(this.#files, location, avro());
+    return records
+      .map((record) => validate(Entry, record, location))
+      .filter(({ status }) => status !== STATUS.deleted)
+      .map((entry) => ({
+        snapshot_id: entry.snapshot_id ?? listed.added_snapshot_id ?? null,
+        sequence_number: entry.sequence_number ?? listed.sequence_number,
+        file_sequence_number:
+          entry.file_sequence_number ??
+          (entry.status === STATUS.added ? listed.sequence_number : null),
+        data_file: entry.data_file,
+      }));
+  }
+}
+
+/** Returns a column's value in one of a file's statistics, which are lists of field ids and values. */
+export function statisticOf(statistic: unknown, id: number | undefined): unknown {
+  if (!Array.isArray(statistic)) return undefined;
+  const pairs: readonly Partial<Record<string, unknown> | null>[] = statistic;
+  return pairs.find((pair) => pair?.['key'] === id)?.['value'];
+}

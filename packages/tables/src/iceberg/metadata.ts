@@ -1,0 +1,177 @@
+// The metadata file of an Iceberg table, in the format versions 1 to 3 of https://iceberg.apache.org/spec.
+import { gunzipSync } from 'node:zlib';
+import { errorMessage } from '@lisping/core';
+import * as v from 'valibot';
+import { corruptError, unsupportedError } from '../errors.ts';
+import { readBytes, type ReadableFiles } from '../metadata/files.ts';
+import { Count, Long, mapOf, parseJsonAs, validate } from '../metadata/json.ts';
+import { SchemaJson, type IcebergSchema } from './schema.ts';
+
+const FORMAT_VERSION_MAX = 3;
+/** The id of the first partition field. In format version 1, the others follow it by default. */
+export const FIRST_PARTITION_FIELD_ID = 1000;
+const NO_SNAPSHOT = -1n;
+const GZIP_START = 0x1f;
+
+export interface Metadata {
+  /** The file or the name in a catalog from which the metadata was read. */
+  readonly source: string;
+  readonly formatVersion: number;
+  readonly uuid: string | undefined;
+  /** The URL of the table's directory. */
+  readonly location: string;
+  readonly lastSequenceNumber: bigint;
+  readonly currentSchemaId: number;
+  readonly schemas: ReadonlyMap<number, IcebergSchema>;
+  readonly defaultSpecId: number;
+  /** The partition specs, by id. */
+  readonly specs: ReadonlyMap<number, readonly SpecField[]>;
+  readonly properties: ReadonlyMap<string, string>;
+  readonly currentSnapshotId: bigint | null;
+  readonly snapshots: readonly Snapshot[];
+  /** The branches and tags, by name. */
+  readonly refs: ReadonlyMap<string, SnapshotRef>;
+}
+
+export interface SpecField {
+  readonly name: string;
+  readonly transform: string;
+  /** Absent for a transform of several columns. */
+  readonly 'source-id'?: number | undefined;
+  readonly 'field-id': number;
+}
+
+export interface Snapshot {
+  readonly 'snapshot-id': bigint;
+  /** Only the earliest writers have omitted it. */
+  readonly 'manifest-list'?: string | null | undefined;
+  readonly 'schema-id'?: number | null | undefined;
+}
+
+/** A commit must repeat the other members of a branch, which say how long its snapshots are kept. */
+export interface SnapshotRef {
+  readonly 'snapshot-id': bigint;
+  readonly type: 'branch' | 'tag';
+  readonly 'min-snapshots-to-keep'?: bigint | null | undefined;
+  readonly 'max-snapshot-age-ms'?: bigint | null | undefined;
+  readonly 'max-ref-age-ms'?: bigint | null | undefined;
+}
+
+const SpecFields = v.pipe(
+  v.array(
+    v.object({
+      name: v.string(),
+      transform: v.string(),
+      'source-id': v.optional(Count),
+      'field-id': v.optional(Count),
+    }),
+  ),
+  v.transform((fields) =>
+    fields.map((field, at): SpecField => ({
+      ...field,
+      'field-id': field['field-id'] ?? FIRST_PARTITION_FIELD_ID + at,
+    })),
+  ),
+);
+
+const Header = v.looseObject({
+  'format-version': Count,
+  'encryption-keys': v.nullish(v.array(v.unknown()), []),
+});
+
+const MetadataJson = v.object({
+  'table-uuid': v.nullish(v.string()),
+  location: v.string(),
+  'last-sequence-number': v.nullish(Long, 0),
+  'current-schema-id': v.nullish(Count),
+  schemas: v.nullish(v.array(SchemaJson)),
+  schema: v.nullish(SchemaJson),
+  'default-spec-id': v.nullish(Count, 0),
+  'partition-specs': v.nullish(v.array(v.object({ 'spec-id': Count, fields: SpecFields }))),
+  'partition-spec': v.nullish(SpecFields, []),
+  properties: v.nullish(mapOf(v.string()), {}),
+  'current-snapshot-id': v.nullish(Long, NO_SNAPSHOT),
+  snapshots: v.nullish(
+    v.array(
+      v.object({
+        'snapshot-id': Long,
+        'manifest-list': v.nullish(v.string()),
+        'schema-id': v.nullish(Count),
+      }),
+    ),
+    [],
+  ),
+  refs: v.nullish(
+    mapOf(
+      v.object({
+        'snapshot-id': Long,
+        type: v.picklist(['branch', 'tag']),
+        'min-snapshots-to-keep': v.nullish(Long),
+        'max-snapshot-age-ms': v.nullish(Long),
+        'max-ref-age-ms': v.nullish(Long),
+      }),
+    ),
+    {},
+  ),
+});
+
+/** Reads a metadata file, which may be compressed. @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_INPUT_MISSING`. */
+export async function readMetadata(
+  files: Omit<ReadableFiles, 'list'>,
+  location: string,
+): Promise<Metadata> {
+  let bytes = await readBytes(files, location);
+  try {
+    if (bytes[0] === GZIP_START) bytes = gunzipSync(bytes);
+  } catch (error) {
+    throw corruptError(location, errorMessage(error), error);
+  }
+  return parseMetadata(parseJsonAs(v.unknown(), bytes.toString(), location), location);
+}
+
+/** Validates the result of `parseExactJson`. Format version 1 may have only one schema and one partition spec. */
+export function parseMetadata(value: unknown, source: string): Metadata {
+  const { 'format-version': formatVersion, 'encryption-keys': keys } = validate(
+    Header,
+    value,
+    source,
+  );
+  if (formatVersion > FORMAT_VERSION_MAX)
+    throw unsupportedError(source, 'read', `format version ${formatVersion}`);
+  if (keys.length > 0) throw unsupportedError(source, 'read', 'encrypted files');
+  const json = validate(MetadataJson, value, source);
+  const schemas = json.schemas ?? (json.schema ? [json.schema] : []);
+  const specs = json['partition-specs'] ?? [
+    { 'spec-id': json['default-spec-id'], fields: json['partition-spec'] },
+  ];
+  const current = json['current-snapshot-id'];
+  return {
+    source,
+    formatVersion,
+    uuid: json['table-uuid'] ?? undefined,
+    location: json.location.replace(/\/+$/, ''),
+    lastSequenceNumber: json['last-sequence-number'],
+    currentSchemaId: json['current-schema-id'] ?? json.schema?.['schema-id'] ?? 0,
+    schemas: new Map(schemas.map((schema) => [schema['schema-id'], schema])),
+    defaultSpecId: json['default-spec-id'],
+    specs: new Map(specs.map((spec) => [spec['spec-id'], spec.fields])),
+    properties: json.properties,
+    currentSnapshotId: current === NO_SNAPSHOT ? null : current,
+    snapshots: json.snapshots,
+    refs: json.refs,
+  };
+}
+
+/** @throws `LISPING_E_TABLE_FORMAT` if the metadata lacks the schema. */
+export function schemaOf({ schemas, source }: Metadata, id: number): IcebergSchema {
+  const schema = schemas.get(id);
+  if (schema === undefined) throw corruptError(source, `it has no schema ${id}`);
+  return schema;
+}
+
+/** @throws `LISPING_E_TABLE_FORMAT` if the metadata lacks the partition spec. */
+export function specOf({ specs, source }: Metadata, id: number): readonly SpecField[] {
+  const spec = specs.get(id);
+  if (spec === undefined) throw corruptError(source, `it has no partition spec ${id}`);
+  return spec;
+}

@@ -1,0 +1,209 @@
+// Converts between the schema of an Iceberg table and columns.
+import { assert, type TableColumn } from '@lisping/core';
+import * as v from 'valibot';
+import { Count, parseJsonAs, type Schema } from '../metadata/json.ts';
+
+/** Iceberg's name and a schema's name for each scalar type whose names differ. */
+const TYPE_NAMES: readonly (readonly [iceberg: string, own: string])[] = [
+  ['long', 'bigint'],
+  ['int', 'int32'],
+  ['double', 'number'],
+  ['float', 'float32'],
+  ['binary', 'bytes'],
+  ['date', 'day'],
+  ['timestamp', 'datetime'],
+  ['timestamptz', 'timestamp'],
+];
+
+type IcebergType = string | StructType | ListType | MapType;
+
+export interface StructType {
+  readonly type: 'struct';
+  readonly fields: readonly IcebergField[];
+}
+
+interface ListType {
+  readonly type: 'list';
+  readonly 'element-id': number;
+  readonly element: IcebergType;
+  readonly 'element-required': boolean;
+}
+
+interface MapType {
+  readonly type: 'map';
+  readonly 'key-id': number;
+  readonly key: IcebergType;
+  readonly 'value-id': number;
+  readonly value: IcebergType;
+  readonly 'value-required': boolean;
+}
+
+interface IcebergField {
+  readonly id: number;
+  readonly name: string;
+  readonly type: IcebergType;
+  readonly required: boolean;
+  readonly 'initial-default'?: unknown;
+}
+
+export interface IcebergSchema extends StructType {
+  readonly 'schema-id': number;
+}
+
+const Type: Schema<IcebergType> = v.lazy((input) =>
+  typeof input === 'string' ? v.string() : Nested,
+);
+const Struct = v.object({
+  type: v.literal('struct'),
+  fields: v.array(
+    v.object({
+      id: Count,
+      name: v.string(),
+      type: Type,
+      required: v.boolean(),
+      'initial-default': v.optional(v.unknown()),
+    }),
+  ),
+});
+const Nested = v.variant('type', [
+  Struct,
+  v.object({
+    type: v.literal('list'),
+    'element-id': Count,
+    element: Type,
+    'element-required': v.boolean(),
+  }),
+  v.object({
+    type: v.literal('map'),
+    'key-id': Count,
+    key: Type,
+    'value-id': Count,
+    value: Type,
+    'value-required': v.boolean(),
+  }),
+]);
+
+export const SchemaJson: Schema<IcebergSchema> = v.object({
+  ...Struct.entries,
+  'schema-id': v.optional(Count, 0),
+});
+
+/** An entry of a name mapping, which finds the columns in files that were written without field ids. */
+interface MappedField {
+  readonly 'field-id'?: number | null | undefined;
+  readonly names: readonly string[];
+  readonly fields?: readonly MappedField[] | null | undefined;
+}
+
+const NameMapping: Schema<MappedField[]> = v.array(
+  v.object({
+    'field-id': v.nullish(Count),
+    names: v.array(v.string()),
+    fields: v.nullish(v.lazy(() => NameMapping)),
+  }),
+);
+
+/** The names that each field may have in a file, by its id. */
+export type StoredNames = ReadonlyMap<number, readonly string[]>;
+
+export function parseNameMapping(json: string, file: string): StoredNames {
+  const entriesOf = ({
+    'field-id': id,
+    names,
+    fields,
+  }: MappedField): [number, readonly string[]][] => [
+    ...(typeof id === 'number' ? [[id, names] satisfies [number, readonly string[]]] : []),
+    ...(fields ?? []).flatMap(entriesOf),
+  ];
+  return new Map(parseJsonAs(NameMapping, json, file).flatMap(entriesOf));
+}
+
+/** Returns the columns of a schema. `names` is the table's name mapping, if it has one. */
+export function columnsOf({ fields }: StructType, names: StoredNames | null): TableColumn[] {
+  const convert = (field: IcebergField): TableColumn => {
+    const { id, name, type, required } = field;
+    const initialValue = initialValueOf(field);
+    return {
+      name,
+      id,
+      isNullable: !required,
+      ...(names !== null && { storedNames: names.get(id) ?? [] }),
+      ...(initialValue !== undefined && { initialValue }),
+      ...(typeof type === 'string'
+        ? { type: scalarTypeOf(type) }
+        : { type: type.type, children: partsOf(type).map(convert) }),
+    };
+  };
+  return fields.map(convert);
+}
+
+function partsOf(type: Exclude<IcebergType, string>): readonly IcebergField[] {
+  if (type.type === 'struct') return type.fields;
+  if (type.type === 'list')
+    return [
+      {
+        id: type['element-id'],
+        name: 'element',
+        type: type.element,
+        required: type['element-required'],
+      },
+    ];
+  return [
+    { id: type['key-id'], name: 'key', type: type.key, required: true },
+    { id: type['value-id'], name: 'value', type: type.value, required: type['value-required'] },
+  ];
+}
+
+function scalarTypeOf(name: string): string {
+  if (name.startsWith('fixed[')) return 'fixed';
+  return TYPE_NAMES.find(([iceberg]) => iceberg === name)?.[1] ?? name.replaceAll(' ', '');
+}
+
+/** Returns the text of a default. That of a nested column fits no schema, so a program that needs it fails. */
+function initialValueOf({
+  type,
+  'initial-default': value = null,
+}: IcebergField): string | undefined {
+  if (value === null) return undefined;
+  if (typeof value !== 'string') return JSON.stringify(value);
+  const isBinary = typeof type === 'string' && ['bytes', 'fixed'].includes(scalarTypeOf(type));
+  return isBinary ? Buffer.from(value, 'hex').toString('base64') : value;
+}
+
+/** Returns the schema of a new table. The top-level columns get the ids from 1 on, but a catalog may assign others. */
+export function newSchema(columns: readonly TableColumn[]): IcebergSchema {
+  let lastId = 0;
+  const fieldsOf = (list: readonly TableColumn[]): IcebergField[] => {
+    const firstId = lastId + 1;
+    lastId += list.length;
+    return list.map((column, at) => ({
+      id: firstId + at,
+      name: column.name,
+      required: !column.isNullable,
+      type: typeOf(column),
+    }));
+  };
+  const typeOf = ({ type, children }: TableColumn): IcebergType => {
+    if (children === undefined) return TYPE_NAMES.find(([, own]) => own === type)?.[0] ?? type;
+    const fields = fieldsOf(children);
+    if (type === 'struct') return { type, fields };
+    const [first, second] = fields;
+    assert(first !== undefined, 'a list has an item, and a map has a key');
+    if (second === undefined)
+      return {
+        type: 'list',
+        'element-id': first.id,
+        element: first.type,
+        'element-required': first.required,
+      };
+    const key = { 'key-id': first.id, key: first.type };
+    return {
+      type: 'map',
+      ...key,
+      'value-id': second.id,
+      value: second.type,
+      'value-required': second.required,
+    };
+  };
+  return { type: 'struct', 'schema-id': 0, fields: fieldsOf(columns) };
+}

@@ -1,0 +1,187 @@
+// Presents a snapshot of an Iceberg table as a `Table`.
+import type { ColumnRange, TableColumn } from '@lisping/core';
+import { corruptError, missingVersionError, unsupportedError } from '../errors.ts';
+import { toLocation, type ReadableFiles } from '../metadata/files.ts';
+import { hasRanges, integerText, isTime } from '../metadata/values.ts';
+import type { DataFile, PartitionValues, Table } from '../table.ts';
+import { DeleteIndex, type PartitionedEntry } from './deletes.ts';
+import {
+  CONTENT,
+  ManifestReader,
+  statisticOf,
+  type ContentFile,
+  type Manifest,
+} from './manifests.ts';
+import { schemaOf, type Metadata, type Snapshot } from './metadata.ts';
+import { levelsOf, partitionText, type Level } from './partitions.ts';
+import { columnsOf, parseNameMapping } from './schema.ts';
+
+export interface IcebergTable extends Table {
+  readonly metadata: Metadata;
+  readonly manifests: readonly Manifest[];
+  readonly files: readonly IcebergFile[];
+}
+
+export interface IcebergFile extends DataFile {
+  /** The file's URL in its manifest. */
+  readonly url: string;
+}
+
+interface ReadOptions {
+  /** The id of a snapshot, or the name of a tag or a branch. [default: the current snapshot] */
+  readonly version?: string | undefined;
+  /** Where the table was found. A copy has the absolute paths of its original, but must read its own files. */
+  readonly root?: string | undefined;
+  readonly manifestReader?: ManifestReader;
+}
+
+/** @throws `LISPING_E_INPUT_MISSING`, or `LISPING_E_TABLE_FORMAT` if the table is corrupt or cannot be read. */
+export async function icebergTable(
+  files: ReadableFiles,
+  metadata: Metadata,
+  options: ReadOptions,
+): Promise<IcebergTable> {
+  const { version, manifestReader = new ManifestReader(files) } = options;
+  const root = options.root ?? toLocation(metadata.location);
+  const locate = createLocator(metadata.location, root);
+  const snapshot = findSnapshot(metadata, version);
+  const list = snapshot?.['manifest-list'];
+  if (snapshot !== null && !list)
+    throw unsupportedError(root, 'read', 'a snapshot without a manifest list');
+  const manifests = list ? await manifestReader.readAll(locate(list), locate) : [];
+  // A branch has the current schema. Any other version has the one that it was written with.
+  const isPast = version !== undefined && metadata.refs.get(version)?.type !== 'branch';
+  const schemaId = (isPast ? snapshot?.['schema-id'] : undefined) ?? metadata.currentSchemaId;
+  const mapping = metadata.properties.get('schema.name-mapping.default');
+  const names = mapping === undefined ? null : parseNameMapping(mapping, metadata.source);
+  const columns = columnsOf(schemaOf(metadata, schemaId), names);
+
+  const entries = manifests.flatMap((manifest) => entriesOf(manifest, metadata, columns));
+  const isData = ({ entry }: PartitionedEntry): boolean => entry.data_file.content === CONTENT.data;
+  const deletes = new DeleteIndex(files, root, locate);
+  for (const entry of entries) if (!isData(entry)) deletes.add(entry);
+  return {
+    kind: 'Iceberg',
+    root,
+    version: snapshot && String(snapshot['snapshot-id']),
+    columns,
+    files: entries.filter(isData).map((entry) => toDataFile(entry, { root, locate, deletes })),
+    warnings: [],
+    metadata,
+    manifests,
+  };
+}
+
+/** Returns a function that gives the location of a URL in the metadata of a table that was found at `root`. */
+function createLocator(tableUrl: string, root: string): (url: string) => string {
+  const plain = (url: string): string => url.replace(/^file:(\/\/(?=\/))?|^\.\//, '');
+  const prefix = `${plain(tableUrl)}/`;
+  return (url) =>
+    plain(url).startsWith(prefix)
+      ? `${root}/${plain(url).slice(prefix.length)}`
+      : toLocation(url, root);
+}
+
+function findSnapshot(metadata: Metadata, version: string | undefined): Snapshot | null {
+  const id =
+    version === undefined
+      ? metadata.currentSnapshotId
+      : (metadata.refs.get(version)?.['snapshot-id'] ?? version);
+  if (id === null) return null;
+  const snapshot = metadata.snapshots.find((each) => String(each['snapshot-id']) === String(id));
+  if (snapshot !== undefined) return snapshot;
+  if (version !== undefined) throw missingVersionError(metadata.source, version);
+  throw corruptError(metadata.source, `it lacks its current snapshot ${id}`);
+}
+
+interface ListedEntry extends PartitionedEntry {
+  readonly levels: readonly Level[];
+  readonly values: PartitionValues;
+  readonly hasDefaultSpec: boolean;
+}
+
+function entriesOf(
+  manifest: Manifest,
+  metadata: Metadata,
+  columns: readonly TableColumn[],
+): ListedEntry[] {
+  const specId = manifest.listed.partition_spec_id;
+  const levels = levelsOf(metadata, specId, columns);
+  const isUnpartitioned = levels.every(({ transform }) => transform === 'void');
+  const hasDefaultSpec = specId === metadata.defaultSpecId;
+  return manifest.entries.map((entry) => {
+    const values = partitionOf(entry.data_file, levels, manifest.location);
+    return {
+      entry,
+      levels,
+      values,
+      hasDefaultSpec,
+      isUnpartitioned,
+      partitionKey: JSON.stringify([specId, values]),
+    };
+  });
+}
+
+/** Returns the partition of a file in `manifest`, whose spec has these levels. */
+export function partitionOf(
+  file: ContentFile,
+  levels: readonly Level[],
+  manifest: string,
+): PartitionValues {
+  const values = Object.values(file.partition);
+  if (values.length !== levels.length)
+    throw corruptError(manifest, `the partition of ${file.file_path} does not fit its spec`);
+  return levels.map((level, at) => partitionText(level, values[at]));
+}
+
+interface FileContext {
+  readonly root: string;
+  readonly locate: (url: string) => string;
+  readonly deletes: DeleteIndex;
+}
+
+function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext): IcebergFile {
+  const { entry, levels, values, hasDefaultSpec } = listed;
+  const file = entry.data_file;
+  const url = file.file_path;
+  const format = file.file_format.toUpperCase();
+  if (format !== 'PARQUET') throw unsupportedError(root, 'read', `${format} files`);
+  const applying = deletes.deletesOf(listed);
+  const constants = levels.flatMap(({ transform, column }, at) =>
+    transform === 'identity' && column !== undefined
+      ? [[column.name, values[at] ?? null] as const]
+      : [],
+  );
+  const deleteIds = applying.map((each) => `${each.file_path}@${each.content_offset ?? ''}`);
+  return {
+    url,
+    location: locate(url),
+    size: file.file_size_in_bytes,
+    identity: [url, ...deleteIds.sort()].join('\0'),
+    constants: Object.fromEntries(constants),
+    partition: hasDefaultSpec ? values : null,
+    rangesOf: (columns) => rangesOf(file, columns),
+    readDeletedRows: applying.length > 0 ? () => deletes.readPositions(applying, url) : undefined,
+  };
+}
+
+function rangesOf(file: ContentFile, columns: readonly TableColumn[]): Map<string, ColumnRange> {
+  const ranges = new Map<string, ColumnRange>();
+  for (const { id, name, type } of columns) {
+    if (!hasRanges(type)) continue;
+    const min = boundText(type, statisticOf(file['lower_bounds'], id));
+    const max = boundText(type, statisticOf(file['upper_bounds'], id));
+    const mayBeNull = statisticOf(file['null_value_counts'], id) !== 0n;
+    if (min !== undefined && max !== undefined) ranges.set(name, { min, max, mayBeNull });
+  }
+  return ranges;
+}
+
+/** A bound has the bytes of the type that its column had at the time, which may have been narrower. */
+function boundText(type: string, bound: unknown): string | undefined {
+  if (!(bound instanceof Uint8Array)) return undefined;
+  const view = new DataView(bound.buffer, bound.byteOffset, bound.length);
+  if (bound.length === 8) return integerText(type, view.getBigInt64(0, true));
+  if (bound.length !== 4) return undefined;
+  return integerText(isTime(type) ? 'day' : type, BigInt(view.getInt32(0, true)));
+}

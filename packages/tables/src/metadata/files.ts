@@ -1,0 +1,79 @@
+// Reads the files that a table's metadata names.
+import type { ByteRange, InputFormat } from '@lisping/core';
+import { firstRecords } from '@lisping/formats/first-records';
+import {
+  fileAt,
+  readAll,
+  runReading,
+  splitOrigin,
+  type FileRef,
+  type FileSystem,
+} from '@lisping/io';
+import { missingFileError, unsupportedError } from '../errors.ts';
+
+export type ReadableFiles = Pick<FileSystem, 'status' | 'list' | 'read'>;
+
+const SCHEME = /^([a-z][a-z\d+.-]*):(?=\/)/i;
+const HDFS_SCHEMES = ['hdfs', 'webhdfs', 'swebhdfs'];
+const S3_SCHEMES = ['s3', 's3a', 's3n'];
+
+/** Returns true for a URL, and for a path that starts at the root. */
+export function isAbsolute(path: string): boolean {
+  return path.startsWith('/') || SCHEME.test(path);
+}
+
+/**
+ * Converts a URL in a table's metadata to a location. `table` is the location of the table, if it is known. A path
+ * without a scheme is in the table's file system.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT` for an unknown file system, or if a remote table names a file of this machine.
+ */
+export function toLocation(url: string, table = ''): string {
+  const [origin] = splitOrigin(table);
+  const path = url.replace(/(?<=[^/])\/+$/, '');
+  const scheme = SCHEME.exec(path)?.[1]?.toLowerCase();
+  if (scheme === undefined) return origin + path;
+  const rest = path.slice(scheme.length + 1);
+  if (S3_SCHEMES.includes(scheme)) return `s3:${rest}`;
+  if (HDFS_SCHEMES.includes(scheme)) return `${scheme}:${rest.startsWith('//') ? '' : '//'}${rest}`;
+  if (scheme === 'file' && origin === '') return rest.replace(/^\/\/(localhost)?(?=\/)/, '');
+  throw unsupportedError(table || url, 'read', `a file in another file system, ${url}`);
+}
+
+/** @throws `LISPING_E_INPUT_MISSING` if the file is missing or empty. */
+export async function findFile(
+  files: Pick<FileSystem, 'status'>,
+  location: string,
+): Promise<FileRef> {
+  const status = await files.status(location);
+  if (status?.kind !== 'file') throw missingFileError(location, 'missing');
+  if (status.size === 0) throw missingFileError(location, 'empty');
+  return fileAt(location, status);
+}
+
+export async function readBytes(
+  files: Omit<ReadableFiles, 'list'>,
+  location: string,
+  range?: ByteRange,
+): Promise<Buffer> {
+  const { buffer, byteOffset, length } = await readAll(
+    files,
+    await findFile(files, location),
+    range,
+  );
+  return Buffer.from(buffer, byteOffset, length);
+}
+
+export async function readRecords<R>(
+  files: ReadableFiles,
+  location: string,
+  format: InputFormat<R>,
+): Promise<R[]> {
+  const file = await findFile(files, location);
+  const all = { min: Infinity, max: Infinity };
+  return await runReading(
+    files,
+    file,
+    firstRecords(format, file, all, () => {}),
+  );
+}

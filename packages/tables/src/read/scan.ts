@@ -1,0 +1,70 @@
+// Turns a table into the ordinary files that a run reads. Each file carries all that a task needs to know of the table.
+import { compareStrings, type InputDirectory, type TableFile } from '@lisping/core';
+import { encodeDeletedRows } from '@lisping/formats/tables';
+import { requestAll, splitOrigin, type FileRef } from '@lisping/io';
+import { findFile, type ReadableFiles } from '../metadata/files.ts';
+import type { DataFile, Table } from '../table.ts';
+
+/** A program's filters on one input. */
+export interface FileFilter {
+  /** The columns whose ranges can help it. */
+  readonly comparedColumns: readonly string[];
+  /** Returns for each item whether the program drops all its rows. */
+  rejects(items: readonly InputDirectory[]): Promise<readonly boolean[]>;
+}
+
+/**
+ * Returns the files of a table that the filter does not reject, sorted by location. Their order in a log changes with
+ * each checkpoint, and must not decide a run's output.
+ *
+ * @throws `LISPING_E_INPUT_MISSING` if such a file is missing, or `LISPING_E_TABLE_FORMAT`.
+ */
+export async function scanTable(
+  files: ReadableFiles,
+  table: Table,
+  filter?: FileFilter,
+): Promise<FileRef[]> {
+  const kept = filter === undefined ? table.files : await selectFiles(table, filter);
+  const sorted = kept.toSorted((a, b) => compareStrings(a.location, b.location));
+  return await requestAll(sorted, async ({ location, constants, readDeletedRows }) => {
+    const deleted = (await readDeletedRows?.()) ?? [];
+    const place: TableFile = {
+      root: rootPathOf(table),
+      columns: table.columns,
+      constants,
+      ...(deleted.length > 0 && { deletedRows: encodeDeletedRows(deleted) }),
+    };
+    return { ...(await findFile(files, location)), place };
+  });
+}
+
+function rootPathOf({ root }: Table): string {
+  return `${splitOrigin(root)[1]}/`;
+}
+
+/** Asks the filter once for each partition, and then once for each remaining file that has ranges. */
+async function selectFiles(table: Table, filter: FileFilter): Promise<DataFile[]> {
+  const root = rootPathOf(table);
+  const describe = ({ constants }: DataFile): InputDirectory => ({
+    path: root,
+    place: { root, columns: [], constants },
+  });
+  const keyOf = ({ constants }: DataFile): string => JSON.stringify(constants);
+  const examples = [...new Map(table.files.map((file) => [keyOf(file), file]))];
+  const partitionVerdicts = await filter.rejects(examples.map(([, file]) => describe(file)));
+  const rejectedKeys = new Set(
+    examples.filter((_, at) => partitionVerdicts[at]).map(([key]) => key),
+  );
+  const remaining = table.files.filter((file) => !rejectedKeys.has(keyOf(file)));
+
+  const compared = table.columns.filter(({ name }) => filter.comparedColumns.includes(name));
+  if (compared.length === 0) return remaining;
+  const ranged = remaining
+    .map((file) => ({ file, ranges: file.rangesOf(compared) }))
+    .filter(({ ranges }) => ranges.size > 0);
+  const fileVerdicts = await filter.rejects(
+    ranged.map(({ file, ranges }) => ({ ...describe(file), ranges })),
+  );
+  const rejectedFiles = new Set(ranged.filter((_, at) => fileVerdicts[at]).map(({ file }) => file));
+  return remaining.filter((file) => !rejectedFiles.has(file));
+}

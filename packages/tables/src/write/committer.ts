@@ -1,0 +1,257 @@
+// Commits the files of one run to a table. They are published in a directory of their own, which no reader looks at, and
+// then one commit adds them all. Concurrency is optimistic: the commit is repeated on top of any other that has not
+// touched what this run replaces (ADR 86).
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  assert,
+  compareStrings,
+  errorMessage,
+  LispingError,
+  type TableTarget,
+} from '@lisping/core';
+import { parsePartitionName } from '@lisping/formats/partitions';
+import { readStatistics } from '@lisping/formats/tables';
+import {
+  DEFAULT_NAMING,
+  requestAll,
+  runReading,
+  type Committer,
+  type FileSystem,
+  type JobSetup,
+  type OutputFile,
+  type PartitionChanges,
+  type PartNaming,
+  type StagingArea,
+  type TableCommit,
+} from '@lisping/io';
+import { CommitRefusedError } from '../errors.ts';
+import { findFile } from '../metadata/files.ts';
+import { runDirectoryName } from '../run-directory.ts';
+import type {
+  DataFile,
+  NewFile,
+  PartitionValues,
+  PreparedCommit,
+  Table,
+  TableStore,
+  TableWriter,
+  WritableTable,
+} from '../table.ts';
+import { parsePartitionValue, type Replacement, type ReplacementRules } from './replacement.ts';
+
+/** Each lost race means that another writer has succeeded, so only a very busy table needs this many. */
+const ATTEMPTS_MAX = 30;
+const BACKOFF_STEP_MS = 50;
+
+export interface CommitOptions extends ReplacementRules {
+  readonly signal?: AbortSignal | undefined;
+  /** Waits after the given number of lost races. [default: a random time, which grows with that number] */
+  readonly backOff?: ((attempts: number) => Promise<void>) | undefined;
+}
+
+interface Job {
+  readonly files: FileSystem;
+  readonly store: TableStore;
+  readonly name: string;
+  readonly options: CommitOptions;
+  readonly runId: string;
+  /** The version whose schema the files are written for. */
+  readonly table: WritableTable;
+  /** The versions in which the files that the run replaces must be the same as at the commit. */
+  readonly bases: readonly Table[];
+  readonly replacement: Replacement;
+  /** True if the run reads the table and replaces rows of it. */
+  readonly isRewrite: boolean;
+}
+
+/** Returns what the tasks that write for a writer need to know. */
+export function targetOf({ storedColumns, partitions }: TableWriter): TableTarget {
+  return { columns: storedColumns, partitions };
+}
+
+export class TableCommitter implements Committer {
+  readonly runId: string;
+  /** The location of the directory that gets the run's files. */
+  readonly directory: string;
+  commit: TableCommit | undefined;
+  readonly #job: Job;
+  readonly #writer: TableWriter;
+  #staging: StagingArea | undefined;
+  /** True while a commit may refer to the run's files, which then must not be deleted. */
+  #mayBeCommitted = false;
+
+  constructor(job: Job) {
+    this.#job = job;
+    this.#writer = job.table.writer({ removesFiles: false });
+    this.runId = job.runId;
+    this.directory = `${this.#writer.dataRoot}/${runDirectoryName(job.runId)}`;
+  }
+
+  async setupJob(_setup?: JobSetup, area?: StagingArea): Promise<StagingArea> {
+    this.#staging = area ?? (await this.#job.files.stage(this.directory));
+    return this.#staging;
+  }
+
+  namingOf(): PartNaming {
+    return DEFAULT_NAMING;
+  }
+
+  async commitTask(files: readonly OutputFile[]): Promise<void> {
+    for (const file of files) await this.#stagingArea().add(file);
+  }
+
+  /**
+   * @throws `LISPING_E_OUTPUT_TAKEN` if another commit has changed what the run replaces, `LISPING_E_OTHER_PARTITION`,
+   * or `LISPING_E_OUTPUT_WRITE` if the outcome is unknown.
+   */
+  async commitJob(): Promise<PartitionChanges | null> {
+    try {
+      const added = await this.#publish();
+      const { backOff = (attempts) => sleep(Math.random() * BACKOFF_STEP_MS * attempts) } =
+        this.#job.options;
+      for (let attempts = 1; attempts <= ATTEMPTS_MAX; attempts++) {
+        const result = await this.#tryCommit(added);
+        if (result !== 'lost-race') return result;
+        await backOff(attempts);
+      }
+      throw this.#takenError(
+        `Other commits have changed the table ${this.#job.name} during each of ${ATTEMPTS_MAX} attempts`,
+      );
+    } finally {
+      if (!this.#mayBeCommitted)
+        await this.#job.files.delete(this.directory).catch(() => undefined);
+      await this.abortJob();
+    }
+  }
+
+  async abortJob(): Promise<void> {
+    await this.#staging?.discard();
+    this.#staging = undefined;
+  }
+
+  /** Moves the staged files into the run's directory, and describes them. */
+  async #publish(): Promise<NewFile[]> {
+    const { files, replacement } = this.#job;
+    const staging = this.#stagingArea();
+    const staged = (await staging.list())
+      .sort((a, b) => compareStrings(a.path, b.path))
+      .map((file) => ({ ...file, partition: this.#partitionOf(file.path) }));
+    replacement.assertWithinNamed(staged.map(({ partition }) => partition));
+    if (staged.length > 0) await staging.publish('');
+    return await requestAll(staged, async ({ path, size, partition }) => {
+      const location = `${this.directory}/${path}`;
+      const { rows, columns } = await runReading(
+        files,
+        await findFile(files, location),
+        readStatistics(size),
+      );
+      const statistics = this.#writer.storedColumns.flatMap((column) => {
+        const found = columns.get(column.name);
+        return found === undefined ? [] : { column, ...found };
+      });
+      return { location, size, rows, partition, statistics };
+    });
+  }
+
+  /** Returns the partition of a file, which the task that wrote it has put in its path. */
+  #partitionOf(path: string): PartitionValues {
+    const names = path.split('/');
+    return this.#writer.partitions.map((level, depth) => {
+      const parsed = parsePartitionName(names[depth] ?? '');
+      const text =
+        parsed?.value === null ? null : parsed && parsePartitionValue(level, parsed.value);
+      assert(
+        parsed?.column === level.name && text !== undefined,
+        'a task names the partition of its file',
+      );
+      return text;
+    });
+  }
+
+  async #tryCommit(added: readonly NewFile[]): Promise<PartitionChanges | null | 'lost-race'> {
+    const { runId, replacement, options } = this.#job;
+    const { append: appendName, signal } = options;
+    const table = await this.#loadCurrent();
+    const writer = table.writer({
+      removesFiles: appendName === undefined && table.version !== null,
+    });
+    if (appendName !== undefined && writer.hasAppend(appendName)) {
+      this.commit = { version: table.version, addedFiles: 0, removedFiles: 0, isDuplicate: true };
+      return null;
+    }
+    if (
+      table.root !== this.#job.table.root ||
+      !isDeepStrictEqual(targetOf(writer), targetOf(this.#writer))
+    )
+      throw this.#takenError(
+        `Another commit has changed the schema or the partitioning of the table ${this.#job.name}`,
+      );
+    replacement.assertAllowed(table);
+    const removed = replacement.filesReplaced(table, added);
+    if (!this.#job.bases.every((base) => areSame(replacement.filesReplaced(base, added), removed)))
+      throw this.#takenError(
+        `Another commit has changed rows that this run replaces in the table ${this.#job.name}`,
+      );
+    const prepared = await writer.prepare({ runId, appendName, added, removed });
+    signal?.throwIfAborted();
+    const version = await this.#send(prepared);
+    if (version === null) return 'lost-race';
+    this.commit = {
+      version,
+      addedFiles: added.length,
+      removedFiles: removed.length,
+      isDuplicate: false,
+    };
+    return replacement.summarize(table, added, removed);
+  }
+
+  async #loadCurrent(): Promise<WritableTable> {
+    const { store, table, name } = this.#job;
+    const current = await store.load();
+    if (current !== null) return current;
+    if (table.kind === 'Delta Lake' && table.version === null) return table; // its first commit creates it
+    throw this.#takenError(`Another client has dropped the table ${name}`);
+  }
+
+  async #send(prepared: PreparedCommit): Promise<string | null> {
+    this.#mayBeCommitted = true;
+    try {
+      const version = await prepared.send();
+      this.#mayBeCommitted = version !== null;
+      return version;
+    } catch (error) {
+      if (!(error instanceof CommitRefusedError)) throw this.#unknownOutcomeError(error);
+      this.#mayBeCommitted = false;
+      throw error;
+    }
+  }
+
+  #unknownOutcomeError(cause: unknown): LispingError {
+    const { name, isRewrite } = this.#job;
+    const message = `The outcome of the commit to the table ${name} is unknown: ${errorMessage(cause)}`;
+    const remedy = isRewrite
+      ? "The run has read this table, so a second run would apply its change twice if the commit has taken effect. Unless that is harmless, as for an upsert, look at the table's history first."
+      : 'Run the same command again. That is safe whether or not the commit has taken effect.';
+    return new LispingError('LISPING_E_OUTPUT_WRITE', message, {
+      hint: `${remedy} The files in ${this.directory} were kept.`,
+      cause,
+    });
+  }
+
+  #takenError(message: string): LispingError {
+    return new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
+      hint: 'This run has changed nothing. Run it again, so that it sees the new rows.',
+    });
+  }
+
+  #stagingArea(): StagingArea {
+    assert(this.#staging !== undefined, 'the job is set up');
+    return this.#staging;
+  }
+}
+
+function areSame(a: readonly DataFile[], b: readonly DataFile[]): boolean {
+  const identities = new Set(a.map(({ identity }) => identity));
+  return a.length === b.length && b.every(({ identity }) => identities.has(identity));
+}

@@ -1,0 +1,197 @@
+// Opens a table as the output of a run, and checks everything that can be checked before the first task.
+import { randomUUID } from 'node:crypto';
+import { LispingError, type TableTarget, type Warning } from '@lisping/core';
+import {
+  assertNotInTable,
+  canonical,
+  isTableName,
+  type FileSystem,
+  type OutputLayout,
+  type TableCommit,
+} from '@lisping/io';
+import type { Variables } from '../catalog/authorization.ts';
+import { restTable } from '../catalog/catalog.ts';
+import { RestClient } from '../catalog/rest-client.ts';
+import { deltaStore } from '../delta/store.ts';
+import { icebergStore } from '../iceberg/store.ts';
+import type { TableSource } from '../read/open.ts';
+import type { Table, TableStore, WritableTable } from '../table.ts';
+import { TableCommitter, targetOf, type CommitOptions } from './committer.ts';
+import { assertCreatable, assertFits, definitionOf } from './fit.ts';
+import { Replacement } from './replacement.ts';
+
+export interface TableOutputOptions extends CommitOptions {
+  /** The variables that name a catalog. */
+  readonly environment: Variables;
+}
+
+/** What a run will write to a table that it fits. */
+export interface TablePlan {
+  /** The location of the table's directory. */
+  readonly root: string;
+  /** What the writing tasks need to know. */
+  readonly target: TableTarget;
+  /** Returns the committer of a run. A resumed run passes the `runId` of the first. */
+  createCommitter(runId?: string): TableCommitter;
+}
+
+/**
+ * A Delta Lake directory or a name in a catalog, to which a run makes one commit.
+ *
+ * @example
+ * const output = await TableOutput.open(files, 'sales', { mode: 'written', environment });
+ * const committer = (await output.plan(layouts, sources)).createCommitter();
+ */
+export class TableOutput {
+  readonly #files: FileSystem;
+  readonly #store: TableStore;
+  readonly #name: string;
+  readonly #options: CommitOptions;
+  /** The table as it was before the run read any input, or null if there was none. */
+  readonly #opened: WritableTable | null;
+
+  /**
+   * Loads the table, if it exists. Changes nothing.
+   *
+   * @throws `LISPING_E_OUTPUT_EXISTS` if the flags allow no commit, `LISPING_E_TABLE_FORMAT`, `LISPING_E_USAGE`, or
+   * `LISPING_E_CONFIG` for a catalog.
+   */
+  static async open(
+    files: FileSystem,
+    location: string,
+    options: TableOutputOptions,
+  ): Promise<TableOutput> {
+    if (options.overwriteSchema === true) {
+      throw new LispingError(
+        'LISPING_E_USAGE',
+        `Cannot use --overwrite-schema with the table ${location}`,
+        {
+          hint: "Lisping does not change the schema of a Delta Lake or Iceberg table. Use ALTER TABLE in the table's own tools, or write a new table.",
+        },
+      );
+    }
+    if (isTableName(location)) {
+      const store = icebergStore(files, restTable(new RestClient(options.environment), location));
+      return await TableOutput.inStore(files, store, location, options);
+    }
+    const root = location.replace(/(?<=[^/])\/+$/, '');
+    await assertNotInTable(files, root);
+    return await TableOutput.inStore(files, deltaStore(files, root), root, options);
+  }
+
+  /** Like `open`, for the table in a store. `name` stands for it in errors. */
+  static async inStore(
+    files: FileSystem,
+    store: TableStore,
+    name: string,
+    options: CommitOptions,
+  ): Promise<TableOutput> {
+    const output = new TableOutput({ files, store, name, options }, await store.load());
+    if (output.#opened !== null && output.duplicate === null)
+      output.#replacementFor(output.#opened);
+    return output;
+  }
+
+  private constructor(
+    {
+      files,
+      store,
+      name,
+      options,
+    }: { files: FileSystem; store: TableStore; name: string; options: CommitOptions },
+    opened: WritableTable | null,
+  ) {
+    this.#files = files;
+    this.#store = store;
+    this.#name = name;
+    this.#options = options;
+    this.#opened = opened;
+  }
+
+  /** True if the run will create the table. */
+  get isNew(): boolean {
+    return this.#opened === null;
+  }
+
+  /** Returns the warnings about the table, unless the run reads it, and so has them already. */
+  warningsBeyond(sources: readonly TableSource[]): readonly Warning[] {
+    const table = this.#opened;
+    return table === null || sourcesOf(table, sources).length > 0 ? [] : table.warnings;
+  }
+
+  /** The result of the run, if the table already has its append. The run then need not start. */
+  get duplicate(): TableCommit | null {
+    const { append } = this.#options;
+    const table = this.#opened;
+    if (append === undefined || !table?.writer({ removesFiles: false }).hasAppend(append))
+      return null;
+    return { version: table.version, addedFiles: 0, removedFiles: 0, isDuplicate: true };
+  }
+
+  /**
+   * Checks that a program's output fits the table. A table that a catalog lacks is created here, without rows.
+   * `sources` are the tables that the run reads.
+   *
+   * @throws `LISPING_E_OUTPUT_EXISTS`, `LISPING_E_USAGE` or `LISPING_E_TABLE_FORMAT`.
+   */
+  async plan(
+    layouts: readonly OutputLayout[],
+    sources: readonly TableSource[],
+  ): Promise<TablePlan> {
+    const name = this.#name;
+    const definition = definitionOf(layouts, name);
+    if (this.#opened === null) assertCreatable(definition.columns, name);
+    const table = this.#opened ?? (await this.#store.create(definition));
+    const replacement = this.#replacementFor(table);
+    const writer = table.writer({ removesFiles: false });
+    const own = sourcesOf(table, sources);
+    const isRewrite = own.length > 0 && this.#options.append === undefined;
+    assertFits(definition, table, writer, { name, isRewrite });
+    if (table.kind === 'Delta Lake') await this.#assertCanCommit(table.root);
+    // The commit must not remove a file that the run has not seen, in any version from which it has computed its rows.
+    const read = own.filter(({ isCurrent }) => isCurrent).map((source) => source.table);
+    const bases = read.length > 0 ? read : [this.#opened ?? { ...table, files: [] }];
+    const job = {
+      files: this.#files,
+      store: this.#store,
+      name,
+      options: this.#options,
+      table,
+      bases,
+      replacement,
+      isRewrite,
+    };
+    return {
+      root: table.root,
+      target: targetOf(writer),
+      createCommitter: (runId = randomUUID()) => new TableCommitter({ ...job, runId }),
+    };
+  }
+
+  /** Checks that the flags and the table's features allow a commit. */
+  #replacementFor(table: WritableTable): Replacement {
+    const replacement = new Replacement(
+      this.#name,
+      this.#options,
+      table.writer({ removesFiles: false }).partitions,
+    );
+    replacement.assertAllowed(table);
+    if (this.#options.append === undefined && table.version !== null)
+      table.writer({ removesFiles: true });
+    return replacement;
+  }
+
+  /** Without an exclusive create, a commit to Delta Lake could replace another writer's. */
+  async #assertCanCommit(root: string): Promise<void> {
+    if ((await this.#files.probeExclusiveCreate?.(root)) !== false) return;
+    const message = `Cannot write the Delta Lake table ${root}: its server ignores the header If-None-Match`;
+    throw new LispingError('LISPING_E_TABLE_FORMAT', message, {
+      hint: 'Two commits could then overwrite each other. Upgrade the server, or write an Iceberg table through a catalog.',
+    });
+  }
+}
+
+/** Returns the sources that are versions of a table. */
+function sourcesOf({ root }: Table, sources: readonly TableSource[]): TableSource[] {
+  return sources.filter(({ table }) => canonical(table.root) === canonical(root));
+}
