@@ -33,6 +33,7 @@ export default defineConfig({
         replacement: source('formats/src/compression/decompress'),
       },
       { find: /^@lisping\/formats\/preview$/, replacement: source('formats/src/preview/preview') },
+      { find: /^@lisping\/formats\/tables$/, replacement: source('formats/src/tables/index') },
       {
         find: /^@lisping\/formats\/partitions$/,
         replacement: source('formats/src/schema/partitions'),

@@ -58,13 +58,13 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or path, 4 di
 
   static override flags = {
     input: inputFlag(
-      'Input file, directory, glob or comma-separated list; local, hdfs://, webhdfs:// or s3://; - for stdin',
+      'Input file, directory, table, glob or comma-separated list; local, hdfs://, webhdfs://, s3:// or table://; - for stdin',
     ),
     output: nonEmptyFlag({
       required: true,
       helpValue: 'DIR',
       summary:
-        'Directory to create for the part files and _SUCCESS; local, hdfs:// or s3://; - for stdout',
+        'Directory to create for the part files and _SUCCESS, or a table; local, hdfs://, s3:// or table://; - for stdout',
     }),
     ...overwriteFlags,
     compress: compressFlag(),

@@ -45,11 +45,14 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
   static override args = { job: jobArg };
 
   static override flags = {
-    input: inputFlag('Input file, directory, glob or comma-separated list in HDFS or s3://'),
+    input: inputFlag(
+      'Input file, directory, table, glob or comma-separated list; in HDFS, s3:// or table://',
+    ),
     output: nonEmptyFlag({
       required: true,
       helpValue: 'PATH',
-      summary: 'Directory to create for the part files and _SUCCESS, in HDFS or s3://',
+      summary:
+        'Directory to create for the part files and _SUCCESS, or a table; in HDFS, s3:// or table://',
     }),
     ...overwriteFlags,
     fetch: nonEmptyFlag({

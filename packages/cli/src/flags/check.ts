@@ -8,7 +8,9 @@ import { durationFlag, nonEmptyFlag } from './types.ts';
 const { parts: _, 'split-bytes': __, ...checkSettingFlags } = settingFlags;
 
 export const checkFlags = {
-  input: inputFlag('Input file, directory, glob or comma-separated list; local, hdfs:// or s3://'),
+  input: inputFlag(
+    'Input file, directory, table, glob or comma-separated list; local, hdfs://, s3:// or table://',
+  ),
   namenode: namenodeFlag,
   ...checkSettingFlags,
   'time-limit': durationFlag({

@@ -7,7 +7,9 @@ import { integerFlag, nonEmptyFlag, probabilityFlag } from './types.ts';
 const SIMULATION = { helpGroup: 'SIMULATION' } as const;
 
 export const simFlags = {
-  input: inputFlag('Input file, directory, glob or comma-separated list; local, hdfs:// or s3://'),
+  input: inputFlag(
+    'Input file, directory, table, glob or comma-separated list; local, hdfs://, s3:// or table://',
+  ),
   namenode: namenodeFlag,
   ...settingFlags,
 

@@ -4,12 +4,22 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
 import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
-import { INPUTS, inputsOf, PLANS, splitBytesOf, TRIPS, TYPED_COLUMNS } from './plans.ts';
+import {
+  DELETED_TRIPS,
+  tripsTable,
+  INPUTS,
+  inputsOf,
+  PLANS,
+  splitBytesOf,
+  TRIPS,
+  TYPED_COLUMNS,
+} from './plans.ts';
 
 type Plan = keyof typeof PLANS;
 const ALL = Object.keys(PLANS) as Plan[];
@@ -76,8 +86,15 @@ type Outcome = Awaited<ReturnType<typeof outcomeOf>>;
 const local = new Map<Plan, Outcome>();
 beforeAll(async () => {
   await duckdb(`COPY (${TRIPS}) TO '${sandbox.file(TRIPS_FILE)}' (ROW_GROUP_SIZE 2048)`);
+  const trips = readFileSync(sandbox.file(TRIPS_FILE));
+  mkdirSync(sandbox.file('in/table/_delta_log'), { recursive: true });
+  for (const [name, content] of Object.entries({
+    ...tripsTable(trips.length),
+    'trips.parquet': trips,
+  }))
+    writeFileSync(sandbox.file(`in/table/${name}`), content);
   for (const plan of ALL) local.set(plan, await outcomeOf(plan, ['run', '--output']));
-}, 60_000);
+}, 120_000);
 
 /** The first run of each plan is the local one. */
 const localOutput = (plan: Plan): string => sandbox.file(`local-${plan}`);
@@ -187,6 +204,18 @@ test('the local engine filters a large side by the keys of the other, and keeps 
   expect(text).toContain('{"id":"zoe","note":null}');
 });
 
+test('the local engine reads a table with its current columns, and without its deleted rows', async () => {
+  expect(
+    await duckdb(
+      `SELECT trip, name, day::TEXT FROM '${localOutput('table.mjs')}/*.parquet' ORDER BY trip`,
+    ),
+  ).toEqual(
+    await duckdb(
+      `SELECT range, NULL, '2026-03-02' FROM range(3000) WHERE range NOT IN (7, ${DELETED_TRIPS.join()})`,
+    ),
+  );
+});
+
 test('the local engine keeps odd values through every kind of shuffle', () => {
   const text = Object.values(local.get('values.mjs')?.files ?? {}).join('');
   expect(text.split('\n')).toHaveLength(5 + 5 * 6 + 1);
@@ -247,6 +276,7 @@ describe.each([
   ['filtered.mjs', 'http', false, 'every pass'],
   ['values.mjs', 'http', false, 'the first pass'],
   ['parquet.mjs', 'http', false, 'every pass'],
+  ['table.mjs', 'http', false, 'every pass'],
   ['types.mjs', 'http', false, 'every pass'],
   ['empty.mjs', 'http', false, 'every pass'],
   ['partitions.mjs', 'http', false, 'every pass'],
@@ -297,7 +327,7 @@ describe.each([
       // Neither the failed attempt nor an intermediate pass has left a file.
       await hdfs('get', home, `copy-${home}`);
       expect(Object.keys(sandbox.readDirectory(`copy-${home}`))).toEqual([
-        ...[...Object.keys(INPUTS), TRIPS_FILE].sort(),
+        ...Object.keys(sandbox.readDirectory('in')).map((name) => `in/${name}`),
         ...Object.keys(local.get(plan)!.files).map((name) => `out/${name}`),
       ]);
     },

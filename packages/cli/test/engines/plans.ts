@@ -1,6 +1,6 @@
 // A dataset program, and hand-built graphs for what neither it nor `pipeline()` can express.
 import { createRequire } from 'node:module';
-import { gzipSync } from 'node:zlib';
+import { crc32, gzipSync } from 'node:zlib';
 
 const core = JSON.stringify(createRequire(import.meta.url).resolve('@lisping/core'));
 
@@ -195,6 +195,10 @@ export default ({ parameter }) => parameter('throws', 'yes') && outputs({
     .aggregate((a) => ({ n: a.sum('n') })).write(csv({ columns: ['n'] })),
   archive: archive.write(format),
 });`,
+
+  'table.mjs': `import { parquet, read } from 'lisping';
+const format = parquet({ schema: { trip: 'int', name: 'string?', day: 'day' } });
+export default read('trips', format).filter(({ trip }) => trip !== 7).write(format);`,
 };
 
 const USERS = { ann: 'oslo', bob: 'bern', cy: 'oslo', pam: 'lima', tom: 'rome', zoe: 'bern' };
@@ -223,9 +227,81 @@ const typed = Object.entries(TYPED_COLUMNS).map(([name, sql]) => `${sql} AS "${n
 export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS half, 'n' || id AS name,
   if(id % 10 <> 7 AND id < 2900, 1, NULL) AS checked, ${typed.join()} FROM range(3000)`;
 
+/** The rows that the table of `table.mjs` has deleted. They lie in both row groups of its file. */
+export const DELETED_TRIPS = [0, 2047, 2048, 2999];
+
+/** Returns the files of a Delta Lake table that holds `TRIPS` in a file of `size` bytes, apart from that file. */
+export function tripsTable(size: number): Record<string, string | Buffer> {
+  const uint32s = (...values: number[]): Buffer => Buffer.from(Uint32Array.from(values).buffer);
+  // A Roaring bitmap with one array of positions.
+  const bitmap = [
+    uint32s(12_346, 1, (DELETED_TRIPS.length - 1) << 16, 16),
+    Buffer.from(Uint16Array.from(DELETED_TRIPS).buffer),
+  ];
+  const vector = Buffer.concat([uint32s(1_681_511_377, 1, 0, 0), ...bitmap]);
+  const column = (name: string, type: string, stored: string) => ({
+    name,
+    type,
+    nullable: true,
+    metadata: { 'delta.columnMapping.physicalName': stored },
+  });
+  const fields = [
+    column('trip', 'long', 'id'),
+    column('name', 'string', 'added-later'),
+    column('day', 'date', 'partition'),
+  ];
+  const features = ['deletionVectors', 'columnMapping'];
+  const deletionVector = {
+    storageType: 'u',
+    pathOrInlineDv: '0'.repeat(20),
+    offset: 1,
+    sizeInBytes: vector.length,
+    cardinality: DELETED_TRIPS.length,
+  };
+  const actions = [
+    {
+      protocol: {
+        minReaderVersion: 3,
+        minWriterVersion: 7,
+        readerFeatures: features,
+        writerFeatures: features,
+      },
+    },
+    {
+      metaData: {
+        id: 'trips',
+        format: { provider: 'parquet' },
+        schemaString: JSON.stringify({ type: 'struct', fields }),
+        partitionColumns: ['day'],
+        configuration: { 'delta.columnMapping.mode': 'name' },
+      },
+    },
+    {
+      add: {
+        path: 'trips.parquet',
+        size,
+        partitionValues: { partition: '2026-03-02' },
+        deletionVector,
+      },
+    },
+  ];
+  return {
+    [`_delta_log/${'0'.repeat(20)}.json`]: actions
+      .map((action) => JSON.stringify(action))
+      .join('\n'),
+    'deletion_vector_00000000-0000-0000-0000-000000000000.bin': Buffer.concat([
+      Buffer.of(1),
+      uint32s(vector.length).swap32(),
+      vector,
+      uint32s(crc32(vector)).swap32(),
+    ]),
+  };
+}
+
 /** Returns the path of each input of a plan, within the directory `in`. */
 export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
   if (plan === 'parquet.mjs' || plan === 'types.mjs') return { trips: 'trips.parquet' };
+  if (plan === 'table.mjs') return { trips: 'table' };
   if (plan === 'filtered.mjs') return { users: 'users.jsonl', notes: 'notes.csv' };
   if (plan === 'rejected.mjs') return { orders: 'orders.csv', events: 'events' };
   if (plan === 'empty.mjs') return { sales: 'shop=path/batch=path' };

@@ -1,0 +1,169 @@
+// Loads into a Delta Lake table through the command line: on a disk, on a live cluster, in S3 and on Hadoop.
+import { randomUUID } from 'node:crypto';
+import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
+import { lacksSeaweedFs, startProxy, startSeaweedFs } from '@lisping/test-support/seaweedfs';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { createSandbox, parseJson } from '../support/lisping.ts';
+import { startLiveCluster } from '../support/live-cluster.ts';
+import { AFTER, BEFORE, TABLE_JOBS } from '../support/table-jobs.ts';
+
+const sandbox = createSandbox(TABLE_JOBS);
+afterAll(() => sandbox.remove());
+
+const LONG = { tags: ['long'] };
+const SECOND_DAY = ['--overwrite-partitions', 'day=2026-03-02'];
+
+/** Returns the commands of a test, with these variables. */
+function commandsWith(env: Readonly<Record<string, string>> = {}) {
+  const lisping = async (...args: string[]) =>
+    parseJson(await sandbox.lispingWithEnv(env, ...args, '--json'));
+  return {
+    lisping,
+    load: (file: string, table: string, ...flags: string[]) =>
+      lisping('run', 'load.mjs', '--input', `feed=${file}`, '--output', table, ...flags),
+    list: async (table: string) =>
+      (
+        await sandbox.lispingWithEnv(
+          env,
+          'run',
+          'list.mjs',
+          '--input',
+          `sales=${table}`,
+          '--output',
+          '-',
+        )
+      ).stdout,
+  };
+}
+
+const { lisping, load, list } = commandsWith();
+
+test('a named partition is replaced, a row for another changes nothing, and the old version stays', async () => {
+  await load('both.csv', 'named', '--delta');
+  const files = sandbox.listFiles();
+  expect(await load('both.csv', 'named', ...SECOND_DAY)).toMatchObject({
+    error: {
+      code: 'LISPING_E_OTHER_PARTITION',
+      message: expect.stringContaining('day=2026-03-01'),
+    },
+  });
+  expect(sandbox.listFiles()).toEqual(files);
+  expect(await load('second.csv', 'named', ...SECOND_DAY)).toMatchObject({
+    commit: { version: '1', addedFiles: 1, removedFiles: 1, isDuplicate: false },
+    partitions: { replaced: 1, kept: 1 },
+  });
+  expect([await list('named'), await list('named@0')]).toEqual([AFTER, BEFORE]);
+});
+
+test('an upsert may create its table, and a rewrite may not drop a column', async () => {
+  const into = [
+    '--input',
+    'sales=merged',
+    '--output',
+    'merged',
+    '--delta',
+    '--overwrite-partitions',
+    'all',
+  ];
+  for (const file of ['both.csv', 'second.csv'])
+    await lisping('run', 'upsert.mjs', '--input', `feed=${file}`, ...into);
+  expect(await lisping('run', 'drop-price.mjs', ...into)).toMatchObject({
+    error: {
+      code: 'LISPING_E_OUTPUT_EXISTS',
+      message: expect.stringContaining('would lose the values of its column "price"'),
+    },
+  });
+  expect(await lisping('run', 'drop-price.mjs', ...into, '--overwrite-schema')).toMatchObject({
+    error: { code: 'LISPING_E_USAGE' },
+  });
+  expect(await list('merged')).toBe(AFTER);
+});
+
+test(
+  'a client that attaches reads the version of the first, and so sees a conflict',
+  LONG,
+  async () => {
+    const cluster = await startLiveCluster({ replicas: 0 });
+    onTestFinished(() => cluster.stop());
+    await load('both.csv', 'attached', '--delta');
+    const args = [
+      'run',
+      'upsert.mjs',
+      '--input=feed=second.csv',
+      '--input=sales=attached',
+      '--output=attached',
+      '--overwrite-partitions=all',
+      ...cluster.flags,
+    ];
+    const first = sandbox.start(...args);
+    let printed = '';
+    first.process.stderr?.on('data', (chunk: Buffer) => void (printed += chunk.toString()));
+    await vi.waitFor(() => expect(printed).toContain('Waiting for a replica'), { timeout: 60_000 });
+    first.process.kill('SIGKILL');
+    await load('second.csv', 'attached', '--append', 'meanwhile');
+    await cluster.addReplica();
+    const [, job = ''] = /as job\s+(\S+)/.exec(printed) ?? [];
+    expect(await lisping(...args, '--attach', job)).toMatchObject({
+      error: { code: 'LISPING_E_OUTPUT_TAKEN' },
+    });
+  },
+);
+
+test.skipIf(lacksSeaweedFs())(
+  'a daily load into S3 needs a server that can create a file exclusively',
+  LONG,
+  async () => {
+    const server = await startSeaweedFs();
+    onTestFinished(() => server.stop());
+    const inS3 = commandsWith(server.env);
+    await inS3.load('both.csv', 's3://lake/sales', '--delta');
+    const { env } = await startProxy(server, async ({ line }, forward) => {
+      const response = await forward();
+      return line.includes('.lisping-probe') && response.statusCode === 412
+        ? Object.assign(response, { statusCode: 200 })
+        : response;
+    });
+    expect(
+      await commandsWith(env).load('second.csv', 's3://lake/sales', ...SECOND_DAY),
+    ).toMatchObject({
+      error: { message: expect.stringContaining('ignores the header If-None-Match') },
+    });
+    expect(await inS3.load('second.csv', 's3://lake/sales', ...SECOND_DAY)).toMatchObject({
+      commit: { version: '1' },
+    });
+    expect(await inS3.list('s3://lake/sales')).toBe(AFTER);
+    expect(await server.pending('sales/')).toEqual([]);
+  },
+);
+
+test.skipIf(skipReason() !== null)(
+  'a daily load through `submit` writes the files of a local run into HDFS',
+  LONG,
+  async () => {
+    const cluster = await hadoopCluster();
+    const onHadoop = commandsWith({
+      HADOOP_CONF_DIR: cluster.conf,
+      HADOOP_USER_NAME: cluster.user,
+    });
+    const home = `tables-${randomUUID()}`;
+    await onHadoop.lisping('hdfs', 'mkdir', home);
+    onTestFinished(async () => void (await onHadoop.lisping('hdfs', 'rm', '--recursive', home)));
+    await onHadoop.lisping('hdfs', 'put', 'second.csv', home);
+    const table = `hdfs:///user/${cluster.user}/${home}/sales`;
+    await onHadoop.load('both.csv', table, '--delta');
+    const flags = [
+      '--via=http',
+      '--local-bytes=0',
+      `--input=feed=${home}/second.csv`,
+      `--output=${home}/sales`,
+      ...SECOND_DAY,
+    ];
+    const { parts } = await load('second.csv', 'local', '--delta');
+    expect(await onHadoop.lisping('submit', 'load.mjs', ...flags)).toMatchObject({
+      parts,
+      passes: [{ ranOn: 'yarn' }],
+      commit: { version: '1', addedFiles: 1, removedFiles: 1 },
+    });
+    expect(await onHadoop.list(table)).toBe(AFTER);
+  },
+);

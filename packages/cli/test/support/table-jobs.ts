@@ -1,0 +1,20 @@
+// The programs and the rows with which tests load a Delta Lake table that is partitioned by day.
+
+const HEADER = `import { csv, parquet, read } from 'lisping';
+const schema = { id: 'int', price: 'decimal(9,2)?', day: 'day' };
+const feed = read('feed', csv({ header: true, schema }));
+const sales = read('sales', parquet({ schema }));
+`;
+
+export const TABLE_JOBS = {
+  'load.mjs': `${HEADER}export default feed.write(parquet({ schema }), { partitionBy: ['day'] });`,
+  'upsert.mjs': `${HEADER}export default sales.antiJoin(feed, 'id', 'id').union(feed).write(parquet({ schema }), { partitionBy: ['day'] });`,
+  'drop-price.mjs': `${HEADER}export default sales.select('id', 'day').write(parquet({ schema: { id: 'int', day: 'day' } }));`,
+  'list.mjs': `${HEADER}export default sales.sortBy('id').write(csv({ schema }));`,
+  'both.csv': 'id,price,day\n1,1.50,2026-03-01\n2,2.50,2026-03-02\n',
+  'second.csv': 'id,price,day\n2,9.75,2026-03-02\n3,,2026-03-02\n',
+};
+
+/** The output of `list.mjs` after `both.csv`, and after `second.csv` has replaced its day. */
+export const BEFORE = '1,1.50,2026-03-01\n2,2.50,2026-03-02\n';
+export const AFTER = '1,1.50,2026-03-01\n2,9.75,2026-03-02\n3,,2026-03-02\n';

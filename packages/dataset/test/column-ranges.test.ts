@@ -1,0 +1,84 @@
+// A file of a table is skipped by the ranges of its columns only if its filter rejects every value in them.
+import { compileProgram, type ColumnRange } from '@lisping/core';
+import { parquet } from '@lisping/formats';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { read } from '../src/index.ts';
+import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
+
+type Row = { n: number | null; m: number; day: string };
+type Filter = (row: Row) => boolean;
+
+const rows = read('t', parquet({ schema: { n: 'int?', m: 'int', day: 'day' } }));
+const DAYS = ['2026-02-28', '2026-03-01', '2026-03-02', '2026-03-10', '2026-04-01'];
+const isLate = ({ m }: Row): boolean => m > 9;
+
+const COMPARING: Filter[] = [
+  (r) => r.n !== null && r.n > 1 && r.n < 3,
+  (r) => r.n === null,
+  ({ n, m }) => n !== null && n < m,
+  ({ m }) => m < 1 || m > 3,
+  (r) => !(r.m >= 2),
+  (r) => r.day >= '2026-03' && r.day < '2026-04',
+  (r) => r.day.startsWith('2026-03-0'),
+  (r) => !r.day.startsWith('2026-03'),
+  (r) => r.day.slice(0, 7) === '2026-03',
+];
+const OTHERS: Filter[] = [
+  (r) => r.m === 9,
+  (r) => r.m % 10 > 8,
+  (r) => typeof r.m === 'number' && r.m > 9,
+  (r) => r.day.length > 10,
+  (r) => r.day.slice(5) > '99',
+  (r) => isLate(r),
+];
+
+function createJudge(f: Filter): (ranges: Map<string, ColumnRange>) => boolean {
+  const filter = compileProgram(rows.filter(f), {
+    ...HOST_WITHOUT_FILES,
+    analyzer,
+  }).partitionFilters.get('t');
+  return (ranges) => filter?.judge({ path: 't/', ranges }) === 'skip';
+}
+
+/** The values of a column in a file, as consecutive numbers from 0 to 4. */
+const run = fc
+  .tuple(fc.nat(4), fc.nat(4))
+  .map(([a, b]) => [0, 1, 2, 3, 4].slice(Math.min(a, b), Math.max(a, b) + 1));
+const files = fc
+  .sample(fc.record({ n: run, m: run, day: run, mayBeNull: fc.boolean() }), {
+    numRuns: 200,
+    seed: 1,
+  })
+  .map((file) => {
+    const days = file.day.map((at) => DAYS[at] ?? '');
+    const rangeOf = (values: readonly unknown[], mayBeNull = false): ColumnRange => ({
+      min: String(values[0]),
+      max: String(values.at(-1)),
+      mayBeNull,
+    });
+    return {
+      ranges: new Map(
+        Object.entries({
+          n: rangeOf(file.n, file.mayBeNull),
+          m: rangeOf(file.m),
+          day: rangeOf(days),
+        }),
+      ),
+      rows: [...file.n, ...(file.mayBeNull ? [null] : [])].flatMap((n) =>
+        file.m.flatMap((m) => days.map((day): Row => ({ n, m, day }))),
+      ),
+    };
+  });
+
+test.each(COMPARING)('%s skips some files, and none with a row that it keeps', (f) => {
+  const skips = createJudge(f);
+  const skipped = files.filter(({ ranges }) => skips(ranges));
+  expect(skipped.length).toBeGreaterThan(0);
+  expect(skipped.flatMap((file) => file.rows.filter(f))).toEqual([]);
+});
+
+test.each(OTHERS)('%s skips nothing', (f) => {
+  const skips = createJudge(f);
+  expect(files.filter(({ ranges }) => skips(ranges))).toEqual([]);
+});

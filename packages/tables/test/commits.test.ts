@@ -1,0 +1,228 @@
+// Runs the real commit of each format with three concurrent writers, whose requests fast-check interleaves. Writers
+// crash and lose responses. The versions of the table must be those of a serial history of the same writers.
+import { errorCode } from '@lisping/core';
+import { directoryStaging, MemoryFileSystem, type FileSystem, type TableCommit } from '@lisping/io';
+import { caseCount } from '@lisping/test-support/rotation';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { CatalogTable } from '../src/catalog/catalog.ts';
+import { deltaStore } from '../src/delta/store.ts';
+import { parseMetadata } from '../src/iceberg/metadata.ts';
+import { icebergStore } from '../src/iceberg/store.ts';
+import { icebergTable } from '../src/iceberg/table.ts';
+import { openTable, TableOutput, type Table } from '../src/index.ts';
+import type { TableStore } from '../src/table.ts';
+import type { ReplacementRules } from '../src/write/replacement.ts';
+import { MemoryCatalog } from './support/memory-catalog.ts';
+import { readRows, stageRows, type Row } from './support/rows.ts';
+
+const ROOT = '/lake/rows';
+const FORMATS = ['Delta Lake', 'Iceberg'] as const;
+
+/** Each writer writes one row with its own id. `merge` also reads its day, and writes those rows back. */
+interface Writer {
+  readonly kind: 'append' | 'written' | 'named' | 'all' | 'merge';
+  readonly day: string;
+  readonly appendName: string;
+  /** The number of the request before which the writer dies, if it gets that far. */
+  readonly crashesAt: number | null;
+  /** What happens to the writer's first commit request. A `late` one takes effect after its error. */
+  readonly fault: 'none' | 'lost-request' | 'lost-response' | 'repeated' | 'late';
+}
+
+const writer = fc.record<Writer>({
+  kind: fc.constantFrom('append', 'append', 'written', 'named', 'all', 'merge', 'merge'),
+  day: fc.constantFrom('mon', 'tue'),
+  appendName: fc.constantFrom('a', 'b'),
+  crashesAt: fc.option(fc.nat(60), { freq: 2 }),
+  fault: fc.constantFrom('none', 'lost-request', 'lost-response', 'repeated', 'late'),
+});
+
+function rulesOf({ kind, day, appendName }: Writer): ReplacementRules {
+  if (kind === 'append') return { mode: 'nothing', append: appendName };
+  if (kind === 'named') return { mode: 'named', namedPartitions: [`day=${day}`] };
+  return { mode: kind === 'all' ? 'all' : 'written' };
+}
+
+/** The serial model: returns the rows after a writer has run alone. */
+function apply(rows: readonly Row[], { kind, day }: Writer, id: number): Row[] {
+  const isKept = (row: Row): boolean =>
+    kind === 'append' || kind === 'merge' || (kind !== 'all' && row.day !== day);
+  return [...rows.filter(isKept), { day, id }];
+}
+
+/** The storage and the catalog that all writers share. */
+class Lake {
+  readonly files = new MemoryFileSystem();
+  readonly catalog = new MemoryCatalog(ROOT);
+  readonly #format: (typeof FORMATS)[number];
+
+  constructor(format: (typeof FORMATS)[number]) {
+    this.#format = format;
+  }
+
+  storeOn(files: FileSystem, catalog: CatalogTable): TableStore {
+    return this.#format === 'Iceberg' ? icebergStore(files, catalog) : deltaStore(files, ROOT);
+  }
+
+  /** Returns every version, from the first to the last. */
+  async history(): Promise<Table[]> {
+    if (this.#format === 'Iceberg') {
+      const json = await this.catalog.load();
+      const at = (version: string): Promise<Table> =>
+        icebergTable(this.files, parseMetadata(json, 'catalog'), { version });
+      return await Promise.all(
+        this.catalog.snapshots.map((snapshot) => at(snapshot['snapshot-id'])),
+      );
+    }
+    const commits = (await this.files.list(`${ROOT}/_delta_log`)) ?? [];
+    return await Promise.all(
+      commits.map((_, at) =>
+        openTable(this.files, { kind: 'delta', location: ROOT, version: String(at) }),
+      ),
+    );
+  }
+}
+
+/** One writer's connection to the lake. The scheduler decides when each request takes effect. */
+class Connection {
+  readonly files: FileSystem;
+  readonly catalog: CatalogTable;
+  hasCrashed = false;
+  readonly #scheduler: fc.Scheduler;
+  readonly #writer: Writer;
+  #requests = 0;
+  #hasCommitted = false;
+
+  constructor({ files, catalog }: Lake, scheduler: fc.Scheduler, given: Writer) {
+    this.#scheduler = scheduler;
+    this.#writer = given;
+    this.files = {
+      status: (location) => this.#request(() => files.status(location)),
+      list: (location) => this.#request(() => files.list(location)),
+      read: (file, range) => files.read(file, range),
+      create: (location, content) => this.#request(() => files.create(location, content)),
+      createExclusive: (location, bytes) =>
+        this.#commit(() => files.createExclusive(location, bytes)),
+      move: (source, target) => this.#request(() => files.move(source, target)),
+      delete: (location) => this.#request(() => files.delete(location)),
+      deleteAtMostOnce: (location) => this.#request(() => files.delete(location)),
+      stage: async (location) => directoryStaging(this.files, location, `/staging${location}`),
+    };
+    this.catalog = {
+      name: catalog.name,
+      load: () => this.#request(() => catalog.load()),
+      create: (definition) => this.#request(() => catalog.create(definition)),
+      commit: (request) => this.#commit(() => catalog.commit(request)),
+    };
+  }
+
+  async #request<T>(perform: () => Promise<T>): Promise<T> {
+    this.hasCrashed ||= this.#requests++ === this.#writer.crashesAt;
+    if (this.hasCrashed) throw new Error('The writer has crashed');
+    await this.#scheduler.schedule(Promise.resolve());
+    return await perform();
+  }
+
+  async #commit<T>(perform: () => Promise<T>): Promise<T> {
+    const fault = this.#hasCommitted ? 'none' : this.#writer.fault;
+    this.#hasCommitted = true;
+    if (fault === 'none') return await this.#request(perform);
+    if (fault === 'late') void this.#request(perform).catch(() => undefined);
+    else if (fault !== 'lost-request') await this.#request(perform);
+    if (fault === 'repeated') return await this.#request(perform);
+    throw new Error('The connection was lost');
+  }
+}
+
+type Outcome = TableCommit | 'refused' | 'unknown';
+
+async function runWriter(
+  lake: Lake,
+  connection: Connection,
+  given: Writer,
+  id: number,
+): Promise<Outcome> {
+  const { files } = connection;
+  const store = lake.storeOn(files, connection.catalog);
+  try {
+    const output = await TableOutput.inStore(files, store, 'rows', {
+      ...rulesOf(given),
+      backOff: async () => {},
+    });
+    if (output.duplicate !== null) return output.duplicate;
+    const table = given.kind === 'merge' && !output.isNew ? await store.load() : null;
+    const old =
+      table === null ? [] : (await readRows(files, table)).filter(({ day }) => day === given.day);
+    const sources = table === null ? [] : [{ table, isCurrent: true }];
+    const committer = await stageRows(output, [...old, { day: given.day, id }], sources);
+    await committer.commitJob();
+    return committer.commit ?? expect.unreachable();
+  } catch (error) {
+    if (connection.hasCrashed || errorCode(error) === 'LISPING_E_OUTPUT_WRITE') return 'unknown';
+    if (errorCode(error) === 'LISPING_E_OUTPUT_TAKEN') return 'refused';
+    throw error;
+  }
+}
+
+const byId = (rows: readonly Row[]): Row[] => rows.toSorted((a, b) => a.id - b.id);
+
+test.each(FORMATS)('the commits to a %s table are serializable', async (format) => {
+  const outcomesSeen = new Set<string>();
+  const three = fc.array(writer, { minLength: 3, maxLength: 3 });
+  const property = fc.asyncProperty(
+    fc.scheduler(),
+    fc.boolean(),
+    three,
+    async (scheduler, exists, concurrent) => {
+      const lake = new Lake(format);
+      const first: Writer = {
+        kind: 'append',
+        day: 'mon',
+        appendName: 'first',
+        crashesAt: null,
+        fault: 'none',
+      };
+      const writers = exists ? [first, ...concurrent] : concurrent;
+      const start = (given: Writer): Promise<Outcome> =>
+        runWriter(lake, new Connection(lake, scheduler, given), given, writers.indexOf(given));
+      const outcomes = exists ? [await scheduler.waitFor(start(first))] : [];
+      outcomes.push(...(await scheduler.waitFor(Promise.all(concurrent.map(start)))));
+      await scheduler.waitIdle();
+
+      // Each version must be the work of one more writer, and its files must still be there.
+      const versions = new Map<number, string | null>();
+      let model: Row[] = [];
+      for (const table of await lake.history()) {
+        const rows = await readRows(lake.files, table);
+        const { id } =
+          rows.find((row) => !versions.has(row.id)) ??
+          expect.unreachable('A writer has committed twice');
+        versions.set(id, table.version);
+        model = apply(model, writers[id] ?? expect.unreachable(), id);
+        expect(byId(rows)).toEqual(byId(model));
+      }
+      const appended = writers
+        .filter(({ kind }, id) => kind === 'append' && versions.has(id))
+        .map(({ appendName }) => appendName);
+      expect(appended).toEqual([...new Set(appended)]);
+      for (const [id, outcome] of outcomes.entries()) {
+        outcomesSeen.add(
+          typeof outcome === 'string' ? outcome : `duplicate: ${outcome.isDuplicate}`,
+        );
+        if (outcome === 'unknown') continue;
+        const hasCommitted = outcome !== 'refused' && !outcome.isDuplicate;
+        expect(versions.get(id)).toBe(hasCommitted ? outcome.version : undefined);
+        if (outcome === 'refused') expect(writers[id]?.kind).not.toBe('append');
+        else if (outcome.isDuplicate) expect(appended).toContain(writers[id]?.appendName);
+      }
+    },
+  );
+  await fc.assert(property, { numRuns: caseCount(600) });
+  expect([...outcomesSeen].sort()).toEqual([
+    'duplicate: false',
+    'duplicate: true',
+    'refused',
+    'unknown',
+  ]);
+});

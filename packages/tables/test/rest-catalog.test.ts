@@ -1,0 +1,107 @@
+// The three ways to authorize a request to a REST catalog. None of them lets a secret into an error.
+import { expect, test } from 'vitest';
+import type { Variables } from '../src/catalog/authorization.ts';
+import { restTable } from '../src/catalog/catalog.ts';
+import { RestClient } from '../src/catalog/rest-client.ts';
+import { CommitRefusedError } from '../src/errors.ts';
+
+type Answer = (request: Request) => Response | Promise<Response>;
+
+/** Returns a table of a catalog that gives these answers, and the requests that it has got. */
+function tableWith(environment: Variables, answer: Answer) {
+  const requests: Request[] = [];
+  const client = new RestClient(
+    { LISPING_CATALOG: 'https://catalog.test/api', ...environment },
+    async (url, init) => {
+      requests.push(new Request(url, init));
+      return await answer(new Request(url, init));
+    },
+  );
+  return { table: restTable(client, 'table://shop.north.sales'), requests };
+}
+
+const serve: Answer = ({ url }) =>
+  Response.json(
+    url.includes('/v1/config') ? { overrides: { prefix: 'p' } } : { metadata: { n: 1 } },
+  );
+
+test('client credentials get a token, and another when it has expired', async () => {
+  let issued = 0;
+  let valid = 1;
+  const { table, requests } = tableWith({ LISPING_CATALOG_CREDENTIAL: 'me:s&c:ret' }, (request) => {
+    if (request.url.endsWith('/api/v1/oauth/tokens'))
+      return Response.json({ access_token: `token-${++issued}` });
+    return request.headers.get('authorization') === `Bearer token-${valid}`
+      ? serve(request)
+      : new Response('', { status: 419 });
+  });
+  expect(await table.load()).toEqual({ n: 1 });
+  valid = 2;
+  expect(await table.commit({ requirements: [], updates: [] })).toBe('committed');
+  expect(issued).toBe(2);
+  expect(await requests[0]?.text()).toBe(
+    'grant_type=client_credentials&client_id=me&client_secret=s%26c%3Aret&scope=catalog',
+  );
+  expect(requests.at(-1)?.url).toBe(
+    'https://catalog.test/api/v1/p/namespaces/shop%1Fnorth/tables/sales',
+  );
+});
+
+test.each(['glue', 's3tables'])(
+  'a request to %s on AWS is signed with the keys for S3',
+  async (service) => {
+    const environment = {
+      LISPING_CATALOG: `https://${service}.eu-north-1.amazonaws.com/iceberg`,
+      AWS_ACCESS_KEY_ID: 'ID',
+      AWS_SECRET_ACCESS_KEY: 'secret',
+      AWS_SESSION_TOKEN: 'session',
+    };
+    const { table, requests } = tableWith(environment, serve);
+    await table.load();
+    const headers = Object.fromEntries(requests.at(-1)?.headers ?? []);
+    expect(headers).toMatchObject({
+      authorization: expect.stringMatching(
+        `^AWS4-HMAC-SHA256 Credential=ID/\\d{8}/eu-north-1/${service}/aws4_request, .*Signature=`,
+      ),
+      'x-amz-security-token': 'session',
+    });
+  },
+);
+
+test.each<[Variables, string]>([
+  [{ LISPING_CATALOG_TOKEN: 'hunter2' }, 'LISPING_CATALOG_TOKEN'],
+  [{ LISPING_CATALOG_TOKEN: 'hunter2\nmore' }, 'LISPING_CATALOG_TOKEN'],
+  [{ LISPING_CATALOG_CREDENTIAL: 'me:hunter2' }, 'LISPING_CATALOG_CREDENTIAL'],
+  [{ LISPING_CATALOG_CREDENTIAL: 'hunter2' }, 'LISPING_CATALOG_CREDENTIAL'],
+  [{ LISPING_CATALOG: 'https://me:hunter2@catalog.test' }, 'LISPING_CATALOG'],
+])(
+  'the error for %j names the variable, and hides the secret even if the catalog repeats it',
+  async (environment, variable) => {
+    const echo: Answer = async (request) =>
+      new Response(`${request.headers.get('authorization')} ${await request.text()}`, {
+        status: 401,
+      });
+    const error = await (async () => await tableWith(environment, echo).table.load())().catch(
+      (thrown: unknown) => thrown,
+    );
+    expect(error).toMatchObject({ code: 'LISPING_E_CONFIG' });
+    expect(JSON.stringify(error)).toContain(variable);
+    expect(JSON.stringify(error)).not.toContain('hunter2');
+  },
+);
+
+test('a commit is sent once, and only a definite answer counts as a refusal', async () => {
+  for (const [status, isRefusal] of [
+    [403, true],
+    [502, false],
+  ] as const) {
+    const { table, requests } = tableWith({}, (request) =>
+      request.method === 'POST' ? new Response('', { status }) : serve(request),
+    );
+    const error = await table
+      .commit({ requirements: [], updates: [] })
+      .catch((thrown: unknown) => thrown);
+    expect(error instanceof CommitRefusedError).toBe(isRefusal);
+    expect(requests.filter(({ method }) => method === 'POST')).toHaveLength(1);
+  }
+});

@@ -1,0 +1,56 @@
+// Reads and writes the rows of small tables, as a run and its tasks do.
+import { parquet } from '@lisping/formats';
+import { firstRecords } from '@lisping/formats/first-records';
+import { contentOf, runReading, type FileSystem, type OutputLayout } from '@lisping/io';
+import { expect } from 'vitest';
+import {
+  scanTable,
+  type Table,
+  type TableCommitter,
+  type TableOutput,
+  type TableSource,
+} from '../../src/index.ts';
+
+export interface Row {
+  readonly day: string;
+  readonly id: number;
+}
+
+const FORMAT = parquet({ schema: { id: 'int', day: 'string' } });
+const LAYOUT: OutputLayout = {
+  directory: '',
+  partitionBy: [{ name: 'day', type: 'string' }],
+  schema: { format: 'parquet', columns: [['id', 'int']] },
+};
+
+export async function readRows(files: FileSystem, table: Table): Promise<Row[]> {
+  const rows: Row[] = [];
+  for (const file of await scanTable(files, table))
+    rows.push(
+      ...(await runReading(
+        files,
+        file,
+        firstRecords(FORMAT, file, { min: Infinity, max: Infinity }, () => {}),
+      )),
+    );
+  return rows;
+}
+
+/** Stages one file for each row, and returns the committer. */
+export async function stageRows(
+  output: TableOutput,
+  rows: readonly Row[],
+  sources: readonly TableSource[] = [],
+): Promise<TableCommitter> {
+  const plan = await output.plan([LAYOUT], sources);
+  const committer = plan.createCommitter();
+  await committer.setupJob();
+  for (const [at, row] of rows.entries()) {
+    const part = FORMAT.into?.(plan.target).openOutput() ?? expect.unreachable();
+    part.format(row, undefined);
+    await committer.commitTask([
+      { name: `day=${row.day}/part-${at}.parquet`, content: contentOf(part.footer?.() ?? '') },
+    ]);
+  }
+  return committer;
+}

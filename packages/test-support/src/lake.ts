@@ -1,0 +1,58 @@
+// Starts the peers that test tables: deltalake, and PyIceberg with a REST catalog. See lake/server.py.
+import { spawn, spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+
+const SERVER = fileURLToPath(new URL('../lake/server.py', import.meta.url));
+const PYTHON = process.env['LISPING_LAKE_PYTHON'] ?? 'python3';
+
+export interface LakePeers {
+  /** The variables that lead to the catalog, whose only namespace is `shop`. */
+  readonly env: { readonly LISPING_CATALOG: string; readonly LISPING_CATALOG_TOKEN: string };
+  /** Executes Python with the names `catalog`, `deltalake`, `pa` and `transforms`, and returns its variable `result`. */
+  run(code: string): Promise<unknown>;
+  stop(): Promise<void>;
+}
+
+/** Prints a notice if the tests must be skipped. */
+export function lacksLakePeers(): boolean {
+  const find =
+    'import importlib.util as u; assert u.find_spec("deltalake") and u.find_spec("pyiceberg")';
+  if (spawnSync(PYTHON, ['-c', find]).status === 0) return false;
+  process.stderr.write(
+    '\n!!!! SKIPPED the tests with deltalake and PyIceberg: LISPING_LAKE_PYTHON names no Python that has them.\n',
+  );
+  return true;
+}
+
+/** `directory` is the peers' working directory, and holds the catalog's tables. */
+export async function startLakePeers(directory: string): Promise<LakePeers> {
+  const token = randomUUID();
+  const server = spawn(PYTHON, ['-W', 'ignore', SERVER, directory, token], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  const exited = once(server, 'exit');
+  const [port] = await Promise.race([
+    once(server.stdout, 'data'),
+    exited.then(() => Promise.reject(new Error('The peers did not start'))),
+  ]);
+  const url = `http://127.0.0.1:${Number(String(port))}`;
+  return {
+    env: { LISPING_CATALOG: url, LISPING_CATALOG_TOKEN: token },
+    async run(code) {
+      const response = await fetch(`${url}/run`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${token}` },
+        body: code,
+      });
+      const reply: unknown = await response.json();
+      if (!response.ok) throw new Error(String(reply));
+      return reply;
+    },
+    async stop() {
+      server.stdin.end();
+      await exited;
+    },
+  };
+}
