@@ -33,7 +33,7 @@ export async function startLakePeers(directory: string): Promise<LakePeers> {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const exited = once(server, 'exit');
-  const [port] = await Promise.race([
+  const [port]: unknown[] = await Promise.race([
     once(server.stdout, 'data'),
     exited.then(() => Promise.reject(new Error('The peers did not start'))),
   ]);

@@ -45,7 +45,7 @@ rows = lambda name: pa.json.read_json(name + '.jsonl', parse_options=pa.json.Par
 `;
 /** Turns the Arrow table `found` into rows like those of `rowOf`. */
 const RESULT = `
-result = [{**row, 'at': row['at'].strftime('%Y-%m-%dT%H:%M:%S.%fZ'), 'price': float(row['price'])} for row in found.sort_by('id').to_pylist()]`;
+result = [{**row, 'at': row['at'].strftime('%Y-%m-%dT%H:%M:%S.%fZ'), 'price': float(row['price'])} for row in sorted(found.to_pylist(), key=lambda row: row['id'])]`;
 
 describe.skipIf(lacksLakePeers())('with the peers', () => {
   let peers: LakePeers;

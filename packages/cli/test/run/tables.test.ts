@@ -117,11 +117,12 @@ test.skipIf(lacksSeaweedFs())(
     onTestFinished(() => server.stop());
     const inS3 = commandsWith(server.env);
     await inS3.load('both.csv', 's3://lake/sales', '--delta');
-    const { env } = await startProxy(server, async ({ line }, forward) => {
-      const response = await forward();
-      return line.includes('.lisping-probe') && response.statusCode === 412
-        ? Object.assign(response, { statusCode: 200 })
-        : response;
+    const { env } = await startProxy(server, async ({ line, response }, forward) => {
+      const reply = await forward();
+      if (!line.includes('.lisping-probe') || reply.statusCode !== 412) return reply;
+      reply.resume();
+      response.end();
+      return null;
     });
     expect(
       await commandsWith(env).load('second.csv', 's3://lake/sales', ...SECOND_DAY),
@@ -147,7 +148,9 @@ test.skipIf(skipReason() !== null)(
     });
     const home = `tables-${randomUUID()}`;
     await onHadoop.lisping('hdfs', 'mkdir', home);
-    onTestFinished(async () => void (await onHadoop.lisping('hdfs', 'rm', '--recursive', home)));
+    onTestFinished(async () => {
+      await onHadoop.lisping('hdfs', 'rm', '--recursive', home);
+    });
     await onHadoop.lisping('hdfs', 'put', 'second.csv', home);
     const table = `hdfs:///user/${cluster.user}/${home}/sales`;
     await onHadoop.load('both.csv', table, '--delta');

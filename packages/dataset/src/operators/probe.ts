@@ -76,7 +76,10 @@ export class Probe {
   ): object | null {
     if (mayBeNull && choices.next()) return null;
     const refuse = (): never => this.#refuse({ cause: 'column', column });
-    const toPrimitive = (): unknown => Object(choices.next() ? max : min).valueOf();
+    const toPrimitive = (): unknown => {
+      const end = choices.next() ? max : min;
+      return end instanceof Date ? end.getTime() : end;
+    };
     const methods = new Map<PropertyKey, unknown>([[Symbol.toPrimitive, toPrimitive]]);
     if (typeof min === 'string' && typeof max === 'string') {
       const sharedPrefix = (length: unknown): string => {

@@ -3,6 +3,8 @@
 import { isTableFile, type FilePlace, type TableColumn } from '@lisping/core';
 import { shapeOf, type ColumnNode } from './values.ts';
 
+const UUID_BYTES = 16;
+
 interface AppliedColumns {
   /** The file's columns, in their order. */
   readonly nodes: readonly ColumnNode[];
@@ -62,6 +64,9 @@ class Renamer {
   }
 
   #renameWithin(node: ColumnNode, { type, children = [] }: TableColumn): ColumnNode {
+    // Arrow does not mark the bytes of a UUID.
+    if (type === 'uuid' && node.element.type_length === UUID_BYTES)
+      return { ...node, element: { ...node.element, logical_type: { type: 'UUID' } } };
     const [first, second] = children;
     if (first === undefined) return node;
     if (type === 'struct') return this.#renameStruct(node, children);
@@ -84,11 +89,9 @@ class Renamer {
 
   #renameStruct(node: ColumnNode, fields: readonly TableColumn[]): ColumnNode {
     const { renamed, absent } = this.renameFields(node.children, fields);
-    const withDefault = absent.find(({ initialValue }) => initialValue !== undefined);
-    if (withDefault !== undefined)
-      throw new Error(
-        `it lacks the field "${withDefault.name}", and the default of a nested field is not supported`,
-      );
-    return { ...node, children: renamed };
+    const defaults = absent.flatMap(({ name, initialValue }) =>
+      initialValue === undefined ? [] : [{ name, text: initialValue }],
+    );
+    return { ...node, children: renamed, defaults };
   }
 }

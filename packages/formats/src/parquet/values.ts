@@ -26,6 +26,8 @@ const SCALE_MAX = 1000;
 export interface ColumnNode extends SchemaTree {
   /** True if the file's table no longer has it. It must not be read, whatever its name. */
   readonly isDropped?: boolean;
+  /** The fields that the file's table has added to this struct, and that have a default. */
+  readonly defaults?: readonly { readonly name: string; readonly text: string }[];
 }
 
 /** The parameter has the physical type of the column. */
@@ -100,7 +102,7 @@ export function shapeOf({ element, children }: SchemaTree): GroupShape {
   return isOld ? { kind: 'old list', repeated: inner } : { kind: 'list', item: first };
 }
 
-function groupConverter(node: SchemaTree, wanted: ColumnType | undefined): Convert {
+function groupConverter(node: ColumnNode, wanted: ColumnType | undefined): Convert {
   const shape = shapeOf(node);
   switch (shape.kind) {
     case 'map': {
@@ -125,8 +127,16 @@ function groupConverter(node: SchemaTree, wanted: ColumnType | undefined): Conve
         const part = parts.find((each) => each.name === name);
         return child.isDropped ? [] : [{ name, at, convert: converterOf(child, wantedPart(part)) }];
       });
+      const defaults = (node.defaults ?? []).map(({ name, text }) => {
+        const type = parts.find((each) => each.name === name)?.type;
+        // Text that does not fit stays text, so that the schema reports it.
+        const convert = (): unknown =>
+          type?.kind === 'scalar' ? (type.fromText(text) ?? text) : text;
+        return { name, at: -1, convert };
+      });
+      const all = [...fields, ...defaults];
       return (struct: Fields) =>
-        Object.fromEntries(fields.map(({ name, at, convert }) => [name, convert(struct[at]!)]));
+        Object.fromEntries(all.map(({ name, at, convert }) => [name, convert(struct[at]!)]));
     }
   }
 }

@@ -37,8 +37,7 @@ function normalize(location: string): string {
 
 async function tableAt(files: Listing, location: string): Promise<TableLocation | null> {
   const kind = (await files.status(location))?.kind;
-  if (kind === 'file' && ICEBERG_METADATA.test(nameOf(location)))
-    return { kind: 'iceberg-metadata', location };
+  if (kind === 'file' && isMetadataFile(location)) return { kind: 'iceberg-metadata', location };
   if (kind !== 'directory') return null;
   const names = await namesIn(files, location);
   if (names.includes('_delta_log')) return { kind: 'delta', location };
@@ -53,6 +52,15 @@ async function tableAt(files: Listing, location: string): Promise<TableLocation 
   return newest === undefined
     ? null
     : { kind: 'iceberg-metadata', location: childOf(directory, newest) };
+}
+
+/** A file such as `photos.metadata.json` is an ordinary input, unless it lies in a directory `metadata`. */
+function isMetadataFile(location: string): boolean {
+  const name = nameOf(location);
+  return (
+    ICEBERG_METADATA.test(name) ||
+    (METADATA_FILE.test(name) && location.split('/').at(-2) === 'metadata')
+  );
 }
 
 async function namesIn(files: Listing, directory: string): Promise<string[]> {

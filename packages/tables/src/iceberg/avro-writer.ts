@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { assert } from '@lisping/core';
 
-export type AvroPrimitive = 'boolean' | 'int' | 'long' | 'string' | 'bytes';
+type AvroPrimitive = 'boolean' | 'int' | 'long' | 'string' | 'bytes';
 
 /** An Avro schema. Each object may have further members, which readers get as they are. */
 export type AvroType =

@@ -75,8 +75,9 @@ const Entry = v.object({
     content: v.nullish(v.picklist(Object.values(CONTENT)), CONTENT.data),
     file_path: v.string(),
     file_format: v.string(),
-    partition: v.custom<ContentFile['partition']>(
-      (value) => typeof value === 'object' && value !== null,
+    partition: v.nullish(
+      v.custom<ContentFile['partition']>((value) => typeof value === 'object'),
+      {},
     ),
     record_count: Count,
     file_size_in_bytes: Count,

@@ -49,7 +49,7 @@ export interface Snapshot {
 }
 
 /** A commit must repeat the other members of a branch, which say how long its snapshots are kept. */
-export interface SnapshotRef {
+interface SnapshotRef {
   readonly 'snapshot-id': bigint;
   readonly type: 'branch' | 'tag';
   readonly 'min-snapshots-to-keep'?: bigint | null | undefined;

@@ -166,8 +166,15 @@ function initialValueOf({
 }: IcebergField): string | undefined {
   if (value === null) return undefined;
   if (typeof value !== 'string') return JSON.stringify(value);
+  if (type === 'time') return microsecondsOfDay(value);
   const isBinary = typeof type === 'string' && ['bytes', 'fixed'].includes(scalarTypeOf(type));
   return isBinary ? Buffer.from(value, 'hex').toString('base64') : value;
+}
+
+/** Converts `HH:MM:SS.ffffff` to the text of an integer, as which a time is read. */
+function microsecondsOfDay(time: string): string {
+  const seconds = time.split(':').reduce((sum, part) => sum * 60 + Number(part), 0);
+  return String(Math.round(seconds * 1e6));
 }
 
 /** Returns the schema of a new table. The top-level columns get the ids from 1 on, but a catalog may assign others. */

@@ -1,5 +1,5 @@
 // Presents a snapshot of an Iceberg table as a `Table`.
-import type { ColumnRange, TableColumn } from '@lisping/core';
+import { compareStrings, type ColumnRange, type TableColumn } from '@lisping/core';
 import { corruptError, missingVersionError, unsupportedError } from '../errors.ts';
 import { toLocation, type ReadableFiles } from '../metadata/files.ts';
 import { hasRanges, integerText, isTime } from '../metadata/values.ts';
@@ -22,7 +22,7 @@ export interface IcebergTable extends Table {
   readonly files: readonly IcebergFile[];
 }
 
-export interface IcebergFile extends DataFile {
+interface IcebergFile extends DataFile {
   /** The file's URL in its manifest. */
   readonly url: string;
 }
@@ -157,7 +157,7 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
     url,
     location: locate(url),
     size: file.file_size_in_bytes,
-    identity: [url, ...deleteIds.sort()].join('\0'),
+    identity: [url, ...deleteIds.sort(compareStrings)].join('\0'),
     constants: Object.fromEntries(constants),
     partition: hasDefaultSpec ? values : null,
     rangesOf: (columns) => rangesOf(file, columns),
@@ -167,8 +167,9 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
 
 function rangesOf(file: ContentFile, columns: readonly TableColumn[]): Map<string, ColumnRange> {
   const ranges = new Map<string, ColumnRange>();
-  for (const { id, name, type } of columns) {
-    if (!hasRanges(type)) continue;
+  for (const { id, name, type, storedNames } of columns) {
+    // Without a name in the name mapping, a column may be read as null, whatever the file holds.
+    if (!hasRanges(type) || storedNames?.length === 0) continue;
     const min = boundText(type, statisticOf(file['lower_bounds'], id));
     const max = boundText(type, statisticOf(file['upper_bounds'], id));
     const mayBeNull = statisticOf(file['null_value_counts'], id) !== 0n;

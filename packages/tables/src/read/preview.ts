@@ -16,31 +16,26 @@ export async function previewTable(
   table: Table,
   count: number,
 ): Promise<Preview> {
-  const declared = withSafeIntegers(table).map(
-    (column) => [column.name, toDeclaration(column)] as const,
-  );
-  const schema: Schema = Object.fromEntries(
-    declared.flatMap(([name, type]) => (type === null ? [] : [[name, type]])),
-  );
-  if (Object.keys(schema).length === 0)
+  const stored = schemaOf(table.columns);
+  if (Object.keys(stored).length === 0)
     throw unsupportedError(table.root, 'read', 'only columns of other types');
-  const format = parquet({ schema });
-  const rows: Preview['rows'][number][] = [];
-  for (const dataFile of table.files.toSorted((a, b) => compareStrings(a.location, b.location))) {
-    const wanted = count - rows.length;
-    if (wanted <= 0) break;
-    for (const file of await scanTable(files, { ...table, files: [dataFile] }))
-      rows.push(
-        ...(await runReading(
-          files,
-          file,
-          firstRecords(format, file, { min: wanted, max: wanted }, () => {}),
-        )),
-      );
-  }
+  const found = await firstRows(files, table, stored, count);
+  // A column of 64 bits becomes an `int`, which is a number, unless a value is known that does not fit.
+  const safe = safeIntegerColumns(table, found);
+  const schema = schemaOf(
+    table.columns.map((column) => (safe.has(column) ? { ...column, type: 'int' } : column)),
+  );
+  const rows = found.map((row) => {
+    const numbers = [...safe].map(
+      ({ name }) => [name, row[name] === null ? null : Number(row[name])] as const,
+    );
+    return { ...row, ...Object.fromEntries(numbers) };
+  });
   const version = table.version === null ? 'without a commit' : `at version ${table.version}`;
   const notes = [`${table.kind} table ${version}, with ${plural(table.files.length, 'file')}.`];
-  const omitted = declared.filter(([, type]) => type === null).map(([name]) => name);
+  const omitted = table.columns
+    .map(({ name }) => name)
+    .filter((name) => !Object.hasOwn(schema, name));
   if (omitted.length > 0)
     notes.push(
       `The schema leaves out these columns, since no type holds them: ${omitted.join(', ')}.`,
@@ -48,23 +43,53 @@ export async function previewTable(
   return { format: 'parquet', options: { schema }, columns: Object.keys(schema), rows, notes };
 }
 
-/** Makes a column of 64 bits an `int`, which is a number, unless the metadata shows a value that does not fit. */
-function withSafeIntegers({ columns, files }: Table): TableColumn[] {
-  const safe = new Set(columns.filter(({ type }) => type === 'bigint'));
-  const isSafe = (text: string | null): boolean => Number.isSafeInteger(Number(text));
-  for (const file of files) {
-    const ranges = file.rangesOf([...safe]);
-    for (const column of safe) {
-      const range = ranges.get(column.name);
-      const ends = range
-        ? [range.min, range.max]
-        : [
-            Object.hasOwn(file.constants, column.name)
-              ? (file.constants[column.name] ?? null)
-              : null,
-          ];
-      if (!ends.every(isSafe)) safe.delete(column);
+type Row = Preview['rows'][number];
+
+/** Leaves out the columns that no type holds. */
+function schemaOf(columns: readonly TableColumn[]): Schema {
+  return Object.fromEntries(
+    columns.flatMap((column) => {
+      const type = toDeclaration(column);
+      return type === null ? [] : [[column.name, type]];
+    }),
+  );
+}
+
+async function firstRows(
+  files: ReadableFiles,
+  table: Table,
+  schema: Schema,
+  count: number,
+): Promise<Row[]> {
+  const format = parquet({ schema });
+  const rows: Row[] = [];
+  for (const dataFile of table.files.toSorted((a, b) => compareStrings(a.location, b.location))) {
+    const wanted = count - rows.length;
+    if (wanted <= 0) break;
+    for (const file of await scanTable(files, { ...table, files: [dataFile] })) {
+      const reading = firstRecords(format, file, { min: wanted, max: wanted }, () => {});
+      for (const row of await runReading(files, file, reading)) rows.push(row);
     }
   }
-  return columns.map((column) => (safe.has(column) ? { ...column, type: 'int' } : column));
+  return rows;
+}
+
+/** Returns the columns of 64 bits whose values in `rows` and in the table's metadata are all safe integers. */
+function safeIntegerColumns({ columns, files }: Table, rows: readonly Row[]): Set<TableColumn> {
+  const isSafe = (value: unknown): boolean => Number.isSafeInteger(Number(value ?? 0));
+  const safe = new Set(
+    columns.filter(
+      ({ name, type, initialValue }) =>
+        type === 'bigint' && isSafe(initialValue) && rows.every((row) => isSafe(row[name])),
+    ),
+  );
+  for (const file of files) {
+    const ranges = file.rangesOf([...safe]);
+    const constants = new Map(Object.entries(file.constants));
+    for (const column of safe) {
+      const range = ranges.get(column.name);
+      if (![range?.min, range?.max, constants.get(column.name)].every(isSafe)) safe.delete(column);
+    }
+  }
+  return safe;
 }

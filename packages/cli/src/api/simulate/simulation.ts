@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { sha256Of } from '@lisping/bundle';
 import { compileInThread } from '@lisping/bundle/load-analyzer';
 import type { CompiledProgram, Warning } from '@lisping/core';
-import { commitOutputs, withSettings, type WithSettings } from '@lisping/driver';
+import { commitOutputs, inputsOf, withSettings, type WithSettings } from '@lisping/driver';
 import {
   committing,
   discardTemporary,
@@ -21,7 +21,6 @@ import {
   type SimRequest,
   type SimSubject,
 } from '@lisping/sim-engine';
-import { inputsOf } from '@lisping/driver';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';
