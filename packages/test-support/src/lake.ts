@@ -33,7 +33,7 @@ export async function startLakePeers(directory: string): Promise<LakePeers> {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const exited = once(server, 'exit');
-  const [port]: unknown[] = await Promise.race([
+  const [port] = await Promise.race<Promise<unknown[]>[]>([
     once(server.stdout, 'data'),
     exited.then(() => Promise.reject(new Error('The peers did not start'))),
   ]);

@@ -55,6 +55,18 @@ test('a named partition is replaced, a row for another changes nothing, and the 
   expect([await list('named'), await list('named@0')]).toEqual([AFTER, BEFORE]);
 });
 
+test("the paths of a table's files are ASCII, so that Spark's VACUUM recognizes them", async () => {
+  const args = ['run', 'shops.mjs', '--input', 'shops.csv', '--output', 'shops', '--delta'];
+  await lisping(...args);
+  expect(await lisping(...args, '--overwrite-partitions', 'shop=München')).toMatchObject({
+    commit: { version: '1', addedFiles: 1, removedFiles: 1 },
+  });
+  expect(sandbox.listFiles().filter((path) => /^shops\/.*parquet$/.test(path))).toEqual(
+    Array(2).fill(expect.stringContaining('/shop=M%C3%BCnchen/')),
+  );
+  expect(await lisping('head', 'shops')).toMatchObject({ rows: [{ id: 1, shop: 'München' }] });
+});
+
 test('an upsert may create its table, and a rewrite may not drop a column', async () => {
   const into = [
     '--input',

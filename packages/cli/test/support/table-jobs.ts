@@ -11,6 +11,10 @@ export const TABLE_JOBS = {
   'upsert.mjs': `${HEADER}export default sales.antiJoin(feed, 'id', 'id').union(feed).write(parquet({ schema }), { partitionBy: ['day'] });`,
   'drop-price.mjs': `${HEADER}export default sales.select('id', 'day').write(parquet({ schema: { id: 'int', day: 'day' } }));`,
   'list.mjs': `${HEADER}export default sales.sortBy('id').write(csv({ schema }));`,
+  'shops.mjs': `import { csv, parquet, read } from 'lisping';
+const schema = { id: 'int', shop: 'string' };
+export default read('feed', csv({ header: false, schema })).write(parquet({ schema }), { partitionBy: ['shop'] });`,
+  'shops.csv': '1,München\n',
   'both.csv': 'id,price,day\n1,1.50,2026-03-01\n2,2.50,2026-03-02\n',
   'second.csv': 'id,price,day\n2,9.75,2026-03-02\n3,,2026-03-02\n',
 };

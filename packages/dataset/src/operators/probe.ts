@@ -1,7 +1,7 @@
 // Calls a filter with a row of which only some columns are known. A filter that returns false without accessing
 // anything else would return false for every row that has those values. The driver skips partitions with this, and
 // a task derives the tests for its reader.
-import type { ColumnRange, ProgramHost, SkipObstacle } from '@lisping/core';
+import { isDate, type ColumnRange, type ProgramHost, type SkipObstacle } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { RowFunction } from '../logical/expressions.ts';
 import { TASK_FILES } from '../logical/task-files.ts';
@@ -78,7 +78,7 @@ export class Probe {
     const refuse = (): never => this.#refuse({ cause: 'column', column });
     const toPrimitive = (): unknown => {
       const end = choices.next() ? max : min;
-      return end instanceof Date ? end.getTime() : end;
+      return isDate(end) ? end.getTime() : end;
     };
     const methods = new Map<PropertyKey, unknown>([[Symbol.toPrimitive, toPrimitive]]);
     if (typeof min === 'string' && typeof max === 'string') {

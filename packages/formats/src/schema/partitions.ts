@@ -149,8 +149,12 @@ export function parseAsAnyType(text: string): unknown {
 /**
  * Returns a function that names the directory for the rows with a value in this column. It throws
  * `LISPING_E_VALUE` for a value that does not fit the column, or that would not be read back.
+ * With `'ascii'`, it also escapes the characters that Hive leaves as UTF-8.
  */
-export function createPartitionNamer(column: PartitionColumn): (value: unknown) => string {
+export function createPartitionNamer(
+  column: PartitionColumn,
+  alphabet: 'unicode' | 'ascii' = 'unicode',
+): (value: unknown) => string {
   const field = fieldOf(column);
   const textOf = field
     ? createFieldWriter(
@@ -166,10 +170,12 @@ export function createPartitionNamer(column: PartitionColumn): (value: unknown) 
       const problem = `column "${column.name}" is empty, which the name of a directory cannot tell from null`;
       throw new InvalidValueError(problem, "Replace it with null, or with a value such as 'none'.");
     }
-    const name = nameOf(
+    const hiveName = nameOf(
       column.name,
       typeof text === 'string' ? checkWellFormed(text, column.name) : null,
     );
+    const name =
+      alphabet === 'ascii' ? hiveName.replace(/\P{ASCII}+/gu, encodeURIComponent) : hiveName;
     if (name.length * 3 <= NAME_BYTES_MAX || Buffer.byteLength(name) <= NAME_BYTES_MAX) return name;
     const problem = `column "${column.name}" is too long for the name of a directory`;
     throw new InvalidValueError(problem, 'Partition by a column with short values.');

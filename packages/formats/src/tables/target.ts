@@ -62,19 +62,22 @@ interface Partitioner {
   readonly nameOf: (value: unknown) => string;
 }
 
-/** `type` is that of the field's column in the program's schema. */
+/**
+ * `type` is that of the field's column in the program's schema. The names of the directories are ASCII, since Spark's
+ * VACUUM takes a live file for an orphan, and deletes it, if its path in a Delta Lake log has escaped UTF-8.
+ */
 export function partitionerOf(
   { name, transform }: PartitionField,
   type: string | undefined,
 ): Partitioner {
   if (transform === 'identity')
-    return { valueOf: (value) => value, nameOf: createPartitionNamer({ name, type }) };
+    return { valueOf: (value) => value, nameOf: createPartitionNamer({ name, type }, 'ascii') };
   return {
     valueOf(value) {
       const text = isDate(value) ? TIMESTAMP.fromValue(value) : value;
       // The writer of the file refuses any value that is not a time.
       return typeof text === 'string' && text !== '' ? periodOf(text, transform) : null;
     },
-    nameOf: createPartitionNamer({ name, type: 'string?' }),
+    nameOf: createPartitionNamer({ name, type: 'string?' }, 'ascii'),
   };
 }
