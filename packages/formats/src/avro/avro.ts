@@ -97,9 +97,17 @@ function parseHeader(cursor: Cursor, file: string): Header {
   const text = (): string => sized(cursor).toString();
   const metadata = new Map(items(cursor, () => [text(), text()] as const));
   const marker = cursor.take(16);
-  const type = compileSchema(JSON.parse(metadata.get('avro.schema') ?? 'null'));
+  const type = typeOf(metadata.get('avro.schema') ?? 'null');
   const codec = supported(CODECS, metadata.get('avro.codec') ?? 'null', 'codec', file);
   return { fields: type.fields ?? [['value', type]], codec, marker };
+}
+
+let lastSchema: { readonly json: string; readonly type: AvroType } | undefined;
+
+/** Compiles a schema, unless the previous file had the same. For a small file, compiling costs more than reading. */
+function typeOf(json: string): AvroType {
+  if (lastSchema?.json !== json) lastSchema = { json, type: compileSchema(JSON.parse(json)) };
+  return lastSchema.type;
 }
 
 /** Snappy data is followed by the CRC-32 of what it holds. */
