@@ -1,5 +1,5 @@
 // Recognizes an output that is a Delta Lake or Iceberg table. The code for tables is loaded only then.
-import { LispingError } from '@lisping/core';
+import { LispingError, shellQuote } from '@lisping/core';
 import {
   childOf,
   isTableName,
@@ -22,6 +22,7 @@ export async function openTableOutput(
   options: Options,
 ): Promise<TableOutput | null> {
   const { append, delta = false, environment, signal } = options;
+  await assertNoVersion(files, location);
   if (delta || isTableName(location) || (await hasDeltaLog(files, location))) {
     const { TableOutput } = await import('@lisping/tables');
     return await TableOutput.open(files, location, {
@@ -33,8 +34,21 @@ export async function openTableOutput(
   }
   if (append === undefined) return null;
   throw new LispingError('LISPING_E_USAGE', `--append needs a table, but ${location} is not one`, {
-    hint: 'To create it as a Delta Lake table, also pass `--delta`. A plain directory is loaded by whole partitions, with `--overwrite-partitions`.',
+    hint: 'To create a new directory as a Delta Lake table, also pass `--delta`. A plain directory is loaded by whole partitions, with `--overwrite-partitions`.',
   });
+}
+
+/** A directory called `sales@3` would hide that version of the table `sales` from every later run. */
+async function assertNoVersion(files: FileSystem, location: string): Promise<void> {
+  const [, table] = /^(.+)@\d+\/*$/s.exec(location) ?? [];
+  if (table === undefined || !(isTableName(table) || (await hasDeltaLog(files, table)))) return;
+  throw new LispingError(
+    'LISPING_E_USAGE',
+    `Cannot write ${location}: a version of a table never changes`,
+    {
+      hint: `To write the next version, pass \`--output ${shellQuote(table)}\`.`,
+    },
+  );
 }
 
 /** A path that cannot be examined is left to the committer of directories, which reports the error. */

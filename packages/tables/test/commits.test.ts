@@ -10,7 +10,7 @@ import { deltaStore } from '../src/delta/store.ts';
 import { parseMetadata } from '../src/iceberg/metadata.ts';
 import { icebergStore } from '../src/iceberg/store.ts';
 import { icebergTable } from '../src/iceberg/table.ts';
-import { openTable, TableOutput, type Table } from '../src/index.ts';
+import { openTable, TableOutput, type Table, type TableSource } from '../src/index.ts';
 import type { TableStore } from '../src/table.ts';
 import type { ReplacementRules } from '../src/write/replacement.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
@@ -167,7 +167,7 @@ async function runWriter(
 
 const byId = (rows: readonly Row[]): Row[] => rows.toSorted((a, b) => a.id - b.id);
 
-test.each(FORMATS)('the commits to a %s table are serializable', async (format) => {
+test.each(FORMATS)('the commits to a table of %s are serializable', async (format) => {
   const outcomesSeen = new Set<string>();
   const three = fc.array(writer, { minLength: 3, maxLength: 3 });
   const property = fc.asyncProperty(
@@ -225,4 +225,49 @@ test.each(FORMATS)('the commits to a %s table are serializable', async (format) 
     'refused',
     'unknown',
   ]);
+});
+
+test.each(FORMATS)(
+  'an append that has read its %s table fails after any other commit',
+  async (format) => {
+    const lake = new Lake(format);
+    const store = lake.storeOn(lake.files, lake.catalog);
+    const stage = async (append: string, sources: TableSource[] = []) =>
+      await stageRows(
+        await TableOutput.inStore(lake.files, store, ROOT, { mode: 'nothing', append }),
+        [{ day: append, id: 1 }],
+        sources,
+      );
+    await (await stage('first')).commitJob();
+    const reader = await stage(
+      'reader',
+      (await lake.history()).map((table) => ({ table, isCurrent: true })),
+    );
+    await (await stage('other')).commitJob();
+    await expect(reader.commitJob()).rejects.toMatchObject({ code: 'LISPING_E_OUTPUT_TAKEN' });
+  },
+);
+
+test('`written` does not replace whole months for a program that partitions by day', async () => {
+  const lake = new Lake('Iceberg');
+  const fields = [
+    { id: 1, name: 'id', type: 'long', required: true },
+    { id: 2, name: 'day', type: 'date', required: true },
+  ];
+  await lake.catalog.create({
+    schema: { type: 'struct', fields },
+    'partition-spec': {
+      'spec-id': 0,
+      fields: [{ name: 'month', transform: 'month', 'source-id': 2, 'field-id': 1000 }],
+    },
+  });
+  const output = await TableOutput.inStore(
+    lake.files,
+    lake.storeOn(lake.files, lake.catalog),
+    ROOT,
+    { mode: 'written' },
+  );
+  await expect(stageRows(output, [])).rejects.toMatchObject({
+    hint: expect.stringContaining('deletes all old rows of each month(day)'),
+  });
 });

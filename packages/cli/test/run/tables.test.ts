@@ -67,6 +67,15 @@ test("the paths of a table's files are ASCII, so that Spark's VACUUM recognizes 
   expect(await lisping('head', 'shops')).toMatchObject({ rows: [{ id: 1, shop: 'München' }] });
 });
 
+test('no hint or output path loses rows without saying so', async () => {
+  await lisping('run', 'flat.mjs', '--input', 'both.csv', '--output', 'flat', '--delta');
+  expect(await load('second.csv', 'flat', '--overwrite-partitions', 'written')).toMatchObject({
+    error: { hint: expect.stringContaining('then deletes all rows of the table') },
+  });
+  expect(await load('second.csv', 'flat@0')).toMatchObject({ error: { code: 'LISPING_E_USAGE' } });
+  expect(await list('flat@0')).toBe(BEFORE);
+});
+
 test('an upsert may create its table, and a rewrite may not drop a column', async () => {
   const into = [
     '--input',

@@ -42,8 +42,10 @@ async function assertVacant(files: FileSystem, root: string): Promise<void> {
     name === '_delta_log' || name.startsWith('.lisping-') || isRunDirectory(name);
   const status = await files.status(root);
   if (status === null) return;
-  const entries = status.kind === 'directory' ? await files.list(root) : undefined;
-  if (entries !== undefined && (entries ?? []).every(({ name }) => isLeftover(name))) return;
+  if (status.kind === 'directory') {
+    const entries = (await files.list(root)) ?? [];
+    if (entries.every(({ name }) => isLeftover(name))) return;
+  }
   throw new LispingError(
     'LISPING_E_OUTPUT_EXISTS',
     `${root} already exists, and is not a Delta Lake table`,

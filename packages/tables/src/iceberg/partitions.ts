@@ -67,16 +67,21 @@ export function partitionText({ transform, column }: Level, value: unknown): str
       ? plainText(value)
       : periodOf(start.toISOString(), transform);
   }
-  const scalar = transform === 'identity' ? parseScalar(column?.type ?? '', '')?.type : undefined;
-  const typed =
-    scalar &&
-    convertValue(
-      scalar,
-      column?.type === 'day' && typeof value === 'number' ? new Date(value * DAY_MS) : value,
-    );
-  return scalar === undefined || typed === undefined ? plainText(value) : scalar.toText(typed, '');
+  const text =
+    transform === 'identity' && column !== undefined ? typedText(column.type, value) : undefined;
+  return text ?? plainText(value);
 }
 
+/** Returns the canonical text of a value, or undefined if no schema has its type or the value does not fit. */
+function typedText(type: string, stored: unknown): string | undefined {
+  const scalar = parseScalar(type, '')?.type;
+  if (scalar === undefined) return undefined;
+  const isDayNumber = type === 'day' && typeof stored === 'number';
+  const value = convertValue(scalar, isDayNumber ? new Date(stored * DAY_MS) : stored);
+  return value === undefined ? undefined : scalar.toText(value, '');
+}
+
+/** Returns some text for any other value, such as a bucket's number. It only has to tell partitions apart. */
 function plainText(value: unknown): string {
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
   return isDate(value) ? value.toISOString() : String(value);
@@ -120,7 +125,10 @@ const STORED_TYPES: ReadonlyMap<string, StoredType> = new Map<string, StoredType
   ['datetime', { avro: 'long', logical: { ...TIME, 'adjust-to-utc': false } }],
 ]);
 
-/** Returns the type in which a manifest stores a level, or undefined if Lisping cannot write that. */
+/**
+ * Returns the type in which a manifest stores a level, or undefined if Lisping cannot write that. New files never
+ * have a bucket or a truncation, but a rewritten manifest of an earlier spec may.
+ */
 export function storedTypeOf({ transform, column }: Level): StoredType | undefined {
   if (transform === 'day') return STORED_TYPES.get('day');
   if (isPeriod(transform) || transform.startsWith('bucket')) return STORED_TYPES.get('int32');

@@ -74,6 +74,7 @@ export async function icebergTable(
 
 /** Returns a function that gives the location of a URL in the metadata of a table that was found at `root`. */
 function createLocator(tableUrl: string, root: string): (url: string) => string {
+  // `file:///t`, `file:/t` and `/t` are one place, and so are `./t` and `t`.
   const plain = (url: string): string => url.replace(/^file:(\/\/(?=\/))?|^\.\//, '');
   const prefix = `${plain(tableUrl)}/`;
   return (url) =>
@@ -184,5 +185,6 @@ function boundText(type: string, bound: unknown): string | undefined {
   const view = new DataView(bound.buffer, bound.byteOffset, bound.length);
   if (bound.length === 8) return integerText(type, view.getBigInt64(0, true));
   if (bound.length !== 4) return undefined;
+  // Four bytes in a column of times are a day, from before the column was widened.
   return integerText(isTime(type) ? 'day' : type, BigInt(view.getInt32(0, true)));
 }

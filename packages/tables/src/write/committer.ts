@@ -63,6 +63,8 @@ interface Job {
   readonly replacement: Replacement;
   /** True if the run reads the table and replaces rows of it. */
   readonly isRewrite: boolean;
+  /** True if the run appends to a table that it reads. Any change may then affect its rows, as in an insert of new keys. */
+  readonly dependsOnAllFiles: boolean;
 }
 
 /** Returns what the tasks that write for a writer need to know. */
@@ -192,6 +194,13 @@ export class TableCommitter implements Committer {
     if (!this.#job.bases.every((base) => areSame(replacement.filesReplaced(base, added), removed)))
       throw this.#takenError(
         `Another commit has changed rows that this run replaces in the table ${this.#job.name}`,
+      );
+    if (
+      this.#job.dependsOnAllFiles &&
+      !this.#job.bases.every(({ files }) => areSame(files, table.files))
+    )
+      throw this.#takenError(
+        `Another commit has changed the table ${this.#job.name}, which this run has read`,
       );
     const prepared = await writer.prepare({ runId, appendName, added, removed });
     signal?.throwIfAborted();

@@ -1,9 +1,10 @@
 // Checks that the output of a program fits a table. Lisping never changes a table's schema, since a typo would then
 // become a column.
 import { LispingError, shellQuote, type TableColumn } from '@lisping/core';
-import { toTableColumn } from '@lisping/formats/tables';
+import { parseScalar, toTableColumn } from '@lisping/formats/tables';
 import type { OutputLayout } from '@lisping/io';
-import type { Table, TableDefinition, TableWriter } from '../table.ts';
+import { unsupportedError } from '../errors.ts';
+import type { Table, TableDefinition, TableWriter, TypedPartitionField } from '../table.ts';
 
 /** The most digits of a decimal in either table format. */
 const PRECISION_MAX = 38;
@@ -63,6 +64,8 @@ interface FitOptions {
   readonly name: string;
   /** True if the run reads the table and replaces rows of it. A column that it leaves out would lose its values. */
   readonly isRewrite: boolean;
+  /** True if the run replaces each partition that gets rows. */
+  readonly replacesWritten: boolean;
 }
 
 /** @throws `LISPING_E_OUTPUT_EXISTS` unless the table can hold what the program writes. */
@@ -70,7 +73,7 @@ export function assertFits(
   written: TableDefinition,
   table: Table,
   writer: TableWriter,
-  { name, isRewrite }: FitOptions,
+  { name, isRewrite, replacesWritten }: FitOptions,
 ): void {
   const refuse = (problem: string, hint: string): never => {
     throw new LispingError(
@@ -80,14 +83,29 @@ export function assertFits(
     );
   };
   const sources = writer.partitions.map(({ column }) => column);
-  if (written.partitionBy.length > 0 && written.partitionBy.join('\0') !== sources.join('\0')) {
-    const actual =
-      sources.length === 0 ? 'has no partitions' : `is partitioned by ${sources.join(', ')}`;
+  // A program that names its partitions relies on them to decide which old rows it replaces.
+  const mayDiffer = replacesWritten && writer.partitions.some(isCoarse);
+  if (
+    written.partitionBy.length > 0 &&
+    (mayDiffer || written.partitionBy.join('\0') !== sources.join('\0'))
+  ) {
+    const levels = writer.partitions.map(describeLevel).join(', ');
+    const actual = levels === '' ? 'has no partitions' : `is partitioned by ${levels}`;
+    const replaced =
+      levels === '' ? 'all rows of the table' : `all old rows of each ${levels} that gets a row`;
+    const warning = replacesWritten
+      ? ` With \`--overwrite-partitions written\`, the run then deletes ${replaced}.`
+      : '';
     refuse(
       `${actual}, but partitionBy has ${written.partitionBy.join(', ')}`,
-      'Remove `partitionBy`, since the table decides its partitions.',
+      `Remove \`partitionBy\`, since the table decides its partitions.${warning}`,
     );
   }
+  const unwritable = table.columns.find(
+    (column) => !isWritable(column) && written.columns.some((each) => each.name === column.name),
+  );
+  if (unwritable !== undefined)
+    throw unsupportedError(name, 'write', `the type of the column "${unwritable.name}"`);
   const lacked = sources.find(
     (source) => !written.columns.some((column) => column.name === source),
   );
@@ -100,6 +118,20 @@ export function assertFits(
     misfit,
     `Write the schema that \`lisping head ${shellQuote(name)}\` prints. Lisping does not change the schema of a table.`,
   );
+}
+
+/** Returns true if one partition of a level holds several values of its column. */
+function isCoarse({ transform, type }: TypedPartitionField): boolean {
+  return transform !== 'identity' && !(transform === 'day' && type === 'day');
+}
+
+function describeLevel({ transform, column }: TypedPartitionField): string {
+  return transform === 'identity' ? column : `${transform}(${column})`;
+}
+
+/** Returns false for a type that a schema can only read, such as `short` or `uuid`. A nested field may be left out. */
+function isWritable({ type, children }: TableColumn): boolean {
+  return children !== undefined || parseScalar(type, '') !== undefined;
 }
 
 /** Says why the `existing` columns cannot hold the `written` ones, if they cannot. `prefix` is the path of their parent. */

@@ -15,10 +15,10 @@ import { RestClient } from '../catalog/rest-client.ts';
 import { deltaStore } from '../delta/store.ts';
 import { icebergStore } from '../iceberg/store.ts';
 import type { TableSource } from '../read/open.ts';
-import type { Table, TableStore, WritableTable } from '../table.ts';
+import type { Table, TableDefinition, TableStore, WritableTable } from '../table.ts';
 import { TableCommitter, targetOf, type CommitOptions } from './committer.ts';
 import { assertCreatable, assertFits, definitionOf } from './fit.ts';
-import { Replacement } from './replacement.ts';
+import { parseNamedPartitions, Replacement } from './replacement.ts';
 
 export interface TableOutputOptions extends CommitOptions {
   /** The variables that name a catalog. */
@@ -140,13 +140,17 @@ export class TableOutput {
   ): Promise<TablePlan> {
     const name = this.#name;
     const definition = definitionOf(layouts, name);
-    if (this.#opened === null) assertCreatable(definition.columns, name);
+    if (this.#opened === null) this.#assertCreatable(definition);
     const table = this.#opened ?? (await this.#store.create(definition));
     const replacement = this.#replacementFor(table);
     const writer = table.writer({ removesFiles: false });
     const own = sourcesOf(table, sources);
     const isRewrite = own.length > 0 && this.#options.append === undefined;
-    assertFits(definition, table, writer, { name, isRewrite });
+    assertFits(definition, table, writer, {
+      name,
+      isRewrite,
+      replacesWritten: this.#options.mode === 'written',
+    });
     if (table.kind === 'Delta Lake') await this.#assertCanCommit(table.root);
     // The commit must not remove a file that the run has not seen, in any version from which it has computed its rows.
     const read = own.filter(({ isCurrent }) => isCurrent).map((source) => source.table);
@@ -160,12 +164,22 @@ export class TableOutput {
       bases,
       replacement,
       isRewrite,
+      dependsOnAllFiles: read.length > 0 && !isRewrite,
     };
     return {
       root: table.root,
       target: targetOf(writer),
       createCommitter: (runId = randomUUID()) => new TableCommitter({ ...job, runId }),
     };
+  }
+
+  /** A catalog creates a table at once, so a run that will be refused must not get that far. */
+  #assertCreatable({ columns, partitionBy }: TableDefinition): void {
+    assertCreatable(columns, this.#name);
+    const levels = columns
+      .filter(({ name }) => partitionBy.includes(name))
+      .map(({ name, type }) => ({ name, column: name, transform: 'identity', type }) as const);
+    parseNamedPartitions(this.#options, levels);
   }
 
   /** Checks that the flags and the table's features allow a commit. */

@@ -13,6 +13,7 @@ const PERIODS = {
   hour: { pattern: /^\d{4}-\d\d-\d\d-\d\d$/, example: '2026-03-02-08' },
 } as const;
 
+type Levels = readonly TypedPartitionField[];
 type Sized = Pick<DataFile, 'partition' | 'size'>;
 
 export interface ReplacementRules extends OverwriteRules {
@@ -23,16 +24,16 @@ export interface ReplacementRules extends OverwriteRules {
 export class Replacement {
   readonly #name: string;
   readonly #rules: ReplacementRules;
-  readonly #levels: readonly TypedPartitionField[];
+  readonly #levels: Levels;
   /** The first values of each named partition. Null unless the mode is `named`. */
   readonly #named: readonly PartitionValues[] | null;
 
   /** `name` is the output as the user has named it. @throws `LISPING_E_USAGE` if a named partition is invalid. */
-  constructor(name: string, rules: ReplacementRules, levels: readonly TypedPartitionField[]) {
+  constructor(name: string, rules: ReplacementRules, levels: Levels) {
     this.#name = name;
     this.#rules = rules;
     this.#levels = levels;
-    this.#named = rules.namedPartitions?.map((path) => this.#parseNamed(path)) ?? null;
+    this.#named = parseNamedPartitions(rules, levels);
   }
 
   /** @throws `LISPING_E_OUTPUT_EXISTS` if the flags do not allow a commit to this version of the table. */
@@ -55,7 +56,7 @@ export class Replacement {
       );
     if (!isPartitioned) return;
     if (mode !== 'written' && mode !== 'named') {
-      const replace = `To replace the rows of one partition, pass \`--overwrite-partitions ${this.#form()}\`. \`--overwrite-partitions written\` replaces each partition that gets rows, and \`all\` deletes every old row.`;
+      const replace = `To replace the rows of one partition, pass \`--overwrite-partitions ${formOf(this.#levels)}\`. \`--overwrite-partitions written\` replaces each partition that gets rows, and \`all\` deletes every old row.`;
       refuse('already exists, and has partitions', `${hint} ${replace}`);
     }
     if (files.some(({ partition }) => partition === null)) {
@@ -129,52 +130,62 @@ export class Replacement {
     );
   }
 
-  #parseNamed(path: string): PartitionValues {
-    const refuse = (problem: string): never => {
-      const hint =
-        this.#levels.length === 0
-          ? 'To replace the whole table instead, and delete its old rows, pass `--overwrite`.'
-          : `Name a partition as ${this.#form()}.`;
-      throw new LispingError(
-        'LISPING_E_USAGE',
-        `Cannot use --overwrite-partitions ${shellQuote(path)}: ${problem}`,
-        { hint },
-      );
-    };
-    if (this.#levels.length === 0) refuse('the table has no partitions');
-    return path
-      .replace(/\/$/, '')
-      .split('/')
-      .map((name, depth) => {
-        const level = this.#levels[depth];
-        const parsed = parsePartitionName(name);
-        if (level === undefined || parsed?.column !== level.name)
-          return refuse(
-            `the table is partitioned by ${this.#levels.map((each) => each.name).join(', ')}`,
-          );
-        // An unset shell variable must not name the partition of null.
-        if (name.endsWith('=')) return refuse(`the value of "${level.name}" is empty`);
-        if (parsed.value === null) return null;
-        const expected = level.transform === 'identity' ? level.type : level.transform;
-        return (
-          parsePartitionValue(level, parsed.value) ??
-          refuse(`"${level.name}" must be of the type ${expected}`)
-        );
-      });
-  }
-
-  /** Returns the form of a partition's name, such as `day=VALUE`. */
-  #form(): string {
-    const valueOf = ({ transform }: TypedPartitionField): string =>
-      transform === 'identity' ? 'VALUE' : PERIODS[transform].example;
-    return this.#levels.map((level) => `${level.name}=${valueOf(level)}`).join('/');
-  }
-
   #describe(partition: PartitionValues): string {
     return this.#levels
       .map(({ name }, at) => `${name}=${partition[at] ?? '__HIVE_DEFAULT_PARTITION__'}`)
       .join('/');
   }
+}
+
+/**
+ * Returns the first values of each partition that the rules name, or null if they name none.
+ *
+ * @throws `LISPING_E_USAGE` if a name does not fit the levels.
+ */
+export function parseNamedPartitions(
+  { namedPartitions }: ReplacementRules,
+  levels: Levels,
+): PartitionValues[] | null {
+  return namedPartitions?.map((path) => parseNamed(path, levels)) ?? null;
+}
+
+function parseNamed(path: string, levels: Levels): PartitionValues {
+  const refuse = (problem: string): never => {
+    const hint =
+      levels.length === 0
+        ? 'A new table gets its partitions from `partitionBy`. To replace the whole table instead, and delete its old rows, pass `--overwrite`.'
+        : `Name a partition as ${formOf(levels)}.`;
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      `Cannot use --overwrite-partitions ${shellQuote(path)}: ${problem}`,
+      { hint },
+    );
+  };
+  if (levels.length === 0) refuse('the table has no partitions');
+  return path
+    .replace(/\/$/, '')
+    .split('/')
+    .map((name, depth) => {
+      const level = levels[depth];
+      const parsed = parsePartitionName(name);
+      if (level === undefined || parsed?.column !== level.name)
+        return refuse(`the table is partitioned by ${levels.map((each) => each.name).join(', ')}`);
+      // An unset shell variable must not name the partition of null.
+      if (name.endsWith('=')) return refuse(`the value of "${level.name}" is empty`);
+      if (parsed.value === null) return null;
+      const expected = level.transform === 'identity' ? level.type : level.transform;
+      return (
+        parsePartitionValue(level, parsed.value) ??
+        refuse(`"${level.name}" must be of the type ${expected}`)
+      );
+    });
+}
+
+/** Returns the form of a partition's name, such as `day=VALUE`. */
+function formOf(levels: Levels): string {
+  const valueOf = ({ transform }: TypedPartitionField): string =>
+    transform === 'identity' ? 'VALUE' : PERIODS[transform].example;
+  return levels.map((level) => `${level.name}=${valueOf(level)}`).join('/');
 }
 
 /** Converts the value in the name of a directory to its text in `PartitionValues`. Undefined if it does not fit. */

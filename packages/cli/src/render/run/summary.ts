@@ -34,7 +34,7 @@ export function formatJobSummary(
   const isSubmit = 'applications' in result;
   const title = header(isSubmit ? 'lisping submit' : 'lisping run', [result.job], output);
   if (result.commit?.isDuplicate === true) {
-    const text = `${result.output} already has a change with this name, so nothing was written`;
+    const text = `${result.output} already has a change with this name, so nothing was written. If that change was rolled back, choose a new name`;
     return `${title}${successBadge('DONE', warnings, output)} ${text}\n`;
   }
   const lines = [
