@@ -1,6 +1,6 @@
 // Type tests: the type of a row flows from its schema through the operators.
 import { decimal, type Decimal } from '@lisping/core';
-import { csv, lines } from '@lisping/formats';
+import { csv, lines, type RowOf, type Schema } from '@lisping/formats';
 import { expectTypeOf } from 'vitest';
 import { desc, read, type Dataset } from './index.ts';
 
@@ -126,3 +126,40 @@ function totalsOf<T extends { stop: number; at: Date }, U extends Stop>(
     .sortBy(desc('total'), 'at');
 }
 expectTypeOf(rowOf(totalsOf(trips, stops))).toEqualTypeOf<{ at: Date; total: number }>();
+
+// A lookup gives a flat row, whose new columns may be null unless a match is required.
+expectTypeOf(rowOf(trips.lookup(stops, 'stop', 'id', ['name']).drop('at', 'delay'))).toEqualTypeOf<{
+  stop: number;
+  name: string | null;
+}>();
+expectTypeOf(
+  rowOf(stops.lookup(stops, ['id'], ['id'], { same: 'name' }, { required: true })),
+).toEqualTypeOf<{ id: number; name: string; same: string }>();
+// @ts-expect-error The other dataset has no such column.
+trips.lookup(stops, 'stop', 'id', { city: 'town' });
+expectTypeOf(
+  rowOf(trips.expect('late', (trip) => trip.delay !== null).expectUnique(['stop', 'at'])),
+).toEqualTypeOf<Trip>();
+
+const spread = bills
+  .groupBy('id')
+  .aggregate((a) => ({
+    tips: a.collect('tip'),
+    spread: a.stddev('price'),
+    mean: a.mean('price', 2),
+  }));
+expectTypeOf(rowOf(spread)).toEqualTypeOf<{
+  id: bigint;
+  tips: Decimal[];
+  spread: number | null;
+  mean: Decimal;
+}>();
+
+// A row may have columns that the schema of its output lacks only as partitions, or if their names are unknown.
+const ids = csv({ header: true, schema: { id: 'int' } });
+stops.write(ids, { partitionBy: ['name'] });
+read('json', lines())
+  .map((line) => JSON.parse(line))
+  .write(ids); // oxlint-disable-line typescript/no-unsafe-return
+export const save = <S extends Schema>(rows: Dataset<RowOf<S>>, schema: S): unknown =>
+  rows.write(csv({ header: true, schema }));

@@ -10,6 +10,7 @@ export type {
   JobContext,
   JoinOptions,
   Output,
+  RejectionOptions,
   RowContext,
   Separated,
   Sorted,

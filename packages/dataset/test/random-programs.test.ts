@@ -19,6 +19,7 @@ import {
   type SortKey,
 } from '../src/index.ts';
 import {
+  BrokenRuleError,
   encode,
   Model,
   NotConvergedError,
@@ -85,6 +86,7 @@ const allAggregates = (a: Aggregators<Row, null>) => ({
   pairs: a.approxCountDistinct((row) => [row.s, row.k]),
   third: a.quantile('n', 0.3),
   top: a.approxQuantile('n', 1),
+  all: a.collect('k'),
   first: a.first(2, desc('s')),
   fold: a.fold({
     start: () => ({ sum: 0n }),
@@ -133,6 +135,35 @@ const OPERATORS = {
   odd: ({ rows, counted }) => rows.filter((row, c) => counted(c, isOdd(row))),
   where: ({ rows, pick }) => rows.filter(pick(FILTERS)),
   select: ({ rows }) => rows.select('hash', 'n', 'k', 's'),
+  drop: ({ rows }) => rows.map((row) => ({ extra: row.s, ...row })).drop('extra'),
+  spreadOf: ({ rows }) =>
+    rows
+      .groupBy('s', 'k')
+      .aggregate((a) => ({ deviation: a.stddev((row) => row.hash % 5), hash: a.count() }))
+      .map(({ deviation, ...row }) => ({ ...row, n: deviation && Number(deviation.toFixed(9)) })),
+  expect: ({ rows, pick, counted }) =>
+    rows
+      .expect('most', (row, c) => counted(c, hashOf(row) % 4 > 0), {
+        maxFailed: pick([0.5, 0.75, 1]),
+      })
+      .expect('all', (row) => hashOf(row) % 50 > 0),
+  expectUnique: ({ rows, pick }) =>
+    pick([rows, rows.groupBy('k').sortBy('s').limit(1), rows.distinct()]).expectUnique(
+      pick<KeyFunction | ['k', 's', 'n', 'hash']>([KEYS[0]!, ['k', 's', 'n', 'hash']]),
+    ),
+  lookup: ({ rows, other, pick }) => {
+    const unique = other.groupBy('k').sortBy('s').limit(1);
+    const options = pick([{}, { broadcast: true }, {}, { broadcast: false }, { required: true }]);
+    return rows
+      .lookup(pick([unique, unique, unique, other]), 'k', 'k', { t: 's', m: 'n' }, options)
+      .map(
+        pick<(row: Row & { t: Scalar }) => Row>([
+          (row) => rowFrom(row, row),
+          ({ t, hash }) => ({ ...EMPTY, s: t, hash }),
+          ({ k }) => ({ ...EMPTY, k }),
+        ]),
+      );
+  },
   union: ({ rows, other }) => rows.union(other),
   distinct: ({ rows }) => rows.distinct(),
   sortBy: ({ rows, pick }) => rows.sortBy(...pick(ORDERS)),
@@ -322,7 +353,7 @@ const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
 /** Only the first steps after a read give tests to its reader, so many programs begin with some that can. */
 const beginnings = fc.array(
   fc.record({
-    operator: fc.constantFrom('where', 'where', 'semiJoin', 'join', 'antiJoin', 'select'),
+    operator: fc.constantFrom('where', 'where', 'semiJoin', 'join', 'antiJoin', 'select', 'lookup'),
     from: fc.constant(0),
     other: fc.nat(6),
     variant: fc.nat(99),
@@ -396,7 +427,8 @@ function runModel({ steps, sinks, first, tables: { inCsv, inJson, inParquet, inP
   return { lines: linesOf(files, isSorted), isSorted, counters };
 }
 
-async function runDataset({ steps, sinks, first, layout, tables: given, engine, ...sizes }: Case) {
+/** Returns the runs of a case: without the optimizer, with it, and with it on another engine. */
+function runsOf({ steps, sinks, first, layout, tables: given, engine, ...sizes }: Case) {
   const schema = { k: `${given.type}?`, s: 'string?', n: 'number?', hash: 'int' } as const;
   const tried = tryRead('dirty', jsonLines({ schema }));
   const inCsv = read('csv', csv({ schema, header: true, nulls: ['null'] }));
@@ -433,12 +465,11 @@ async function runDataset({ steps, sinks, first, layout, tables: given, engine, 
     ],
     json: [objects.slice(0, 5).join(''), objects.slice(5).join('')],
   };
-  const runs = [];
   // The size of a split is the user's choice, and decides whether a written join needs one more shuffle.
   const onlyPruning = { optimize: true, splitBytes: engine.splitBytes };
-  for (const each of [{}, onlyPruning, { ...engine, optimize: true }])
-    runs.push(await runInMemory(program, inputs, { ...each, ...sizes }));
-  return runs;
+  return [{}, onlyPruning, { ...engine, optimize: true }].map(
+    (each) => () => runInMemory(program, inputs, { ...each, ...sizes }),
+  );
 }
 
 /** A random program may produce no rows, sort to no effect, drop rejected rows, or join keys of different types. */
@@ -455,13 +486,21 @@ async function check(given: Case): Promise<void> {
     expected = runModel(given);
   } catch (error) {
     fc.pre(!(error instanceof TooManyRowsError));
-    if (!(error instanceof NotConvergedError || error instanceof RoundedSumError)) throw error;
-    // A program may have both faults, and its passes need not run in the model's order.
-    const code = expect.toBeOneOf(['LISPING_E_ITERATIONS', 'LISPING_E_SUM']);
-    await expect(runDataset(given)).rejects.toMatchObject({ code });
+    const faults = [NotConvergedError, RoundedSumError, BrokenRuleError];
+    if (!faults.some((fault) => error instanceof fault)) throw error;
+    // A program may have several faults, and its passes need not run in the model's order.
+    const code = expect.toBeOneOf([
+      'LISPING_E_ITERATIONS',
+      'LISPING_E_SUM',
+      'LISPING_E_EXPECTATION',
+      'LISPING_E_LOOKUP',
+    ]);
+    for (const run of runsOf(given)) await expect(run()).rejects.toMatchObject({ code });
     return;
   }
-  const [plain, optimized, onOtherEngine] = (await runDataset(given)).map((run) => {
+  const runs = [];
+  for (const run of runsOf(given)) runs.push(await run());
+  const [plain, optimized, onOtherEngine] = runs.map((run) => {
     const { parts, mapOnly, joined, summary } = run;
     const files = Object.entries(parts);
     expect(linesOf(files, expected.isSorted)).toEqual(expected.lines);

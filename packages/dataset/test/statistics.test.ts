@@ -1,8 +1,9 @@
 // Distinct counts and quantiles, against DuckDB, and the errors of their sketches.
+import { decimal, type Decimal } from '@lisping/core';
 import { csv } from '@lisping/formats';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { describe, expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { fromRows, read } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const table = read('t', csv({ header: true, schema: { g: 'int', x: 'number?', s: 'string' } }));
@@ -81,4 +82,23 @@ describe('a group that does not fit in memory', () => {
       hint: expect.stringMatching(/a\.approxCountDistinct.*a\.approxQuantile/) as unknown,
     });
   });
+});
+
+test('a standard deviation is exact for large values, and a mean of Decimals is rounded once', async () => {
+  const resultsOf = async (values: readonly (number | bigint | Decimal)[]) => {
+    const { parts } = await runInMemory(
+      fromRows(values)
+        .aggregate((a) => ({ s: a.stddev((x) => x) }))
+        .map(({ s }) => s),
+    );
+    return Number(Object.values(parts).join(''));
+  };
+  expect(await resultsOf([1e15 + 0.25, 1e15 + 0.5, 1e15 + 0.75])).toBe(0.25);
+  expect(await resultsOf([-1e300, 0, 1e300])).toBe(1e300);
+  expect(await resultsOf([-5e-324, 0, 5e-324])).toBe(5e-324);
+  expect(await resultsOf([10n ** 30n, 10n ** 30n + 2n])).toBe(Math.SQRT2);
+  expect(await resultsOf([decimal('0.1'), decimal('0.2'), decimal('0.3')])).toBe(0.1);
+  const prices = fromRows([decimal('0.01'), decimal('0.02'), null]);
+  const { parts } = await runInMemory(prices.aggregate((a) => ({ mean: a.mean((x) => x, 2) })));
+  expect(Object.values(parts)).toEqual(['{"mean":0.02}\n']);
 });

@@ -104,6 +104,8 @@ export interface Engine {
   readonly taskBytesMin?: number | undefined;
   /** The memory that each task has for data. If absent, the driver broadcasts only within the fixed limit. */
   readonly taskMemoryBytes?: number | undefined;
+  /** True if the next pass may get only a part of the rows of a real run, as in a test on a sample. */
+  readonly lacksRows?: boolean | undefined;
   /** True if the engine returns `DISCARDED` for the errors for which `isDiscardable` is true. */
   readonly runsTentativePasses?: boolean | undefined;
   /**

@@ -10,7 +10,7 @@ import {
   type TableTarget,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
-import type { PassPlan } from './engine.ts';
+import type { Engine, PassPlan } from './engine.ts';
 import type { ResolvedInputs } from './inputs.ts';
 import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
@@ -97,7 +97,7 @@ export async function planPass(
   outline: PassOutline,
   { cursor, sizer, tentativeInputs }: RunState,
   request: PlanRequest,
-  capacity: Capacity,
+  capacity: Capacity & Pick<Engine, 'lacksRows'>,
 ): Promise<PassPlan> {
   const { settings, inputs, environment } = request;
   const allFiles = outline.inputs.flatMap((each, input) =>
@@ -133,6 +133,7 @@ export async function planPass(
     parameters: withInstructions(settings.parameters, {
       analysis: program.facts.analysis ?? undefined,
       target,
+      lacksRows: capacity.lacksRows,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
     }),
     environment,

@@ -97,6 +97,7 @@ class SimEngine implements Engine {
   readonly taskMemoryBytes = TASK_MEMORY_BYTES;
   readonly taskBytesMin = TASK_BYTES_MIN;
   readonly parallelism: number | undefined;
+  readonly lacksRows: boolean;
   readonly #loaded: LoadedSimulation;
   readonly #options: EngineOptions;
   readonly #store: FileStore;
@@ -110,6 +111,7 @@ class SimEngine implements Engine {
     this.#loaded = loaded;
     this.#options = options;
     this.#store = store;
+    this.lacksRows = loaded.share < 1;
     this.#copies = new LocalCopies(loaded.fileSystems, options.directory);
     // A pass that runs alone repeats a minimized failure, so it keeps the splits of that.
     const { replicas, slots } = options.shared;

@@ -7,6 +7,7 @@ import {
   isDefaultInput,
   isLispingError,
   slicesOf,
+  withInstructions,
   type AnyJob,
   type LispingError,
   type PassOutline,
@@ -116,6 +117,10 @@ export class BudgetedEngine implements Engine {
     return this.#isPartial;
   }
 
+  get lacksRows(): boolean {
+    return this.#isPartial || this.#options.head !== undefined;
+  }
+
   /** Marks the run as partial, since the passes after a truncated loop do not get the rows of a real run. */
   noteLoopEndedEarly(): void {
     this.#isPartial = true;
@@ -127,7 +132,10 @@ export class BudgetedEngine implements Engine {
     const directory = mkdtempSync(join(this.#check.directory(), 'pass-'));
     const files = pathsOf(await copies.ofSideFiles(plan.sideFiles));
     const observer = observe(plan);
-    const { index, reduces, parameters } = plan;
+    const { index, reduces } = plan;
+    // The budget may run out between the map tasks and the reduce tasks.
+    const currentParameters = (): PassPlan['parameters'] =>
+      withInstructions(plan.parameters, { lacksRows: this.lacksRows });
     const runner = new TaskRunner({
       fileSystems,
       onLate,
@@ -138,7 +146,9 @@ export class BudgetedEngine implements Engine {
       settings: {
         index,
         reduces,
-        parameters,
+        get parameters() {
+          return currentParameters();
+        },
         files,
         directory,
         displayPath: directory,

@@ -82,7 +82,17 @@ export const ERRORS = {
   LISPING_E_GROUP_MEMORY: {
     exit: 1,
     title: 'The values of one group do not fit in memory',
-    hint: 'Use a.approxCountDistinct() or a.approxQuantile(), whose error is about 1% and whose memory is small, or give the tasks more memory.',
+    hint: 'Use a.approxCountDistinct() or a.approxQuantile(), whose error is about 1% and whose memory is small, a.first(n) for a part of a list, or give the tasks more memory.',
+  },
+  LISPING_E_EXPECTATION: {
+    exit: 1,
+    title: 'The rows break a rule of the program',
+    hint: 'Correct the input. If the rule is too strict, change it.',
+  },
+  LISPING_E_LOOKUP: {
+    exit: 1,
+    title: 'A row of a lookup has several matches, or lacks a required one',
+    hint: 'Give the other dataset exactly one row for each key.',
   },
   LISPING_E_ITERATIONS: {
     exit: 1,

@@ -99,3 +99,9 @@ export function describeNonOutput(value: unknown): string {
   const isInputFormat = typeof name === 'string' && typeof open === 'function';
   return isInputFormat ? `${name}(), which can only be read` : describeValue(value);
 }
+
+/** Carries the columns of a format's schema, so that writing a row with another column is a type error. */
+export interface ColumnsOfSchema<Name> {
+  /** It does not exist at run time. */
+  readonly isInSchema?: (column: Name) => void;
+}

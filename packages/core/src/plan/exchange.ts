@@ -36,6 +36,8 @@ export interface TaskInstructions {
   readonly sampleSize?: SampleSize | undefined;
   /** For a pass that writes to a Delta Lake or Iceberg table: the layout of the table's files. */
   readonly target?: TableTarget | undefined;
+  /** True if the pass may lack rows that it would have in a real run, so that no expectation or lookup may fail. */
+  readonly lacksRows?: boolean | undefined;
 }
 
 /** The limits for one map task of a trial, in bytes of table memory. */
@@ -50,11 +52,12 @@ const ANALYSIS = 'lisping.analysis';
 const QUOTA = 'lisping.quota';
 const SAMPLE = 'lisping.sample';
 const TARGET = 'lisping.target';
+const LACKS_ROWS = 'lisping.lacks_rows';
 
 /** Adds instructions to the parameters of a pass. */
 export function withInstructions(
   parameters: Parameters,
-  { analysis, quota, sampleSize, target }: TaskInstructions,
+  { analysis, quota, sampleSize, target, lacksRows }: TaskInstructions,
 ): Parameters {
   return {
     ...parameters,
@@ -62,6 +65,7 @@ export function withInstructions(
     ...(sampleSize !== undefined && { [SAMPLE]: JSON.stringify(sampleSize) }),
     ...(quota !== undefined && { [QUOTA]: JSON.stringify(quota) }),
     ...(target !== undefined && { [TARGET]: JSON.stringify(target) }),
+    ...(lacksRows === true && { [LACKS_ROWS]: 'true' }),
   };
 }
 
@@ -84,6 +88,7 @@ export function instructionsOf(context: {
     quota: decode(QUOTA, (text) => JSON.parse(text) as TrialQuota),
     sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize),
     target: decode(TARGET, (text) => JSON.parse(text) as TableTarget),
+    lacksRows: decode(LACKS_ROWS, Boolean),
   };
 }
 

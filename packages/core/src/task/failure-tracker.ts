@@ -22,7 +22,9 @@ export class FailureTracker {
 
   /** Attaches the current record to `error` and stores it, unless there was an earlier failure. */
   record(error: LispingError): LispingError {
-    this.first ??= this.#hasRecord ? error.with({ record: recordAt(this.#position) }) : error;
+    // An expectation is about all rows, and shows some of them itself.
+    const isAboutRecord = this.#hasRecord && error.code !== 'LISPING_E_EXPECTATION';
+    this.first ??= isAboutRecord ? error.with({ record: recordAt(this.#position) }) : error;
     return this.first;
   }
 

@@ -1,5 +1,16 @@
 // The types of aggregates.
-import type { Key, Numeric, Order, Scalar, TypeOf, Value } from './key-types.ts';
+import type { Decimal } from '@lisping/core';
+import type {
+  Column,
+  Key,
+  Listed,
+  Numeric,
+  Order,
+  OrderedKey,
+  Scalar,
+  TypeOf,
+  Value,
+} from './key-types.ts';
 
 /** One column of the result of `aggregate()`. */
 export interface Aggregator<R> {
@@ -32,6 +43,13 @@ export type Total<V> = V extends null | 0
       ? bigint
       : V;
 
+/** A number or null. The name of a column of Decimals or bigints is listed in the error, followed by the `Remedy`. */
+type NumberValue<T, Remedy extends string> = Listed<
+  Value<T, number | null> | `${Column<T, bigint | Decimal | null>} ${Remedy}`
+>;
+type QuantileRemedy =
+  'holds Decimals or bigints: convert them, as in (row) => row.price.toNumber()';
+
 /**
  * What `aggregate()` can compute. A `value` is the name of a column or a function of the row. As in
  * SQL, nulls are ignored. No result depends on the order of the rows.
@@ -50,12 +68,32 @@ export interface Aggregators<T, Empty> {
    */
   sum<V extends Value<T, Numeric | null>>(value: V): Aggregator<Total<TypeOf<T, V> | Empty>>;
   /**
-   * The sum of numbers divided by their count, or null if there are none. For Decimals, use `sum` and
-   * `dividedBy`.
+   * The exact sum of Decimals, bigints or safe integers, divided by their count and rounded to `places` digits as by
+   * `dividedBy`. It is null if there are none.
    */
-  mean<V extends Value<T, number | null>>(
+  mean<V extends Value<T, Numeric | null>>(
+    value: V,
+    places: number,
+  ): Aggregator<Decimal | (TypeOf<T, V> & null) | Empty>;
+  /** The sum of numbers divided by their count, or null if there are none. */
+  mean<
+    V extends NumberValue<
+      T,
+      `holds Decimals or bigints: pass the places, as in a.mean('price', 2)`
+    >,
+  >(
     value: V,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
+  /**
+   * The standard deviation of a sample, or null for fewer than two values. It is computed exactly and then rounded, so it
+   * stays accurate for large values that differ little.
+   */
+  stddev<V extends Value<T, Numeric | null>>(value: V): Aggregator<number | null>;
+  /**
+   * The values as an array, sorted as keys are, with duplicates. Those of one group must fit in memory, or the run fails with
+   * `LISPING_E_GROUP_MEMORY`. For whole rows, use `first`.
+   */
+  collect<V extends Value<T, OrderedKey>>(value: V): Aggregator<NonNullable<TypeOf<T, V>>[]>;
   /** The smallest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1. */
   min<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /** The largest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1. */
@@ -75,7 +113,7 @@ export interface Aggregators<T, Empty> {
    * two values it interpolates, as `quantile_cont` does in DuckDB. The numbers of one group must fit in memory, or
    * the run fails with `LISPING_E_GROUP_MEMORY`.
    */
-  quantile<V extends Value<T, number | null>>(
+  quantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
     q: number,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
@@ -83,7 +121,7 @@ export interface Aggregators<T, Empty> {
    * An estimate of `quantile` from a DDSketch. Each of the two values between which it interpolates is within 0.8%
    * of the true one. The smallest and the largest value are exact.
    */
-  approxQuantile<V extends Value<T, number | null>>(
+  approxQuantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
     q: number,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;

@@ -1,11 +1,12 @@
 // Checks the arguments of a method, since a job file need not be type-checked, and converts them to the
 // data of a plan.
-import { assertKnownOptions, describeValue } from '@lisping/core';
+import { assertKnownOptions, describeValue, isStruct } from '@lisping/core';
 import { callError, type MethodCall } from '../logical/call.ts';
 import {
   isDescending,
   type GroupKey,
   type JoinKey,
+  type LookupColumn,
   type Order,
   type Selector,
   type SortColumn,
@@ -25,6 +26,10 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   tryMap: '(row) => new URL(row.page).host',
   filter: '(row) => row.price > 0',
   select: "'shop', 'price'",
+  drop: "'password', 'salt'",
+  expect: "'prices are positive', (row) => row.price > 0, { maxFailed: 0.01 }",
+  expectUnique: "['shop', 'id']",
+  lookup: "products, 'product', 'id', ['department'], { required: true }",
   sample: "0.01, { by: 'customer' }",
   cache: '',
   window: "(w) => ({ n: w.rowNumber(), spent: w.sum('total'), previous: w.lag('day') })",
@@ -99,6 +104,28 @@ export function asColumns(call: MethodCall, names: readonly unknown[]): string[]
     expectArgument(call, typeof name === 'string' && names.indexOf(name) === at, expected, name);
     return name;
   });
+}
+
+export function asLookupColumns(call: MethodCall, given: unknown): LookupColumn[] {
+  if (Array.isArray(given)) return asColumns(call, given).map((name) => ({ name, source: name }));
+  const expected = 'a list of columns, or an object from new names to columns';
+  expectArgument(call, isStruct(given) && Object.keys(given).length > 0, expected, given);
+  return Object.entries(given).map(([name, source]) => {
+    expectArgument(call, typeof source === 'string', expected, source);
+    return { name, source };
+  });
+}
+
+/** Returns the options of a method, which may be left out. */
+export function asOptions<Name extends string>(
+  call: MethodCall,
+  options: unknown,
+  names: readonly Name[],
+): Partial<Record<Name, unknown>> {
+  if (options === undefined) return {};
+  expectArgument(call, isStruct(options), 'an object of options', options);
+  assertKnownOptions(call.method, options, { code: 'LISPING_E_JOB_SHAPE', names });
+  return options as Partial<Record<Name, unknown>>;
 }
 
 export function asSelector(call: MethodCall, selector: unknown): Selector {

@@ -65,7 +65,9 @@ function createAggregators(
   call: MethodCall,
 ): Methods<keyof Aggregators<unknown, never>, Aggregation> {
   const ofValue =
-    (kind: 'sum' | 'mean' | 'min' | 'max' | 'countDistinct' | 'approxCountDistinct') =>
+    (
+      kind: 'sum' | 'min' | 'max' | 'stddev' | 'collect' | 'countDistinct' | 'approxCountDistinct',
+    ) =>
     (value: unknown): Aggregation => ({ kind, value: asSelector(call, value) });
   const ofQuantile =
     (kind: 'quantile' | 'approxQuantile') =>
@@ -80,7 +82,13 @@ function createAggregators(
       where: where === undefined ? null : asFunction(call, where),
     }),
     sum: ofValue('sum'),
-    mean: ofValue('mean'),
+    mean: (value, places) => ({
+      kind: 'mean',
+      value: asSelector(call, value),
+      places: places === undefined ? null : asCount(call, places),
+    }),
+    stddev: ofValue('stddev'),
+    collect: ofValue('collect'),
     min: ofValue('min'),
     max: ofValue('max'),
     countDistinct: ofValue('countDistinct'),

@@ -16,8 +16,8 @@ import {
 import { jsonLines, withRowFiles } from '@lisping/formats';
 import { compile } from '../compile.ts';
 import { callError, currentCall, restateInvalid, type MethodCall } from '../logical/call.ts';
-import type { GroupBody, GroupKey, Order } from '../logical/expressions.ts';
-import type { Join, Node, Plan, ReadNode, VariableNode } from '../logical/nodes.ts';
+import type { Expectation, GroupBody, GroupKey, Order } from '../logical/expressions.ts';
+import type { Join, JoinNode, Node, Plan, ReadNode, VariableNode } from '../logical/nodes.ts';
 import {
   asColumns,
   asCount,
@@ -27,14 +27,27 @@ import {
   asJoinKey,
   asJoinKeys,
   asJoinStrategy,
+  asLookupColumns,
+  asOptions,
   asOrder,
   asPartitionColumns,
   expectArgument,
 } from './arguments.ts';
 import { asAggregations, asWindowColumns } from './columns.ts';
 import type { Descending, OrderedKey } from './key-types.ts';
-import { acceptedRecordsOf, rejectedRecordsOf, type RejectedRecord } from '../logical/rejected.ts';
-import type { Dataset as TypedDataset, Output, RowsByName, Separated } from './types.ts';
+import {
+  acceptedRecordsOf,
+  outcomesOf,
+  rejectedRecordsOf,
+  type RejectedRecord,
+} from '../logical/rejected.ts';
+import type {
+  Dataset as TypedDataset,
+  Output,
+  RejectionOptions,
+  RowsByName,
+  Separated,
+} from './types.ts';
 
 /**
  * The rows of the input called `name`, which `--input name=PATH` binds. A program may read it more than
@@ -52,19 +65,52 @@ export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
 /**
  * Like `read`, but a record that cannot be parsed or does not fit the schema goes to `rejected`. A file
  * that cannot be read at all, or whose header lacks a required column, still fails the run. Each result
- * that is used reads the input, with all columns of the schema.
+ * that is used reads the input, with all columns of the schema. With `maxRejected`, one more pass reads it first.
  *
- * @throws The same as `read`.
+ * @throws The same as `read`. The run fails with `LISPING_E_EXPECTATION` if more than `maxRejected` is rejected.
  * @example
  * const { rows, rejected } = tryRead('events', jsonLines({ schema: { id: 'int' } }));
  * export default outputs({ events: rows, rejected });
  */
-export function tryRead<R>(name: string, format: InputFormat<R>): Separated<R, RejectedRecord> {
-  const node = readNode(currentCall('tryRead'), name, format);
+export function tryRead<R>(
+  name: string,
+  format: InputFormat<R>,
+  options?: RejectionOptions,
+): Separated<R, RejectedRecord> {
+  const call = currentCall('tryRead');
+  const node = readNode(call, name, format);
+  const limit = rejectionLimitOf(call, options);
+  if (limit !== undefined) {
+    const { rows, rejected } = separate(
+      { ...node, keeps: 'outcomes', format: outcomesOf(node.format) },
+      limit,
+    );
+    return { rows: typed(rows), rejected: typed(rejected) };
+  }
   return {
     rows: typed({ ...node, keeps: 'rows', format: acceptedRecordsOf(node.format) }),
     rejected: typed({ ...node, keeps: 'rejected', format: rejectedRecordsOf(node.format) }),
   };
+}
+
+function rejectionLimitOf(call: MethodCall, options: unknown): number | undefined {
+  const { maxRejected } = asOptions(call, options, ['maxRejected']);
+  return maxRejected === undefined ? undefined : asFraction(call, maxRejected, 'a maxRejected');
+}
+
+/** Returns the two results of a `tryMap` or a `tryRead`, given its outcomes and its `maxRejected`. */
+function separate(outcomes: Node, limit: number | undefined): Record<'rows' | 'rejected', Node> {
+  const { call } = outcomes;
+  const parent =
+    limit === undefined ? outcomes : expecting(outcomes, { kind: 'accepted', call, limit });
+  return {
+    rows: { kind: 'outcome', call, parent, keeps: 'rows' },
+    rejected: { kind: 'outcome', call, parent, keeps: 'rejected' },
+  };
+}
+
+function expecting(parent: Node, expectation: Expectation): Node {
+  return { kind: 'expect', call: expectation.call, parent, expectations: [expectation] };
 }
 
 function readNode(call: MethodCall, name: string, format: InputFormat<unknown>): ReadNode {
@@ -187,14 +233,12 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'flatMap', call, parent: this.#node, f: asFunction(call, f) });
   }
 
-  tryMap(f: unknown): Record<'rows' | 'rejected', Dataset> {
+  tryMap(f: unknown, options?: unknown): Record<'rows' | 'rejected', Dataset> {
     const call = currentCall('tryMap');
     const outcomes: Node = { kind: 'tryMap', call, parent: this.#node, f: asFunction(call, f) };
-    const parent: Node = { kind: 'cache', call, parent: outcomes };
-    return {
-      rows: new Dataset({ kind: 'outcome', call, parent, keeps: 'rows' }),
-      rejected: new Dataset({ kind: 'outcome', call, parent, keeps: 'rejected' }),
-    };
+    const stored: Node = { kind: 'cache', call, parent: outcomes };
+    const { rows, rejected } = separate(stored, rejectionLimitOf(call, options));
+    return { rows: new Dataset(rows), rejected: new Dataset(rejected) };
   }
 
   filter(f: unknown): Dataset {
@@ -206,6 +250,33 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     const call = currentCall('select');
     const columns = asColumns(call, names);
     return new Dataset({ kind: 'select', call, parent: this.#node, columns });
+  }
+
+  drop(...names: unknown[]): Dataset {
+    const call = currentCall('drop');
+    const columns = asColumns(call, names);
+    return new Dataset({ kind: 'drop', call, parent: this.#node, columns });
+  }
+
+  expect(name: unknown, test: unknown, options?: unknown): Dataset {
+    const call = currentCall('expect');
+    expectArgument(call, typeof name === 'string' && name !== '', 'the name of a rule', name);
+    const f = asFunction(call, test);
+    const { maxFailed = 0 } = asOptions(call, options, ['maxFailed']);
+    const limit = asFraction(call, maxFailed, 'a maxFailed');
+    return new Dataset(expecting(this.#node, { kind: 'test', call, name, f, limit }));
+  }
+
+  expectUnique(by: unknown, ...surplus: unknown[]): Dataset {
+    const call = currentCall('expectUnique');
+    expectArgument(
+      call,
+      surplus.length === 0,
+      'one key, which may be a list of columns',
+      surplus[0],
+    );
+    const key = asGroupKey(call, [by].flat());
+    return new Dataset(expecting(this.#node, { kind: 'unique', call, key, limit: 0 }));
   }
 
   sample(fraction: unknown, options: Partial<Record<'by' | 'seed', unknown>> = {}): Dataset {
@@ -276,6 +347,21 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
 
   antiJoin(...args: unknown[]): Dataset {
     return this.#join(currentCall('antiJoin'), 'anti', args);
+  }
+
+  lookup(
+    other: unknown,
+    key: unknown,
+    otherKey: unknown,
+    added: unknown,
+    options?: unknown,
+  ): Dataset {
+    const call = currentCall('lookup');
+    const { required = false, ...ofJoin } = asOptions(call, options, ['required', 'broadcast']);
+    expectArgument(call, typeof required === 'boolean', 'a boolean in required', required);
+    const join = this.#joinNode(call, 'left', [other, key, otherKey, ofJoin]);
+    const parent: Node = { ...join, matches: required ? 'exactly-one' : 'at-most-one' };
+    return new Dataset({ kind: 'attach', call, parent, columns: asLookupColumns(call, added) });
   }
 
   crossJoin(small: unknown): Dataset {
@@ -353,8 +439,16 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return this.asOutput()[PROGRAM](host);
   }
 
-  #join(call: MethodCall, type: Join['type'], [other, key, otherKey, options]: unknown[]): Dataset {
-    return new Dataset({
+  #join(call: MethodCall, type: Join['type'], args: unknown[]): Dataset {
+    return new Dataset(this.#joinNode(call, type, args));
+  }
+
+  #joinNode(
+    call: MethodCall,
+    type: Join['type'],
+    [other, key, otherKey, options]: unknown[],
+  ): JoinNode {
+    return {
       kind: 'join',
       call,
       type,
@@ -362,7 +456,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
       other: Dataset.#nodeOf(call, other),
       keys: asJoinKeys(call, key, otherKey),
       strategy: asJoinStrategy(call, type, options),
-    });
+    };
   }
 }
 

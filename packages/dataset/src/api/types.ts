@@ -1,8 +1,9 @@
 // The interface of datasets, after FlumeJava (Chambers et al., PLDI 2010) and Spark.
-import type { OutputFormat } from '@lisping/core';
+import type { ColumnsOfSchema, OutputFormat } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
 import type { RejectedRow } from '../logical/rejected.ts';
 import type { Column, Key, Listed, Order, OtherKey } from './key-types.ts';
+import type { FreeNames, LookupColumns, WithLookup } from './lookup-types.ts';
 import type { NewNames, WindowColumns, WindowFunctions, WindowResults } from './window-types.ts';
 
 /**
@@ -24,7 +25,7 @@ export interface JobContext {
 export interface RowContext extends JobContext {
   /** Adds the integer `n` (default 1) to a counter. A row counts once, even if it is computed twice. */
   counter(this: void, name: string, n?: number): void;
-  /** The row's file. It is valid only after a `read`, through `map`, `filter`, `flatMap`, `sample` and `select`. */
+  /** The row's file. It is valid only after a `read`, through `map`, `filter`, `flatMap`, `sample`, `select`, `drop` and the expectations. */
   readonly input: { readonly file: string };
 }
 
@@ -56,6 +57,15 @@ export interface JoinOptions {
   broadcast?: boolean;
 }
 
+/** The last argument of `tryRead()` and `tryMap()`. */
+export interface RejectionOptions {
+  /**
+   * The largest fraction of the rows, from 0 to 1, that may be rejected. With more, the run fails with
+   * `LISPING_E_EXPECTATION`. [default: no limit]
+   */
+  maxRejected?: number;
+}
+
 /** The result of `tryRead()` and `tryMap()`. Each input row is in exactly one of the two. */
 export interface Separated<T, R> {
   readonly rows: Dataset<T>;
@@ -65,7 +75,13 @@ export interface Separated<T, R> {
 
 /** A `Column`. An error would show an imported alias by its name, and not list the columns. */
 type Name<T, V = Key> = Listed<Column<T, V> & string>;
-type JoinKey<T> = Listed<Name<T> | ((row: T) => Key) | readonly Name<T>[]>;
+type JoinKey<T> = Listed<Name<T> | ((row: T) => Key) | readonly Name<T>[] | PairHint<T>>;
+/** The only name that the pairs of a join have. It exists to appear in the error about any other. */
+type PairHint<T> = T extends readonly [unknown, unknown]
+  ? 'The rows are pairs, which have no columns: use lookup(), which gives flat rows, or map() them first'
+  : never;
+/** The columns of a row, or none if the row may have any. */
+type KnownColumns<R> = string extends keyof R ? never : keyof R;
 
 /** When `iterate()` ends. */
 type Stop<R> =
@@ -105,13 +121,41 @@ export interface Dataset<out T> {
    * @example
    * const { rows, rejected } = orders.tryMap((order) => ({ ...order, host: new URL(order.page).host }));
    */
-  tryMap<U>(f: (row: T, context: RowContext) => U): Separated<U, RejectedRow<T>>;
+  tryMap<U>(
+    f: (row: T, context: RowContext) => U,
+    options?: RejectionOptions,
+  ): Separated<U, RejectedRow<T>>;
   /** Keeps the rows for which `f` is true. With a type guard, the result has the narrower type. */
   filter<U extends T>(f: (row: T, context: RowContext) => row is U): Dataset<U>;
   /** Keeps the rows for which `f` is true. */
   filter(f: (row: T, context: RowContext) => boolean): Dataset<T>;
   /** Keeps these columns, in this order. Directly after a `read` with a schema, no others are parsed. */
   select<C extends Name<T, unknown>>(...columns: C[]): Dataset<{ [N in C]: T[N & keyof T] }>;
+  /** Removes these columns, which every row must have. Directly after a `read` with a schema, they are not parsed. */
+  drop<C extends Name<T, unknown>>(
+    ...columns: C[]
+  ): Dataset<{ [N in keyof T as Exclude<N, C>]: T[N] }>;
+  /**
+   * Returns the same rows, and fails the run with `LISPING_E_EXPECTATION` if `test` is false for more than the fraction
+   * `maxFailed` of them, which is 0 by default. Nothing is then committed. The error has `name`, the count, and up to five of
+   * the rows. It takes a pass over all rows, which consecutive calls share.
+   *
+   * @example
+   * sales.expect('amounts are positive', (sale) => sale.amount > 0, { maxFailed: 0.01 });
+   */
+  expect(
+    name: string,
+    test: (row: T, context: RowContext) => boolean,
+    options?: { maxFailed?: number },
+  ): Dataset<T>;
+  /**
+   * Like `expect`, with the rule that no two rows have equal keys. The key is given as for `join`. As in SQL, a key that is or
+   * contains null equals no other. It takes a shuffle of all rows.
+   *
+   * @example
+   * sales.expectUnique(['shop', 'id']);
+   */
+  expectUnique<const K extends JoinKey<T>>(key: K): Dataset<T>;
   /**
    * Keeps the rows of about this `fraction` of the keys, which are chosen by their hashes. Rows with equal keys stay
    * together, also in two datasets with the same `seed`, so a join of two samples finds all its matches. A smaller
@@ -191,6 +235,28 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K>,
     options?: JoinOptions,
   ): Dataset<T>;
+  /**
+   * The many-to-one join. Every row stays exactly once, and gains the listed columns of its match in `other`, or those of an
+   * object under its new names. Without a match they are null. Keys are given as for `join`.
+   *
+   * The run fails with `LISPING_E_LOOKUP` if a row has several matches, or with `required` if it has none, and with
+   * `LISPING_E_JOB_SHAPE` if a row already has one of the names.
+   *
+   * @example
+   * sales.lookup(products, 'product', 'id', ['brand']).lookup(shops, 'shop', 'id', { city: 'town' }, { required: true });
+   */
+  lookup<
+    U,
+    const K extends JoinKey<T>,
+    const C extends LookupColumns<U>,
+    const Required extends boolean = false,
+  >(
+    other: Dataset<U>,
+    key: K,
+    otherKey: OtherKey<U, T, K>,
+    columns: C & FreeNames<T, C>,
+    options?: JoinOptions & { required?: Required },
+  ): Dataset<WithLookup<T, U, C, Required>>;
   /** Pairs each row with each row of `small`, which is broadcast. This is how a total reaches every row. */
   crossJoin<U>(small: Dataset<U>): Dataset<[T, U]>;
 
@@ -223,14 +289,15 @@ export interface Dataset<out T> {
    * those columns out of the files. As in Hive, `/` is `%2F`, a date at UTC midnight is `2026-03-02`, and
    * null or '' is `__HIVE_DEFAULT_PARTITION__`.
    */
-  write<R>(
+  write<R, Partition extends keyof R & string = never>(
     this: Dataset<R>,
-    format: OutputFormat<NoInfer<R>>,
-    options?: { partitionBy?: readonly (keyof R & string)[] },
+    format: OutputFormat<NoInfer<R>> &
+      NoInfer<ColumnsOfSchema<Exclude<KnownColumns<R>, Partition>>>,
+    options?: { partitionBy?: readonly Partition[] },
   ): Output<R[]>;
 }
 
-/** `map`, `flatMap`, `filter`, `sample` and `select` keep the order until it is written. Nothing else does. */
+/** `map`, `flatMap`, `filter`, `sample`, `select`, `drop` and the expectations keep the order until it is written. Nothing else does. */
 export type Sorted<T> = Dataset<T> & {
   /** Keeps the first `n` rows, which must fit in memory. */
   limit(n: number): Sorted<T>;

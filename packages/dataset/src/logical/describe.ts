@@ -1,10 +1,13 @@
 // Describes nodes in human-readable text, for `lisping explain`, progress and errors. No code parses this text.
-import type { GroupKey, JoinKey, Order } from './expressions.ts';
+import type { Expectation, GroupKey, JoinKey, Order } from './expressions.ts';
 import type { Join, Node } from './nodes.ts';
 
 /** Returns the method and its main arguments, such as `join on id`. */
 export function describeNode(node: Node): string {
   if (node.kind === 'sample') return `sample for sortBy ${describeOrder(node.order)}`;
+  if (node.kind === 'findings') return 'test rows';
+  if (node.kind === 'verdict')
+    return `verdict on ${node.expectations.map(describeExpectation).join(', ')}`;
   return `${node.call.method} ${describeArguments(node)}`.trimEnd();
 }
 
@@ -18,7 +21,12 @@ function describeArguments(node: Node): string {
     case 'read':
       return node.columns === null ? node.name : `${node.name} (${node.columns.join(', ')})`;
     case 'select':
+    case 'drop':
       return node.columns.join(', ');
+    case 'attach':
+      return `(${node.columns.map(({ name }) => name).join(', ')})`;
+    case 'expect':
+      return '(verified)';
     case 'aggregate':
       return node.key === null ? '' : describeGroupKey(node.key);
     case 'flatMapGroups': {
@@ -53,6 +61,8 @@ function describeArguments(node: Node): string {
     case 'flatMap':
     case 'tryMap':
     case 'filter':
+    case 'findings':
+    case 'verdict':
     case 'copy':
     case 'cache':
     case 'union':
@@ -62,6 +72,18 @@ function describeArguments(node: Node): string {
     case 'write':
     case 'byteOrder':
       return '';
+  }
+}
+
+/** Returns the name of a rule. */
+export function describeExpectation(expectation: Expectation): string {
+  switch (expectation.kind) {
+    case 'test':
+      return `"${expectation.name}"`;
+    case 'unique':
+      return `"unique ${describeGroupKey(expectation.key)}"`;
+    case 'accepted':
+      return `"maxRejected of ${expectation.call.method}()"`;
   }
 }
 

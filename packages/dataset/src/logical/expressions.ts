@@ -42,7 +42,9 @@ export interface CustomFold {
 /** One column of an `aggregate`, such as `a.sum('price')`. */
 export type Aggregation =
   | { readonly kind: 'count'; readonly where: RowFunction | null }
-  | { readonly kind: 'sum' | 'mean' | 'min' | 'max'; readonly value: Selector }
+  | { readonly kind: 'sum' | 'min' | 'max' | 'stddev' | 'collect'; readonly value: Selector }
+  /** With `places`, the mean is a Decimal. */
+  | { readonly kind: 'mean'; readonly value: Selector; readonly places: number | null }
   | { readonly kind: 'countDistinct' | 'approxCountDistinct'; readonly value: Selector }
   | { readonly kind: 'quantile' | 'approxQuantile'; readonly value: Selector; readonly q: number }
   | { readonly kind: 'first'; readonly n: number; readonly order: Order }
@@ -56,8 +58,40 @@ export type WindowColumn =
 
 export type GroupFunction = (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
 
-/** The operation applied to the rows of each sorted group: `flatMapGroups`, `limit` or `window`. */
+/** The operation applied to the rows of each sorted group: `flatMapGroups`, `limit`, `window` or `expectUnique`. */
 export type GroupBody =
   | { readonly kind: 'function'; readonly f: GroupFunction }
   | { readonly kind: 'limit'; readonly n: number }
+  | { readonly kind: 'duplicates' }
   | { readonly kind: 'window'; readonly columns: Readonly<Record<string, WindowColumn>> };
+
+interface BaseExpectation<Kind extends string> {
+  readonly kind: Kind;
+  readonly call: MethodCall;
+  /** The largest fraction of the rows that may break the rule. */
+  readonly limit: number;
+}
+
+/** The rule of an `expect()`: `f` is true for a row. */
+interface TestExpectation extends BaseExpectation<'test'> {
+  readonly name: string;
+  readonly f: RowFunction;
+}
+
+/** The rule of a `maxRejected`: an outcome of `tryRead` or `tryMap` is not a rejection. */
+type AcceptedExpectation = BaseExpectation<'accepted'>;
+
+/** The rule of an `expectUnique()`: no other row has the row's key. */
+interface UniqueExpectation extends BaseExpectation<'unique'> {
+  readonly key: GroupKey;
+}
+
+/** A rule that one row can be tested against by itself. */
+export type RowExpectation = TestExpectation | AcceptedExpectation;
+export type Expectation = RowExpectation | UniqueExpectation;
+
+/** A column that a `lookup` adds: its new name, and its name in the other dataset. */
+export interface LookupColumn {
+  readonly name: string;
+  readonly source: string;
+}

@@ -4,6 +4,9 @@ import type { InputFormat, JoinSide, OutputFormat, Projection } from '@lisping/c
 import type { MethodCall } from './call.ts';
 import type {
   Aggregation,
+  Expectation,
+  LookupColumn,
+  RowExpectation,
   GroupBody,
   GroupKey,
   JoinKey,
@@ -38,6 +41,10 @@ export type StepNode =
   | FilterNode
   | KeyFilterNode
   | SelectNode
+  | DropNode
+  | AttachNode
+  | ExpectNode
+  | FindingsNode
   | BroadcastJoinNode
   | RuntimeFilterNode
   | TrialNode
@@ -49,6 +56,7 @@ export type ShuffleNode =
   | DistinctNode
   | FlatMapGroupsNode
   | JoinNode
+  | VerdictNode
   | TopNode
   | TotalSortNode
   | SampleNode
@@ -73,8 +81,8 @@ export interface ReadNode extends BaseNode<'read'> {
   /** The name of the input. */
   readonly name: string;
   readonly format: InputFormat<unknown>;
-  /** For a `tryRead`: which of its two results this node produces. */
-  readonly keeps?: OutcomeNode['keeps'];
+  /** For a `tryRead`: which of its two results this node produces, or the outcomes of both as `tryMap` does. */
+  readonly keeps?: OutcomeNode['keeps'] | 'outcomes';
   /** The columns that `format` has been narrowed to, or null. */
   readonly columns: readonly string[] | null;
   /** The operator that prevented `pruneColumns` from narrowing the format, because it needs whole rows. */
@@ -115,7 +123,7 @@ export interface TryMapNode extends UnaryNode<'tryMap'> {
   readonly warns?: true;
 }
 
-/** Extracts either the accepted or the rejected rows from the outcomes of a `tryMap`. */
+/** Extracts either the accepted or the rejected rows from the outcomes of a `tryMap` or a `tryRead`. */
 export interface OutcomeNode extends UnaryNode<'outcome'> {
   readonly keeps: 'rows' | 'rejected';
 }
@@ -135,6 +143,23 @@ export interface KeyFilterNode extends UnaryNode<'keyFilter'> {
 
 export interface SelectNode extends UnaryNode<'select'> {
   readonly columns: readonly string[];
+}
+
+interface DropNode extends UnaryNode<'drop'> {
+  readonly columns: readonly string[];
+}
+
+/** The second half of a `lookup`. Its parent is a left join, and it adds columns of each match to its row. */
+export interface AttachNode extends UnaryNode<'attach'> {
+  readonly columns: readonly LookupColumn[];
+}
+
+/** Passes on the rows of its parent, after a separate pass has tested all of them (ADR 87). */
+export interface ExpectNode extends UnaryNode<'expect'> {
+  /** The API gives a node one rule. `addVerdicts` merges the rules that one pass can test. */
+  readonly expectations: readonly Expectation[];
+  /** The `verdict` that must have run first. Set by `addVerdicts`. */
+  readonly verdict?: Node;
 }
 
 interface UnionNode extends BaseNode<'union'> {
@@ -170,6 +195,8 @@ export interface Join {
   readonly other: Node;
   /** The key of each side. Null means a cross join. */
   readonly keys: { readonly left: JoinKey; readonly other: JoinKey } | null;
+  /** For a `lookup`: the number of matches that a left row may have. */
+  readonly matches?: 'at-most-one' | 'exactly-one';
   /** The part of each side's rows that the join and its consumers can observe. [default: all] */
   readonly projections?: Readonly<Record<JoinSide, Projection>>;
 }
@@ -221,6 +248,16 @@ export interface WriteNode extends UnaryNode<'write'> {
 export interface BroadcastJoinNode extends BaseNode<'broadcastJoin'>, Join {
   /** In an adaptive join: the side to load, which the driver measured. If absent, tasks load `other`. */
   readonly measured?: JoinSide;
+}
+
+/** Produces one `Finding` per row, which says which of the rules the row breaks. */
+export interface FindingsNode extends UnaryNode<'findings'> {
+  readonly expectations: readonly RowExpectation[];
+}
+
+/** Counts the findings of its parent, and fails the run if too many rows break a rule. It produces no rows. */
+export interface VerdictNode extends UnaryNode<'verdict'> {
+  readonly expectations: readonly Expectation[];
 }
 
 /** The first `n` rows, in order and in one part. */

@@ -9,7 +9,14 @@ import {
   type Projection,
 } from '@lisping/core';
 import type { Aggregation, JoinKey } from './expressions.ts';
-import type { BroadcastJoinNode, JoinNode, Node, Plan, TotalSortNode } from './nodes.ts';
+import type {
+  AttachNode,
+  BroadcastJoinNode,
+  JoinNode,
+  Node,
+  Plan,
+  TotalSortNode,
+} from './nodes.ts';
 import { isAdaptiveJoin, isStep, streamedParent, isSemiOrAntiJoin } from './properties.ts';
 import { sampledPartOf } from './sampled-part.ts';
 import { nodesOf, parentsOf } from './traverse.ts';
@@ -90,6 +97,13 @@ export class Projections {
         return [result];
       case 'select':
         return [new Map(node.columns.map((name) => [name, projectionAt(result, name)]))];
+      case 'drop':
+        // The step needs the dropped columns, so that a misspelled name is an error with and without pruning.
+        return [unionOf(result, presenceOf(node.columns))];
+      case 'attach':
+        return [this.#ofPair(node, result)];
+      case 'expect':
+        return [result, NOTHING];
       case 'union':
         return node.parents.map(() => result);
       case 'aggregate': {
@@ -104,8 +118,10 @@ export class Projections {
       case 'loop':
         // A loop only counts the rows of `changes`, so it needs none of their columns.
         return node.changes === null ? [WHOLE, WHOLE] : [WHOLE, WHOLE, NOTHING];
-      // These operators need whole rows: they write them, compare them, or break ties by their bytes.
+      // These operators need whole rows: they write them, show them, compare them, or break ties by their bytes.
       case 'write':
+      case 'findings':
+      case 'verdict':
       case 'tryMap':
       case 'outcome':
       case 'distinct':
@@ -123,6 +139,15 @@ export class Projections {
       case 'byteOrder':
         return parentsOf(node).map(() => WHOLE);
     }
+  }
+
+  /** The row keeps any column with one of the new names, so that such a column is an error with and without pruning. */
+  #ofPair({ columns }: AttachNode, result: Projection): Projection {
+    const ofRow = unionOf(result, presenceOf(columns.map(({ name }) => name)));
+    const ofMatch = columns
+      .map(({ name, source }) => projectionOnto(source, projectionAt(result, name)))
+      .reduce(unionOf, NOTHING);
+    return unionOf(projectionOnto(0, ofRow), projectionOnto(1, ofMatch));
   }
 
   #ofSides(join: JoinNode | BroadcastJoinNode, result: Projection): Projection[] {
@@ -147,6 +172,8 @@ export class Projections {
       case 'mean':
       case 'min':
       case 'max':
+      case 'stddev':
+      case 'collect':
       case 'countDistinct':
       case 'approxCountDistinct':
       case 'quantile':
@@ -167,6 +194,11 @@ export class Projections {
     });
     return projections.reduce(unionOf, NOTHING);
   }
+}
+
+/** Returns the projection that shows whether a row has these columns. */
+function presenceOf(columns: readonly string[]): Projection {
+  return new Map(columns.map((name) => [name, NOTHING]));
 }
 
 /** Returns `node` and every ancestor whose rows reach it without a shuffle in between. */
@@ -190,7 +222,7 @@ function isWholeAt(projection: Projection, path: Path): boolean {
  * anywhere, so the path is then empty.
  */
 function pathInResult(node: Node, at: number, path: Path): Path {
-  if (node.kind === 'map') return [];
+  if (node.kind === 'map' || node.kind === 'attach') return [];
   const makesPairs =
     (node.kind === 'join' || node.kind === 'broadcastJoin') && !isSemiOrAntiJoin(node);
   return makesPairs ? [at, ...path] : path;

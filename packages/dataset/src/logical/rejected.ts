@@ -1,4 +1,4 @@
-// The rows that `tryRead` and `tryMap` reject, and the two formats with which `tryRead` reads an input.
+// The rows that `tryRead` and `tryMap` reject, and the formats with which `tryRead` reads an input.
 import {
   adaptParsers,
   counterOf,
@@ -37,11 +37,22 @@ export function wellFormed(reason: string): string {
 /** Returns a format that drops the records that `format` cannot parse. */
 export function acceptedRecordsOf<R>(format: InputFormat<R>): InputFormat<R> {
   const accepting = separating(format, (emit, drop) => ({ onRow: emit, onRejected: drop }));
-  if (format.table === undefined) return accepting;
-  // A bad value in any column rejects its record, so no rule may narrow the format.
-  return withOverrides(accepting, {
-    table: { ...format.table, select: null, prunable: undefined },
-  });
+  return withAllColumns(accepting);
+}
+
+/** Returns a format that gives `[row]` for each record that `format` can parse, and a `RejectedRecord` for any other. */
+export function outcomesOf(format: InputFormat<unknown>): InputFormat<unknown> {
+  const tagging = separating(format, (emit) => ({
+    onRow: (row, offset) => emit([row], offset),
+    onRejected: (record) => emit(record, record.offset),
+  }));
+  return withAllColumns(tagging);
+}
+
+/** A bad value in any column rejects its record, so no rule may narrow the format. */
+function withAllColumns<R>(format: InputFormat<R>): InputFormat<R> {
+  if (format.table === undefined) return format;
+  return withOverrides(format, { table: { ...format.table, select: null, prunable: undefined } });
 }
 
 /** Returns a format that gives only the records that `format` cannot parse. */
@@ -53,7 +64,7 @@ export function rejectedRecordsOf(format: InputFormat<unknown>): InputFormat<unk
   return withOverrides(rejecting, { table: undefined });
 }
 
-/** Wraps the result of `acceptedRecordsOf` in a format that warns about each record that it drops. */
+/** Wraps the result of `acceptedRecordsOf` or `outcomesOf` in a format that warns about each record that it drops. */
 export function warningOfRejected<R>(accepting: InputFormat<R>): InputFormat<R> {
   return adaptParsers(accepting, ({ emit, context }, file) => {
     const reject: typeof context.reject = ({ offset, reason }) =>

@@ -70,6 +70,8 @@ function joinWarnings(join: JoinNode): Warning[] {
 /** Returns the user's functions that get the rows of a node's parent. */
 function functionsOf(node: Node): RowFunction[] {
   if ('f' in node) return [node.f];
+  if (node.kind === 'expect')
+    return node.expectations.flatMap((each) => (each.kind === 'test' ? each.f : []));
   if (node.kind !== 'aggregate' && node.kind !== 'flatMapGroups') return [];
   const aggregations = node.kind === 'aggregate' ? Object.values(node.columns) : [];
   return [node.key?.by, ...aggregations.map(selectorOf)].filter(
@@ -97,6 +99,10 @@ function timeTypeOf(node: Node, path: readonly string[]): TimeType | undefined {
     const side = [node.left, node.other][Number(first === '' ? Number.NaN : first)];
     return side && timeTypeOf(side, rest);
   }
+  if (node.kind === 'attach') {
+    const added = node.columns.find(({ name }) => name === first);
+    return timeTypeOf(node.parent, added ? ['1', added.source, ...rest] : ['0', ...path]);
+  }
   if (node.kind === 'union') {
     const types = new Set(node.parents.map((parent) => timeTypeOf(parent, path)));
     return types.size === 1 ? [...types][0] : undefined;
@@ -108,6 +114,8 @@ const KEEPING_ROWS: readonly Node['kind'][] = [
   'filter',
   'keyFilter',
   'select',
+  'drop',
+  'expect',
   'cache',
   'distinct',
   'sort',
@@ -119,5 +127,6 @@ function keepsColumn(node: Node, column: string): boolean {
   if (node.kind === 'aggregate')
     return typeof node.key?.by === 'object' && node.key.by.includes(column);
   if (node.kind === 'flatMapGroups') return node.body.kind === 'limit';
+  if (node.kind === 'outcome') return node.keeps === 'rows';
   return KEEPING_ROWS.includes(node.kind);
 }

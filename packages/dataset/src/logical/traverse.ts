@@ -16,6 +16,10 @@ function mapParents(node: Node, replace: (parent: Node) => Node): Node {
     case 'filter':
     case 'keyFilter':
     case 'select':
+    case 'drop':
+    case 'attach':
+    case 'findings':
+    case 'verdict':
     case 'cache':
     case 'distinct':
     case 'aggregate':
@@ -29,6 +33,12 @@ function mapParents(node: Node, replace: (parent: Node) => Node): Node {
     case 'copy':
     case 'byteOrder':
       return { ...node, parent: replace(node.parent) };
+    case 'expect':
+      return {
+        ...node,
+        parent: replace(node.parent),
+        ...(node.verdict && { verdict: replace(node.verdict) }),
+      };
     case 'union':
       return { ...node, parents: node.parents.map(replace) };
     case 'join':

@@ -43,7 +43,7 @@ export function createSortKey(operator: Operator, columns: readonly SortColumn[]
 }
 
 /** Appends a value in ascending order. Unlike other keys, a sort key may contain `desc()` at any depth. */
-function writeAscending(out: ByteWriter, value: unknown): void {
+export function writeAscending(out: ByteWriter, value: unknown): void {
   if (Array.isArray(value)) {
     out.writeByte(KEY_TAGS.array);
     for (const item of value) writeAscending(out, item);

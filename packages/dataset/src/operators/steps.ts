@@ -1,10 +1,10 @@
 // The operators that look at one row at a time.
 import { copyRow, hashText, type Projection } from '@lisping/core';
-import { createToObject, specialize } from '@lisping/formats';
+import { specialize } from '@lisping/formats';
 import type { RowFunction } from '../logical/expressions.ts';
 import type { KeyFilterNode } from '../logical/nodes.ts';
 import { SEPARATOR, textOf } from './encoding.ts';
-import { createKeyEncoder, getterOf, keyGetterOf } from './keys.ts';
+import { createKeyEncoder, keyGetterOf } from './keys.ts';
 import type { Call, Operator, Push } from './operator.ts';
 import type { Step, Task } from './task.ts';
 
@@ -50,12 +50,6 @@ export function keyFilter(operator: Operator, { key, fraction, seed }: KeyFilter
   return (push) => (row) => {
     if (isChosen(row)) push(row);
   };
-}
-
-export function select(operator: Operator, columns: readonly string[]): Step {
-  const getters = columns.map((column) => getterOf(operator, column));
-  const toRow = createToObject(columns);
-  return (push) => (row) => push(toRow(getters.map((get) => get(row))));
 }
 
 export function copy(projection: Projection): Step {

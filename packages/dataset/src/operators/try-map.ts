@@ -39,10 +39,14 @@ export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
 
 export function outcome({ keeps }: OutcomeNode): Step {
   return (push) => (each) => {
-    const isAccepted = Array.isArray(each);
-    if (isAccepted && keeps === 'rows') push(each[0]);
-    if (!isAccepted && keeps === 'rejected') push(each);
+    if (isAccepted(each) && keeps === 'rows') push(each[0]);
+    if (!isAccepted(each) && keeps === 'rejected') push(each);
   };
+}
+
+/** Returns true if an outcome of `tryMap` or `tryRead` holds a row, and false if it is a rejection. */
+export function isAccepted(each: unknown): each is [result: unknown] {
+  return Array.isArray(each);
 }
 
 /** Matches the errors for an exhausted stack or memory, which depend on the host and not on the row. */

@@ -224,7 +224,9 @@ class Planner {
     return isInvariant ? [branchReading(this.#store(node))] : this.#branches(node);
   }
 
+  /** Returns a step, and plans the passes that must run before it. */
   #fuse(node: StepNode): FusedStep {
+    if (node.kind === 'expect' && node.verdict !== undefined) this.#store(node.verdict);
     return {
       node,
       isRepeated: this.#markCounted(node),

@@ -1,6 +1,7 @@
 // The rules that rewrite a logical plan before it is cut into passes. The model is Scalding's
 // OptimizationRules. A rule never changes the rows of an output.
 import type { Plan } from '../logical/nodes.ts';
+import { addVerdicts } from './add-verdicts.ts';
 import { broadcastJoins } from './broadcast-joins.ts';
 import type { RuleContext } from './context.ts';
 import { limitToTop } from './limit-to-top.ts';
@@ -21,6 +22,7 @@ type Rule = (plan: Plan, context: RuleContext) => Plan;
 const RULES: readonly Rule[] = [
   removeEmptyLoops,
   warnOfDroppedRows,
+  addVerdicts,
   pushSelectIntoRead,
   pushFiltersIntoRead,
   markTestableFilters,

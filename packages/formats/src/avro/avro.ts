@@ -13,7 +13,7 @@ import { tableInput, type ColumnsOption, type Project } from '../binary/table-in
 import type { BlockCodec } from '../compression/block.ts';
 import { zlib } from '../libraries.ts';
 import type { MalformedOption } from '../malformed.ts';
-import type { RowOf, Schema, SchemaOptions } from '../schema/schema.ts';
+import type { DiagnosedSchema, RowOf, Schema, SchemaOptions } from '../schema/schema.ts';
 import { compileSchema } from './schema.ts';
 import { Decoder, items, sized, varint, type AvroType } from './types.ts';
 
@@ -52,6 +52,10 @@ export function avro<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,
 ): InputFormat<RowOf<S>>;
 export function avro<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
+/** No call matches this form. Its type error names the mistake in a schema. */
+export function avro<const S extends DiagnosedSchema<S>>(
+  options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & MalformedOption,
+): never;
 export function avro(
   options: ColumnsOption & MalformedOption & Partial<SchemaOptions> = {},
 ): InputFormat<unknown> {

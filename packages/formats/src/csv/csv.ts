@@ -23,7 +23,13 @@ import { openCsvFile } from './file-reader.ts';
 import { hasPairedQuotes, scanSplits } from './scan-splits.ts';
 import { optionError } from '../options.ts';
 import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
-import { tableOf, type Schema, type SchemaOptions, type Table } from '../schema/schema.ts';
+import {
+  type DiagnosedSchema,
+  tableOf,
+  type Schema,
+  type SchemaOptions,
+  type Table,
+} from '../schema/schema.ts';
 import { declareColumns } from '../types/declaration.ts';
 import { openCsvOutput } from './writer.ts';
 import { lineFormat } from '../lines/line-format.ts';
@@ -85,6 +91,10 @@ export function csv<const C extends string>(
 export function csv(
   options?: CsvDialect & { readonly header?: false },
 ): InputFormat<string[]> & OutputFormat;
+/** No call matches this form. Its type error names the mistake in a schema. */
+export function csv<const S extends DiagnosedSchema<S>>(
+  options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & CsvTableOptions & CsvDialect,
+): never;
 export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputFormat<never> {
   const checked = checkCsvOptions(options);
   const { table } = checked;

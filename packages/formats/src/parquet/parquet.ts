@@ -4,6 +4,7 @@ import { tableInput, type ColumnsOption } from '../binary/table-input.ts';
 import type { MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
 import {
+  type DiagnosedSchema,
   columnsOf,
   outputOf,
   type Schema,
@@ -36,6 +37,10 @@ export function parquet<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,
 ): Table<S>;
 export function parquet<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
+/** No call matches this form. Its type error names the mistake in a schema. */
+export function parquet<const S extends DiagnosedSchema<S>>(
+  options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & MalformedOption,
+): never;
 export function parquet(
   options: ColumnsOption & MalformedOption & Partial<SchemaOptions> = {},
 ): InputFormat<unknown> & OutputFormat<never> {

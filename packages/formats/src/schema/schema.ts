@@ -1,5 +1,6 @@
 // Schemas: the names and types of a table's columns, for any format.
 import {
+  type ColumnsOfSchema,
   LispingError,
   withOverrides,
   type InputFormat,
@@ -37,7 +38,20 @@ export type Schema = Readonly<Record<string, Declaration>>;
 export type RowOf<S extends Schema> = { -readonly [C in keyof S]: ValueOf<S[C]> } & {}; // `& {}` makes errors show the plain row
 
 /** A format that reads and writes the rows of a schema. */
-export type Table<S extends Schema> = InputFormat<RowOf<S>> & OutputFormat<RowOf<S>>;
+export type Table<S extends Schema> = InputFormat<RowOf<S>> &
+  OutputFormat<RowOf<S>> &
+  ColumnsOfSchema<keyof S>;
+
+/** A schema in which the type of each invalid column is replaced by a text that names the mistake. */
+export type DiagnosedSchema<S> = {
+  readonly [C in keyof S]: S[C] extends Declaration ? S[C] : Diagnosis<C & string, S[C]>;
+};
+
+type Diagnosis<Column extends string, Declared> = string extends Declared
+  ? `The type of the column ${Column} is lost: write the schema with \`as const\``
+  : Declared extends string
+    ? `The column ${Column} has the unknown type ${Declared}: use string, int, int32, bigint, number, float32, decimal(15,2), boolean, day, timestamp, datetime, date or bytes`
+    : `The column ${Column} has an invalid type, or its schema lacks \`as const\``;
 
 /** The options of every format that has a schema. */
 export interface SchemaOptions<S extends Schema = Schema> {

@@ -7,6 +7,8 @@ import type { RunLog } from './run-log.ts';
 const FINAL_ERRORS: readonly ErrorCode[] = [
   'LISPING_E_STRICT',
   'LISPING_E_ITERATIONS',
+  'LISPING_E_EXPECTATION',
+  'LISPING_E_LOOKUP',
   'LISPING_E_INPUT_CHANGED',
   'LISPING_E_OTHER_PARTITION',
   'LISPING_E_TABLE_MISMATCH',

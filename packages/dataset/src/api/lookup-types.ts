@@ -1,0 +1,32 @@
+// The types of the columns that `lookup()` adds.
+import type { Column, Listed } from './key-types.ts';
+
+/** A list of columns of `U`, or an object from new names to such columns. */
+export type LookupColumns<U> = Listed<
+  | readonly (Column<U, unknown> & string)[]
+  | { readonly [name: string]: Column<U, unknown> & string }
+>;
+
+/** The columns that `C` adds, with their types in `U`. */
+type Added<U, C> = C extends readonly string[]
+  ? { [N in C[number]]: U[N & keyof U] }
+  : { -readonly [N in keyof C]: U[C[N] & keyof U] };
+
+/** `unknown` if the rows can take the columns of `C`, and otherwise a text that appears in the error. */
+export type FreeNames<T, C> = (T extends readonly unknown[]
+  ? { verdict: 'The row must be an object: map() the pairs of a join first' }
+  : { verdict: Verdict<keyof T & keyof Added<unknown, C> & string, T> })['verdict'];
+
+/** A row with an index signature may have any name, so only the run can tell. */
+type Verdict<Taken extends string, T> = [Taken] extends [never]
+  ? unknown
+  : string extends keyof T
+    ? unknown
+    : `The row already has the column "${Taken}": give the new one another name, as in { other: '${Taken}' }`;
+
+/** A row with the added columns, which may be null unless a match is `Required`. */
+export type WithLookup<T, U, C, Required> = T extends unknown
+  ? Flat<T & { [N in keyof Added<U, C>]: Added<U, C>[N] | (Required extends true ? never : null) }>
+  : never;
+
+type Flat<T> = { [N in keyof T]: T[N] } & {};
