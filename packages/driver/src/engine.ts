@@ -85,11 +85,13 @@ export interface RunProgress {
   /** The bytes that the phase has read or transferred. Both are 0 if the size is unknown. */
   readonly bytes: { readonly done: number; readonly total: number };
   /** The completed fraction of the phase, from 0 to 1. A cluster reports it in the map and reduce phases. */
-  readonly fraction?: number;
+  readonly phaseFraction?: number;
+  /** An estimate of the completed fraction of the whole run, from 0 to 1. It never falls. Each pass has an equal share. */
+  readonly fraction: number;
 }
 
-/** Receives the progress of a pass. The driver adds the `job` and the `pass`. */
-export type OnProgress = (progress: Omit<RunProgress, 'job' | 'pass'>) => void;
+/** Receives the progress of a pass. The driver adds the `job`, the `pass` and the `fraction`. */
+export type OnProgress = (progress: Omit<RunProgress, 'job' | 'pass' | 'fraction'>) => void;
 
 /** The fraction of a task's memory that its broadcast tables may use. */
 export const TABLE_SHARE = 0.5;

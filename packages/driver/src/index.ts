@@ -64,6 +64,10 @@ export {
   type FileList,
   type InMemoryFile,
   type Input,
+  separateStreams,
+  isInputStream,
+  type InputStream,
+  type RunInput,
 } from './memory-input.ts';
 export { DISCARDED, isDiscardable, tentativeInputsOf } from './tentative.ts';
 export type { InputProgram } from './inputs.ts';

@@ -1,5 +1,5 @@
 // The option `input` of `run()`, `check()` and `simulate()`: paths, or files and rows in memory.
-import { isLispingError } from '@lisping/core';
+import { isLispingError, isStruct } from '@lisping/core';
 import { createRowFile } from '@lisping/formats';
 import type { InputArgument, InputSource, NamedReading } from './input-request.ts';
 
@@ -36,6 +36,20 @@ type InputData = string | InMemoryFile | FileList | readonly string[] | readonly
  * { orders: [{ id: 1, total: decimal('9.50') }], log: { lines: ['a b', 'c'] }, users: 'users.csv' }
  */
 export type Input = InputData | Readonly<Record<string, InputData>>;
+
+/** Rows, as from a generator or a database cursor, or the chunks of one file, as from a readable stream. It is read once. */
+export type InputStream = Iterable<object> | AsyncIterable<object>;
+
+/** The input of `run()`, which may also stream its data. */
+export type RunInput =
+  Input | (InputStream & object) | Readonly<Record<string, InputData | InputStream>>;
+
+/** Returns true for an iterable that is neither a string, an array nor bytes. */
+export function isInputStream(value: unknown): value is InputStream {
+  if (typeof value !== 'object' || value === null) return false;
+  if (Array.isArray(value) || ArrayBuffer.isView(value)) return false;
+  return Symbol.asyncIterator in value || Symbol.iterator in value;
+}
 
 /** Returns true if `value` has either `lines` or `content`, an optional `name`, and no other property. */
 export function isInMemoryFile(value: unknown): value is InMemoryFile {
@@ -78,6 +92,22 @@ export function inputsOf(input: Input | undefined): InputArgument[] {
     if (error instanceof TypeError) return encodeByName(byName); // rows that JSON cannot hold
     throw error;
   }
+}
+
+/** Returns the arguments of `run()` apart from its streams, and each stream with the name of its input, if it has one. */
+export function separateStreams(input: RunInput | undefined): {
+  readonly others: InputArgument[];
+  readonly streams: { readonly name: string | undefined; readonly stream: InputStream }[];
+} {
+  if (isInputStream(input)) return { others: [], streams: [{ name: undefined, stream: input }] };
+  const entries = isStruct(input) ? Object.entries(input) : [];
+  const streams = entries.flatMap(([name, stream]) =>
+    isInputStream(stream) ? { name, stream } : [],
+  );
+  // Apart from streams, a `RunInput` is an `Input`.
+  if (streams.length === 0) return { others: inputsOf(input as Input | undefined), streams };
+  const others = Object.fromEntries(entries.filter(([, data]) => !isInputStream(data)));
+  return { others: encodeByName(others as Record<string, InputData>), streams };
 }
 
 function readByName(input: Readonly<Record<string, InputData>>): NamedReading {

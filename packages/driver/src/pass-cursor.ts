@@ -107,6 +107,24 @@ export class PassCursor {
     return this.#passes.length > 1 ? { index, name } : undefined;
   }
 
+  /** Returns the completed fraction of the run, given that of the current pass. A loop counts with all its rounds. */
+  fractionOfRun(ofPass: number): number {
+    const passes = this.#passes;
+    const runsOf = (at: number): number =>
+      loopsAround(passes, at).reduce((runs, { rounds }) => runs * rounds, 1);
+    const firstOpen = Math.min(
+      this.#index,
+      ...loopsAround(passes, this.#index).map(({ first }) => first),
+    );
+    let done = ofPass;
+    let total = 0;
+    for (const [at, { index }] of passes.entries()) {
+      done += at < firstOpen ? runsOf(at) : (this.#runs.get(index) ?? 0);
+      total += runsOf(at);
+    }
+    return done / total;
+  }
+
   /** Returns the output that an input with this origin reads, or undefined if the pass was skipped. */
   outputOf({ pass, carried }: PassOrigin): Stored | undefined {
     const previousRound = carried === undefined ? undefined : this.#carried.get(carried);

@@ -18,6 +18,7 @@ import type { Quota } from './joins/trials.ts';
 import { planPass, type PlanRequest } from './plan.ts';
 import { PassCursor, storedOutput, type EndsLoop, type Stored } from './pass-cursor.ts';
 import type { Program } from './program.ts';
+import { fractionOfPass } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from './sizes.ts';
 import { summarize, type FinishedPass, type RunSummary } from './summary.ts';
 import { tentativeInputsOf } from './tentative.ts';
@@ -101,6 +102,8 @@ class Run {
   /** The inputs whose remote CSV files are divided tentatively, until a pass that reads them is discarded. */
   readonly #tentativeInputs: Set<string>;
   readonly #discardedInputs = new Set<string>();
+  /** The largest fraction of the run that has been reported. */
+  #fraction = 0;
 
   constructor(program: Program, request: RunRequest, engine: Engine) {
     this.#program = program;
@@ -230,9 +233,18 @@ class Run {
       const readsAll = plan.limit === undefined || plan.hasReduce;
       if (readsAll) this.#warnOfPlan(plan);
       const headers = readsAll ? await sampleHeaders(program, plan) : [];
-      const result = await this.#engine.runPass(plan, (progress) =>
-        request.onProgress?.({ job: outline.name, ...(pass && { pass }), ...progress }),
-      );
+      const result = await this.#engine.runPass(plan, (progress) => {
+        this.#fraction = Math.max(
+          this.#fraction,
+          cursor.fractionOfRun(fractionOfPass(plan, progress)),
+        );
+        request.onProgress?.({
+          job: outline.name,
+          ...(pass && { pass }),
+          ...progress,
+          fraction: this.#fraction,
+        });
+      });
       cursor.step++;
       if (result.isDiscarded === true) {
         this.#stopDividing(plan);

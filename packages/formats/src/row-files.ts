@@ -28,17 +28,28 @@ export function createRowFile(
   input: string,
   rows: readonly unknown[],
 ): { readonly path: string; readonly bytes: Uint8Array } {
+  const { path, toLine } = createRowFileWriter(input);
+  return { path, bytes: Buffer.from(Array.from(rows, toLine).join('')) };
+}
+
+/** Returns the name of an input's row file, and a function that encodes its next row. It throws as `createRowFile` does. */
+export function createRowFileWriter(input: string): {
+  readonly path: string;
+  readonly toLine: (row: unknown) => string;
+} {
   const path = input + SUFFIX;
   const codec = createRowCodec();
-  const lines = Array.from(rows, (row, index) => {
+  let count = 0;
+  const toLine = (row: unknown): string => {
+    const index = count++;
     try {
       validateNamingColumn(row);
       return `${codec.toText([index, row] satisfies IndexedRow)}\n`;
     } catch (error) {
       throw error instanceof InvalidValueError ? invalidRowError(path, index, error) : error;
     }
-  });
-  return { path, bytes: Buffer.from(lines.join('')) };
+  };
+  return { path, toLine };
 }
 
 function validateNamingColumn(row: unknown): void {

@@ -1,4 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
@@ -45,7 +49,51 @@ test('asks the AWS CLI, and again shortly before the credentials expire', async 
   expect((await access()).SessionToken).not.toBe(first.SessionToken);
 });
 
+test('gets the credentials of a container or a web identity without the AWS CLI', async () => {
+  const server = createServer((request, response) => {
+    void text(request).then((body) => {
+      const keys =
+        '<AccessKeyId>007</AccessKeyId><SecretAccessKey>key</SecretAccessKey><SessionToken>web</SessionToken>';
+      const result = `<AssumeRoleWithWebIdentityResult><Credentials>${keys}</Credentials></AssumeRoleWithWebIdentityResult>`;
+      if (request.headers.authorization === 'hunter2')
+        response.end('{"AccessKeyId": "id", "SecretAccessKey": "key", "Token": "pod"}');
+      else if (body.endsWith('RoleArn=loader&RoleSessionName=lisping&WebIdentityToken=hunter2'))
+        response.end(
+          `<AssumeRoleWithWebIdentityResponse>${result}</AssumeRoleWithWebIdentityResponse>`,
+        );
+      else response.writeHead(403).end(`<Code>AccessDenied</Code>${body}`);
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const token = join(PATH, 'token');
+  writeFileSync(token, 'hunter2\n');
+  const container = {
+    AWS_CONTAINER_CREDENTIALS_FULL_URI: url,
+    AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: token,
+  };
+  expect(await accessFrom(container)()).toMatchObject({ AccessKeyId: 'id', SessionToken: 'pod' });
+  const identity = {
+    AWS_WEB_IDENTITY_TOKEN_FILE: token,
+    AWS_ROLE_ARN: 'loader',
+    AWS_ENDPOINT_URL_STS: url,
+  };
+  expect(await accessFrom(identity)()).toMatchObject({ AccessKeyId: '007', SessionToken: 'web' });
+  await expect(accessFrom({ ...identity, AWS_ROLE_ARN: 'other' })()).rejects.toThrow(
+    /answered 403 AccessDenied$/,
+  );
+});
+
 test.each([
+  [
+    {
+      AWS_CONTAINER_CREDENTIALS_FULL_URI: 'http://example.com',
+      AWS_CONTAINER_AUTHORIZATION_TOKEN: 'hunter2',
+    },
+    's3://a',
+    'neither local nor',
+  ],
   [{ PATH }, 's3://a', 'failed: Unable to locate credentials'],
   [{ PATH: join(PATH, 'none') }, 's3://a', 'the AWS CLI is not installed'],
   [{ AWS_SECRET_ACCESS_KEY: 'hunter2' }, 's3://a', 'invalid AccessKeyId'],

@@ -1,8 +1,9 @@
-// Finds the credentials, the region and the endpoint: in the standard variables, or else through the
-// AWS CLI, which knows profiles, single sign-on and roles. No error here may quote a secret.
+// Finds the credentials, the region and the endpoint: in the standard variables, from the role of a container, or else
+// through the AWS CLI, which knows profiles and single sign-on. No error here may quote a secret.
 import { execFile } from 'node:child_process';
 import { errorCode, LispingError, parseJson } from '@lisping/core';
 import * as v from 'valibot';
+import { roleCredentials } from './role-credentials.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -71,12 +72,15 @@ async function findAccess(environment: Variables): Promise<Access> {
     SecretAccessKey: get('SECRET_ACCESS_KEY'),
     SessionToken: get('SESSION_TOKEN'),
   };
-  const usesCli = given.AccessKeyId === undefined && given.SecretAccessKey === undefined;
+  const hasKeys = given.AccessKeyId !== undefined || given.SecretAccessKey !== undefined;
+  // A profile that the user has chosen comes before the role that the platform offers.
+  const ofRole = hasKeys || get('PROFILE') !== undefined ? null : await roleCredentials(get);
+  const usesCli = !hasKeys && ofRole === null;
   // The command fails for a setting that the profile lacks.
   const ofProfile = async (name: string): Promise<string | undefined> =>
     (usesCli && (await configure(environment, 'get', name).catch(() => ''))) || undefined;
   const [keys, region = 'us-east-1', endpoint] = await Promise.all([
-    usesCli ? configure(environment, 'export-credentials').then(parseJson) : given,
+    usesCli ? configure(environment, 'export-credentials').then(parseJson) : (ofRole ?? given),
     get('REGION') ?? get('DEFAULT_REGION') ?? ofProfile('region'),
     get('ENDPOINT_URL_S3') ?? get('ENDPOINT_URL') ?? ofProfile('endpoint_url'),
   ]);

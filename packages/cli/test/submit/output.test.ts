@@ -209,6 +209,7 @@ export default read('table', format).filter((row) => row.day === 1)
       expect(progress.at(-1)).toMatchObject({
         job: result.job,
         application: result.applications[0],
+        phaseFraction: expect.any(Number),
         fraction: expect.any(Number),
       });
     },

@@ -79,7 +79,7 @@ function phaseProgress(
   // The primary does not report the size of the map output.
   const size = phase === 'map' ? files.reduce((sum, file) => sum + file.size, 0) : 0;
   const bytes = { done: Math.round(fraction * size), total: size };
-  return { phase, tasks: { done, total }, bytes, fraction };
+  return { phase, tasks: { done, total }, bytes, phaseFraction: fraction };
 }
 
 /** Returns the counters of a job that succeeded, and throws the error of any other. */

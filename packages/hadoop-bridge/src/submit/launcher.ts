@@ -191,7 +191,7 @@ function runThroughCommand(
     },
     onProgress(map, reduce) {
       const [phase, percent] = map < 100 ? (['map', map] as const) : (['reduce', reduce] as const);
-      events.onProgress({ phase, tasks: UNKNOWN, bytes: UNKNOWN, fraction: percent / 100 });
+      events.onProgress({ phase, tasks: UNKNOWN, bytes: UNKNOWN, phaseFraction: percent / 100 });
     },
   });
   const kill = async (): Promise<void> => {
@@ -363,7 +363,7 @@ function reportProgress(
 ): void {
   const phase = maps.done < maps.total || reduces.total === 0 ? 'map' : 'reduce';
   const { done, total, fraction } = phase === 'map' ? maps : reduces;
-  onProgress({ phase, tasks: { done, total }, bytes: UNKNOWN, fraction });
+  onProgress({ phase, tasks: { done, total }, bytes: UNKNOWN, phaseFraction: fraction });
 }
 
 /** Returns the counters of an application that has succeeded, and throws if it has failed or was killed. */

@@ -32,7 +32,7 @@ import type { TableOutput, TableSource } from '@lisping/tables';
 import { readResults } from '../task/result-capture.ts';
 import { resultsOf } from './context.ts';
 import type { ResolvedRunOptions } from './run-options.ts';
-import { STANDARD_STREAM } from './stdin.ts';
+import { STANDARD_STREAM } from './streams.ts';
 
 const MIB = 1024 * 1024;
 
@@ -74,7 +74,9 @@ interface NamedRows {
   [name: string]: unknown[] | NamedRows;
 }
 
-type Results = AsyncIterable<unknown> & { readonly outputs?: NamedRows };
+type Results = AsyncIterable<unknown> &
+  Disposable &
+  AsyncDisposable & { readonly outputs?: NamedRows };
 
 /** Owns the committer and the temporary directory of a run. Call `abort` if the run fails. */
 export class OutputDelivery {
@@ -174,7 +176,11 @@ export class OutputDelivery {
     if (hasRows && outputs.some(({ directory }) => directory !== '')) {
       const byName = rowsByName(collectResults(pending));
       discard();
-      return { outputs: byName, [Symbol.asyncIterator]: () => refuseIteration(byName) };
+      return {
+        outputs: byName,
+        [Symbol.asyncIterator]: () => refuseIteration(byName),
+        ...disposing(() => {}),
+      };
     }
     const files = outputs.flatMap(({ step, parts }) =>
       resultsOf({ workspace }, step, parts.length),
@@ -222,10 +228,32 @@ interface OutputLocation {
 async function createLocation(output: string | undefined): Promise<OutputLocation> {
   const isKept = output !== undefined && output !== STANDARD_STREAM;
   if (isKept && !isUrl(output)) return { location: output, temporary: null };
-  const temporary = await createWorkspace(tmpdir(), { tag: 'run' }).catch((error: unknown) => {
+  const created = await createWorkspace(tmpdir(), { tag: 'run' }).catch((error: unknown) => {
     throw writeError(tmpdir(), error);
   });
+  const temporary = removedAtExit(created);
   return { location: isKept ? output : join(temporary.path, 'output'), temporary };
+}
+
+/** The temporary directories of this process that still exist. */
+const unremoved = new Set<LocalWorkspace>();
+
+function removeAll(): void {
+  for (const workspace of unremoved) workspace.remove();
+}
+
+/** A process that is killed runs no handler. A later run removes its directories. */
+function removedAtExit(workspace: LocalWorkspace): LocalWorkspace {
+  if (unremoved.size === 0) process.on('exit', removeAll);
+  unremoved.add(workspace);
+  return {
+    path: workspace.path,
+    remove() {
+      workspace.remove();
+      unremoved.delete(workspace);
+      if (unremoved.size === 0) process.off('exit', removeAll);
+    },
+  };
 }
 
 function writingPasses(passes: readonly PassOutline[]): PassOutline[] {
@@ -295,25 +323,30 @@ export function previewRows(pending: PendingOutput): Map<string, unknown[]> {
   return new Map([...collectResults(pending)].map(([name, pairs]) => [name, pairs.map(toRow)]));
 }
 
-/** The files are removed when the iteration ends, or else by a run after this process has ended. */
-function iterateOnce(
-  results: readonly string[],
-  hasRows: boolean,
-  discard: () => void,
-): AsyncIterable<unknown> {
-  let hasStarted = false;
+function disposing(dispose: () => void): Disposable & AsyncDisposable {
+  return { [Symbol.dispose]: dispose, [Symbol.asyncDispose]: async () => dispose() };
+}
+
+/** The files are removed when the iteration ends, or when the results are disposed. */
+function iterateOnce(results: readonly string[], hasRows: boolean, discard: () => void): Results {
+  let isUsed = false;
+  const dispose = (): void => {
+    isUsed = true;
+    discard();
+  };
   return {
+    ...disposing(dispose),
     async *[Symbol.asyncIterator]() {
-      if (hasStarted) {
+      if (isUsed) {
         throw new LispingError('LISPING_E_USAGE', 'The results of run() can be read only once', {
-          hint: 'Collect them in an array, or pass `output` to keep them in files.',
+          hint: 'Collect them in an array before they are disposed, or pass `output` to keep them in files.',
         });
       }
-      hasStarted = true;
+      isUsed = true;
       try {
         for (const pair of readResults(results)) yield hasRows ? pair[0] : pair;
       } finally {
-        discard();
+        dispose();
       }
     },
   };

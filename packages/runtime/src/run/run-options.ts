@@ -1,14 +1,15 @@
 // The options of `run()`.
-import type { Input, RunProgress, SettingOptions, WithSettings } from '@lisping/driver';
+import type { RunInput, RunProgress, SettingOptions, WithSettings } from '@lisping/driver';
 import type { OverwriteOptions } from '@lisping/io';
 
 /** The options of `run()`. */
 export interface RunOptions extends SettingOptions, OverwriteOptions {
   /**
-   * Paths, rows, or a file in memory. `-` reads stdin. For a program with named inputs, an object gives the
+   * Paths, rows, a file in memory, an iterable or async iterable of rows, or a stream of bytes. `-` reads stdin. A
+   * stream is copied to a temporary file. For a program with named inputs, an object gives the
    * data of each, as in `{ orders: [{ id: 1 }], users: 'users.csv' }`. Omit it for a job with a `source`.
    */
-  readonly input?: Input | undefined;
+  readonly input?: RunInput | undefined;
   /**
    * The output directory, local, in HDFS or in S3. It must not exist, unless `overwrite` or `overwritePartitions` is set. `-` writes the output to
    * stdout. Omit it to iterate over the results instead.

@@ -58,11 +58,11 @@ export interface SubmitOptions extends SettingOptions, ClusterOptions, Overwrite
 
 /**
  * The progress of a phase of a submission, in the shape that `run()` reports.
- * On YARN, `bytes` is always 0 of 0. So is `tasks` with the `hadoop` command, which reports only `fraction`.
+ * On YARN, `bytes` is always 0 of 0. So is `tasks` with the `hadoop` command, which reports only `phaseFraction`.
  */
 export interface SubmitProgress extends RunProgress {
   /** The part of the phase that is done, from 0 to 1. On YARN, it includes the work of running tasks. */
-  readonly fraction: number;
+  readonly phaseFraction: number;
   /** The id of the YARN application. Each pass has its own, and one on this machine has null. */
   readonly application: string | null;
 }

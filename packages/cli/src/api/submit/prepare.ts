@@ -130,7 +130,7 @@ export function reportSubmitEvents({
       case 'progress': {
         const { done, total } = event.progress.tasks;
         return onProgress?.({
-          fraction: done / Math.max(1, total),
+          phaseFraction: done / Math.max(1, total),
           ...event.progress,
           application,
         });

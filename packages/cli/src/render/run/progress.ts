@@ -28,7 +28,7 @@ export function phaseLabel({
 
 /** Describes a phase that has been running for `elapsedMs`. */
 export function describeRunProgress(
-  { pass, phase, tasks, bytes, fraction }: RunProgress,
+  { pass, phase, tasks, bytes, phaseFraction: fraction }: Omit<RunProgress, 'fraction'>,
   elapsedMs: number,
 ): ProgressUpdate {
   const label = phaseLabel({ pass, phase });

@@ -1,6 +1,11 @@
 // Formats the command line of a run for its report, which is often shared, so it hides secrets.
 import { shellQuote } from '@lisping/core';
-import { inputsOf, settingsAsFlags, type InputArgument, type SettingFlag } from '@lisping/driver';
+import {
+  separateStreams,
+  settingsAsFlags,
+  type InputArgument,
+  type SettingFlag,
+} from '@lisping/driver';
 import type { ResolvedRunOptions } from '@lisping/runtime';
 
 /** Returns the `lisping run` command without the values of `--param` and `--env`. */
@@ -9,7 +14,7 @@ export function commandOf(jobFile: string, options: ResolvedRunOptions): string 
     if (value === undefined || value === false) return [];
     return [value === true ? `--${name}` : `--${name} ${shellQuote(String(value))}`];
   };
-  const input = inputsOf(options.input).map(describeInput);
+  const input = separateStreams(options.input).others.map(describeInput);
   return [
     `lisping run ${shellQuote(jobFile)}`,
     ...input.flatMap((path) => flag('input', withoutCredentials(path))),

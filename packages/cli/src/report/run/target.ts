@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { LispingError, splitPathList } from '@lisping/core';
 import { isPattern, withFileErrors } from '@lisping/io';
-import { inputsOf } from '@lisping/driver';
+import { separateStreams } from '@lisping/driver';
 import type { ResolvedRunOptions } from '@lisping/runtime';
 import { validateTraceFiles } from '../trace-files.ts';
 
@@ -49,8 +49,8 @@ export function validateReportTarget(report: string, options: ResolvedRunOptions
 }
 
 function pathsOf(input: ResolvedRunOptions['input']): string[] {
-  return inputsOf(input)
-    .map((each) => (typeof each === 'object' && 'source' in each ? each.source : each))
+  return separateStreams(input)
+    .others.map((each) => (typeof each === 'object' && 'source' in each ? each.source : each))
     .filter((source) => typeof source === 'string');
 }
 

@@ -1,0 +1,35 @@
+// Estimates how much of a whole run is done, from the progress of its current pass.
+import type { OnProgress, PassPlan } from './engine.ts';
+import { doesMainWork } from '@lisping/core';
+
+type PhaseProgress = Parameters<OnProgress>[0];
+
+/** The share of the map phase in a pass that also has a reduce phase. */
+const MAP_SHARE = 0.6;
+/** The share of a pass that the passes which prepare it may fill, such as the trial of a join. */
+const PREPARING_SHARE = 0.25;
+
+/** Returns the completed fraction of a main pass, given the progress of that pass or of one that serves it. */
+export function fractionOfPass(plan: PassPlan, progress: PhaseProgress): number {
+  const own = fractionOfPhases(plan, progress);
+  return doesMainWork(plan) ? own : own * PREPARING_SHARE;
+}
+
+function fractionOfPhases({ reduces }: PassPlan, progress: PhaseProgress): number {
+  const mapShare = reduces === 0 ? 1 : MAP_SHARE;
+  switch (progress.phase) {
+    case 'upload':
+      return 0;
+    case 'map':
+      return mapShare * fractionOfPhase(progress);
+    case 'reduce':
+      return mapShare + (1 - mapShare) * fractionOfPhase(progress);
+    case 'download':
+      return 1;
+  }
+}
+
+function fractionOfPhase({ phaseFraction, bytes, tasks }: PhaseProgress): number {
+  const { done, total } = bytes.total > 0 ? bytes : tasks;
+  return phaseFraction ?? (total === 0 ? 0 : done / total);
+}

@@ -1,0 +1,157 @@
+// Makes an input file of stdin, of a stream of bytes, or of an iterable of rows. Each is copied to the workspace, since
+// splits and retries need to seek.
+import { fstatSync } from 'node:fs';
+import { join } from 'node:path';
+import { addAbortSignal } from 'node:stream';
+import { describeValue, errorMessage, isLispingError, LispingError } from '@lisping/core';
+import {
+  separateStreams,
+  type InputArgument,
+  type InputStream,
+  type ResolvedInputs,
+  type RunInput,
+} from '@lisping/driver';
+import { createRowFileWriter } from '@lisping/formats';
+import { localFile, type FileRef } from '@lisping/io';
+import type { EngineContext } from './context.ts';
+
+/** The path that stands for stdin as an input, and for stdout as the output. */
+export const STANDARD_STREAM = '-';
+
+/** Rows are written in batches of about this many characters. */
+const BATCH_LENGTH = 64 * 1024;
+
+/** Copies a stream to `location`, and returns the path under which the job sees the copy. */
+type Store = (location: string, context: EngineContext) => Promise<string>;
+
+/** The inputs of one run. A placeholder stands for each stream, so that the other inputs are checked before it is read. */
+export class StreamedInputs {
+  readonly arguments: readonly InputArgument[];
+  /** By the location of the placeholder. */
+  readonly #stores = new Map<string, Store>();
+
+  /** @throws `LISPING_E_USAGE` if stdin is named twice, or `LISPING_E_RECORD` for an invalid row in an array. */
+  constructor(input: RunInput | undefined) {
+    const { others, streams } = separateStreams(input);
+    this.arguments = [
+      ...others.map((given) => this.#withStdin(given)),
+      ...streams.map(({ name, stream }) => ({
+        name: name ?? '',
+        source: this.#placeholderFor(name ?? 'input', stream),
+      })),
+    ];
+  }
+
+  /** Copies each stream whose placeholder the inputs have, and puts the copy in its place. */
+  async store(inputs: ResolvedInputs, context: EngineContext): Promise<ResolvedInputs> {
+    const copies = new Map<string, FileRef>();
+    for (const { location: placeholder } of [...inputs.files.values()].flat()) {
+      const store = this.#stores.get(placeholder);
+      if (store === undefined) continue;
+      const location = join(context.workspace, `stream-${copies.size}`);
+      copies.set(placeholder, localFile(location, await store(location, context)));
+    }
+    const files = [...inputs.files].map(
+      ([name, list]) => [name, list.map((file) => copies.get(file.location) ?? file)] as const,
+    );
+    return { ...inputs, files: new Map(files) };
+  }
+
+  #placeholderFor(name: string, stream: InputStream): FileRef {
+    const store: Store = (location, context) => storeStream(name, stream, location, context);
+    return this.#addPlaceholder(STANDARD_STREAM + name, store);
+  }
+
+  /** Replaces `-` and `NAME=-` by a placeholder. */
+  #withStdin(given: InputArgument): InputArgument {
+    const isNamed =
+      typeof given === 'object' && 'source' in given && given.source === STANDARD_STREAM;
+    const text = isNamed ? `${given.name}=-` : given;
+    const [match, name] = (typeof text === 'string' && /^(?:([\w-]+)=)?-$/.exec(text)) || [];
+    if (match === undefined) return given;
+    if (this.#stores.has(STANDARD_STREAM))
+      throw new LispingError('LISPING_E_USAGE', 'Cannot read stdin more than once', {
+        hint: 'Pass `--input -` only once.',
+      });
+    const source = this.#addPlaceholder(STANDARD_STREAM, storeStdin);
+    return name === undefined ? source : { name, source };
+  }
+
+  #addPlaceholder(location: string, store: Store): FileRef {
+    this.#stores.set(location, store);
+    return { path: STANDARD_STREAM, location, size: 0, version: '' };
+  }
+}
+
+async function storeStdin(
+  location: string,
+  { fileSystems, signal }: EngineContext,
+): Promise<string> {
+  await fileSystems.create(location, () => readStdin(signal));
+  return STANDARD_STREAM;
+}
+
+async function* readStdin(signal: AbortSignal): AsyncGenerator<Uint8Array, void> {
+  // Node presents a directory as an empty stream.
+  if (fstatSync(0).isDirectory()) {
+    throw new LispingError('LISPING_E_INPUT_IS_DIRECTORY', 'stdin is a directory', {
+      hint: 'Pass the directory with `--input DIR`.',
+    });
+  }
+  try {
+    yield* addAbortSignal(signal, process.stdin);
+  } catch (cause) {
+    throw new LispingError('LISPING_E_INPUT_READ', 'Cannot read stdin', { cause });
+  }
+}
+
+/** The first item decides whether a stream has bytes or rows. An empty stream has no rows, in any format. */
+async function storeStream(
+  name: string,
+  stream: InputStream,
+  location: string,
+  { fileSystems, signal }: EngineContext,
+): Promise<string> {
+  const rowFile = createRowFileWriter(name);
+  let hasBytes: boolean | undefined;
+  await fileSystems.create(location, async function* () {
+    let batch = '';
+    for await (const item of itemsOf(name, stream)) {
+      signal.throwIfAborted();
+      const isChunk = item instanceof Uint8Array;
+      hasBytes ??= isChunk;
+      if (typeof item !== 'object' || isChunk !== hasBytes) throw invalidItemError(name, item);
+      if (isChunk) yield item;
+      else batch += rowFile.toLine(item);
+      if (batch.length < BATCH_LENGTH) continue;
+      yield Buffer.from(batch);
+      batch = '';
+    }
+    yield Buffer.from(batch);
+  });
+  return hasBytes === true ? `${name} (stream)` : rowFile.path;
+}
+
+async function* itemsOf(name: string, stream: InputStream): AsyncGenerator<unknown, void> {
+  try {
+    yield* stream;
+  } catch (cause) {
+    if (isLispingError(cause)) throw cause; // as from the results of another run
+    throw new LispingError(
+      'LISPING_E_INPUT_READ',
+      `Cannot read the stream of the input "${name}": ${errorMessage(cause)}`,
+      {
+        hint: 'The `cause` of this error is what the stream has thrown.',
+        cause,
+      },
+    );
+  }
+}
+
+/** A string could be a chunk or a line without its end, so it is refused. */
+function invalidItemError(name: string, item: unknown): LispingError {
+  const message = `The stream of the input "${name}" must yield only rows or only bytes, but has yielded ${describeValue(item)}`;
+  return new LispingError('LISPING_E_USAGE', message, {
+    hint: 'A row is an object. For text, yield a Buffer with its line breaks, and set no encoding on a readable stream.',
+  });
+}
