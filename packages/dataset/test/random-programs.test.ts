@@ -1,6 +1,7 @@
 // Compares random programs on random rows with a reference implementation, and with themselves on
 // other engines, with and without the optimizer. LISPING_DATASET_RUNS sets the number of cases of the long test.
 import { crc32 } from 'node:zlib';
+import type { OperatorSummary } from '@lisping/driver';
 import { csv, jsonLines, parquet } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -477,8 +478,25 @@ const EXPECTED_WARNINGS = new Set([
   'LISPING_W_EMPTY_OUTPUT',
   'LISPING_W_SORT_IGNORED',
   'LISPING_W_REJECTED_UNUSED',
+  'LISPING_W_ALL_REJECTED',
   'LISPING_W_JOIN_KEY_TYPES',
 ]);
+
+/** Every strategy counts the same rows, where it knows them. */
+function expectSameRows(
+  actual: readonly OperatorSummary[],
+  exact: readonly OperatorSummary[],
+): void {
+  const knownIn = (own: readonly OperatorSummary[], other: readonly OperatorSummary[]) =>
+    own.map(({ unmatched, ...counts }, at) => {
+      if (counts.droppedEarly !== undefined || other[at]?.droppedEarly !== undefined)
+        return counts.name;
+      const isKnown = (side: number): boolean =>
+        unmatched?.[side]?.rows !== null && other[at]?.unmatched?.[side]?.rows !== null;
+      return { ...counts, unmatched: unmatched?.filter((_, side) => isKnown(side)) };
+    });
+  expect(knownIn(actual, exact)).toEqual(knownIn(exact, actual));
+}
 
 async function check(given: Case): Promise<void> {
   let expected: ReturnType<typeof runModel>;
@@ -500,6 +518,8 @@ async function check(given: Case): Promise<void> {
   }
   const runs = [];
   for (const run of runsOf(given)) runs.push(await run());
+  const [exact = [], ...others] = runs.map(({ summary }) => summary.operators);
+  for (const operators of others) expectSameRows(operators, exact);
   const [plain, optimized, onOtherEngine] = runs.map((run) => {
     const { parts, mapOnly, joined, summary } = run;
     const files = Object.entries(parts);

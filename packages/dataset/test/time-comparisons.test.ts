@@ -51,7 +51,7 @@ test.each<[string, unknown]>([
 
 test('warns of a day that is joined to a timestamp', () => {
   expect(warningsOf(events.join(events, ['note', 'on'], ['note', 'at']))).toEqual([
-    'join on note, on compares a key of type day with one of type timestamp, which never match',
+    'join events with events on note, on compares a key of type day with one of type timestamp, which never match',
   ]);
 });
 

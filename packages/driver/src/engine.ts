@@ -16,7 +16,7 @@ import type { FileRef } from '@lisping/io';
 export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'sideFiles'> {
   /** The inputs of the pass. An inactive input belongs to a join strategy that was not chosen, and has no files. */
   readonly inputs: readonly (InputOutline & { readonly isActive: boolean })[];
-  /** The name under which a cluster lists the job of the pass, such as `sales.ts: join on id`. */
+  /** The name under which a cluster lists the job of the pass, such as `sales.ts: distinct`. */
   readonly jobName: string;
   /** The number of passes that have run before this one. Unlike `index`, it differs in each round of a loop. */
   readonly step: number;

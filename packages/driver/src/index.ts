@@ -80,3 +80,4 @@ export {
   type TableVersions,
 } from './table-inputs.ts';
 export { openTableOutput } from './table-output.ts';
+export type { OperatorSummary } from './operator-rows.ts';

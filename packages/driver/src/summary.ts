@@ -17,6 +17,7 @@ import {
 import type { PassPlan, PassResult } from './engine.ts';
 import { warningsWithHeaders } from './headers.ts';
 import type { JoinSummary } from './joins/chooser.ts';
+import { allRejectedWarnings, summarizeOperators, type OperatorSummary } from './operator-rows.ts';
 import type { PlanRequest } from './plan.ts';
 import type { Header } from './program.ts';
 import { summarizeScan, type TableSummary } from './table-inputs.ts';
@@ -49,6 +50,8 @@ export interface RunSummary {
   readonly passes: readonly PassSummary[];
   /** How each join of a dataset has run. */
   readonly joins: readonly JoinSummary[];
+  /** The rows into and out of each read, filter, join and grouping of a dataset, each after those that it reads. */
+  readonly operators: readonly OperatorSummary[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;
   /** Problems that may have made the output wrong or the run slow, one per code and pass. */
@@ -92,6 +95,7 @@ export function summarize(
     inputRecords: finished.reduce((sum, pass) => sum + countInputRecords(pass), 0),
     passes,
     joins: [...forcedJoins, ...history.joins].sort((a, b) => a.pass - b.pass),
+    operators: summarizeOperators(program.facts.operators, finished),
     counters: sumCounters(passes.map(({ counters }) => counters)),
     warnings: collectWarnings(program, request, history),
   };
@@ -105,6 +109,7 @@ export function summarizeSkippedRun({ facts }: ProgramOutline): RunSummary {
     inputRecords: 0,
     passes: [],
     joins: [],
+    operators: [],
     counters: {},
   };
   return { job: facts.name, ...nothing, warnings: [] };
@@ -147,6 +152,7 @@ function collectWarnings(
   return [
     ...warnings,
     ...unusedOptionWarnings(program, request, finished),
+    ...allRejectedWarnings(program.facts.operators, finished),
     ...emptyOutputWarnings(program, finished),
   ];
 }

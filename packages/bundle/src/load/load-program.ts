@@ -1,6 +1,6 @@
 // The one way to load a program: it prepares the host, and then evaluates the job file as often as
 // the host asks (ADR 59). It ships with the job, so it must not import esbuild.
-import type { CompiledProgram, SourceAnalyzer } from '@lisping/core';
+import { errorAt, type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
 import {
   findPortableSourceLocation,
   Load,
@@ -99,7 +99,12 @@ export function loadProgram(
           ...optimizer,
           analysis: compiled.facts.analysis ?? undefined,
         };
-        return withFactsOfLoad(compiled, load);
+        if (isPortable) return withFactsOfLoad(compiled, load);
+        const operators = compiled.facts.operators.map((each) => ({
+          ...each,
+          where: locator.find(errorAt(each.site)),
+        }));
+        return withFactsOfLoad({ ...compiled, facts: { ...compiled.facts, operators } }, load);
       });
     },
   };

@@ -20,7 +20,11 @@ afterAll(() => sandbox.remove());
 
 test('--json has the passes, their edges and the places of their operators', async () => {
   const result = await sandbox.lisping('explain', 'double.ts', '--input=numbers.txt', '--json');
-  const crossJoin = { text: 'crossJoin', side: 1, where: { file: 'double.ts', line: 4 } };
+  const crossJoin = {
+    text: 'crossJoin current with rows',
+    side: 1,
+    where: { file: 'double.ts', line: 4 },
+  };
   expect(parseJson(result)).toMatchObject({
     inputs: [{ name: 'numbers', files: 1, bytes: 4 }],
     passes: [
@@ -47,7 +51,7 @@ test('the summary of a run has one row for all rounds of a pass', async () => {
     '--output=out',
   );
   expect(stdout).toMatch(
-    /Pass {2}3: map \| crossJoin: broadcast \| 3 rounds \| 6 → 6 records\s.*\n +Pass {2}4: sortBy/,
+    /Pass {2}3: map \| crossJoin current with rows: broadcast \| 3 rounds\s+6 → 6 records\s.*\n +Pass {2}4: sortBy/,
   );
   expect(sandbox.readDirectory('out')['part-00000']).toBe('8\n16\n');
 });

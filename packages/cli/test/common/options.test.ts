@@ -27,8 +27,10 @@ const CALLS = {
 type Name = keyof typeof CALLS;
 
 const PATHS = 'a path, an array of paths, or an object of these by name';
-const DATA =
-  'a path, an array of paths or of rows, a file as `{ lines }` or `{ content }`, or an object of these by name';
+const IN_MEMORY =
+  'a path, an array of paths or of rows, a file as `{ lines }` or `{ content }`, several as `{ files }`';
+const DATA = `${IN_MEMORY}, or an object of these by name`;
+const STREAMS = `${IN_MEMORY}, a stream, or an object of these by name`;
 const STRINGS = 'an object whose values are strings';
 /** The option, its value, what the message says after "must be", and the functions that take it. */
 const INVALID: [string, unknown, string, Name[]?][] = [
@@ -50,8 +52,9 @@ const INVALID: [string, unknown, string, Name[]?][] = [
   ['workers', 0, 'an integer from 1 to 1024, got 0', ['run', 'simulate']],
   ['input', ['in', ''], PATHS, ['submit']],
   ['input', { orders: 1 }, PATHS, ['submit']],
-  ['input', ['in', { id: 1 }], DATA, ['run', 'simulate', 'check']],
-  ['input', { orders: 1 }, DATA, ['run', 'simulate', 'check']],
+  ['input', ['in', { id: 1 }], DATA, ['simulate', 'check']],
+  ['input', { orders: 1 }, DATA, ['simulate', 'check']],
+  ['input', { orders: 1 }, STREAMS, ['run']],
   ['output', '', "the path of a directory, got ''", ['run', 'submit']],
   ['compress', 'zip', `"gzip", got 'zip'`, ['run', 'submit']],
   ['seed', 1, 'a string, got 1', ['simulate', 'check']],

@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
@@ -12,6 +12,7 @@ import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
 import {
   DELETED_TRIPS,
+  FAILED_EXPECTATION,
   tripsTable,
   INPUTS,
   inputsOf,
@@ -24,7 +25,7 @@ import {
 type Plan = keyof typeof PLANS;
 const ALL = Object.keys(PLANS) as Plan[];
 
-const sandbox = createSandbox({ ...PLANS, ...INPUTS });
+const sandbox = createSandbox({ ...PLANS, ...INPUTS, 'failing.mjs': FAILED_EXPECTATION });
 afterAll(() => sandbox.remove());
 
 const TRIPS_FILE = 'in/trips.parquet';
@@ -65,6 +66,29 @@ async function outcomeOf(
     passes: json.passes.map(({ name, counters, trial }) => ({ name, counters, trial })),
     warnings: json.warnings.map(({ code, count, pass }) => ({ code, count, pass })),
   };
+}
+
+/** Runs `failing.mjs`, and checks its error. `flags` starts with the command. */
+async function expectFailedRule(
+  flags: readonly string[],
+  inputs = 'in',
+  environment = {},
+): Promise<void> {
+  const args = argumentsOf('lookup.mjs', flags, inputs).with(1, 'failing.mjs');
+  const result = await sandbox.lispingWithEnv(environment, ...args, '--json');
+  const examples = ['ann', 'bob', 'cy', 'pam', 'tom'].map((user) =>
+    JSON.stringify({ user, amount: 100 }),
+  );
+  const counted = '6 of 12 rows, which is more than 25%';
+  expect(parseJson(result)).toMatchObject({
+    error: {
+      code: 'LISPING_E_EXPECTATION',
+      message: `The expectation "small amounts" failed for ${counted}, such as:\n${examples.join('\n')}`,
+      where: { file: 'failing.mjs', line: 6 },
+    },
+  });
+  expect(result.code).toBe(1);
+  expect(existsSync(sandbox.file('never'))).toBe(false);
 }
 
 interface Pass {
@@ -229,6 +253,19 @@ test('the local engine keeps odd values through every kind of shuffle', () => {
     expect(text).toContain(shown);
 });
 
+test('the local engine keeps each row of a lookup once', () => {
+  const lines = Object.values(local.get('lookup.mjs')?.files ?? {})
+    .join('')
+    .split('\n');
+  expect(lines).toHaveLength(12 + 1);
+  expect(lines.filter((line) => line === '{"user":"ann","after":null}')).toHaveLength(2);
+  expect(lines.filter((line) => line === '{"user":"bob","after":"ann"}')).toHaveLength(2);
+});
+
+test.each(['run', 'sim'])('%s fails an expectation', async (command) => {
+  await expectFailedRule([command, '--output=never']);
+});
+
 // The simulator rejects a job that depends on its attempt, so crashes end the attempts there.
 test.each(ALL)('%s in the simulator', async (plan) => {
   const faults = ['--param=throws=no', '--fail-rate=0.5', '--schedules=20', '--seed=plans'];
@@ -240,6 +277,7 @@ test('all plans on a live cluster', async () => {
   onTestFinished(() => cluster.stop());
   for (const plan of ALL)
     expect(await outcomeOf(plan, ['run', ...cluster.flags, '--output'])).toEqual(local.get(plan));
+  await expectFailedRule(['run', ...cluster.flags, '--output=never']);
 });
 
 /** Kills a client as soon as YARN has accepted a pass in the second round of a loop. */
@@ -277,6 +315,7 @@ describe.each([
   ['values.mjs', 'http', false, 'the first pass'],
   ['parquet.mjs', 'http', false, 'every pass'],
   ['table.mjs', 'http', false, 'every pass'],
+  ['lookup.mjs', 'http', false, 'every pass'],
   ['types.mjs', 'http', false, 'every pass'],
   ['empty.mjs', 'http', false, 'every pass'],
   ['partitions.mjs', 'http', false, 'every pass'],
@@ -302,6 +341,8 @@ describe.each([
       await hdfs('put', 'in', home);
       const flags = ['submit', `--via=${via}`, `--output=${home}/out`];
       if (onYarn !== 'the first pass') flags.push('--local-bytes=0');
+      // The run below needs the output directory, so it also shows that this one has left nothing.
+      if (plan === 'lookup.mjs') await expectFailedRule(flags, `${home}/in`, env);
       const isResumed = onYarn === 'every pass, resumed';
       if (isResumed) {
         const args = argumentsOf(plan, flags, `${home}/in`);

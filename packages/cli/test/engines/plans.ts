@@ -43,6 +43,11 @@ const inTwoDirectories = {
 };
 `;
 
+const ORDERS_AND_USERS = `import { csv, jsonLines, lines, read } from 'lisping';
+const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema: { user: 'string', amount: 'int' } }));
+const users = read('users', jsonLines({ schema: { id: 'string', next: 'string?' } }));
+read('refunds', lines());`;
+
 export const PLANS = {
   'one-pass.mjs': `${SHARED}
 const totals = job({
@@ -198,8 +203,20 @@ export default ({ parameter }) => parameter('throws', 'yes') && outputs({
 
   'table.mjs': `import { parquet, read } from 'lisping';
 const format = parquet({ schema: { trip: 'int', name: 'string?', day: 'day' } });
-export default read('trips', format).filter(({ trip }) => trip !== 7).write(format);`,
+export default ({ parameter }) => parameter('throws', 'yes') && read('trips', format).filter(({ trip }) => trip !== 7).write(format);`,
+
+  'lookup.mjs': `${ORDERS_AND_USERS}
+export default ({ parameter }) => parameter('throws', 'yes') && orders
+  .expect('small amounts', ({ amount }) => amount < 100, { maxFailed: 0.5 })
+  .lookup(users, 'user', 'next', { after: 'id' })
+  .drop('amount');`,
 };
+
+/** A program whose expectation fails for rows of several tasks, which a later filter would drop. */
+export const FAILED_EXPECTATION = `${ORDERS_AND_USERS}
+export default orders
+  .expect('small amounts', ({ amount }) => amount < 100, { maxFailed: 0.25 })
+  .filter(({ amount }) => amount < 100);`;
 
 const USERS = { ann: 'oslo', bob: 'bern', cy: 'oslo', pam: 'lima', tom: 'rome', zoe: 'bern' };
 const orders = Object.keys(USERS).flatMap((user, n) => [`${user},${n}\n`, `${user},100\n`]);

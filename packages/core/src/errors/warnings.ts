@@ -116,6 +116,10 @@ export const WARNINGS = {
     summary: 'The time limit of a check left a function only a small part of its rows',
     hint: 'Raise `--time-limit`, pass `--sample all`, or check a smaller input that is complete.',
   },
+  LISPING_W_ALL_REJECTED: {
+    summary: 'Every row was rejected',
+    hint: 'Look at the reasons in the rejected rows. To fail such a run before it writes anything, pass `{ maxRejected: 0.01 }`.',
+  },
   LISPING_W_REJECTED_UNUSED: {
     summary: 'Rows were rejected, and no output has them',
     hint: 'Write them too, as in `outputs({ rows, rejected })`. If no row should be rejected, use read() or map(), which fail instead.',

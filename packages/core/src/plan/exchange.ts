@@ -10,6 +10,7 @@ import {
 } from '../errors/warnings.ts';
 import type { TableTarget } from '../input/table-file.ts';
 import { compareStrings } from '../strings.ts';
+import { isRowCounter } from './row-counts.ts';
 import type { SampleSize } from './output-parts.ts';
 
 /** Counter totals, sorted by name. The built-in counters start with `lisping.`. */
@@ -262,6 +263,7 @@ export function publicCounters(counters: Counters): Counters {
 function isPrivate(name: string): boolean {
   return (
     Object.values(PRIVATE_COUNTERS).some((own) => name === own) ||
+    isRowCounter(name) ||
     Object.values(MASK_PREFIXES).some((prefix) => name.startsWith(prefix)) ||
     warningKindOf(name) !== null
   );

@@ -81,7 +81,7 @@ export interface PassLoop {
 
 /** An operator in the tasks of a pass. */
 export interface OperatorRef {
-  /** The display text, such as `join on id`. */
+  /** The display text, such as `join sales with shops on shop`. */
   readonly text: string;
   /** The stack trace of the call that defined the operator. */
   readonly site: string;
@@ -100,6 +100,8 @@ export interface PassOperators {
   readonly inputs: readonly (readonly OperatorRef[])[];
   /** The reduce-side operators, starting with the shuffle. Empty if the pass is map-only. */
   readonly reduce: readonly OperatorRef[];
+  /** The indexes in `ProgramFacts.operators` of the operators whose rows the pass counts, by their positions. */
+  readonly counted: readonly number[];
   /** True if the shuffle groups rows by a user-defined key, as `aggregate`, `distinct` and `flatMapGroups` do. */
   readonly groupsByKey: boolean;
   /** The name of the output format, or null if the pass is intermediate. */

@@ -1,4 +1,5 @@
 // A compiled program: the passes of a job, a pipeline or a dataset, and the facts about the whole program.
+import type { CountedOperator } from './row-counts.ts';
 import { assert } from '../errors/assert.ts';
 import type { Warning } from '../errors/warnings.ts';
 import type { InputDirectory } from '../input/format.ts';
@@ -63,13 +64,15 @@ export interface ProgramFacts {
    */
   readonly analysis: string | null;
   readonly joins: readonly JoinRef[];
+  /** The operators whose rows a run counts, each after those that it reads. */
+  readonly operators: readonly CountedOperator[];
   /** True if the job file has read the clock or drawn a random number while it was loaded. */
   readonly usesLoadConditions?: boolean;
 }
 
 /** A join of a program. */
 export interface JoinRef {
-  /** The display name, such as `join on id`. */
+  /** The display name, such as `join sales with shops on shop`. */
   readonly name: string;
   /** The index of the first pass that runs the join, unless the driver chooses another strategy. */
   readonly pass: number;
@@ -154,6 +157,7 @@ export function factsOfJobs(jobs: readonly AnyJob[]): ProgramFacts {
     declaredSideFiles: [],
     analysis: null,
     joins: [],
+    operators: [],
   };
 }
 

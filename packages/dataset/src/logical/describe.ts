@@ -1,8 +1,9 @@
 // Describes nodes in human-readable text, for `lisping explain`, progress and errors. No code parses this text.
 import type { Expectation, GroupKey, JoinKey, Order } from './expressions.ts';
 import type { Join, Node } from './nodes.ts';
+import { parentsOf } from './traverse.ts';
 
-/** Returns the method and its main arguments, such as `join on id`. */
+/** Returns the method and its main arguments, such as `sortBy day`. */
 export function describeNode(node: Node): string {
   if (node.kind === 'sample') return `sample for sortBy ${describeOrder(node.order)}`;
   if (node.kind === 'findings') return 'test rows';
@@ -14,6 +15,12 @@ export function describeNode(node: Node): string {
 /** Like `describeNode`, but does not say how the join runs. */
 export function nameOfJoin(join: Join): string {
   return `${join.call.method} ${describeJoin(join, { isBroadcast: false })}`.trimEnd();
+}
+
+/** Returns the name of a pass that ends in this node. A join has the same name however it runs. */
+export function nameOfPass(node: Node): string {
+  if (node.kind === 'attach') return nameOfPass(node.parent);
+  return node.kind === 'broadcastJoin' ? nameOfJoin(node) : describeNode(node);
 }
 
 function describeArguments(node: Node): string {
@@ -93,9 +100,23 @@ export function describeOrder({ columns }: Order): string {
     .join(', ');
 }
 
-function describeJoin({ keys }: Join, { isBroadcast }: { readonly isBroadcast: boolean }): string {
-  if (keys === null) return '';
-  return `on ${describeKey(keys.left)}${isBroadcast ? ' (broadcast)' : ''}`;
+/** A join is named by its two datasets, and by its key if that consists of columns. */
+function describeJoin(
+  { left, other, keys }: Join,
+  { isBroadcast }: { readonly isBroadcast: boolean },
+): string {
+  const datasets = `${nameOfRows(left)} with ${nameOfRows(other)}`;
+  if (keys === null) return datasets;
+  const hasColumns = [keys.left].flat().every((selector) => typeof selector === 'string');
+  return `${datasets}${hasColumns ? ` on ${describeKey(keys.left)}` : ''}${isBroadcast ? ' (broadcast)' : ''}`;
+}
+
+/** Returns the name of the first input from which the rows of a node derive. No rule changes it. */
+export function nameOfRows(node: Node): string {
+  if (node.kind === 'read') return node.name;
+  const [parent] = parentsOf(node);
+  if (parent !== undefined) return nameOfRows(parent);
+  return node.kind === 'variable' ? 'current' : 'rows';
 }
 
 function describeGroupKey({ by }: GroupKey): string {

@@ -28,6 +28,8 @@ type TestableStep = TestableFilter | BroadcastJoinNode | RuntimeFilterNode;
 
 /** The tests for the reader of one branch. A branch runs in one task at a time. */
 export class ReaderTests {
+  /** The filters and joins that a dropped row would have met, up to the last one that can drop it. */
+  readonly skippedSteps: readonly FusedStep[];
   readonly #steps: readonly TestableStep[];
   readonly #host: ProbeHost;
   /** The tests that each join has offered in the current task. */
@@ -39,6 +41,10 @@ export class ReaderTests {
   constructor(steps: readonly FusedStep[], { takeImpureSource }: ProbeHost) {
     this.#host = { takeImpureSource };
     this.#steps = testableSteps(steps);
+    const end = steps.findIndex(({ node }) => node === this.#steps.at(-1)) + 1;
+    this.skippedSteps = steps
+      .slice(0, end)
+      .filter(({ node }) => node.kind !== 'copy' && node.kind !== 'select');
   }
 
   /** Must be called before the steps of a task are opened. */
@@ -64,13 +70,19 @@ export class ReaderTests {
    * Returns a format whose reader gets the tests.
    *
    * @param counted - The statistics to which each row of the format adds one.
+   * @param countDropped - Also gets the number of rows that the reader has dropped.
    */
-  passTo(format: InputFormat<unknown>, counted: readonly Statistic[]): InputFormat<unknown> {
+  passTo(
+    format: InputFormat<unknown>,
+    counted: readonly Statistic[],
+    countDropped: (rows: number) => void,
+  ): InputFormat<unknown> {
     if (this.#steps.length === 0) return format;
     const list = (): readonly ColumnTest[] => (this.#tests ??= this.#createTests());
     return adaptParsers(format, ({ emit, context }) => {
       const onDropped = (rows: number): void => {
         for (const statistic of counted) context.count(counterOf(statistic), rows);
+        countDropped(rows);
       };
       return { emit, context: { ...context, columnTests: { emit, list, onDropped } } };
     });

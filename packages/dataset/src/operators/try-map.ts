@@ -30,6 +30,7 @@ export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
       const tried = call(row, task.context) as Attempt; // `call` returns the result of `attempt`
       if ('result' in tried) return operator.pass(tried.result, pushResult);
       task.report('rejectedRecords', 1);
+      task.rows.rejected++;
       if (warns)
         task.warn?.('LISPING_W_REJECTED_UNUSED', `tryMap() dropped a row: ${tried.reason}`);
       push({ ...task.place(), row, reason: tried.reason } satisfies Outcome);

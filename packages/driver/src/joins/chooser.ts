@@ -30,7 +30,7 @@ import { RunEnded, Trials, type Abandoned, type RunAuxiliary, type TrialLimits }
 
 /** The strategy with which a join has run. A join in a loop has one summary for each round. */
 export interface JoinSummary {
-  /** The display name, such as `join on id`. */
+  /** The display name, such as `join sales with shops on shop`. */
   readonly name: string;
   /** The index of the join's pass. */
   readonly pass: number;

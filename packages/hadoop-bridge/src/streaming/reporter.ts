@@ -1,7 +1,14 @@
 // Writes a child's status, counters and error reports to standard error. Hadoop interprets lines
 // that start with the reporter prefix. All other lines go to the task log, which outlives a
 // failure.
-import { LispingError, warningsIn, type Counters, type ErrorReport } from '@lisping/core';
+import {
+  isRowCounter,
+  limitRowCounters,
+  LispingError,
+  warningsIn,
+  type Counters,
+  type ErrorReport,
+} from '@lisping/core';
 import { packWarnings } from './warning-counters.ts';
 import { writeFully } from './standard-output.ts';
 
@@ -11,6 +18,9 @@ const STATUS_EVERY_MS = 1000;
 const NAME_MAX = 63; // Hadoop truncates a longer counter name
 const GROUP_MAX = 127; // Hadoop truncates a longer group name
 const COUNTERS_MAX = 60; // Hadoop fails a job with more than 120 counters, including its own
+/** The tasks of a job may run different operators, and Hadoop's limit is on all their counters together. */
+const COUNTED_OPERATORS_MAX = 8;
+const ROW_COUNTERS_MAX = 24;
 const GROUPS_MAX = 30; // Hadoop fails a job with more than 50 groups, including its own
 
 /** Replaces Hadoop's default prefix, `reporter:`, which a job ported from Streaming might print. */
@@ -85,7 +95,9 @@ export function reportCounters(
   task: Pick<TaskFailure, 'kind' | 'task'>,
   fd?: number,
 ): void {
-  const entries = Object.entries(packWarnings(counters, task, COUNTERS_MAX));
+  const ofRows = Object.entries(counters).filter(([name]) => isRowCounter(name));
+  const others = Object.entries(counters).filter(([name]) => !isRowCounter(name));
+  const entries = Object.entries(packWarnings(Object.fromEntries(others), task, COUNTERS_MAX));
   if (entries.length > COUNTERS_MAX) {
     throw new LispingError(
       'LISPING_E_COUNTER',
@@ -93,6 +105,11 @@ export function reportCounters(
       { hint: 'Use fewer counter names. Emit high-cardinality counts as output instead.' },
     );
   }
+  // The counts of rows get only the room that is left, so they never fail a job.
+  const room = Math.min(ROW_COUNTERS_MAX, COUNTERS_MAX - entries.length);
+  entries.push(
+    ...Object.entries(limitRowCounters(Object.fromEntries(ofRows), room, COUNTED_OPERATORS_MAX)),
+  );
   const names = entries.map(([name]) => encodeCounterName(name));
   if (new Set(names.map(([group]) => group)).size > GROUPS_MAX) {
     throw new LispingError(

@@ -25,6 +25,8 @@ export interface Report {
   readonly lease: number;
   /** Empty for a single pass. */
   readonly graph: readonly GraphNode[];
+  /** The rows into and out of each operator of a dataset. Present for a real run that has succeeded. */
+  readonly operators?: readonly LabeledText[];
   /** One run per pipeline pass, followed by the minimized schedule if there is one. */
   readonly runs: readonly EncodedRun[];
 }

@@ -261,7 +261,7 @@ export class App {
       };
       return [problemsView(report, { onTime })];
     }
-    if (view.tab === 'counters') return [countersView(this.#runs)];
+    if (view.tab === 'counters') return [countersView(this.#runs, this.#report.operators)];
     if (view.tab === 'summary') return [summaryView(report, this.#run, events)];
     if (view.tab === 'compare') return [compareView(this.#runs, readPalette())];
     if (diagram === null || overview === null) return [];

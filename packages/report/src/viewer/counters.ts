@@ -1,13 +1,16 @@
-/** The counters tab: the partition sizes and the counters of each pass. */
+/** The counters tab: the rows of each operator, and the partition sizes and the counters of each pass. */
 import { formatCount, plural } from '@lisping/core/strings';
-import type { PartitionSize } from '../format/report.ts';
+import type { LabeledText, PartitionSize } from '../format/report.ts';
 import { h } from '../page/dom.ts';
 import type { Run } from './model.ts';
 
 /** With more partitions than this, the chart shows only the largest. */
 const BARS_MAX = 32;
 
-export function countersView(runs: readonly Run[]): HTMLElement {
+export function countersView(
+  runs: readonly Run[],
+  operators: readonly LabeledText[] = [],
+): HTMLElement {
   const passes = runs.filter(({ role }) => role !== 'minimal');
   const articles = passes.map(({ title, counters, partitions }) =>
     h(
@@ -18,7 +21,29 @@ export function countersView(runs: readonly Run[]): HTMLElement {
       partitions.length === 0 ? '' : partitionsSection(partitions),
     ),
   );
-  return h('div', { class: 'counters' }, ...articles);
+  return h(
+    'div',
+    { class: 'counters' },
+    operators.length === 0 ? '' : operatorsArticle(operators),
+    ...articles,
+  );
+}
+
+function operatorsArticle(operators: readonly LabeledText[]): HTMLElement {
+  const rows = operators.map(([label, text]) =>
+    h('tr', {}, h('th', { scope: 'row' }, label), h('td', {}, text)),
+  );
+  const title = h('h2', {}, 'Rows', h('small', {}, 'into and out of each operator'));
+  return h(
+    'article',
+    {},
+    h(
+      'section',
+      { class: 'rows' },
+      title,
+      h('table', { class: 'totals' }, h('tbody', {}, ...rows)),
+    ),
+  );
 }
 
 /** Lists the job's own counters before the built-in ones. */

@@ -7,6 +7,8 @@ import type { Run } from './model.ts';
 const LANE = { width: 0, height: 0 };
 const GAP = { x: 40, y: 10 };
 const WIDTH_MAX = 300;
+/** The graph shrinks to fit the page. Below this factor its text would be illegible, so it scrolls instead. */
+const ZOOM_MIN = 0.45;
 const PADDING = 26;
 const HEIGHT = { data: 26, pass: 62 };
 const CHARACTER_WIDTH = { title: 8, fact: 6.6 };
@@ -29,7 +31,8 @@ export class PassGraph {
     const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
     svg.appendChild(document.createElementNS(svg.namespaceURI, 'path')).setAttribute('d', edges);
     const sheet = h('div', {}, svg);
-    sheet.style.width = `${Math.max(...boxes.map(({ x, width }) => x + width))}px`;
+    const sheetWidth = Math.max(...boxes.map(({ x, width }) => x + width));
+    sheet.style.width = `${sheetWidth}px`;
     sheet.style.height = `${2 * middle}px`;
     nodes.forEach(({ title, facts, pass, status }, index) => {
       // This is the last round of a loop, or the minimized schedule of a failure.
@@ -50,6 +53,10 @@ export class PassGraph {
       sheet.append(element);
     });
     this.element.append(sheet);
+    new ResizeObserver(([entry]) => {
+      const fitting = (entry?.contentRect.width ?? sheetWidth) / sheetWidth;
+      sheet.style.zoom = String(Math.min(1, Math.max(ZOOM_MIN, fitting)));
+    }).observe(this.element);
   }
 
   /** Marks a pass, and scrolls it into view. */

@@ -109,13 +109,16 @@ function decoded(text: string): string {
 }
 
 /**
- * Returns the run to open: the minimized schedule, else the failed pass, else the first pass in which
+ * Returns the run to open: the minimized schedule, else the slowest pass of a real run, else the failed pass, else the first pass in which
  * a fault has ended an attempt, else the first that has a fault.
  */
 export function firstRun(runs: readonly Run[], verdict: Report['verdict']): number {
   const minimal = runs.findIndex(({ role }) => role === 'minimal');
   if (minimal >= 0) return minimal;
-  if (verdict === 'succeeded') return 0;
+  if (verdict === 'succeeded') {
+    const durations = runs.map(({ end }) => end);
+    return durations.indexOf(Math.max(...durations));
+  }
   // A failed pass is always the last one.
   if (verdict !== 'passed') return runs.length - 1;
   const affected = runs.find(hasEndedAttempt) ?? runs.find(({ faults }) => faults.length > 0);

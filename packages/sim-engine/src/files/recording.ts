@@ -130,7 +130,7 @@ function shownSteps({ passes }: SimReply, results: readonly SimulationResult[]):
   return new Set(steps.values());
 }
 
-/** Describes a pass that has run, as in `2 of 5: join on id (round 3)`. */
+/** Describes a pass that has run, as in `2 of 5: sortBy id (round 3)`. */
 function describeStep({ title, passes }: SimReply, step: number): string {
   return describePass(passes[step]!, title.passes.length);
 }

@@ -10,13 +10,14 @@ import {
 import type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
 import type { PartitionChanges, ReplacedDirectory, TableCommit } from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
-import { type JoinSummary } from '@lisping/driver';
+import type { JoinSummary, OperatorSummary } from '@lisping/driver';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeControls } from '../terminal/escape.ts';
 import { header, row, unwrappedRow } from '../terminal/layout.ts';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import { tableRow } from '../table-row.ts';
+import { describeRows, labelOf } from './operators.ts';
 import { passTotals } from './pass-totals.ts';
 
 const MAX_LISTED = 8;
@@ -55,6 +56,7 @@ export function formatJobSummary(
       lines.push(passRow(index, result, output));
   } else if (shownCounters(counters).length > 0)
     lines.push(row('Counters', shownCounters(counters), output));
+  lines.push(...operatorRows(result.operators, output));
   if (isSubmit)
     lines.push(row('YARN', [...abridged(result.applications), `via ${result.via}`], output));
   else if (result.jobId !== undefined) lines.push(row('Job', result.jobId, output));
@@ -65,6 +67,14 @@ export function formatJobSummary(
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
   lines.push('', `${successBadge('DONE', warnings, output)} Wrote ${result.output}`, '');
   return title + lines.join('\n');
+}
+
+/** A single read would only repeat the line about the input. */
+function operatorRows(operators: readonly OperatorSummary[], output: Output): string[] {
+  if (operators.length === 1 && operators[0]?.kind === 'read') return [];
+  return operators.map((each) =>
+    row('Rows', [labelOf(each), ...describeRows(each)].map(escapeControls), output),
+  );
 }
 
 function commitRow({ version, addedFiles, removedFiles }: TableCommit, output: Output): string {

@@ -18,6 +18,7 @@ import {
 import type { RunObserver, ResolvedRunOptions, RunResult } from '@lisping/runtime';
 import { createAtomicFile, discardTemporary } from '@lisping/io';
 import { describeRecord } from '../../render/diagnostics/error.ts';
+import { describeRows, labelOf } from '../../render/run/operators.ts';
 import { formatBytes, formatDuration } from '../../render/terminal/numbers.ts';
 import { lispingVersion } from '../../version.ts';
 import { passGraph } from '../pass-graph.ts';
@@ -179,6 +180,9 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
     checks: [],
     lease: 0,
     graph: passGraph(outlines, steps, error?.pass?.index),
+    operators: isLispingError(outcome)
+      ? []
+      : outcome.operators.map((each) => [labelOf(each), describeRows(each).join(', ')]),
     runs: runs.map(encodeRealRun),
   };
 }

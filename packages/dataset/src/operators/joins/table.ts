@@ -57,8 +57,11 @@ export class JoinTable {
     return known === ABSENT;
   }
 
-  /** Returns the rows of a key in the order in which they were added, or null if the table does not have the key. */
-  matchesOf(key: TypedKey): readonly unknown[] | null {
+  /**
+   * Returns the rows of a key in the order in which they were added, or null if the table does not have the key.
+   * `onFirstMatch` gets their number if they have not been returned before.
+   */
+  matchesOf(key: TypedKey, onFirstMatch: (rows: number) => void): readonly unknown[] | null {
     const number = this.#index.find(key);
     if (number === ABSENT) return null;
     if (this.#rows.length === 0) return PRESENT;
@@ -69,6 +72,7 @@ export class JoinTable {
     const matches = this.#decode(keys[entry + LAST_ROW]!);
     if (state === UNMATCHED) {
       keys[entry + DECODED] = MATCHED_ONCE;
+      onFirstMatch(matches.length);
     } else {
       keys[entry + DECODED] = this.#decoded.length;
       this.#decoded.push(matches);

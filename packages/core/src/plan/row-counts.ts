@@ -1,0 +1,79 @@
+// The rows into and out of the operators of a dataset (ADR 88). A task reports them as counters, which name an operator by
+// its position among the counted operators of its pass.
+import type { SourceRef } from '../errors/lisping-error.ts';
+
+/** An operator whose rows a run counts. */
+export interface CountedOperator {
+  readonly kind: 'read' | 'tryMap' | 'filter' | 'join' | 'grouping';
+  /** The display name, such as `join sales with shops on shop`. */
+  readonly name: string;
+  /** The stack trace of the call that defined the operator. */
+  readonly site: string;
+  /** The place of that call. Present once the loader of a job file has looked it up. */
+  readonly where?: SourceRef | undefined;
+  /** For a join: the names of the datasets whose unmatched rows matter. That is always the first, and may be the second. */
+  readonly sides?: readonly string[];
+  /** True if a `maxRejected` limits its rejected rows. */
+  readonly hasLimit?: boolean;
+}
+
+/** What one task has counted for one operator. */
+export class RowCounts {
+  /** For a join, the rows of its first dataset. */
+  in = 0;
+  out = 0;
+  rejected = 0;
+  /** The rows of the first dataset of a join that have a match. */
+  matched = 0;
+  /** 1 if the task has loaded the first dataset. `in` and `matched` are then those of its table. */
+  tables = 0;
+  secondIn = 0;
+  secondMatched = 0;
+  secondTables = 0;
+  /** The rows that a reader has dropped for this operator or for one near it. No other count has them. */
+  droppedEarly = 0;
+}
+
+type Counters = Readonly<Record<string, number>>;
+
+const PREFIX = 'lisping.rows.';
+const LOST = 'lost';
+const NAMES = Object.keys(new RowCounts()) as (keyof RowCounts)[];
+
+export function isRowCounter(name: string): boolean {
+  return name.startsWith(PREFIX);
+}
+
+/** Returns the counters that report the counts of the operator at a position. */
+export function rowCountersOf(position: number, counts: RowCounts): [name: string, n: number][] {
+  return NAMES.filter((name) => counts[name] !== 0).map((name) => [
+    `${PREFIX}${position}.${name}`,
+    counts[name],
+  ]);
+}
+
+/** Returns the counts of the operator at a position, or null if a task has had no room for them. */
+export function rowCountsIn(counters: Counters, position: number): RowCounts | null {
+  for (let at = 0; at <= position; at++) if (`${PREFIX}${at}.${LOST}` in counters) return null;
+  const counts = new RowCounts();
+  for (const name of NAMES) counts[name] = counters[`${PREFIX}${position}.${name}`] ?? 0;
+  return counts;
+}
+
+/**
+ * Returns a task's counters with at most `room` row counters, none of them for a position from `positions` on. If any is left
+ * out, one more counter says from which position on the counts are lost.
+ */
+export function limitRowCounters(counters: Counters, room: number, positions: number): Counters {
+  const positionOf = (name: string): number => Number.parseInt(name.slice(PREFIX.length), 10);
+  const used = Object.keys(counters)
+    .filter(isRowCounter)
+    .map(positionOf)
+    .sort((a, b) => a - b);
+  const firstLost = Math.min(positions, used[Math.max(0, room)] ?? Infinity);
+  if (used.every((position) => position < firstLost)) return counters;
+  const kept = Object.entries(counters).filter(
+    ([name]) => !isRowCounter(name) || positionOf(name) < firstLost,
+  );
+  return { ...Object.fromEntries(kept), [`${PREFIX}${firstLost}.${LOST}`]: 1 };
+}

@@ -1,0 +1,40 @@
+// Lists the operators whose rows a run counts (ADR 88). Rules copy and replace nodes, so an operator is identified by its call.
+import type { CountedOperator } from '@lisping/core';
+import type { MethodCall } from './call.ts';
+import { describeNode, nameOfJoin, nameOfRows } from './describe.ts';
+import type { Node, Plan } from './nodes.ts';
+import { nodesOf } from './traverse.ts';
+
+/** Returns the counted operators of a plan as the API has built it, each after its parents. */
+export function countedOperatorsOf(plan: Plan): Map<MethodCall, CountedOperator> {
+  const nodes = nodesOf(plan);
+  const limited = new Set(nodes.filter(({ kind }) => kind === 'expect').map(({ call }) => call));
+  return new Map(
+    nodes.flatMap((node) => {
+      const { call } = node;
+      const description = describeOperator(node);
+      const hasLimit = limited.has(call);
+      return description === null
+        ? []
+        : [[call, { ...description, site: call.site, ...(hasLimit && { hasLimit }) }]];
+    }),
+  );
+}
+
+function describeOperator(node: Node): Pick<CountedOperator, 'kind' | 'name' | 'sides'> | null {
+  if (node.kind === 'join') {
+    const isSymmetric = node.keys !== null && (node.type === 'inner' || node.type === 'full');
+    const sides = (isSymmetric ? [node.left, node.other] : [node.left]).map(nameOfRows);
+    return { kind: 'join', name: nameOfJoin(node), sides };
+  }
+  const name = describeNode(node);
+  if (node.kind === 'read' || node.kind === 'tryMap' || node.kind === 'filter')
+    return { kind: node.kind, name };
+  return isGrouping(node) ? { kind: 'grouping', name } : null;
+}
+
+/** Returns true for a grouping that the user has written. */
+export function isGrouping(node: Node): boolean {
+  if (node.kind === 'flatMapGroups') return node.body.kind !== 'duplicates';
+  return node.kind === 'aggregate' || node.kind === 'distinct';
+}

@@ -1,0 +1,155 @@
+// Counts the rows into and out of the operators of one pass, and reports them at the end of each task (ADR 88).
+import {
+  adaptParsers,
+  counterOf,
+  rowCountersOf,
+  RowCounts,
+  type Context,
+  type InputFormat,
+} from '@lisping/core';
+import type { MethodCall } from '../logical/call.ts';
+import { isGrouping } from '../logical/counted-operators.ts';
+import type { Node, ShuffleNode, StepNode } from '../logical/nodes.ts';
+import { branchesOf, type FusedStep, type Pass, type Source } from '../planner/pass.ts';
+import type { Push } from './operator.ts';
+
+const COUNTED_STEPS: readonly StepNode['kind'][] = [
+  'filter',
+  'tryMap',
+  'broadcastJoin',
+  'runtimeFilter',
+];
+
+/** A job runs one task at a time, so one set of counts serves all its tasks. */
+export class RowCounter {
+  /** The calls of the counted operators, by their positions. */
+  readonly calls: readonly MethodCall[];
+  readonly #counts: ReadonlyMap<MethodCall, RowCounts>;
+
+  constructor(pass: Pass, isCounted: (source: Source) => boolean) {
+    const ofSteps = (steps: readonly FusedStep[]): Node[] =>
+      steps.filter(isCountedStep).map(({ node }) => node);
+    const inMap = branchesOf(pass).flatMap(({ source, steps }) => [
+      ...(source.kind === 'input' && source.node.kind === 'read' && isCounted(source)
+        ? [source.node]
+        : []),
+      ...ofSteps(steps),
+    ]);
+    const inReduce =
+      pass.kind === 'map-only'
+        ? []
+        : [...[pass.shuffle].filter(isCountedShuffle), ...ofSteps(pass.steps)];
+    this.calls = [...new Set([...inMap, ...inReduce].map(({ call }) => call))];
+    this.#counts = new Map(this.calls.map((call) => [call, new RowCounts()]));
+  }
+
+  beginTask(): void {
+    for (const counts of this.#counts.values()) Object.assign(counts, new RowCounts());
+  }
+
+  endTask(context: Context): void {
+    for (const [position, counts] of [...this.#counts.values()].entries())
+      for (const [name, n] of rowCountersOf(position, counts)) context.count?.(name, n);
+  }
+
+  /** Returns the counts of an operator. If the pass does not count it, nothing reports them. */
+  of({ call }: Node): RowCounts {
+    return this.#counts.get(call) ?? new RowCounts();
+  }
+
+  ofStep(step: FusedStep): RowCounts {
+    return isCountedStep(step) ? this.of(step.node) : new RowCounts();
+  }
+
+  /** Opens a step between the counters of its input and its output. */
+  aroundStep(step: FusedStep, open: (push: Push) => Push, push: Push): Push {
+    if (!isCountedStep(step)) return open(push);
+    const { node } = step;
+    const counts = this.of(node);
+    // The shuffle after a runtime filter counts the rows that pass, so the filter counts only those that it drops.
+    const toNext =
+      node.kind === 'runtimeFilter'
+        ? countingIn(counts, node, -1, push)
+        : countingOut(counts, push);
+    return countingIn(counts, node, 1, open(toNext));
+  }
+
+  /** Wraps the map side of a shuffle for its parent at index `at`. */
+  beforeShuffle(node: ShuffleNode, at: number, push: Push): Push {
+    if (!isCountedShuffle(node)) return push;
+    return at === 0
+      ? countingFirst(this.of(node), 1, push)
+      : countingSecond(this.of(node), 1, push);
+  }
+
+  afterShuffle(node: ShuffleNode, push: Push): Push {
+    return isCountedShuffle(node) ? countingOut(this.of(node), push) : push;
+  }
+
+  /**
+   * Counts rows that a reader has dropped before these steps. If there are several, it is unknown which of them would have
+   * dropped a row.
+   */
+  addDropped(skipped: readonly FusedStep[], rows: number): void {
+    const [only, second] = skipped;
+    if (only === undefined) return;
+    if (second !== undefined) for (const step of skipped) this.ofStep(step).droppedEarly += rows;
+    else this.ofStep(only)[takesSecond(only.node) ? 'secondIn' : 'in'] += rows;
+  }
+}
+
+/** Returns a format of `tryRead` that also counts the records that it does not emit, and those that it rejects. */
+export function countingRejected(
+  format: InputFormat<unknown>,
+  counts: RowCounts,
+): InputFormat<unknown> {
+  return adaptParsers(format, ({ emit, context }) => {
+    const count: typeof context.count = (name, n) => {
+      if (name === counterOf('inputRecords')) counts.in += n;
+      if (name === counterOf('rejectedRecords')) counts.rejected += n;
+      context.count(name, n);
+    };
+    return { emit, context: { ...context, count } };
+  });
+}
+
+function isCountedStep({ node, isRepeated }: FusedStep): boolean {
+  return !isRepeated && COUNTED_STEPS.includes(node.kind);
+}
+
+function isCountedShuffle(node: ShuffleNode): boolean {
+  return node.kind === 'join' || isGrouping(node);
+}
+
+/** Returns true if a step gets the rows of the second dataset of a join. */
+function takesSecond(node: StepNode): boolean {
+  if (node.kind === 'broadcastJoin') return node.measured === 'left';
+  return node.kind === 'runtimeFilter' && node.side === 'other';
+}
+
+function countingIn(counts: RowCounts, node: StepNode, n: number, push: Push): Push {
+  return takesSecond(node) ? countingSecond(counts, n, push) : countingFirst(counts, n, push);
+}
+
+// Each count has a function of its own, since a computed property name would be slow.
+
+function countingFirst(counts: RowCounts, n: number, push: Push): Push {
+  return (row) => {
+    counts.in += n;
+    push(row);
+  };
+}
+
+function countingSecond(counts: RowCounts, n: number, push: Push): Push {
+  return (row) => {
+    counts.secondIn += n;
+    push(row);
+  };
+}
+
+function countingOut(counts: RowCounts, push: Push): Push {
+  return (row) => {
+    counts.out++;
+    push(row);
+  };
+}

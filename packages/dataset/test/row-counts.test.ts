@@ -1,0 +1,74 @@
+// The rows into and out of each operator. The random programs compare them across strategies.
+import { csv, parquet } from '@lisping/formats';
+import { expect, test } from 'vitest';
+import { outputs, read, tryRead } from '../src/index.ts';
+import { parquetFile } from './support/parquet-file.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+const schema = { id: 'int', shop: 'int?' } as const;
+const ROWS = Array.from({ length: 100 }, (_, id) => ({ id, shop: id % 10 === 0 ? null : id % 5 }));
+const INPUTS = {
+  sales: [
+    parquetFile(
+      ROWS,
+      { id: 'int', shop: 'int' },
+      { groupRows: 100, pageBytes: 1000, inDictionary: ['shop'] },
+    ),
+  ],
+  shops: ['id\n1\n2\n2\n9\n'],
+};
+const sales = read('sales', parquet({ schema }));
+const shops = read('shops', csv({ header: true, schema: { id: 'int' } }));
+
+const operatorsOf = async (program: unknown, optimize: boolean) =>
+  (await runInMemory(program, INPUTS, { optimize, taskMemoryBytes: 1e6 })).summary.operators;
+
+test.each([{}, { broadcast: true }, { broadcast: false }])(
+  'a join with %j reports the unmatched rows of both datasets',
+  async (options) => {
+    const program = sales
+      .join(shops, 'shop', 'id', options)
+      .groupBy(([{ shop }]) => shop)
+      .aggregate((a) => ({ n: a.count() }));
+    expect(await operatorsOf(program, true)).toEqual([
+      { kind: 'read', name: 'read sales', rowsIn: 100, rowsOut: 100 },
+      { kind: 'read', name: 'read shops', rowsIn: 4, rowsOut: 4 },
+      {
+        kind: 'join',
+        name: 'join sales with shops on shop',
+        rowsIn: 100,
+        rowsOut: 60,
+        unmatched: [
+          { dataset: 'sales', rows: 60 },
+          { dataset: 'shops', rows: 1 },
+        ],
+      },
+      { kind: 'grouping', name: 'aggregate by a function', rowsIn: 60, rowsOut: 2 },
+    ]);
+  },
+);
+
+test('rows that a reader drops count for their only filter, and are marked if there are several', async () => {
+  const inShop = sales.filter(({ shop }) => shop === 1);
+  expect((await operatorsOf(inShop, true))[1]).toEqual({
+    kind: 'filter',
+    name: 'filter',
+    rowsIn: 100,
+    rowsOut: 20,
+  });
+  const [, ...filters] = await operatorsOf(
+    inShop.filter(({ id }) => id < 50),
+    true,
+  );
+  expect(filters.map(({ droppedEarly = 0 }) => droppedEarly >= 80)).toEqual([true, true]);
+});
+
+test('rejecting every record is a warning, unless there is a limit', async () => {
+  const days = csv({ header: true, schema: { id: 'day' } });
+  const warningsOf = async (options = {}) => {
+    const { summary } = await runInMemory(outputs({ ...tryRead('shops', days, options) }), INPUTS);
+    return summary.warnings.map(({ message }) => message);
+  };
+  expect(await warningsOf()).toEqual(['tryRead shops has rejected every row: 4 rows in all']);
+  expect(await warningsOf({ maxRejected: 1 })).toEqual([]);
+});

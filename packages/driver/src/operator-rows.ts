@@ -1,0 +1,124 @@
+// Adds up the rows that the tasks have counted for each operator of a dataset (ADR 88).
+import {
+  createWarning,
+  plural,
+  rowCountsIn,
+  type CountedOperator,
+  type RowCounts,
+  type SourceRef,
+  type Warning,
+} from '@lisping/core';
+import type { PassPlan, PassResult } from './engine.ts';
+
+/** The rows into and out of one operator of a dataset. In a loop, they are the sums over all rounds. */
+export interface OperatorSummary {
+  readonly kind: CountedOperator['kind'];
+  /** The display name, such as `join sales with shops on shop`. */
+  readonly name: string;
+  /** The call in the job file. Absent for a program that was passed as an object. */
+  readonly where?: SourceRef;
+  /** For a read, the records of the files that were not skipped. For a join, the rows of its first dataset. */
+  readonly rowsIn: number;
+  readonly rowsOut: number;
+  /**
+   * For a join, the rows without a match: those of its first dataset, and for an inner or full join also those of its second.
+   * `rows` is null if several tasks have loaded that dataset, since none knows the matches of the others.
+   */
+  readonly unmatched?: readonly { readonly dataset: string; readonly rows: number | null }[];
+  /**
+   * Present if a Parquet reader has dropped this many rows for several operators at once. The other counts of these operators
+   * lack those rows. With `optimize: false`, all counts are exact.
+   */
+  readonly droppedEarly?: number;
+}
+
+interface CountedPass {
+  readonly plan: PassPlan;
+  readonly result: PassResult;
+}
+
+/** Returns the summary of each operator whose rows all its passes have counted. */
+export function summarizeOperators(
+  operators: readonly CountedOperator[],
+  passes: readonly CountedPass[],
+): OperatorSummary[] {
+  return operators.flatMap((operator, index) => {
+    const counts = countsOf(index, passes);
+    return counts === null ? [] : summarize(operator, counts);
+  });
+}
+
+/** Warns of each `tryRead` or `tryMap` without a limit that has rejected all its rows. */
+export function allRejectedWarnings(
+  operators: readonly CountedOperator[],
+  passes: readonly CountedPass[],
+): Warning[] {
+  return operators.flatMap(({ name, hasLimit = false }, index) => {
+    const counts = countsOf(index, passes) ?? [];
+    const rejected = sumOf(counts, (each) => each.rejected);
+    if (hasLimit || rejected === 0 || rejected < sumOf(counts, (each) => each.in)) return [];
+    return createWarning(
+      'LISPING_W_ALL_REJECTED',
+      `${name} has rejected every row: ${plural(rejected, 'row')} in all`,
+    );
+  });
+}
+
+/** Returns an operator's counts in each pass that has counted it, or null if there is none or one has lost them. */
+function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | null {
+  const all = passes.flatMap(({ plan, result }) => {
+    const position = plan.operators?.counted.indexOf(index) ?? -1;
+    if (position < 0) return [];
+    return [result.isPartial === true ? null : rowCountsIn(result.counters, position)];
+  });
+  return all.length > 0 && all.every((each) => each !== null) ? all : null;
+}
+
+function summarize(
+  { kind, name, where, sides }: CountedOperator,
+  counts: readonly RowCounts[],
+): OperatorSummary {
+  const firsts = counts.map((each) => sideOf(each.in, each.matched, each.tables));
+  const seconds = counts.map((each) =>
+    sideOf(each.secondIn, each.secondMatched, each.secondTables),
+  );
+  const rowsIn = sumOf(firsts, ({ rows }) => rows);
+  const rejects = kind === 'read' || kind === 'tryMap';
+  const droppedEarly = sumOf(counts, (each) => each.droppedEarly);
+  return {
+    kind,
+    name,
+    ...(where && { where }),
+    rowsIn,
+    rowsOut: rejects
+      ? rowsIn - sumOf(counts, (each) => each.rejected)
+      : sumOf(counts, (each) => each.out),
+    ...(sides && {
+      unmatched: sides.map((dataset, at) => ({
+        dataset,
+        rows: unmatchedOf(at === 0 ? firsts : seconds),
+      })),
+    }),
+    ...(droppedEarly > 0 && { droppedEarly }),
+  };
+}
+
+/** The rows of one dataset of a join in one pass. `matched` is null if it is unknown. */
+interface Side {
+  readonly rows: number;
+  readonly matched: number | null;
+}
+
+/** Each of the `tables` tasks that have loaded the dataset has counted all its rows. */
+function sideOf(rows: number, matched: number, tables: number): Side {
+  return tables > 1 ? { rows: rows / tables, matched: null } : { rows, matched };
+}
+
+function unmatchedOf(passes: readonly Side[]): number | null {
+  if (passes.some(({ matched }) => matched === null)) return null;
+  return sumOf(passes, ({ rows, matched }) => rows - (matched ?? 0));
+}
+
+function sumOf<T>(items: readonly T[], valueOf: (item: T) => number): number {
+  return items.reduce((sum, item) => sum + valueOf(item), 0);
+}
