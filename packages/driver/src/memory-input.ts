@@ -33,7 +33,7 @@ type InputData = string | InMemoryFile | FileList | readonly string[] | readonly
  * The data of a job's input. For a program with named inputs, an object that maps each name to its data.
  *
  * @example
- * { orders: [{ id: 1, total: decimal('9.50') }], log: { lines: ['a b', 'c'] }, users: 'users.csv' }
+ * const input: Input = { orders: [{ id: 1, total: decimal('9.50') }], log: { lines: ['a b'] }, users: 'users.csv' };
  */
 export type Input = InputData | Readonly<Record<string, InputData>>;
 

@@ -18,7 +18,7 @@ const MAX_DURATION = 15_000_000;
  *
  * @example
  * await fc.assert(fc.asyncProperty(faultsArbitrary({ replicas: 3, makespan: 20_000_000 }), (faults) =>
- *   expect(job).toSurviveFaults({ input, replicas: 3, faults, allowFatalFaults: true })));
+ *   expect('word-count.ts').toSurviveFaults({ input: 'books', replicas: 3, faults, allowFatalFaults: true })));
  */
 export function faultsArbitrary(options: FaultGeneratorOptions): fc.Arbitrary<Fault[]> {
   const kinds = FAULT_KINDS.filter((kind) => options.without?.includes(kind) !== true);

@@ -66,6 +66,14 @@ test('rows get the form that a reader gives them', async () => {
   ]);
 });
 
+test('strings are parsed, as a database driver gives them', async () => {
+  const format = parquet({ schema: { total: 'decimal(9,2)', id: 'bigint', at: 'timestamp' } });
+  const row = { total: '0.50', id: '9007199254740993', at: '2026-03-02 09:30:00+01' };
+  expect(await rowsOf(read('t', format), [row])).toEqual([
+    { total: decimal('0.5'), id: 9_007_199_254_740_993n, at: '2026-03-02T08:30:00.000000Z' },
+  ]);
+});
+
 test('a filter on a partition column applies to rows, and select() keeps its columns', async () => {
   const days = read('orders', parquet({ schema })).filter(({ day }) => day > '2026-03-02');
   const input = { orders: [order, { ...order, day: '2026-03-03' }] };

@@ -178,7 +178,10 @@ export class LispingError extends Error {
  * Returns whether `error` is a `LispingError`, even one from another copy of Lisping.
  *
  * @example
- * catch (error) { if (isLispingError(error)) process.exitCode = error.exit; }
+ * await run('word-count.ts', { input: 'books', output: 'counts' }).catch((error: unknown) => {
+ *   if (!isLispingError(error)) throw error;
+ *   process.exitCode = error.exit;
+ * });
  */
 export function isLispingError(error: unknown): error is LispingError {
   return typeof error === 'object' && error !== null && BRAND in error;

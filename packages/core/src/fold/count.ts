@@ -8,7 +8,7 @@ import { rejectSurplusValues } from '../errors/surplus-arguments.ts';
  * results instead of values. To count with a combiner, emit 1 and use `sum`.
  *
  * @example
- * reduce(word, lines, emit) { emit(word, count(lines)); }
+ * count(['to', 'be', 'to']); // 3
  */
 export function count(values: Iterable<unknown>): number;
 export function count(values: Iterable<unknown>, ...surplus: unknown[]): number {

@@ -22,7 +22,11 @@ interface RangeEmit {
  * @throws `LISPING_E_KEY` unless `start` and `end` are integers with
  * `0 <= start <= end <= bytes.length`.
  * @example
- * map(line, emit: Emit<Uint8Array, number>) { emitRange(emit, line, 0, line.indexOf(0x20), 1); }
+ * job({
+ *   input: bytes(),
+ *   key: bytes(),
+ *   map(line, emit: Emit<Uint8Array, number>) { emitRange(emit, line, 0, line.indexOf(0x20), 1); },
+ * });
  */
 export function emitRange<V>(
   emit: Emit<Uint8Array, V>,

@@ -9,7 +9,7 @@ import type { Context, MapContext } from './context.ts';
  * third argument. The task fails even if the error is caught.
  *
  * @example
- * map(line: string, emit: Emit<string, number>) { emit(line, 1); }
+ * job({ map(line: string, emit: Emit<string, number>) { emit(line, 1); } });
  */
 export interface Emit<K, V> {
   (key: K, ...value: undefined extends V ? [value?: V] : [value: V]): void;

@@ -157,7 +157,7 @@ export function fromRows<T>(rows: Iterable<T>): TypedDataset<T> {
  *
  * @throws `LISPING_E_JOB_SHAPE` unless each name is letters, digits, `_` and `-`, and does not start with `_`.
  * @example
- * export default outputs({ totals, rejected: rejected.write(lines()) });
+ * export default outputs({ counts, rejected: rejected.write(lines()) });
  */
 export function outputs<M extends Record<string, TypedDataset<unknown> | Output>>(
   results: M,
@@ -182,8 +182,8 @@ export function outputs<M extends Record<string, TypedDataset<unknown> | Output>
  * Reverses a column or a value in `sortBy` or `first`. Nulls then come last.
  *
  * @example
- * words.sortBy(desc('count'), 'word');
- * words.sortBy((row) => desc(row.word.length));
+ * counts.sortBy(desc('count'), 'word');
+ * counts.sortBy((row) => desc(row.word.length));
  */
 export function desc<const K extends OrderedKey>(key: K): Descending<K> {
   return { descending: key };

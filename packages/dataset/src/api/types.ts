@@ -10,7 +10,7 @@ import type { NewNames, WindowColumns, WindowFunctions, WindowResults } from './
  * The argument of a job file that exports a function.
  *
  * @example
- * export default ({ parameter }: JobContext) => ranked.limit(Number(parameter('top', '10')));
+ * export default ({ parameter }: JobContext) => counts.limit(Number(parameter('top', '10')));
  */
 export interface JobContext {
   /**

@@ -31,7 +31,7 @@ import { parquetOutput } from './writer.ts';
  * does not fit the schema, and `LISPING_E_VALUE` for such a value in the output.
  * @example
  * read('trips', parquet({ schema: { start: 'timestamp', fare: 'decimal(9,2)?', stops: ['string'] } }));
- * job({ input: parquet<{ tags: string[] }>({ columns: ['tags'] }), map(row, emit) { emit(row.tags.length); } });
+ * job({ input: parquet<{ tags: string[] }>({ columns: ['tags'] }), map(row, emit) { for (const tag of row.tags) emit(tag, 1); } });
  */
 export function parquet<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,

@@ -15,8 +15,11 @@ export function createRowChecker(
   const conversion: Conversion = {
     scalar:
       ({ type, path }) =>
-      (value) =>
-        type.fits(value) ? type.fromText(type.toText(value, path)) : undefined,
+      (value) => {
+        if (type.fits(value)) return type.fromText(type.toText(value, path));
+        // Database drivers give decimals and large integers as strings.
+        return typeof value === 'string' ? type.fromText(value) : undefined;
+      },
     refuse: (field, value) =>
       value === undefined ? refuseAbsence(field) : refuseValue(field, value),
     absent: (field) => (optional.includes(field.path) ? null : refuseAbsence(field)),

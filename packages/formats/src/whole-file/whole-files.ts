@@ -37,7 +37,7 @@ const WHOLE_BYTES: InputFormat<Uint8Array> = {
  *
  * @example
  * job({ input: wholeFiles(), map(text, emit, context) { emit(context.input.file, text.length); } });
- * job({ input: wholeFiles({ bytes: true }), map(image, emit) { emit(image.length, 1); } });
+ * job({ input: wholeFiles({ bytes: true }), map(image, emit) { emit('bytes', image.length); } });
  */
 export function wholeFiles(options: { readonly bytes: true }): InputFormat<Uint8Array>;
 export function wholeFiles(options?: TextOptions): InputFormat<string>;
