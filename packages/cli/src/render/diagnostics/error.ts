@@ -16,10 +16,14 @@ export function formatError(error: ErrorReport, stack: string, output: Output): 
   const field = (label: string, text: string): string =>
     `  ${style('dim', label.padEnd(LABEL_WIDTH))}${escapeControls(text)}`;
 
-  const message = wrap(error.message, MESSAGE_INDENT.length, width);
+  // The code follows the first line, so that it does not look like a part of a quoted row.
+  const [headline = '', ...details] = error.message.split('\n');
+  const message = wrap(headline, MESSAGE_INDENT.length, width);
   const lastLine = `${MESSAGE_INDENT}${message}  ${code}`.split('\n').at(-1) ?? '';
   const gap = stringWidth(lastLine) > width ? `\n${MESSAGE_INDENT}` : '  ';
   const lines = [`${style(['red', 'bold'], 'error')} ${message}${gap}${style('dim', code)}`];
+  if (details.length > 0)
+    lines.push(MESSAGE_INDENT + wrap(details.join('\n'), MESSAGE_INDENT.length, width));
   if (pass !== undefined) lines.push(field('pass', describePass(pass)));
   if (where !== undefined) lines.push(field('at', `${where.file}:${where.line}:${where.column}`));
   if (record !== undefined) lines.push(field(...describeRecord(record)));

@@ -69,9 +69,10 @@ export function formatJobSummary(
   return title + lines.join('\n');
 }
 
-/** A single read would only repeat the line about the input. */
+/** A single read that rejects nothing would only repeat the line about the input. */
 function operatorRows(operators: readonly OperatorSummary[], output: Output): string[] {
-  if (operators.length === 1 && operators[0]?.kind === 'read') return [];
+  const [first] = operators;
+  if (operators.length === 1 && first?.kind === 'read' && first.rowsIn === first.rowsOut) return [];
   return operators.map((each) =>
     row('Rows', [labelOf(each), ...describeRows(each)].map(escapeControls), output),
   );
