@@ -141,13 +141,11 @@ expectTypeOf(
   rowOf(trips.expect('late', (trip) => trip.delay !== null).expectUnique(['stop', 'at'])),
 ).toEqualTypeOf<Trip>();
 
-const spread = bills
-  .groupBy('id')
-  .aggregate((a) => ({
-    tips: a.collect('tip'),
-    spread: a.stddev('price'),
-    mean: a.mean('price', 2),
-  }));
+const spread = bills.groupBy('id').aggregate((a) => ({
+  tips: a.collect('tip'),
+  spread: a.stddev('price'),
+  mean: a.mean('price', 2),
+}));
 expectTypeOf(rowOf(spread)).toEqualTypeOf<{
   id: bigint;
   tips: Decimal[];
@@ -159,7 +157,7 @@ expectTypeOf(rowOf(spread)).toEqualTypeOf<{
 const ids = csv({ header: true, schema: { id: 'int' } });
 stops.write(ids, { partitionBy: ['name'] });
 read('json', lines())
-  .map((line) => JSON.parse(line))
-  .write(ids); // oxlint-disable-line typescript/no-unsafe-return
+  .map((line) => JSON.parse(line)) // oxlint-disable-line typescript/no-unsafe-return
+  .write(ids);
 export const save = <S extends Schema>(rows: Dataset<RowOf<S>>, schema: S): unknown =>
   rows.write(csv({ header: true, schema }));

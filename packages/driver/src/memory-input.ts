@@ -107,7 +107,7 @@ export function separateStreams(input: RunInput | undefined): {
   // Apart from streams, a `RunInput` is an `Input`.
   if (streams.length === 0) return { others: inputsOf(input as Input | undefined), streams };
   const others = Object.fromEntries(entries.filter(([, data]) => !isInputStream(data)));
-  return { others: encodeByName(others as Record<string, InputData>), streams };
+  return { others: encodeByName(others), streams };
 }
 
 function readByName(input: Readonly<Record<string, InputData>>): NamedReading {

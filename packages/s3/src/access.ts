@@ -79,8 +79,10 @@ async function findAccess(environment: Variables): Promise<Access> {
   // The command fails for a setting that the profile lacks.
   const ofProfile = async (name: string): Promise<string | undefined> =>
     (usesCli && (await configure(environment, 'get', name).catch(() => ''))) || undefined;
+  const findKeys = async (): Promise<unknown> =>
+    usesCli ? parseJson(await configure(environment, 'export-credentials')) : (ofRole ?? given);
   const [keys, region = 'us-east-1', endpoint] = await Promise.all([
-    usesCli ? configure(environment, 'export-credentials').then(parseJson) : (ofRole ?? given),
+    findKeys(),
     get('REGION') ?? get('DEFAULT_REGION') ?? ofProfile('region'),
     get('ENDPOINT_URL_S3') ?? get('ENDPOINT_URL') ?? ofProfile('endpoint_url'),
   ]);
