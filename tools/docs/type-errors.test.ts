@@ -12,6 +12,8 @@ const widened = { id: 'int' };
 const LOST = 'The type of the column id is lost: write the schema with `as const`';
 
 const MISTAKES = [
+  ["sales.lookup(sales, 'id', 'id', ['prize'])", `Type '"prize"' is not assignable to type`],
+  ["sales.lookup(sales, 'id', 'id', { id: 'price' })", "as in { other: 'price' }"],
   ['csv({ header: true, schema: widened })', LOST],
   ['parquet({ schema: widened })', LOST],
   ['jsonLines({ schema: widened })', LOST],

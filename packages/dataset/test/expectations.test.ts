@@ -95,6 +95,16 @@ test('null keys are not duplicates, and at most five rows are shown', async () =
   await expect(rowsOf(zeros)).rejects.toThrow(/7 of 7 rows, such as:(\n0){5}$/);
 });
 
+test('the examples of duplicates share their keys', async () => {
+  const rows = fromRows(Array.from({ length: 12 }, (_, n) => ({ n, k: n % 6 })));
+  await expect(rowsOf(rows.expectUnique('k'))).rejects.toThrow('\n{"n":0,"k":0}\n{"n":6,"k":0}\n');
+});
+
+test('rejected rows within a limit need no output', async () => {
+  const tried = sales.tryMap(({ item }) => item!.length, { maxRejected: 0.5 });
+  expect((await runInMemory(tried.rows, INPUTS)).summary.warnings).toEqual([]);
+});
+
 test('maxRejected limits tryRead and tryMap, and changes neither rows nor counters', async () => {
   const strict = csv({ header: true, schema: { id: 'int', item: 'day?' } });
   const run = (options = {}) =>

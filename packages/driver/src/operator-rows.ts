@@ -22,7 +22,7 @@ export interface OperatorSummary {
   readonly rowsOut: number;
   /**
    * For a join, the rows without a match: those of its first dataset, and for an inner or full join also those of its second.
-   * `rows` is null if several tasks have loaded that dataset, since none knows the matches of the others.
+   * `rows` is null if it is unknown: with `droppedEarly`, or if several tasks have loaded that dataset for a broadcast.
    */
   readonly unmatched?: readonly { readonly dataset: string; readonly rows: number | null }[];
   /**
@@ -37,7 +37,7 @@ interface CountedPass {
   readonly result: PassResult;
 }
 
-/** Returns the summary of each operator whose rows all its passes have counted. */
+/** Returns the summaries of the operators. It leaves out an operator whose counts a pass has lost. */
 export function summarizeOperators(
   operators: readonly CountedOperator[],
   passes: readonly CountedPass[],
@@ -78,25 +78,23 @@ function summarize(
   { kind, name, where, sides }: CountedOperator,
   counts: readonly RowCounts[],
 ): OperatorSummary {
-  const firsts = counts.map((each) => sideOf(each.in, each.matched, each.tables));
-  const seconds = counts.map((each) =>
-    sideOf(each.secondIn, each.secondMatched, each.secondTables),
-  );
+  const firsts = counts.map((each) => sideOf(each.in, each.matched, each.loads));
+  const seconds = counts.map((each) => sideOf(each.secondIn, each.secondMatched, each.secondLoads));
   const rowsIn = sumOf(firsts, ({ rows }) => rows);
-  const rejects = kind === 'read' || kind === 'tryMap';
+  const canReject = kind === 'read' || kind === 'tryMap';
   const droppedEarly = sumOf(counts, (each) => each.droppedEarly);
   return {
     kind,
     name,
     ...(where && { where }),
     rowsIn,
-    rowsOut: rejects
+    rowsOut: canReject
       ? rowsIn - sumOf(counts, (each) => each.rejected)
       : sumOf(counts, (each) => each.out),
     ...(sides && {
       unmatched: sides.map((dataset, at) => ({
         dataset,
-        rows: unmatchedOf(at === 0 ? firsts : seconds),
+        rows: droppedEarly > 0 ? null : unmatchedOf(at === 0 ? firsts : seconds),
       })),
     }),
     ...(droppedEarly > 0 && { droppedEarly }),
@@ -109,9 +107,9 @@ interface Side {
   readonly matched: number | null;
 }
 
-/** Each of the `tables` tasks that have loaded the dataset has counted all its rows. */
-function sideOf(rows: number, matched: number, tables: number): Side {
-  return tables > 1 ? { rows: rows / tables, matched: null } : { rows, matched };
+/** Each task that loads a broadcast dataset counts all its rows, and knows only its own matches. */
+function sideOf(rows: number, matched: number, loads: number): Side {
+  return loads > 1 ? { rows: rows / loads, matched: null } : { rows, matched };
 }
 
 function unmatchedOf(passes: readonly Side[]): number | null {

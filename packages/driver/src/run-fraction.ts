@@ -1,4 +1,4 @@
-// Estimates how much of a whole run is done, from the progress of its current pass.
+// Estimates how much of a pass is done. The cursor turns that into the fraction of the whole run.
 import type { OnProgress, PassPlan } from './engine.ts';
 import { doesMainWork } from '@lisping/core';
 
@@ -9,13 +9,13 @@ const MAP_SHARE = 0.6;
 /** The share of a pass that the passes which prepare it may fill, such as the trial of a join. */
 const PREPARING_SHARE = 0.25;
 
-/** Returns the completed fraction of a main pass, given the progress of that pass or of one that serves it. */
+/** Returns the completed fraction of a pass. `plan` is that pass, or an auxiliary pass that prepares it. */
 export function fractionOfPass(plan: PassPlan, progress: PhaseProgress): number {
-  const own = fractionOfPhases(plan, progress);
+  const own = weighPhase(plan, progress);
   return doesMainWork(plan) ? own : own * PREPARING_SHARE;
 }
 
-function fractionOfPhases({ reduces }: PassPlan, progress: PhaseProgress): number {
+function weighPhase({ reduces }: PassPlan, progress: PhaseProgress): number {
   const mapShare = reduces === 0 ? 1 : MAP_SHARE;
   switch (progress.phase) {
     case 'upload':

@@ -1,6 +1,13 @@
 // The simulator as an engine. A schedule is one run of the whole program, with its faults. The engine runs
 // all schedules of a pass before the next pass, since they share its input and the results of its tasks.
-import { assert, BLOCK_BYTES_DEFAULT, passAt, type Counters } from '@lisping/core';
+import {
+  assert,
+  BLOCK_BYTES_DEFAULT,
+  instructionsIn,
+  passAt,
+  withInstructions,
+  type Counters,
+} from '@lisping/core';
 import {
   LocalCopies,
   pathsOf,
@@ -170,7 +177,7 @@ class SimEngine implements Engine {
       skipped: new Set(this.#ended),
       job,
       jobName: job.name,
-      parameters: plan.parameters,
+      parameters: withoutTrialRate(plan.parameters),
       inputs: this.#store.contentsFor(plan),
       splits: plan.splits,
       splitBytes: plan.splitBytes ?? plan.files[0]?.blockSize ?? BLOCK_BYTES_DEFAULT,
@@ -191,4 +198,13 @@ function lastOf<Pass>(passes: readonly Pass[]): Pass {
   const last = passes.at(-1);
   assert(last !== undefined, 'a program has a pass');
   return last;
+}
+
+/**
+ * Keeps a trial from giving up by the bytes that it has read. The reference run reads its input in another way, so it would
+ * stop at another row.
+ */
+function withoutTrialRate(parameters: PassPlan['parameters']): PassPlan['parameters'] {
+  const { quota } = instructionsIn(parameters);
+  return withInstructions(parameters, { quota: quota && { bytes: quota.bytes } });
 }

@@ -80,6 +80,13 @@ test('a stream that fails, or that has strings or an invalid row, fails the run'
   );
 });
 
+test('an iterator can be read once, and a collection many times', async () => {
+  const rows = new Set([{ id: 1 }]);
+  const iterator = rows.values();
+  for (const input of [rows, rows, iterator]) await run(ids, { input });
+  await expect(run(ids, { input: iterator })).rejects.toThrow('has already been read');
+});
+
 test('unread results are removed when they are disposed, or when the process ends', () => {
   const TMPDIR = sandbox.file('temporary');
   mkdirSync(TMPDIR);

@@ -27,6 +27,10 @@ export default read('t', lines()).map((line, { input }) => (input.file + line ==
   'counts.ts': `import { csv, read } from 'lisping';
 export default read('t', csv({ header: true })).groupBy('n').aggregate((a) => ({ rows: a.count() }))
   .groupBy('rows').aggregate((a) => ({ keys: a.count() }));`,
+  'ids.txt': Array.from({ length: 40_000 }, (_, n) => `${n}\n`).join(''),
+  'large-trial.ts': `import { lines, read } from 'lisping';
+const ids = read('t', lines()).map((id) => ({ id, copy: id }));
+export default ids.leftJoin(ids, 'id', 'id').aggregate((a) => ({ n: a.count(([, match]) => match?.copy !== '') }));`,
   'endless.ts': `import { lines, read } from 'lisping';
 export default read('a', lines())
   .iterate((rows) => rows.distinct(), { maxIterations: 4, changes: (rows) => rows });`,
@@ -152,4 +156,10 @@ test('the matchers reject a dataset in memory that modifies a row', async () => 
   const options = { input: { lines: ['b a'] }, seed: 's' };
   await expect(sorted).not.toPassCheck(options);
   await expect(sorted).not.toSurviveFaults({ ...options, schedules: 1 });
+});
+
+test('a trial that is large enough to be judged early equals the reference run', async () => {
+  const flags = ['--input=ids.txt', '--schedules=1', '--replicas=1', '--json'];
+  const result = await sandbox.lisping('sim', 'large-trial.ts', ...flags);
+  expect(parseJson(result)).toMatchObject({ verdict: 'passed' });
 });

@@ -122,7 +122,7 @@ export const WARNINGS = {
   },
   LISPING_W_REJECTED_UNUSED: {
     summary: 'Rows were rejected, and no output has them',
-    hint: 'Write them too, as in `outputs({ rows, rejected })`. If no row should be rejected, use read() or map(), which fail instead.',
+    hint: 'Write them too, as in `outputs({ rows, rejected })`, or accept a share of them with `maxRejected`. If no row should be rejected, use read() or map(), which fail instead.',
   },
   LISPING_W_SORT_IGNORED: {
     summary: 'Nothing uses the order of a sortBy()',

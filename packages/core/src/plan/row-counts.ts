@@ -25,12 +25,13 @@ export class RowCounts {
   rejected = 0;
   /** The rows of the first dataset of a join that have a match. */
   matched = 0;
-  /** 1 if the task has loaded the first dataset. `in` and `matched` are then those of its table. */
-  tables = 0;
+  /** 1 if the task has loaded the first dataset for a broadcast. The sum over a pass says how often its rows were counted. */
+  loads = 0;
+  /** The next three counts are the same for the second dataset of a join. */
   secondIn = 0;
   secondMatched = 0;
-  secondTables = 0;
-  /** The rows that a reader has dropped for this operator or for one near it. No other count has them. */
+  secondLoads = 0;
+  /** The rows that a Parquet reader has dropped for several operators at once, one of which is this. The other counts lack them. */
   droppedEarly = 0;
 }
 
@@ -61,16 +62,16 @@ export function rowCountsIn(counters: Counters, position: number): RowCounts | n
 }
 
 /**
- * Returns a task's counters with at most `room` row counters, none of them for a position from `positions` on. If any is left
- * out, one more counter says from which position on the counts are lost.
+ * Fits a task's row counters into Hadoop's limit on counters. It keeps at most `room` of them, and only those of the first
+ * `operatorsMax` operators. If it leaves out any, one more counter names the first operator whose counts are lost.
  */
-export function limitRowCounters(counters: Counters, room: number, positions: number): Counters {
+export function limitRowCounters(counters: Counters, room: number, operatorsMax: number): Counters {
   const positionOf = (name: string): number => Number.parseInt(name.slice(PREFIX.length), 10);
   const used = Object.keys(counters)
     .filter(isRowCounter)
     .map(positionOf)
     .sort((a, b) => a - b);
-  const firstLost = Math.min(positions, used[Math.max(0, room)] ?? Infinity);
+  const firstLost = Math.min(operatorsMax, used[Math.max(0, room)] ?? Infinity);
   if (used.every((position) => position < firstLost)) return counters;
   const kept = Object.entries(counters).filter(
     ([name]) => !isRowCounter(name) || positionOf(name) < firstLost,

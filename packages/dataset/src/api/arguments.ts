@@ -84,9 +84,9 @@ export function asFunction(
   return f as (...args: unknown[]) => unknown;
 }
 
-export function asCount(call: MethodCall, n: unknown): number {
+export function asCount(call: MethodCall, n: unknown, what = 'an integer'): number {
   const isCount = typeof n === 'number' && Number.isSafeInteger(n) && n >= 0;
-  expectArgument(call, isCount, 'an integer of at least 0', n);
+  expectArgument(call, isCount, `${what} of at least 0`, n);
   return n;
 }
 

@@ -85,7 +85,8 @@ function createAggregators(
     mean: (value, places) => ({
       kind: 'mean',
       value: asSelector(call, value),
-      places: places === undefined ? null : asCount(call, places),
+      places:
+        places === undefined ? null : asCount(call, places, 'the places of mean() as an integer'),
     }),
     stddev: ofValue('stddev'),
     collect: ofValue('collect'),

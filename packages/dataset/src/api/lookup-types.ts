@@ -12,17 +12,22 @@ type Added<U, C> = C extends readonly string[]
   ? { [N in C[number]]: U[N & keyof U] }
   : { -readonly [N in keyof C]: U[C[N] & keyof U] };
 
-/** `unknown` if the rows can take the columns of `C`, and otherwise a text that appears in the error. */
-export type FreeNames<T, C> = (T extends readonly unknown[]
+/** `unknown` if the rows can take the columns of `C`, and otherwise a text that appears in the error. After a misspelled
+ * column, `C` is its whole constraint, which gives the better error. */
+export type FreeNames<T, U, C> = (T extends readonly unknown[]
   ? { verdict: 'The row must be an object: map() the pairs of a join first' }
-  : { verdict: Verdict<keyof T & keyof Added<unknown, C> & string, T> })['verdict'];
+  : {
+      verdict: LookupColumns<U> extends C
+        ? unknown
+        : Verdict<keyof T & keyof Added<U, C> & string, T, C>;
+    })['verdict'];
 
 /** A row with an index signature may have any name, so only the run can tell. */
-type Verdict<Taken extends string, T> = [Taken] extends [never]
+type Verdict<Taken extends string, T, C> = [Taken] extends [never]
   ? unknown
   : string extends keyof T
     ? unknown
-    : `The row already has the column "${Taken}": give the new one another name, as in { other: '${Taken}' }`;
+    : `The row already has the column "${Taken}": give the new one another name, as in { other: '${C extends readonly string[] ? Taken : C[Taken & keyof C] & string}' }`;
 
 /** A row with the added columns, which may be null unless a match is `Required`. */
 export type WithLookup<T, U, C, Required> = T extends unknown

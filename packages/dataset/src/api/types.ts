@@ -254,7 +254,7 @@ export interface Dataset<out T> {
     other: Dataset<U>,
     key: K,
     otherKey: OtherKey<U, T, K>,
-    columns: C & FreeNames<T, C>,
+    columns: C & FreeNames<T, U, C>,
     options?: JoinOptions & { required?: Required },
   ): Dataset<WithLookup<T, U, C, Required>>;
   /** Pairs each row with each row of `small`, which is broadcast. This is how a total reaches every row. */

@@ -14,8 +14,11 @@ import { NO_SORT_KEY } from './sort-keys.ts';
 import type { Shuffle, Step } from './task.ts';
 import { isAccepted } from './try-map.ts';
 
-/** Null for a row that keeps every rule. Otherwise the row, and the indexes of the rules that it breaks. */
-type Finding = [row: unknown, broken: number[]] | null;
+/**
+ * Null for a row that keeps every rule. Otherwise an example, and the indexes of the rules that the row breaks. The example
+ * is the row, or for a `unique` rule the pair `[key, row]`, so that the error shows rows with equal keys together.
+ */
+type Finding = [example: unknown, broken: number[]] | null;
 
 const EXAMPLES_MAX = 5;
 
@@ -32,7 +35,7 @@ export function findings(createOperator: CreateOperator, { expectations }: Findi
         if (test(row, context)) continue;
         finding ??= [row, []];
         finding[1].push(index);
-        // The run will fail, and a later test may rely on this rule, as by reading a property of a value.
+        // The run will fail. Skip the later tests, which may throw for a row that breaks this rule.
         if (limit === 0) break;
       }
       push(finding);
@@ -43,9 +46,12 @@ function testOf(operator: Operator, expectation: RowExpectation): Call {
   return expectation.kind === 'test' ? operator.bind(expectation.f) : isAccepted;
 }
 
-/** Pushes a finding for each row with one key. As in SQL, a key that is or contains null equals no other. */
+/** A `unique` rule is the only rule of its verdict. */
+const UNIQUE_RULE = 0;
+
+/** Pushes a finding for each of the rows that share `key`. As in SQL, a key that is or contains null equals no other. */
 export function findDuplicates(key: unknown, rows: Iterable<unknown>, push: Push): void {
-  const findingOf = (row: unknown): Finding => (hasNull(key) ? null : [row, [0]]);
+  const findingOf = (row: unknown): Finding => (hasNull(key) ? null : [[key, row], [UNIQUE_RULE]]);
   let head: unknown;
   let size = 0;
   for (const row of rows) {
@@ -82,6 +88,7 @@ export function verdict(
       }
     },
   });
+  // A test on a part of the input gives no verdict.
   return {
     ...shuffle,
     openReduce: (push, task) =>
@@ -113,9 +120,9 @@ function assertWithinLimit(expectation: Expectation, { total, failed, examples }
   const allowed =
     limit === 0 ? '' : `, which is more than ${Number((limit * 100).toPrecision(12))}%`;
   const counted = `${formatCount(failed)} of ${plural(total, 'row')}${allowed}`;
-  const shown = [failed > examples.length ? ', such as:' : ':', ...examples.map(showRow)].join(
-    '\n',
-  );
+  const rows =
+    kind === 'unique' ? examples.map((pair) => (pair as [unknown, unknown])[1]) : examples;
+  const shown = [failed > rows.length ? ', such as:' : ':', ...rows.map(showRow)].join('\n');
   const message = `The expectation ${describeExpectation(expectation)} failed for ${counted}${shown}`;
   throw callError(call, 'LISPING_E_EXPECTATION', message, { hint: HINTS[kind] });
 }

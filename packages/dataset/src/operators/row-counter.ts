@@ -11,6 +11,7 @@ import type { MethodCall } from '../logical/call.ts';
 import { isGrouping } from '../logical/counted-operators.ts';
 import type { Node, ShuffleNode, StepNode } from '../logical/nodes.ts';
 import { branchesOf, type FusedStep, type Pass, type Source } from '../planner/pass.ts';
+import { loadedSideOf } from './joins/matching.ts';
 import type { Push } from './operator.ts';
 
 const COUNTED_STEPS: readonly StepNode['kind'][] = [
@@ -22,7 +23,7 @@ const COUNTED_STEPS: readonly StepNode['kind'][] = [
 
 /** A job runs one task at a time, so one set of counts serves all its tasks. */
 export class RowCounter {
-  /** The calls of the counted operators, by their positions. */
+  /** The calls of the counted operators. A counter names an operator by its index in this list. */
   readonly calls: readonly MethodCall[];
   readonly #counts: ReadonlyMap<MethodCall, RowCounts>;
 
@@ -66,7 +67,8 @@ export class RowCounter {
     if (!isCountedStep(step)) return open(push);
     const { node } = step;
     const counts = this.of(node);
-    // The shuffle after a runtime filter counts the rows that pass, so the filter counts only those that it drops.
+    // A runtime filter belongs to the join that follows, whose shuffle counts the rows that pass. So the filter adds 1 to
+    // the join's input for each row, and subtracts 1 again if the row passes.
     const toNext =
       node.kind === 'runtimeFilter'
         ? countingIn(counts, node, -1, push)
@@ -91,10 +93,12 @@ export class RowCounter {
    * dropped a row.
    */
   addDropped(skipped: readonly FusedStep[], rows: number): void {
-    const [only, second] = skipped;
-    if (only === undefined) return;
-    if (second !== undefined) for (const step of skipped) this.ofStep(step).droppedEarly += rows;
-    else this.ofStep(only)[takesSecond(only.node) ? 'secondIn' : 'in'] += rows;
+    for (const step of skipped) {
+      const counts = this.ofStep(step);
+      if (skipped.length > 1) counts.droppedEarly += rows;
+      else if (takesSecond(step.node)) counts.secondIn += rows;
+      else counts.in += rows;
+    }
   }
 }
 
@@ -113,6 +117,7 @@ export function countingRejected(
   });
 }
 
+/** A step that several branches repeat is counted in only one of them. */
 function isCountedStep({ node, isRepeated }: FusedStep): boolean {
   return !isRepeated && COUNTED_STEPS.includes(node.kind);
 }
@@ -121,9 +126,9 @@ function isCountedShuffle(node: ShuffleNode): boolean {
   return node.kind === 'join' || isGrouping(node);
 }
 
-/** Returns true if a step gets the rows of the second dataset of a join. */
+/** Returns true if a step gets the rows of the second dataset of a join, as a broadcast does that has loaded the first. */
 function takesSecond(node: StepNode): boolean {
-  if (node.kind === 'broadcastJoin') return node.measured === 'left';
+  if (node.kind === 'broadcastJoin') return loadedSideOf(node) === 'left';
   return node.kind === 'runtimeFilter' && node.side === 'other';
 }
 

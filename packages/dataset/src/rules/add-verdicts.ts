@@ -1,4 +1,4 @@
-// expect(rows)  →  expect(rows, after verdict(findings(rows)))
+// expect(rows)  →  the same rows, which wait for a pass that tests them all and gives the verdict
 //
 // The verdict is a second consumer of the rows, and needs all of them. So no later filter or join can remove a row
 // before it (ADR 87). Consecutive calls of `expect()` share one verdict, and so one pass.
@@ -26,6 +26,7 @@ function mergeTests(plan: Plan): Plan {
   });
 }
 
+/** Returns true for calls of `expect()`, unlike those of `expectUnique()` and the limits on rejected rows. */
 function hasOnlyTests(node: Node): node is ExpectNode {
   return node.kind === 'expect' && node.expectations.every(({ kind }) => kind === 'test');
 }
@@ -34,7 +35,7 @@ function hasOnlyTests(node: Node): node is ExpectNode {
 function findingsOf({ call, parent, expectations }: ExpectNode): Node {
   const key = expectations.find((each) => each.kind === 'unique')?.key;
   if (key === undefined)
-    return { kind: 'findings', call, parent, expectations: expectations.filter(isOfRow) };
+    return { kind: 'findings', call, parent, expectations: expectations.filter(judgesSingleRows) };
   return {
     kind: 'flatMapGroups',
     call,
@@ -45,6 +46,6 @@ function findingsOf({ call, parent, expectations }: ExpectNode): Node {
   };
 }
 
-function isOfRow(expectation: Expectation): expectation is RowExpectation {
+function judgesSingleRows(expectation: Expectation): expectation is RowExpectation {
   return expectation.kind !== 'unique';
 }

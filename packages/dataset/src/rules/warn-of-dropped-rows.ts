@@ -1,4 +1,4 @@
-// tryRead or tryMap  →  the same, with a warning for each rejected row, if the program does not use those rows
+// tryRead or tryMap  →  the same, with a warning for each rejected row, if the program neither uses nor limits those rows
 //
 // A mistake in a schema or a function could otherwise drop most rows silently.
 import { warningOfRejected } from '../logical/rejected.ts';
@@ -9,12 +9,13 @@ import type { RuleContext } from './context.ts';
 export function warnOfDroppedRows(plan: Plan, { isPreview }: RuleContext): Plan {
   // A preview may compile only one of the outputs, and another output may use the rejected rows.
   if (isPreview === true) return plan;
-  const rejectedReaders = nodesOf(plan).filter(
-    (node) => 'keeps' in node && node.keeps === 'rejected',
+  // The expectation of a `maxRejected` has the call of its `tryRead` or `tryMap`.
+  const handlers = nodesOf(plan).filter(
+    (node) => node.kind === 'expect' || ('keeps' in node && node.keeps === 'rejected'),
   );
-  const callsWithUsedRejects = new Set(rejectedReaders.map(({ call }) => call));
+  const handledCalls = new Set(handlers.map(({ call }) => call));
   return transformUp(plan, (node): Node => {
-    if (callsWithUsedRejects.has(node.call)) return node;
+    if (handledCalls.has(node.call)) return node;
     if (node.kind === 'tryMap') return { ...node, warns: true };
     const isTryRead = node.kind === 'read' && node.keeps !== undefined;
     return isTryRead ? { ...node, format: warningOfRejected(node.format) } : node;

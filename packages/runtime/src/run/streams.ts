@@ -2,7 +2,7 @@
 // splits and retries need to seek.
 import { fstatSync } from 'node:fs';
 import { join } from 'node:path';
-import { addAbortSignal } from 'node:stream';
+import { addAbortSignal, Readable } from 'node:stream';
 import { describeValue, errorMessage, isLispingError, LispingError } from '@lisping/core';
 import {
   separateStreams,
@@ -30,7 +30,7 @@ export class StreamedInputs {
   /** By the location of the placeholder. */
   readonly #stores = new Map<string, Store>();
 
-  /** @throws `LISPING_E_USAGE` if stdin is named twice, or `LISPING_E_RECORD` for an invalid row in an array. */
+  /** @throws `LISPING_E_USAGE` if stdin is named twice. The other inputs throw as in `inputsOf`. */
   constructor(input: RunInput | undefined) {
     const { others, streams } = separateStreams(input);
     this.arguments = [
@@ -57,6 +57,7 @@ export class StreamedInputs {
     return { ...inputs, files: new Map(files) };
   }
 
+  /** The location of a placeholder starts with `-`, which no absolute path does. */
   #placeholderFor(name: string, stream: InputStream): FileRef {
     const store: Store = (location, context) => storeStream(name, stream, location, context);
     return this.#addPlaceholder(STANDARD_STREAM + name, store);
@@ -112,6 +113,7 @@ async function storeStream(
   location: string,
   { fileSystems, signal }: EngineContext,
 ): Promise<string> {
+  claim(name, stream);
   const rowFile = createRowFileWriter(name);
   let hasBytes: boolean | undefined;
   await fileSystems.create(location, async function* () {
@@ -132,6 +134,23 @@ async function storeStream(
   return hasBytes === true ? `${name} (stream)` : rowFile.path;
 }
 
+/** The streams and iterators that a run has begun to read. */
+const consumed = new WeakSet<InputStream>();
+
+/** @throws `LISPING_E_USAGE` if the stream has been read before, since it would seem empty. A collection may be read again. */
+function claim(name: string, stream: InputStream): void {
+  const isReadable = stream instanceof Readable;
+  if (consumed.has(stream) || (isReadable && stream.readableEnded))
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      `The stream of the input "${name}" has already been read`,
+      {
+        hint: 'Create a new stream or iterator for each input of each run, or pass the rows as an array.',
+      },
+    );
+  if (isReadable || stream instanceof ReadableStream || 'next' in stream) consumed.add(stream);
+}
+
 async function* itemsOf(name: string, stream: InputStream): AsyncGenerator<unknown, void> {
   try {
     yield* stream;
@@ -148,7 +167,7 @@ async function* itemsOf(name: string, stream: InputStream): AsyncGenerator<unkno
   }
 }
 
-/** A string could be a chunk or a line without its end, so it is refused. */
+/** Strings are refused, since some streams yield chunks of text, and others yield lines without their line breaks. */
 function invalidItemError(name: string, item: unknown): LispingError {
   const message = `The stream of the input "${name}" must yield only rows or only bytes, but has yielded ${describeValue(item)}`;
   return new LispingError('LISPING_E_USAGE', message, {

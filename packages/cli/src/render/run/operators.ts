@@ -16,15 +16,17 @@ export function describeRows({
   droppedEarly,
 }: OperatorSummary): string[] {
   const isUnchanged = kind === 'read' && rowsIn === rowsOut;
-  const atLeast = droppedEarly === undefined ? '' : 'at least ';
   const lost = unmatched.flatMap(({ dataset, rows }) =>
-    rows === null || rows === 0 ? [] : [`${atLeast}${formatCount(rows)} of ${dataset} unmatched`],
+    rows === null || rows === 0 ? [] : [`${formatCount(rows)} of ${dataset} unmatched`],
   );
   return [
     isUnchanged ? plural(rowsIn, 'row') : `${formatCount(rowsIn)} → ${plural(rowsOut, 'row')}`,
     ...lost,
     ...(droppedEarly === undefined
       ? []
-      : [`after the reader dropped ${formatCount(droppedEarly)}`]),
+      : [
+          `not counting ${formatCount(droppedEarly)} that the reader dropped`,
+          '--no-optimize counts all',
+        ]),
   ];
 }

@@ -79,6 +79,7 @@ function deviationOf([count, values, squares]: Moments): number | null {
 /** Returns the square root, rounded down, by Newton's method from above. */
 function integerRoot(square: bigint): bigint {
   if (square === 0n) return 0n;
+  // A hexadecimal digit has four bits, so this start is at least the root.
   let root = 1n << BigInt(2 * square.toString(16).length);
   for (;;) {
     const next = (root + square / root) >> 1n;
