@@ -72,7 +72,7 @@ export class FaultInjector<P extends InjectableProtocol> {
     firstStarts: ReadonlyMap<number, Microseconds> = new Map(),
   ): void {
     const { queue } = this.targets.world;
-    this.pending = faults.length;
+    this.pending += faults.length;
     for (const fault of faults) {
       const node = this.nodeOf(fault);
       const until = fault.until ?? null;
@@ -135,7 +135,8 @@ export class FaultInjector<P extends InjectableProtocol> {
     return this.permanentlyDown.has(name);
   }
 
-  private needsRunningTarget(fault: P['fault']): boolean {
+  /** True if the fault has no effect on a node that is down. */
+  needsRunningTarget(fault: P['fault']): boolean {
     const { kind } = fault;
     if (kind === 'crash' || kind === 'pause' || kind === 'slow') return true;
     return this.targets.needsRunningTarget?.(fault) ?? false;

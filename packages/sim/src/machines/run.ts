@@ -103,8 +103,12 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
     this.hosts = Object.values(config.nodes).map((boot) => new MachineHost(context, boot));
     this.view = this.createView();
     this.faults = new FaultInjector<UserProtocol>(this);
+    // A fault at time 0 precedes the starts, so that it affects their messages, unless it needs a running process.
+    const isEarly = (fault: BaseFault): boolean =>
+      fault.at === 0 && !this.faults.needsRunningTarget(fault);
+    this.faults.plan(faults.filter(isEarly));
     this.addProcesses();
-    this.faults.plan(faults);
+    this.faults.plan(faults.filter((fault) => !isEarly(fault)));
     const healTime = Math.max(this.faults.healTime, config.duration);
     this.world.queue.add(healTime, EVENT.heal, 0);
   }

@@ -303,7 +303,7 @@ function diskAfter(fault: BaseFault, seed = 'disk'): string {
 }
 
 describe('after a crash, the disk', () => {
-  const at = { at: 0, kind: 'crash-at-write', target: 'node', until: 1_000_000, down: 1 } as const;
+  const at = { at: 1, kind: 'crash-at-write', target: 'node', until: 1_000_000, down: 1 } as const;
   const crash = { at: 1_000_000, kind: 'crash', target: 'node', until: 2_000_000 } as const;
 
   test('keeps completed writes', () => {

@@ -11,7 +11,7 @@ import { BASE_FAULT_KINDS, type BaseFault, type BaseFaultKind } from '../faults/
 import { scheduleSeed } from '../kernel/random.ts';
 import { combinedHash } from '../kernel/trace-hash.ts';
 import { WorldMemory } from '../kernel/world.ts';
-import { UserKeys, type UserEffect, type UserProtocol } from './protocol.ts';
+import { UserKeys, type UserProtocol } from './protocol.ts';
 import type { MachineFactory, MachineEffect, MachineOutput } from './machine.ts';
 import type { Latency } from './host.ts';
 import { formatReport, type MachineFailure, type MachinesResult } from './report.ts';
@@ -25,7 +25,8 @@ import {
 } from './run.ts';
 import { shrinkSchedule } from './shrink.ts';
 import { MachineTimeline } from './timeline.ts';
-import { machineSwarm, type MachineSwarmOptions } from './swarm.ts';
+import { machineSwarm, type Schedule } from './swarm/swarm.ts';
+import { TriggerLog } from './swarm/triggers.ts';
 import { faultSchemaFor } from './fault-schema.ts';
 
 /** For each node name, the factory of its machine. */
@@ -67,7 +68,7 @@ export interface MachinesOptions<Of extends Nodes> {
   /** The number of schedules to run. The simulation stops at the first failure. [default: 1] */
   readonly schedules?: number;
   /**
-   * `'swarm'` generates random faults for each schedule. An array is used for every schedule. A
+   * `'swarm'` starts faults at the messages, writes and timers of earlier schedules. An array is used for every schedule. A
    * function generates the faults from each schedule's seed. [default: `'none'`]
    */
   readonly faults?:
@@ -77,9 +78,9 @@ export interface MachinesOptions<Of extends Nodes> {
   /** Nodes into which the swarm injects no node faults. Their links still get faults. */
   readonly spare?: readonly (keyof Of & string)[];
   /**
-   * The length of the fault phase. Most swarm faults begin within it, and healing waits for its
+   * The length of the fault phase. The swarm's faults begin within it, and healing waits for its
    * end. After healing, the run continues for the same time so that delayed packets arrive.
-   * [default: 10 s, with the swarm aimed at the part of it in which a fault-free run is active]
+   * [default: 10 s]
    */
   readonly duration?: Microseconds;
   /** The time after that within which all `eventually` checks must hold together. [default: 60 s] */
@@ -119,9 +120,6 @@ const OPTIONS: Readonly<Record<keyof MachinesOptions<Nodes>, true>> = {
   twice: true,
 };
 
-/** A limit on distinct timer durations, which are unbounded if a machine randomizes its timers. */
-const MAX_TIMERS = 64;
-
 const DETERMINISM_CHECK = 'the run is deterministic';
 
 /**
@@ -152,7 +150,8 @@ class MachineSimulation<Of extends Nodes> {
   private readonly memory = new WorldMemory<UserProtocol>(new UserKeys());
   private readonly names: readonly string[];
   private readonly applied = new Map<BaseFaultKind, number>();
-  private profile: Pick<MachineSwarmOptions, 'duration' | 'timers'> | null = null;
+  /** The swarm aims its next fault at the events of this run. */
+  private lastRun: { readonly schedule: Schedule; readonly log: TriggerLog } | null = null;
 
   constructor(options: MachinesOptions<Of>) {
     this.options = options;
@@ -192,12 +191,11 @@ class MachineSimulation<Of extends Nodes> {
     let ineffectiveFaults = 0;
     let failure: MachineFailure | null = null;
     let isLiveness = false;
+    const generated = this.generateSchedules();
     for (let schedule = 0; schedule < schedules && failure === null; schedule++) {
-      const runSeed = scheduleSeed(seed, schedule);
-      const faults = this.faultsOf(runSeed);
-      // Lazy initialization affects only the very first run, so record its timeline right away.
-      const first = schedule === 0 ? this.recordRun(runSeed, faults) : null;
-      const outcome = first?.outcome ?? this.outcomeOf(runSeed, faults);
+      const next = generated.next().value;
+      const { seed: runSeed, faults } = next;
+      const { outcome, timeline } = this.runFirst(next, schedule);
       hashes.push(outcome.hash);
       events += outcome.events;
       simulated += outcome.now;
@@ -206,11 +204,7 @@ class MachineSimulation<Of extends Nodes> {
         this.applied.set(kind, (this.applied.get(kind) ?? 0) + count);
       }
       isLiveness = outcome.violation?.isLiveness ?? false;
-      failure = this.checkDeterminism(
-        { seed: runSeed, faults, schedule },
-        outcome,
-        first?.timeline,
-      );
+      failure = this.checkDeterminism({ seed: runSeed, faults, schedule }, outcome, timeline);
       if (outcome.violation !== null)
         failure ??= this.shrinkFailure(runSeed, faults, outcome, schedule);
     }
@@ -276,42 +270,44 @@ class MachineSimulation<Of extends Nodes> {
     return [always, eventually, atEnd].flatMap((checks) => Object.keys(checks));
   }
 
-  private faultsOf(seed: string): readonly BaseFault[] {
-    const { faults = 'none', without = [], spare = [] } = this.options;
-    if (faults === 'none') return [];
-    const list =
-      faults === 'swarm'
-        ? machineSwarm(seed, { nodes: this.names, without, spare, ...this.faultFreeProfile() })
-        : typeof faults === 'function'
-          ? faults(seed)
-          : faults;
-    return parseSchedule(list, faultSchemaFor(this.names));
+  /** Yields schedules without end. */
+  private *generateSchedules(): Generator<Schedule, never> {
+    const { seed, faults = 'none', without = [], spare = [] } = this.options;
+    if (faults === 'swarm')
+      return yield* machineSwarm({
+        seed,
+        without,
+        spare,
+        logOf: (schedule) => this.logOf(schedule),
+      });
+    const given = faults === 'none' ? [] : faults;
+    for (let index = 0; ; index++) {
+      const ownSeed = scheduleSeed(seed, index);
+      const list = typeof given === 'function' ? given(ownSeed) : given;
+      yield { seed: ownSeed, faults: parseSchedule(list, faultSchemaFor(this.names)) };
+    }
   }
 
-  /** Measures how long a fault-free run is active, and which timer durations it uses. */
-  private faultFreeProfile(): Pick<MachineSwarmOptions, 'duration' | 'timers'> {
-    if (this.profile !== null) return this.profile;
-    const timers = new Set<Microseconds>();
-    let lastActivity = 0;
-    const note = (now: Microseconds, effects: readonly UserEffect[]): void => {
-      if (effects.length > 0) lastActivity = now;
-      for (const effect of effects) if (effect.kind === 'set-timer') timers.add(effect.after);
-    };
-    this.createRun(this.options.seed, []).run([
-      {
-        processStarted: (now, _node, _incarnation, effects) => note(now, effects),
-        delivered: (now, _node, _from, _message, effects) => note(now, effects),
-        timerFired: (now, _node, _timer, effects) => note(now, effects),
-        completed: (now, _node, _request, _result, effects) => note(now, effects),
-      },
-    ]);
-    // An explicit `duration` takes precedence over the measurement.
-    const useConfigured = this.options.duration !== undefined || lastActivity === 0;
-    const duration = useConfigured
-      ? this.config.duration
-      : Math.min(lastActivity, this.config.duration);
-    this.profile = { duration, timers: [...timers].slice(0, MAX_TIMERS) };
-    return this.profile;
+  private logOf(schedule: Schedule): TriggerLog {
+    if (this.lastRun?.schedule === schedule) return this.lastRun.log;
+    const run = this.createRun(schedule.seed, schedule.faults);
+    const log = new TriggerLog(run.names, this.config.duration);
+    run.run([log]);
+    return log;
+  }
+
+  /** Runs a schedule for the first time. Lazy initialization affects only the very first run, so that one gets a timeline. */
+  private runFirst(
+    schedule: Schedule,
+    index: number,
+  ): { outcome: MachineOutcome; timeline?: MachineTimeline } {
+    if (this.options.faults !== 'swarm')
+      return index === 0
+        ? this.recordRun(schedule.seed, schedule.faults)
+        : { outcome: this.outcomeOf(schedule.seed, schedule.faults) };
+    const run = this.createRun(schedule.seed, schedule.faults);
+    this.lastRun = { schedule, log: new TriggerLog(run.names, this.config.duration) };
+    return { outcome: run.run([this.lastRun.log]) };
   }
 
   private createRun(seed: string, faults: readonly BaseFault[]): MachineRun {

@@ -17,7 +17,7 @@ interface Entry extends TimelineLine {
   readonly exactText: string;
   /** Lines about faults take priority when the timeline is shortened. */
   readonly isFault: boolean;
-  /** True if the event produced no effects other than timers. */
+  /** True for an event that tells nothing: a timer, a start or a successful operation that only sets timers. */
   readonly isIdle: boolean;
 }
 
@@ -55,6 +55,7 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     node: NodeId,
     cause: string,
     effects: readonly UserEffect[],
+    { isNotable = false } = {},
   ): void {
     const done = effects.map(effectText).filter((text) => text !== '');
     const name = this.names.nameOf(node);
@@ -68,7 +69,7 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
       ),
       isViolation: false,
       isFault: false,
-      isIdle: done.length === 0,
+      isIdle: done.length === 0 && !isNotable,
     });
   }
 
@@ -120,7 +121,7 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     effects: readonly UserEffect[],
   ): void {
     const cause = `receives ${formatValue(message)} from ${this.names.nameOf(from)}`;
-    this.addEvent(now, node, cause, effects);
+    this.addEvent(now, node, cause, effects, { isNotable: true });
   }
 
   timerFired(now: Microseconds, node: NodeId, timer: number, effects: readonly UserEffect[]): void {
@@ -135,7 +136,9 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     result: MachineEffectResult,
     effects: readonly UserEffect[],
   ): void {
-    this.addEvent(now, node, resultText(request, result), effects);
+    this.addEvent(now, node, resultText(request, result), effects, {
+      isNotable: result.kind === 'disk-full',
+    });
   }
 
   machineThrew(now: Microseconds, node: NodeId, error: unknown): void {

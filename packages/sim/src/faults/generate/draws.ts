@@ -3,8 +3,9 @@
  * which protocols tend to break. Each fault draws under its own key, so it does not depend on the
  * draws of any other fault. A protocol subclasses this to supply its nodes and timers.
  */
-import { mixKey, type Draws } from '@lisping/host/instruments';
+import type { Draws } from '@lisping/host/instruments';
 import type { Microseconds } from '@lisping/protocol';
+import { Choices } from './choices.ts';
 
 /** Correlates the faults of one schedule. */
 export interface Theme {
@@ -17,17 +18,13 @@ export interface Theme {
 /** The kinds of fault whose target {@link BaseFaultDraws.target} chooses. */
 export type NodeFaultKind = 'crash' | 'crash-at-write' | 'pause' | 'slow' | 'clock' | 'disk';
 
-export abstract class BaseFaultDraws {
+export abstract class BaseFaultDraws extends Choices {
   protected readonly theme: Theme;
-  private readonly draws: Draws;
-  private readonly key: number;
   /** The duration of a fault-free run. */
   private readonly makespan: Microseconds;
-  private count = 0;
 
   constructor(draws: Draws, key: number, makespan: Microseconds, theme: Theme) {
-    this.draws = draws;
-    this.key = key;
+    super(draws, key);
     this.makespan = makespan;
     this.theme = theme;
   }
@@ -51,32 +48,6 @@ export abstract class BaseFaultDraws {
    * True if the node is the coordinator, which always restarts and gets faults at {@link moment}.
    */
   abstract isCoordinator(node: string): boolean;
-
-  /** An integer from 0 to `limit` - 1. */
-  below(limit: number): number {
-    return this.draws.below(Math.max(1, limit), mixKey(this.key, this.count++));
-  }
-
-  /** An integer from `least` to `most`, inclusive. */
-  between(least: number, most: number): number {
-    return least + this.below(most - least + 1);
-  }
-
-  /** True with probability 1 / `times`. */
-  oneIn(times: number): boolean {
-    return this.below(times) === 0;
-  }
-
-  /** One of the arguments. Repeat an argument to give it more weight. */
-  pick<T>(first: T, ...others: readonly T[]): T {
-    const index = this.below(others.length + 1);
-    return index === 0 ? first : (others[index - 1] ?? first);
-  }
-
-  /** One element, or undefined if the list is empty. */
-  among<T>(all: readonly T[]): T | undefined {
-    return all[this.below(all.length)];
-  }
 
   /** A start time: near the theme's focus if it has one, else mostly uniform over the run. */
   at(): Microseconds {

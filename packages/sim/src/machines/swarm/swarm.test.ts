@@ -1,8 +1,8 @@
 // Many systems finish their work within milliseconds. The swarm must inject its faults within that
 // time, and the timeline must show their consequences however long the run continues.
 import { expect, test } from 'vitest';
-import type { Machine, MachineEffect } from './machine.ts';
-import { simulateMachines } from './simulate-machines.ts';
+import type { Machine, MachineEffect } from '../machine.ts';
+import { simulateMachines } from '../simulate-machines.ts';
 
 interface Add {
   readonly add: number;
@@ -74,5 +74,38 @@ test('the timeline keeps the events after a fault and counts the omitted ones', 
   );
   expect(timeline).toContainEqual(
     expect.objectContaining({ node: '…', text: expect.stringMatching(/^\d+ events omitted$/) }),
+  );
+});
+
+test('drops a message that is sent at the start', () => {
+  const greeter = (): Counter => ({
+    effects: [{ kind: 'send', to: 'server', message: { add: 0 } }],
+  });
+  const { failure } = simulateMachines({
+    nodes: { server, greeter },
+    seed: 'a',
+    schedules: 50,
+    faults: 'swarm',
+    spare: ['server', 'greeter'],
+    eventually: { arrives: ({ machine }) => (machine('server')?.count ?? 0) > 0 },
+  });
+  expect(failure?.faults).toMatchObject([{ at: 0 }]);
+});
+
+test('the timeline shows a delivery without an effect, and a failed write', () => {
+  const writer = (): Machine => ({
+    effects: [
+      { kind: 'send', to: 'deaf', message: 'hello' },
+      { kind: 'write', effect: 1, values: { a: 1 } },
+    ],
+  });
+  const { failure } = simulateMachines({
+    nodes: { writer, deaf: () => ({ effects: [] }) },
+    seed: 'a',
+    faults: [{ at: 0, kind: 'disk-full', target: 'writer', until: 1_000_000 }],
+    atEnd: { written: ({ disk }) => disk('writer').has('a') },
+  });
+  expect(failure?.timeline.map(({ text }) => text)).toEqual(
+    expect.arrayContaining(['receives "hello" from writer', 'write fails (disk full)']),
   );
 });

@@ -1,0 +1,39 @@
+/** A sequence of random choices under one key, which does not depend on the choices under any other key. */
+import { mixKey, type Draws } from '@lisping/host/instruments';
+
+export class Choices {
+  private readonly draws: Draws;
+  private readonly key: number;
+  private count = 0;
+
+  constructor(draws: Draws, key: number) {
+    this.draws = draws;
+    this.key = key;
+  }
+
+  /** An integer from 0 to `limit` - 1. */
+  below(limit: number): number {
+    return this.draws.below(Math.max(1, limit), mixKey(this.key, this.count++));
+  }
+
+  /** An integer from `least` to `most`, inclusive. */
+  between(least: number, most: number): number {
+    return least + this.below(most - least + 1);
+  }
+
+  /** True with probability 1 / `times`. */
+  oneIn(times: number): boolean {
+    return this.below(times) === 0;
+  }
+
+  /** One of the arguments. Repeat an argument to give it more weight. */
+  pick<T>(first: T, ...others: readonly T[]): T {
+    const index = this.below(others.length + 1);
+    return index === 0 ? first : (others[index - 1] ?? first);
+  }
+
+  /** One element, or undefined if the list is empty. */
+  among<T>(all: readonly T[]): T | undefined {
+    return all[this.below(all.length)];
+  }
+}
