@@ -7,6 +7,11 @@ const PERMISSION_FLAG = process.allowedNodeEnvironmentFlags.has('--permission')
   ? '--permission'
   : '--experimental-permission';
 
+/** In some releases of Node, `node:sqlite` opens files without asking the permission model. Node 20 lacks the module. */
+const SQLITE_FLAGS = ['--no-experimental-sqlite'].filter((flag) =>
+  process.allowedNodeEnvironmentFlags.has(flag),
+);
+
 /**
  * A task in an endless loop cannot notice that its replica has been killed. So a shell reads the
  * list of running tasks whenever it changes, and kills them when the pipe closes. Windows has no
@@ -34,6 +39,7 @@ export class Sandbox {
       PERMISSION_FLAG,
       `--allow-fs-read=${dirname(program)}`,
       `--allow-fs-write=${directory}`,
+      ...SQLITE_FLAGS,
       `--max-old-space-size=${this.heapMiB}`,
       '--no-warnings',
     ];
