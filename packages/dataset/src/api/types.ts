@@ -287,7 +287,7 @@ export interface Dataset<out T> {
   /**
    * Chooses the format of the output. `partitionBy` writes Hive's `column=value/` directories, and leaves
    * those columns out of the files. As in Hive, `/` is `%2F`, a date at UTC midnight is `2026-03-02`, and
-   * null or '' is `__HIVE_DEFAULT_PARTITION__`.
+   * null is `__HIVE_DEFAULT_PARTITION__`. An empty string would be read back as null, so it is an error.
    */
   write<R, Partition extends keyof R & string = never>(
     this: Dataset<R>,

@@ -84,7 +84,11 @@ export function isWithin(intervals: readonly Interval[] | undefined, at: number)
   return intervals?.some(({ from, to }) => from <= at && at < to) ?? false;
 }
 
-export function statusAt(spans: Spans, node: number, at: number): 'up' | 'down' | 'paused' {
+export type NodeStatus = 'not-started' | 'up' | 'down' | 'paused';
+
+export function statusAt(spans: Spans, node: number, at: number): NodeStatus {
+  const [first] = spans.down[node] ?? [];
+  if (first?.from === 0 && at < first.to) return 'not-started';
   if (isWithin(spans.down[node], at)) return 'down';
   return isWithin(spans.paused[node], at) ? 'paused' : 'up';
 }

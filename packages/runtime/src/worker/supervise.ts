@@ -1,7 +1,7 @@
 // Runs user code in a worker thread, so that the main thread can always handle Ctrl-C, draw progress
 // and terminate an infinite loop. Every path that the worker may create is known in advance (see
 // `OutputCommitter` and `makeJobDirectory`), so the main thread can clean up after it.
-import { Worker, type ResourceLimits, type TransferListItem } from 'node:worker_threads';
+import { Worker, type MessagePort, type ResourceLimits } from 'node:worker_threads';
 import { removeJobDirectories } from '@lisping/bundle/load';
 import {
   errorCode,
@@ -35,7 +35,7 @@ export interface SupervisorOptions<Progress> {
   /** The worker's heap limits. [default: Node's] */
   readonly resourceLimits?: ResourceLimits;
   /** The objects in the task to transfer to the worker rather than clone. */
-  readonly transferred?: readonly TransferListItem[];
+  readonly transferred?: readonly MessagePort[];
   /** Continues the sentence that the job ran out of memory. */
   readonly describePlace?: () => string;
 }

@@ -92,3 +92,21 @@ test('names the job if there are several', () => {
     'reports that job word-count-again failed',
   ]);
 });
+
+test('a wrong output shows the maps that were retried', () => {
+  const timeline = new Timeline();
+  const map = (task: number, number: number) =>
+    ({
+      kind: 'map-committed',
+      attempt: { ...reduceAttempt(task, number), kind: 'map' },
+      version: 1,
+      checksums: [],
+      lengths: [],
+      counters: {},
+    }) as const;
+  timeline.journalDurable(1_000_000, PRIMARY, epoch(1), 0, [map(0, 0), map(1, 2)]);
+  const [first] = timeline.lines([
+    { name: 'output-equals-oracle', ok: false, title: 'Output differs' },
+  ]);
+  expect(first?.text).toBe('commits map-1 attempt 2');
+});

@@ -57,6 +57,8 @@ export class Timeline implements Observer {
   private sawFault = false;
   /** The first successful execution of each map, by job and task. */
   private readonly firstOutputs = new Map<string, Pick<Execution, 'attempt' | 'checksums'>>();
+  /** The maps whose committed output is not from their first attempt. */
+  private readonly retriedMaps = new Set<string>();
   /** The error message that the client received, if any. */
   private jobError = '';
   private readonly hasSeveralJobs: boolean;
@@ -204,6 +206,8 @@ export class Timeline implements Observer {
       }
       case 'map-committed':
       case 'part-committed': {
+        if (entry.kind === 'map-committed' && entry.attempt.number > 0)
+          this.retriedMaps.add(taskName(entry.attempt));
         const version =
           'version' in entry && entry.version > 1 ? ` as output version ${entry.version}` : '';
         const text = `commits ${this.describeAttempt(entry.attempt)}${version}`;
@@ -257,6 +261,9 @@ export class Timeline implements Observer {
     const failed = checks.filter(({ ok }) => !ok);
     const details = failed.map(({ detail }) => detail ?? '');
     const subjects = subjectsIn([...details, this.jobError].join(' ').toLowerCase());
+    // A part differs because of its reduce or of a map, and only a map that was retried can differ from the reference run.
+    const hasWrongOutput = failed.some(({ name }) => name === 'output-equals-oracle');
+    if (hasWrongOutput) for (const map of this.retriedMaps) subjects.add(map);
     const relevant = this.entries.filter(
       ({ subject }) => subject === null || subjects.has(subject),
     );
@@ -274,7 +281,7 @@ export class Timeline implements Observer {
 }
 
 /** Finds the tasks and replicas that the lowercase description of a failure mentions. */
-function subjectsIn(detail: string): ReadonlySet<string> {
+function subjectsIn(detail: string): Set<string> {
   const subjects = new Set<string>();
   for (const [name] of detail.matchAll(/\b(?:map|reduce|replica)-\d+/g)) subjects.add(name);
   for (const [, kind, task] of detail.matchAll(/\b(map|reduce) (?:task )?(\d+)/g)) {

@@ -168,7 +168,9 @@ function joinFacts(joins: readonly JoinSummary[], passName: string): string[] {
 function describeStrategy({ strategy, loaded }: JoinSummary): string {
   if (loaded === undefined) return strategy === 'shuffle' ? 'shuffled' : 'broadcast';
   const dataset = `its ${loaded.dataset} dataset (${plural(loaded.rows, 'row')})`;
-  return strategy === 'filter' ? `shuffled the matches of ${dataset}` : `broadcast ${dataset}`;
+  return strategy === 'filter'
+    ? `shuffled, filtered by the keys of ${dataset}`
+    : `broadcast ${dataset}`;
 }
 
 function abridged(items: readonly string[]): readonly string[] {

@@ -2,7 +2,7 @@
 import type { ReportedFault } from '../../format/report.ts';
 import { AXIS, GUTTER, ticks, xOf, type Lane, type Layout, type Span } from '../lanes.ts';
 import { nodeName, type Run } from '../model.ts';
-import { isWithin, statusAt, type Interval, type Spans } from '../spans.ts';
+import { isWithin, statusAt, type Interval, type NodeStatus, type Spans } from '../spans.ts';
 import type { Palette } from '../palette.ts';
 import { formatTime } from '../describe.ts';
 
@@ -230,16 +230,16 @@ export function drawAxes(scene: Scene): void {
   context.stroke();
 }
 
-/** Draws a filled dot for up, a hollow dot for down, and two bars for paused. */
+/** Draws a filled dot for up, a hollow dot for down or not started, and two bars for paused. */
 function statusDot(
   context: CanvasRenderingContext2D,
   x: number,
   y: number,
-  status: 'up' | 'down' | 'paused',
+  status: NodeStatus,
   palette: Palette,
 ): void {
   context.fillStyle = status === 'up' ? palette.map : palette.fault;
-  context.strokeStyle = palette.fault;
+  context.strokeStyle = status === 'not-started' ? palette.faint : palette.fault;
   context.lineWidth = 1.5;
   context.beginPath();
   if (status === 'paused') {
