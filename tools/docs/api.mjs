@@ -11,6 +11,7 @@ import {
   makeRecursiveVisitor,
   ReflectionKind,
 } from 'typedoc';
+import { DATASET_TYPES } from './datasets.mjs';
 import { CompactTheme } from './theme.mjs';
 
 const { Interface, Parameter, TypeAlias } = ReflectionKind;
@@ -20,8 +21,11 @@ const CLI = fileURLToPath(new URL('../../packages/cli/', import.meta.url));
 /** A name that several entry points export is documented under the first. */
 const ENTRY_POINTS = ['job', 'index', 'testing', 'vitest', 'sim'];
 
-/** Their members are of no use to a reader. */
-const OPAQUE = new Set(['Job', 'AnyJob', 'Pipeline', 'ERRORS']);
+/** Their methods have a page of their own. */
+const ON_DATASETS_PAGE = new Set(DATASET_TYPES.map(({ name }) => name));
+
+/** Their members are left out. */
+const OPAQUE = new Set(['Job', 'AnyJob', 'Pipeline', 'ERRORS', ...ON_DATASETS_PAGE]);
 
 /** These get a section of their own. The members of other base types are listed where they are inherited. */
 const BASE_TYPES = new Set(['JobProperties', 'ReduceProperties']);
@@ -95,6 +99,7 @@ function arrange(project, exported) {
   const bases = topLevel(project).filter(({ name }) => BASE_TYPES.has(name));
   const reached = reachableFrom([...exported, ...bases]);
   for (const each of topLevel(project)) {
+    if (ON_DATASETS_PAGE.has(each.name)) each.comment = linkToDatasetsPage(each.name);
     if (!reached.has(each)) project.removeReflection(each);
     else if (!exported.has(each)) setGroup(each, NOT_EXPORTED);
     else if (each.kindOf([Interface, TypeAlias])) setGroup(each, 'Types');
@@ -116,11 +121,17 @@ export async function apiPages() {
     await app.generateOutputs(project);
     if (app.logger.hasErrors() || app.logger.hasWarnings()) throw new Error('TypeDoc failed');
     const names = readdirSync(out).filter((name) => name !== 'README.md');
-    const read = (name) => tidy(readFileSync(join(out, name), 'utf8'));
+    const read = (name) => linkCodes(tidy(readFileSync(join(out, name), 'utf8')));
     return Object.fromEntries(names.map((name) => [name, read(name)]));
   } finally {
     rmSync(out, { recursive: true });
   }
+}
+
+function linkToDatasetsPage(name) {
+  return new Comment([
+    { kind: 'text', text: `See [its methods](datasets.md#${name.toLowerCase()}).` },
+  ]);
 }
 
 function setGroup(reflection, name) {
@@ -130,15 +141,19 @@ function setGroup(reflection, name) {
 
 /**
  * Drops the anchors of members, the rows of nested members without a comment, and default type
- * arguments. Links error codes to their explanation.
+ * arguments.
  */
 function tidy(page) {
   return page
     .replaceAll(/<a id="[^"]*"><\/a> ?/g, '')
     .replaceAll(/^\| `\w+\.[^`]*` \|.*\| - \|\n/gm, '')
-    .replaceAll(/\\<(`ArrayBufferLike`|`unknown`, `unknown`, `unknown`)\\>/g, '')
-    .replaceAll(
-      /`(LISPING_[EW]_\w+)`/g,
-      (span, code) => `[${span}](errors.md#${code.toLowerCase()})`,
-    );
+    .replaceAll(/\\<(`ArrayBufferLike`|`unknown`, `unknown`, `unknown`)\\>/g, '');
+}
+
+/** Links the codes of errors and warnings to their explanations. */
+export function linkCodes(page) {
+  return page.replaceAll(
+    /`(LISPING_[EW]_\w+)`/g,
+    (span, code) => `[${span}](errors.md#${code.toLowerCase()})`,
+  );
 }

@@ -59,23 +59,39 @@ type QuantileRemedy =
  * sales.groupBy('shop').aggregate((a) => ({ total: a.sum('amount'), best: a.first(3, desc('amount')) }));
  */
 export interface Aggregators<T, Empty> {
-  /** The number of rows, or of those for which `where` is true. */
+  /**
+   * The number of rows, or of those for which `where` is true.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ all: a.count(), large: a.count((sale) => sale.amount > 100) }));
+   */
   count(where?: (row: T) => boolean): Aggregator<number>;
   /**
    * The exact sum, in the type of the values, or the number 0 if there are none. A sum of fractional
    * numbers is rounded once. A sum of safe integers is an error if it would be rounded, and so are NaN and
    * infinities. Safe integers may be mixed with bigints and Decimals.
+   *
+   * @example
+   * orders.groupBy('customer').aggregate((a) => ({ spent: a.sum('total') }));
    */
   sum<V extends Value<T, Numeric | null>>(value: V): Aggregator<Total<TypeOf<T, V> | Empty>>;
   /**
    * The exact sum of Decimals, bigints or safe integers, divided by their count and rounded to `places` digits as by
    * `dividedBy`. It is null if there are none.
+   *
+   * @example
+   * orders.groupBy('customer').aggregate((a) => ({ mean: a.mean('total', 2) }));
    */
   mean<V extends Value<T, Numeric | null>>(
     value: V,
     places: number,
   ): Aggregator<Decimal | (TypeOf<T, V> & null) | Empty>;
-  /** The sum of numbers divided by their count, or null if there are none. */
+  /**
+   * The sum of numbers divided by their count, or null if there are none.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ mean: a.mean('amount') }));
+   */
   mean<
     V extends NumberValue<
       T,
@@ -87,31 +103,56 @@ export interface Aggregators<T, Empty> {
   /**
    * The standard deviation of a sample, or null for fewer than two values. It is computed exactly and then rounded, so it
    * stays accurate for large values that differ little.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ spread: a.stddev('amount') }));
    */
   stddev<V extends Value<T, Numeric | null>>(value: V): Aggregator<number | null>;
   /**
    * The values as an array, sorted as keys are, with duplicates. Those of one group must fit in memory, or the run fails with
    * `LISPING_E_GROUP_MEMORY`. For whole rows, use `first`.
+   *
+   * @example
+   * orders.groupBy('customer').aggregate((a) => ({ days: a.collect('day') }));
    */
   collect<V extends Value<T, OrderedKey>>(value: V): Aggregator<NonNullable<TypeOf<T, V>>[]>;
-  /** The smallest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1. */
+  /**
+   * The smallest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1.
+   *
+   * @example
+   * orders.groupBy('customer').aggregate((a) => ({ since: a.min('day') }));
+   */
   min<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
-  /** The largest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1. */
+  /**
+   * The largest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ largest: a.max('amount') }));
+   */
   max<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /**
    * The number of distinct values, which are equal as keys are. Those of one group must fit in memory, or the run
    * fails with `LISPING_E_GROUP_MEMORY`.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ products: a.countDistinct('product') }));
    */
   countDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
   /**
    * An estimate of `countDistinct` from a HyperLogLog sketch of at most 16 KiB. The standard error is 0.8%, so
    * 99 of 100 results are within 2.1%. Up to 1,024 distinct values are counted exactly.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ products: a.approxCountDistinct('product') }));
    */
   approxCountDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
   /**
    * The value below which the share `q` of the numbers lie, or null if there are none. 0.5 gives the median. Between
    * two values it interpolates, as `quantile_cont` does in DuckDB. The numbers of one group must fit in memory, or
    * the run fails with `LISPING_E_GROUP_MEMORY`.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ median: a.quantile('amount', 0.5) }));
    */
   quantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
@@ -120,16 +161,29 @@ export interface Aggregators<T, Empty> {
   /**
    * An estimate of `quantile` from a DDSketch. Each of the two values between which it interpolates is within 0.8%
    * of the true one. The smallest and the largest value are exact.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ p99: a.approxQuantile('amount', 0.99) }));
    */
   approxQuantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
     q: number,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
-  /** The first `n` rows in this order, with ties as in `sortBy`. */
+  /**
+   * The first `n` rows in this order, with ties as in `sortBy`.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ best: a.first(3, desc('amount')) }));
+   */
   first<O extends Order<T>>(n: number, ...order: O): Aggregator<T[]>;
   /**
    * A fold of your own, such as a sketch. `A` must be a valid row. `add` and `merge` may modify their
    * first argument. The order and grouping of rows must not matter, which `lisping check` tests.
+   *
+   * @example
+   * words.aggregate((a) => ({
+   *   longest: a.fold({ start: () => 0, add: (most, word) => Math.max(most, word.length), merge: Math.max }),
+   * }));
    */
   fold<A>(fold: { start(): A; add(sum: A, row: T): A; merge(a: A, b: A): A }): Aggregator<A>;
 }

@@ -110,9 +110,19 @@ type Stop<R> =
  *   .limit(10);
  */
 export interface Dataset<out T> {
-  /** Replaces each row. */
+  /**
+   * Replaces each row.
+   *
+   * @example
+   * sales.map((sale) => ({ ...sale, isLarge: sale.amount > 100 }));
+   */
   map<U>(f: (row: T, context: RowContext) => U): Dataset<U>;
-  /** Replaces each row by any number of rows. `f` returns an array, or is a generator. */
+  /**
+   * Replaces each row by any number of rows. `f` returns an array, or is a generator.
+   *
+   * @example
+   * read('text', lines()).flatMap((line) => line.split(' '));
+   */
   flatMap<U>(f: (row: T, context: RowContext) => Iterable<U> & object): Dataset<U>;
   /**
    * Like `map`, but a row for which `f` throws goes to `rejected`. As with `cache`, the results are stored, so
@@ -125,13 +135,28 @@ export interface Dataset<out T> {
     f: (row: T, context: RowContext) => U,
     options?: RejectionOptions,
   ): Separated<U, RejectedRow<T>>;
-  /** Keeps the rows for which `f` is true. With a type guard, the result has the narrower type. */
+  /** With a type guard, the result has the narrower type. */
   filter<U extends T>(f: (row: T, context: RowContext) => row is U): Dataset<U>;
-  /** Keeps the rows for which `f` is true. */
+  /**
+   * Keeps the rows for which `f` is true.
+   *
+   * @example
+   * sales.filter((sale) => sale.amount > 100);
+   */
   filter(f: (row: T, context: RowContext) => boolean): Dataset<T>;
-  /** Keeps these columns, in this order. Directly after a `read` with a schema, no others are parsed. */
+  /**
+   * Keeps these columns, in this order. Directly after a `read` with a schema, no others are parsed.
+   *
+   * @example
+   * sales.select('shop', 'amount');
+   */
   select<C extends Name<T, unknown>>(...columns: C[]): Dataset<{ [N in C]: T[N & keyof T] }>;
-  /** Removes these columns, which every row must have. Directly after a `read` with a schema, they are not parsed. */
+  /**
+   * Removes these columns, which every row must have. Directly after a `read` with a schema, they are not parsed.
+   *
+   * @example
+   * sales.drop('id');
+   */
   drop<C extends Name<T, unknown>>(
     ...columns: C[]
   ): Dataset<{ [N in keyof T as Exclude<N, C>]: T[N] }>;
@@ -171,25 +196,45 @@ export interface Dataset<out T> {
   /**
    * Computes the rows once, and stores them for all uses of the result. Without it, each use repeats the steps
    * since the last shuffle. It costs a pass, so it pays if those steps are slow.
+   *
+   * @example
+   * const hosts = orders.map((order) => new URL(order.page).host).cache();
    */
   cache(): Dataset<T>;
-  /** The rows of both, including duplicates. */
+  /**
+   * The rows of both, including duplicates.
+   *
+   * @example
+   * read('old', lines()).union(read('new', lines()));
+   */
   union<U>(other: Dataset<U>): Dataset<T | U>;
   /**
    * Removes duplicates. It compares by value, so 1 equals 1n and null equals null, and it ignores the order
    * of properties. Of equal rows, every run keeps the same one.
+   *
+   * @example
+   * sales.select('shop', 'product').distinct();
    */
   distinct(): Dataset<T>;
 
   /**
    * Groups by an object with these columns, or by the result of a function, which may be any `Key`. Null is
    * a key like any other. The keys 1 and 1n form one group, and every run gives it the same one of the two.
+   *
+   * @example
+   * sales.groupBy('shop', 'product').aggregate((a) => ({ n: a.count() }));
+   * orders.groupBy((order) => ({ month: order.day.slice(0, 7) })).aggregate((a) => ({ n: a.count() }));
    */
   groupBy<const K extends Key = never, C extends Name<T> | KeyFunction<T, K> = never>(
     key: C | KeyFunction<T, K>,
     ...columns: [K] extends [never] ? C[] : []
   ): GroupsBy<T, K, C>;
-  /** Gives exactly one row, even if the dataset is empty. */
+  /**
+   * Gives exactly one row, even if the dataset is empty.
+   *
+   * @example
+   * sales.aggregate((a) => ({ n: a.count(), total: a.sum('amount') }));
+   */
   aggregate<A extends Aggregates>(f: (a: Aggregators<T, null>) => A): Dataset<Results<{}, A>>;
 
   /**
@@ -201,6 +246,9 @@ export interface Dataset<out T> {
    *
    * The rows of `other` that share a key are buffered, and spill to disk if they do not fit in memory.
    * The rows of this dataset are streamed.
+   *
+   * @example
+   * sales.join(products, 'product', 'id').map(([sale, { brand }]) => ({ brand, amount: sale.amount }));
    */
   join<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
@@ -208,27 +256,47 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K>,
     options?: JoinOptions,
   ): Dataset<[T, U]>;
-  /** Like `join`, and also gives `[row, null]` for a row without a match. */
+  /**
+   * Like `join`, and also gives `[row, null]` for a row without a match.
+   *
+   * @example
+   * sales.leftJoin(shops, 'shop', 'id').map(([sale, shop]) => ({ id: sale.id, town: shop?.town ?? null }));
+   */
   leftJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
     otherKey: OtherKey<U, T, K>,
     options?: JoinOptions,
   ): Dataset<[T, U | null]>;
-  /** Like `leftJoin`, and also gives `[null, otherRow]` for a row of `other` without a match. */
+  /**
+   * Like `leftJoin`, and also gives `[null, otherRow]` for a row of `other` without a match.
+   *
+   * @example
+   * sales.fullJoin(shops, 'shop', 'id').filter(([sale, shop]) => sale === null || shop === null);
+   */
   fullJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
     otherKey: OtherKey<U, T, K>,
   ): Dataset<[T | null, U | null]>;
-  /** Keeps the rows that have a match, once each. */
+  /**
+   * Keeps the rows that have a match, once each.
+   *
+   * @example
+   * customers.semiJoin(orders, 'id', 'customer');
+   */
   semiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
     otherKey: OtherKey<U, T, K>,
     options?: JoinOptions,
   ): Dataset<T>;
-  /** Keeps the rows that have no match. */
+  /**
+   * Keeps the rows that have no match.
+   *
+   * @example
+   * customers.antiJoin(orders, 'id', 'customer');
+   */
   antiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
@@ -257,12 +325,21 @@ export interface Dataset<out T> {
     columns: C & FreeNames<T, U, C>,
     options?: JoinOptions & { required?: Required },
   ): Dataset<WithLookup<T, U, C, Required>>;
-  /** Pairs each row with each row of `small`, which is broadcast. This is how a total reaches every row. */
+  /**
+   * Pairs each row with each row of `small`, which is broadcast. This is how a total reaches every row.
+   *
+   * @example
+   * const total = sales.aggregate((a) => ({ all: a.sum('amount') }));
+   * sales.crossJoin(total).map(([sale, { all }]) => ({ id: sale.id, share: sale.amount / all }));
+   */
   crossJoin<U>(small: Dataset<U>): Dataset<[T, U]>;
 
   /**
    * Orders the rows across all parts of the output. Their encoded bytes break ties. If neither an output
    * nor `limit` uses the order, the run warns with `LISPING_W_SORT_IGNORED`.
+   *
+   * @example
+   * sales.sortBy('shop', desc('amount'));
    */
   sortBy<O extends Order<T>>(...order: O): Sorted<T>;
 
@@ -288,6 +365,11 @@ export interface Dataset<out T> {
    * Chooses the format of the output. `partitionBy` writes Hive's `column=value/` directories, and leaves
    * those columns out of the files. As in Hive, `/` is `%2F`, a date at UTC midnight is `2026-03-02`, and
    * null is `__HIVE_DEFAULT_PARTITION__`. An empty string would be read back as null, so it is an error.
+   *
+   * @example
+   * export default orders
+   *   .select('day', 'total')
+   *   .write(parquet({ schema: { total: 'decimal(15,2)' } }), { partitionBy: ['day'] });
    */
   write<R, Partition extends keyof R & string = never>(
     this: Dataset<R>,
@@ -299,7 +381,12 @@ export interface Dataset<out T> {
 
 /** `map`, `flatMap`, `filter`, `sample`, `select`, `drop` and the expectations keep the order until it is written. Nothing else does. */
 export type Sorted<T> = Dataset<T> & {
-  /** Keeps the first `n` rows, which must fit in memory. */
+  /**
+   * Keeps the first `n` rows, which must fit in memory.
+   *
+   * @example
+   * sales.sortBy(desc('amount')).limit(10);
+   */
   limit(n: number): Sorted<T>;
 };
 
@@ -316,13 +403,34 @@ type GroupsBy<T, K, C> = [Extract<C, string>] extends [never]
 
 /** The result of `groupBy()`. An aggregate cannot have the name of a column of `Taken`. */
 export interface Groups<K, T, Taken = KeyColumns<K>> {
-  /** Gives one row per key: `{ ...key, ...aggregates }` if the key is an object, or else `{ key, ...aggregates }`. */
+  /**
+   * Gives one row per key: `{ ...key, ...aggregates }` if the key is an object, or else `{ key, ...aggregates }`.
+   *
+   * @example
+   * sales.groupBy('shop').aggregate((a) => ({ total: a.sum('amount') }));
+   */
   aggregate<A extends Aggregates & Unused<Taken>>(
     f: (a: Aggregators<T, never>) => A,
   ): Dataset<Results<KeyColumns<K>, A>>;
-  /** Orders the rows within each group, which `aggregate` does not use. A second call replaces the first, with a warning. */
+  /**
+   * Orders the rows within each group, which `aggregate` does not use. A second call replaces the first, with a warning.
+   *
+   * @example
+   * sales.groupBy('shop').sortBy(desc('amount')).limit(3);
+   */
   sortBy<O extends Order<T>>(...order: O): SortedGroups<K, T>;
-  /** Calls `f` for each key. `rows` can be iterated once, in the order of `sortBy` and then of the encoded bytes. */
+  /**
+   * Calls `f` for each key. `rows` can be iterated once, in the order of `sortBy` and then of the encoded bytes.
+   *
+   * @example
+   * orders.groupBy('customer').sortBy('day').flatMapGroups(function* ({ customer }, rows) {
+   *   let balance = decimal(0);
+   *   for (const { day, total } of rows) {
+   *     balance = balance.plus(total);
+   *     yield { customer, day, balance };
+   *   }
+   * });
+   */
   flatMapGroups<U>(
     f: (key: K, rows: Iterable<T>, context: RowContext) => Iterable<U> & object,
   ): Dataset<U>;

@@ -25,19 +25,47 @@ export type WindowResults<W> = {
  * orders.groupBy('customer').sortBy('day').window((w) => ({ n: w.rowNumber(), spent: w.sum('total') }));
  */
 export interface WindowFunctions<T> {
-  /** The position of the row in its group, from 1. */
+  /**
+   * The position of the row in its group, from 1.
+   *
+   * @example
+   * orders.groupBy('customer').sortBy('day').window((w) => ({ n: w.rowNumber() }));
+   */
   rowNumber(): WindowColumn<number>;
-  /** The position of the first row with the same sort key, as in 1, 1, 3. */
+  /**
+   * The position of the first row with the same sort key, as in 1, 1, 3.
+   *
+   * @example
+   * orders.groupBy('customer').sortBy(desc('total')).window((w) => ({ place: w.rank() }));
+   */
   rank(): WindowColumn<number>;
-  /** The position of the row's sort key among the distinct ones, as in 1, 1, 2. */
+  /**
+   * The position of the row's sort key among the distinct ones, as in 1, 1, 2.
+   *
+   * @example
+   * orders.groupBy('customer').sortBy('day').window((w) => ({ nthDay: w.denseRank() }));
+   */
   denseRank(): WindowColumn<number>;
-  /** The value of the row that is `offset` rows earlier, or null if there is none. [default: 1] */
+  /**
+   * The value of the row that is `offset` rows earlier, or null if there is none. [default: 1]
+   *
+   * @example
+   * orders.groupBy('customer').sortBy('day').window((w) => ({ previous: w.lag('day') }));
+   */
   lag<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
-  /** The value of the row that is `offset` rows later, or null if there is none. [default: 1] */
+  /**
+   * The value of the row that is `offset` rows later, or null if there is none. [default: 1]
+   *
+   * @example
+   * orders.groupBy('customer').sortBy('day').window((w) => ({ next: w.lead('day') }));
+   */
   lead<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
   /**
    * The sum over the rows up to and including this one, as exact as that of `aggregate`. Later rows with the same
    * sort key are left out, as with `ROWS UNBOUNDED PRECEDING` in SQL.
+   *
+   * @example
+   * orders.groupBy('customer').sortBy('day').window((w) => ({ soFar: w.sum('total') }));
    */
   sum<V extends Value<T, Numeric | null>>(value: V): WindowColumn<Total<TypeOf<T, V>>>;
 }
