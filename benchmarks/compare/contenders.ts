@@ -4,7 +4,7 @@ import type { Workload } from './workloads.ts';
 
 export interface Contender {
   readonly name: string;
-  /** Reads the inputs `$@`, and writes its answer to `$OUT/part-00000`. */
+  /** Reads the inputs `$@`, and writes its answer to `$OUT/part-00000`, or to Parquet files below `$OUT`. */
   readonly command: string;
   /** A command that fails if the contender is not installed. */
   readonly probe?: string;
@@ -36,11 +36,20 @@ function lisping(name: string, job: string, flags = '--input "$1"'): Contender {
   return { name, command: `${LISPING} run ${path(`jobs/${job}.js`)} ${flags} --output "$OUT"` };
 }
 
+/** Returns the command that prints the answer in the current directory. */
+export function answerCommandOf({ suite }: Workload): string {
+  return suite === 'Parquet to Parquet'
+    ? `python3 -B ${path('../../compare/peers/etl.py')} .`
+    : 'cat part-*';
+}
+
 /** Lists the contenders of a workload. The first one's answer is the reference. */
 export function contendersOf({ suite, name: program, format, coreutils }: Workload): Contender[] {
   const args = `${program} "$@"`;
   const duckDb = python('DuckDB', 'duckdb', 'with_duckdb.py', args);
   const spark = python('Spark', 'pyspark', 'with_spark.py', args);
+  if (suite === 'Parquet to Parquet')
+    return [duckDb, lisping('Lisping', `etl/${program}`, '--input "${1%/*}"'), spark];
   if (format !== undefined) {
     const flags = `--input "\${1%/*}" --param format=${format}`;
     return [duckDb, lisping('Lisping', program.replace('-', '/'), flags), spark];

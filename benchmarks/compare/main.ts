@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { isSameTable } from './answers.ts';
-import { contendersOf, type Contender } from './contenders.ts';
+import { answerCommandOf, contendersOf, type Contender } from './contenders.ts';
 import { formatChart, formatTable, type Comparison, type Report, type Result } from './report.ts';
 import { WORKLOADS, type Workload } from './workloads.ts';
 
@@ -100,7 +100,7 @@ async function compare(workload: Workload): Promise<Comparison> {
       time(contenders[index]!, inputs, result);
       await setImmediate(); // handles Ctrl-C
       if (result.problem === undefined) {
-        const answer = execFileSync('bash', ['-c', 'cat part-*'], {
+        const answer = execFileSync('bash', [...BASH_FLAGS, answerCommandOf(workload)], {
           cwd: out,
           maxBuffer: Infinity,
         });

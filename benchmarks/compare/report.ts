@@ -73,8 +73,27 @@ function ratioOf({ times }: Row, name: string): number {
   return Number(times.get(name)) / Number(times.get('Lisping'));
 }
 
+function markdownTable(header: readonly string[], body: readonly string[][]): string {
+  const alignments = header.map((_, at) => (at === 0 ? '---' : '--:'));
+  return [header, alignments, ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+}
+
+const SUMMARY_PEERS = ['DuckDB', 'Spark, running session', 'Spark'];
+
+/** Returns the table of the README, which has the geometric means of each suite of dataset programs. */
+export function formatSummary(report: Report): string {
+  const means = rowsBySuite(report)
+    .filter(([suite]) => suite !== 'Hand-written jobs')
+    .map(([suite, rows]) => geometricMean(`${suite} (${rows.length})`, rows));
+  const cellsOf = (row: Row): string[] => [
+    row.title,
+    `${Number(row.times.get('Lisping')).toFixed(1)} s`,
+    ...SUMMARY_PEERS.map((name) => ratioOf(row, name).toFixed(2)),
+  ];
+  return markdownTable(['work (programs)', 'Lisping', ...SUMMARY_PEERS], means.map(cellsOf));
+}
+
 export function formatTable(report: Report): string {
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |\n`;
   const cell = (row: Row, name: string): string => {
     const time = row.times.get(name) ?? '';
     if (typeof time === 'string') return time;
@@ -86,7 +105,7 @@ export function formatTable(report: Report): string {
   const tables = rowsBySuite(report).map(([suite, rows]) => {
     const names = contendersIn(rows);
     const table = (header: readonly string[], body: readonly string[][]): string =>
-      `## ${suite}\n\n${[header, header.map((_, at) => (at === 0 ? '---' : '--:')), ...body].map(line).join('')}`;
+      `## ${suite}\n\n${markdownTable(header, body)}`;
     if (isTpch(suite)) {
       const all = [...rows, geometricMean('geometric mean', rows)];
       return table(
@@ -103,7 +122,12 @@ export function formatTable(report: Report): string {
   });
   const legend =
     "Each figure is seconds of wall time, and then a multiple of Lisping's. It is bold where Lisping loses.";
-  return ['# Benchmark results\n', `${report.caption}\n${legend}\n`, ...tables].join('\n');
+  return [
+    '# Benchmark results\n',
+    `${report.caption}\n${legend}\n`,
+    `## Geometric means\n\n${formatSummary(report)}`,
+    ...tables,
+  ].join('\n');
 }
 
 const COLUMNS = 2;
@@ -130,8 +154,9 @@ function drawTime(x: number, y: number, panel: Row, name: string): string {
   const width = (time / longest) * (PANEL_WIDTH - LABEL_SPACE);
   const ratio = ratioOf(panel, name);
   const peerColor = ratio < 1 ? COLORS.faster : COLORS.slower;
-  const loss = `<tspan fill="${COLORS.faster}" font-weight="bold">, ${(1 / ratio).toFixed(1)}× as fast</tspan>`;
-  const label = `${time.toFixed(1)} s${ratio < 1 ? loss : ''}`;
+  const multiple = name === 'Lisping' ? '' : ` (${ratio.toFixed(2)})`;
+  const loss = `<tspan fill="${COLORS.faster}" font-weight="bold">${multiple}</tspan>`;
+  const label = `${time.toFixed(1)} s${ratio < 1 ? loss : multiple}`;
   return (
     bar(x, y, width, name === 'Lisping' ? COLORS.lisping : peerColor) +
     text(x + Math.round(width) + 5, y, label)
@@ -142,7 +167,7 @@ function drawTime(x: number, y: number, panel: Row, name: string): string {
 export function formatChart(report: Report): string {
   const panels = rowsBySuite(report).flatMap(([suite, rows]) => {
     if (isTpch(suite)) return [geometricMean(`${suite}, mean of ${rows.length} queries`, rows)];
-    return suite === 'Logic in code' ? rows : [];
+    return suite === 'Hand-written jobs' ? [] : rows;
   });
   const xOf = (column: number): number => LABELS_WIDTH + column * PANEL_WIDTH;
   const shapes: string[] = [];
@@ -160,7 +185,9 @@ export function formatChart(report: Report): string {
     }
   }
   y += 1.5 * ROW;
-  shapes.push(text(12, y, `Wall time; shorter is better. ${report.caption}`, 'font-size="12"'));
+  shapes.push(
+    text(12, y, `Wall time, and its multiple of Lisping's. ${report.caption}`, 'font-size="12"'),
+  );
   const [width, height] = [xOf(COLUMNS), y + 14];
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="13">
 <rect width="100%" height="100%" rx="6" fill="white"/>

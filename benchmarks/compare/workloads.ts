@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import { hash } from '../measure.ts';
 
 /** The workloads of a suite have the same peers, and share a table in the report. */
-export type Suite = 'TPC-H from Parquet' | 'TPC-H from CSV' | 'Logic in code' | 'Hand-written jobs';
+export type Suite =
+  | 'Parquet to Parquet'
+  | 'TPC-H from Parquet'
+  | 'TPC-H from CSV'
+  | 'Logic in code'
+  | 'Hand-written jobs';
 
 /** How much input to generate. */
 export interface Size {
@@ -19,7 +24,7 @@ export interface Workload {
   readonly suite: Suite;
   /** The argument that selects it in the peers. It also names the job file. */
   readonly name: string;
-  /** The format of the tables. Only TPC-H has one. */
+  /** The format of the tables. Only workloads on the tables of TPC-H have one. */
   readonly format?: 'csv' | 'parquet';
   /** Writes the input, and returns its paths. */
   readonly generate: (directory: string, size: Size) => string[];
@@ -114,22 +119,35 @@ const TABLES_OF_QUERY = {
   21: ['lineitem', 'orders', 'supplier', 'nation'],
 };
 
-function tpch(suite: Suite, format: 'csv' | 'parquet'): Workload[] {
-  return Object.entries(TABLES_OF_QUERY).map(([query, tables]) => ({
+function onTables(
+  suite: Suite,
+  name: string,
+  format: 'csv' | 'parquet',
+  tables: readonly string[],
+): Workload {
+  return {
     suite,
-    name: `tpch-${query}`,
+    name,
     format,
     generate(directory, { scale }) {
       const output = join(directory, format);
       const flags = ['--scale-factor', `${scale}`, '--tables', tables.join()];
-      // The generator keeps the tables that an earlier query wrote.
+      // The generator keeps the tables that an earlier workload wrote.
       execFileSync('tpchgen-cli', [format, ...flags, '--output-dir', output, '--quiet']);
       return tables.map((table) => join(output, `${table}.${format}`));
     },
-  }));
+  };
+}
+
+function tpch(suite: Suite, format: 'csv' | 'parquet'): Workload[] {
+  return Object.entries(TABLES_OF_QUERY).map(([query, tables]) =>
+    onTables(suite, `tpch-${query}`, format, tables),
+  );
 }
 
 export const WORKLOADS: readonly Workload[] = [
+  onTables('Parquet to Parquet', 'add-column', 'parquet', ['lineitem']),
+  onTables('Parquet to Parquet', 'lookup', 'parquet', ['orders', 'customer']),
   ...tpch('TPC-H from Parquet', 'parquet'),
   ...tpch('TPC-H from CSV', 'csv'),
   {

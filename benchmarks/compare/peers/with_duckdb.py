@@ -1,8 +1,10 @@
 """The workloads in DuckDB. Usage: with_duckdb.py WORKLOAD INPUT..."""
+import os
 import sys
 from pathlib import Path
 
 import duckdb
+from etl import REWRITES
 from tpch import QUERIES
 
 workload, *inputs = sys.argv[1:]
@@ -65,7 +67,10 @@ elif workload == "json-lines":
     query = f"select city, sum(cents) from read_json('{inputs[0]}') group by city order by city"
 else:
     tables = ", ".join(f"{Path(path).stem} as (from '{path}')" for path in inputs)
-    query = f"with {tables} from ({QUERIES[workload]})"
+    query = f"with {tables} from ({(QUERIES | REWRITES)[workload]})"
 
 duckdb.execute("set enable_progress_bar = false")
-duckdb.execute(f"copy ({query}) to '/dev/stdout' (header false, delimiter '\t', quote '', use_tmp_file false)")
+if workload in REWRITES:
+    duckdb.execute(f"copy ({query}) to '{os.environ['OUT']}/table.parquet'")
+else:
+    duckdb.execute(f"copy ({query}) to '/dev/stdout' (header false, delimiter '\t', quote '', use_tmp_file false)")

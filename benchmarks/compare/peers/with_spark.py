@@ -3,10 +3,12 @@ import time
 
 began = time.time()
 
+import os
 import sys
 from itertools import combinations
 from pathlib import Path
 
+from etl import REWRITES
 from pyspark.sql import SparkSession
 from tpch import QUERIES
 
@@ -39,6 +41,13 @@ def tpch():
     for path in inputs:
         frame(path).createOrReplaceTempView(Path(path).stem)
     return spark.sql(QUERIES[workload]).collect()
+
+
+def rewrite():
+    for path in inputs:
+        spark.read.parquet(path).createOrReplaceTempView(Path(path).stem)
+    spark.sql(REWRITES[workload]).write.parquet(f"{os.environ['OUT']}/table", mode="overwrite")
+    return []
 
 
 def sessions():
@@ -83,7 +92,7 @@ local = {"spark.ui.enabled": "false", "spark.driver.host": "127.0.0.1", "spark.d
 spark = SparkSession.builder.master("local[*]").config(map=local).getOrCreate()
 spark.sparkContext.addPyFile(str(Path(__file__).with_name("functions.py")))
 print(f"\nstart-up seconds: {time.time() - began:.3f}", file=sys.stderr)
-run = {"sessions": sessions, "sessions-in-sql": sessions_in_sql, "minhash": minhash}.get(workload, tpch)
+run = {"sessions": sessions, "sessions-in-sql": sessions_in_sql, "minhash": minhash}.get(workload, rewrite if workload in REWRITES else tpch)
 run()
 began = time.time()
 answer = run()
