@@ -1,7 +1,10 @@
-/** The random choices behind one cluster fault: its nodes, links, tasks and durations. */
+/**
+ * The random choices behind one fault of a cluster: its times, durations, nodes, links and tasks, biased toward values at
+ * which the protocol tends to break.
+ */
 import type { Draws } from '@lisping/host/instruments';
 import type { Microseconds, Timing } from '@lisping/protocol';
-import { BaseFaultDraws, type NodeFaultKind, type Theme } from '../../faults/generate/draws.ts';
+import { Choices } from '../../faults/choices.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../config.ts';
 import { nodeName, replicaNode } from '../nodes.ts';
 import type { Fault } from './fault.ts';
@@ -24,12 +27,25 @@ const WRITE_WINDOW: Microseconds = 6_000;
 /** Enough replicas for the primary to tell which node is at fault. */
 const MAX_OTHERS = 8;
 
+/** Correlates the faults of one schedule. */
+export interface Theme {
+  /** The node that most faults target, or null to choose independently. */
+  readonly victim: string | null;
+  /** Most faults begin within a few seconds of this time, or null to spread them out. */
+  readonly focus: Microseconds | null;
+}
+
+/** The kinds of fault whose target {@link FaultDraws.target} chooses. */
+type NodeFaultKind = 'crash' | 'crash-at-write' | 'pause' | 'slow' | 'clock' | 'disk';
+
 /** The draws for one fault or one scenario. */
-export class FaultDraws extends BaseFaultDraws {
+export class FaultDraws extends Choices {
+  private readonly theme: Theme;
   private readonly options: SwarmOptions;
 
   constructor(draws: Draws, key: number, options: SwarmOptions, theme: Theme) {
-    super(draws, key, options.makespan, theme);
+    super(draws, key);
+    this.theme = theme;
     this.options = options;
   }
 
@@ -40,8 +56,39 @@ export class FaultDraws extends BaseFaultDraws {
 
   // ------------------------------------------------------------------ times
 
+  /** A start time: near the theme's focus if it has one, else mostly uniform over the run. */
+  at(): Microseconds {
+    const { focus } = this.theme;
+    const uniform = this.below(this.options.makespan);
+    const late = this.late();
+    const nearFocus = Math.max(0, (focus ?? 0) + this.below(4_000_000) - 500_000);
+    const early = this.below(3_000_000);
+    const draw = this.below(10);
+    if (focus !== null && draw < 7) return nearFocus;
+    if (draw === 7) return late;
+    return draw === 8 ? early : uniform;
+  }
+
+  /** A time between 70% and 110% of the fault-free run. */
+  late(): Microseconds {
+    return (
+      Math.floor(this.options.makespan * 0.7) + this.below(Math.floor(this.options.makespan * 0.4))
+    );
+  }
+
+  /** A duration slightly longer than the fault-free run. */
+  wholeRun(): Microseconds {
+    return Math.max(1, this.options.makespan + this.below(2_000_000));
+  }
+
+  /** A small positive or negative offset, at a scale from microseconds to half a second. */
+  private epsilon(): Microseconds {
+    const scale = this.pick(2, 2_000, 50_000, 500_000);
+    return this.below(2 * scale + 1) - scale;
+  }
+
   /** A time during or just after a journal write of the fault-free run, if any is known. */
-  override moment(): Microseconds {
+  moment(): Microseconds {
     const written = this.among(
       this.options.injectionPoints([]).filter(({ source }) => source === 'journal'),
     );
@@ -54,6 +101,7 @@ export class FaultDraws extends BaseFaultDraws {
     return this.among(this.options.injectionPoints([]).filter(({ kind }) => kind === 'assign'));
   }
 
+  /** The duration of a fault: very short, close to one of the protocol's timers, or long. */
   duration(): Microseconds {
     const short = 1 + this.below(200_000);
     const timer = this.timer();
@@ -66,6 +114,7 @@ export class FaultDraws extends BaseFaultDraws {
     return this.options.timing.expiryTimeout + 2_000_000 + this.below(14_000_000);
   }
 
+  /** A duration close to one of the protocol's timers. */
   timer(): Microseconds {
     const { timing } = this.options;
     const timer = this.pick(
@@ -93,6 +142,7 @@ export class FaultDraws extends BaseFaultDraws {
 
   // ------------------------------------------------------------------ targets
 
+  /** A node to which this kind of fault applies. */
   target(kind: NodeFaultKind): string {
     switch (kind) {
       case 'crash':
@@ -107,14 +157,6 @@ export class FaultDraws extends BaseFaultDraws {
       case 'disk':
         return this.replica();
     }
-  }
-
-  isWorker(node: string): boolean {
-    return node.startsWith('replica-');
-  }
-
-  isCoordinator(node: string): boolean {
-    return node === 'primary';
   }
 
   /** A replica, usually the theme's victim if that is one. */

@@ -1,31 +1,41 @@
 /** Generates a random fault of each kind for a cluster. */
 import type { Microseconds } from '@lisping/protocol';
 import { isBaseKind } from '../../faults/fault.ts';
-import { BASE_MIX } from '../../faults/generate/kinds.ts';
-import type { FaultMix } from '../../faults/generate/schedule.ts';
+import { baseFaultOfKind } from './base-kinds.ts';
 import type { FaultDraws } from './draws.ts';
 import type { Fault, FaultKind } from './fault.ts';
 
-export const CLUSTER_MIX: FaultMix<Fault, FaultDraws> = {
-  weights: {
-    ...BASE_MIX.weights,
-    successor: 2,
-    corruption: 2,
-    'corrupt-reads': 1,
-    'journal-slow': 1,
-    'journal-cut': 1,
-    'journal-full': 2,
-    'store-full': 1,
-    'store-slow': 2,
-    task: 2,
-    cancel: 1,
-    'output-deleted': 2,
-  },
-  generate: faultOfKind,
+/** The relative frequency of each kind in a swarm. */
+export const FAULT_WEIGHTS: Readonly<Record<FaultKind, number>> = {
+  crash: 5,
+  'crash-at-write': 4,
+  pause: 4,
+  slow: 2,
+  clock: 2,
+  cut: 4,
+  loss: 1,
+  duplication: 2,
+  delay: 3,
+  reorder: 2,
+  hold: 2,
+  'disk-full': 2,
+  'disk-slow': 2,
+  tie: 2,
+  successor: 2,
+  corruption: 2,
+  'corrupt-reads': 1,
+  'journal-slow': 1,
+  'journal-cut': 1,
+  'journal-full': 2,
+  'store-full': 1,
+  'store-slow': 2,
+  task: 2,
+  cancel: 1,
+  'output-deleted': 2,
 };
 
 export function faultOfKind(kind: FaultKind, draws: FaultDraws): Fault {
-  if (isBaseKind(kind)) return BASE_MIX.generate(kind, draws);
+  if (isBaseKind(kind)) return baseFaultOfKind(kind, draws);
   const at = draws.at();
   const until = at + draws.duration();
   switch (kind) {

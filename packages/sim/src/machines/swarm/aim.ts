@@ -1,7 +1,7 @@
 /** Creates a fault that starts at an event of a run. */
 import type { Microseconds } from '@lisping/protocol';
 import type { BaseFault, BaseFaultKind } from '../../faults/fault.ts';
-import type { Choices } from '../../faults/generate/choices.ts';
+import type { Choices } from '../../faults/choices.ts';
 import type { Trigger } from './triggers.ts';
 
 /** The kinds of fault that can affect each kind of event, with their relative frequencies. */

@@ -13,7 +13,7 @@ import {
   type BaseFault,
   type BaseFaultKind,
 } from '../../faults/fault.ts';
-import { Choices } from '../../faults/generate/choices.ts';
+import { Choices } from '../../faults/choices.ts';
 import { scheduleSeed } from '../../kernel/random.ts';
 import { aimFault, WEIGHTS } from './aim.ts';
 import type { Trigger, TriggerLog } from './triggers.ts';

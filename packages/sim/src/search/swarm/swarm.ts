@@ -6,12 +6,10 @@
 import { Draws } from '@lisping/host/instruments';
 import { DEFAULT_TIMING } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
-import { FaultDraws, type SwarmOptions } from '../../cluster/faults/draws.ts';
+import { FaultDraws, type SwarmOptions, type Theme } from '../../cluster/faults/draws.ts';
 import { FAULT_KINDS, type Fault } from '../../cluster/faults/fault.ts';
 import type { FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
-import { CLUSTER_MIX } from '../../cluster/faults/kinds.ts';
-import type { Theme } from '../../faults/generate/draws.ts';
-import { drawFaults } from '../../faults/generate/schedule.ts';
+import { drawFaults } from './draw-faults.ts';
 import { raceReports } from './races.ts';
 import { SCENARIOS } from './scenarios/index.ts';
 import type { Scenario } from './scenarios/scenario.ts';
@@ -61,8 +59,7 @@ export function swarmFaults(seed: string, options: FaultGeneratorOptions): Fault
   const single = draws.perMille(SINGLE_SCENARIO, 19)
     ? (scenarios[draws.below(scenarios.length, 20)]?.(drawsOf(21)) ?? [])
     : [];
-  const faults =
-    single.length > 0 ? single : drawFaults(CLUSTER_MIX, draws, allowed, scenarios, drawsOf);
+  const faults = single.length > 0 ? single : drawFaults(draws, allowed, scenarios, drawsOf);
   const races = draws.perMille(WITH_RACES, 22) ? raceReports(drawsOf(23), setting, faults) : [];
   if (races.length > 0 && races.every(({ kind }) => allowed.includes(kind))) {
     options.onScenario?.('report-races');

@@ -1,6 +1,6 @@
 /** Scenarios for the journal: failover, fencing of the old primary, and recovery. */
 import type { Fault } from '../../../cluster/faults/fault.ts';
-import { crashAtWrite } from '../../../faults/generate/kinds.ts';
+import { crashAtWrite } from '../../../cluster/faults/base-kinds.ts';
 import {
   cancelJob,
   pausePrimary,

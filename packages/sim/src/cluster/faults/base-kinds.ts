@@ -1,33 +1,17 @@
 /**
- * Generates a random fault of each base kind. The order of the draws determines which fault a seed
+ * Generates a random fault of each base kind, for a cluster. The order of the draws determines which fault a seed
  * produces, so reordering them changes the golden hashes.
  */
 import type { Microseconds } from '@lisping/protocol';
-import type { BaseFault, BaseFaultKind, CrashAtWriteFault, CrashFault } from '../fault.ts';
-import type { BaseFaultDraws } from './draws.ts';
-import type { FaultMix } from './schedule.ts';
+import type {
+  BaseFault,
+  BaseFaultKind,
+  CrashAtWriteFault,
+  CrashFault,
+} from '../../faults/fault.ts';
+import type { FaultDraws } from './draws.ts';
 
-export const BASE_MIX: FaultMix<BaseFault, BaseFaultDraws> = {
-  weights: {
-    crash: 5,
-    'crash-at-write': 4,
-    pause: 4,
-    slow: 2,
-    clock: 2,
-    cut: 4,
-    loss: 1,
-    duplication: 2,
-    delay: 3,
-    reorder: 2,
-    hold: 2,
-    'disk-full': 2,
-    'disk-slow': 2,
-    tie: 2,
-  },
-  generate: baseFaultOfKind,
-};
-
-function baseFaultOfKind(kind: BaseFaultKind, draws: BaseFaultDraws): BaseFault {
+export function baseFaultOfKind(kind: BaseFaultKind, draws: FaultDraws): BaseFault {
   const at = draws.at();
   const until = at + draws.duration();
   switch (kind) {
@@ -73,34 +57,34 @@ function baseFaultOfKind(kind: BaseFaultKind, draws: BaseFaultDraws): BaseFault 
   }
 }
 
-/** Half of the coordinator's faults begin at a vulnerable moment instead of `at`. */
-function startTime(draws: BaseFaultDraws, target: string, at: Microseconds): Microseconds {
-  return draws.isCoordinator(target) ? draws.pick(at, draws.moment()) : at;
+/** Half of the primary's faults begin at a vulnerable moment instead of `at`. */
+function startTime(draws: FaultDraws, target: string, at: Microseconds): Microseconds {
+  return target === 'primary' ? draws.pick(at, draws.moment()) : at;
 }
 
-function crash(draws: BaseFaultDraws): CrashFault {
+function crash(draws: FaultDraws): CrashFault {
   const target = draws.target('crash');
   const at = startTime(draws, target, draws.at());
   const unsynced = draws.pick('kept', 'unsynced-lost', 'torn');
-  const isWorker = draws.isWorker(target);
+  const isWorker = isReplica(target);
   const disk = isWorker && draws.oneIn(2) ? 'wiped' : unsynced;
   const until = isWorker && draws.oneIn(4) ? null : at + draws.duration();
   return { at, kind: 'crash', target, disk, until };
 }
 
-export function crashAtWrite(draws: BaseFaultDraws): CrashAtWriteFault {
+export function crashAtWrite(draws: FaultDraws): CrashAtWriteFault {
   const target = draws.target('crash-at-write');
   const at = draws.oneIn(2) ? 0 : draws.at();
   const early = draws.between(1, 4);
-  const write = draws.isWorker(target) ? early : draws.pick(early, draws.between(1, 30));
+  const write = isReplica(target) ? early : draws.pick(early, draws.between(1, 30));
   const when = draws.pick('before', 'torn', 'after');
   const downtime = draws.duration();
-  const down = !draws.isCoordinator(target) && draws.oneIn(5) ? null : downtime;
+  const down = target !== 'primary' && draws.oneIn(5) ? null : downtime;
   return { at, kind: 'crash-at-write', target, until: at + draws.wholeRun(), write, when, down };
 }
 
 /** Usually lasts long enough to make the node a straggler. */
-function slow(draws: BaseFaultDraws): BaseFault {
+function slow(draws: FaultDraws): BaseFault {
   const at = draws.at();
   const until = at + draws.pick(draws.duration(), draws.wholeRun(), draws.wholeRun());
   const target = draws.target('slow');
@@ -108,11 +92,16 @@ function slow(draws: BaseFaultDraws): BaseFault {
 }
 
 /** Usually delays packets by about one of the protocol's timers. */
-function delay(draws: BaseFaultDraws): BaseFault {
+function delay(draws: FaultDraws): BaseFault {
   const at = draws.at();
   const target = draws.link();
   const by = draws.pick(draws.timer(), draws.timer(), draws.duration());
   const perMille = draws.pick(50, 300, 1000, 1000);
   const until = at + draws.duration();
   return { at, kind: 'delay', target, until, by, perMille };
+}
+
+/** Only the disk of a replica can be wiped. */
+function isReplica(node: string): boolean {
+  return node.startsWith('replica-');
 }

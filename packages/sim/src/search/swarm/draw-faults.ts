@@ -3,14 +3,9 @@
  * the fault kinds. See A. Groce et al., "Swarm Testing", ISSTA 2012.
  */
 import { mixKey, type Draws } from '@lisping/host/instruments';
-import type { FaultRecord } from '../fault.ts';
-import type { BaseFaultDraws } from './draws.ts';
-
-/** The fault kinds of a protocol: their relative frequencies, and how to generate each. */
-export interface FaultMix<F extends FaultRecord, D extends BaseFaultDraws> {
-  readonly weights: Readonly<Record<F['kind'], number>>;
-  generate(kind: F['kind'], draws: D): F;
-}
+import type { FaultDraws } from '../../cluster/faults/draws.ts';
+import type { Fault, FaultKind } from '../../cluster/faults/fault.ts';
+import { FAULT_WEIGHTS, faultOfKind } from '../../cluster/faults/kinds.ts';
 
 /**
  * Draws a schedule, sorted by time. Most have one to three faults, and a few have up to about 20.
@@ -20,20 +15,19 @@ export interface FaultMix<F extends FaultRecord, D extends BaseFaultDraws> {
  *   of the entries.
  * @param drawsOf Creates the draws for one entry from its key.
  */
-export function drawFaults<F extends FaultRecord, D extends BaseFaultDraws>(
-  mix: FaultMix<F, D>,
+export function drawFaults(
   draws: Draws,
-  allowed: readonly F['kind'][],
-  combinations: readonly ((draws: D) => readonly F[])[],
-  drawsOf: (key: number) => D,
-): F[] {
+  allowed: readonly FaultKind[],
+  combinations: readonly ((draws: FaultDraws) => readonly Fault[])[],
+  drawsOf: (key: number) => FaultDraws,
+): Fault[] {
   const enabled = allowed.filter((_, index) => draws.perMille(500, mixKey(16, index)));
   const weighted = (enabled.length === 0 ? allowed : enabled).flatMap((kind) =>
-    Array.from({ length: mix.weights[kind] }, () => kind),
+    Array.from({ length: FAULT_WEIGHTS[kind] }, () => kind),
   );
-  const isAllowed = ({ kind }: F): boolean => allowed.includes(kind);
+  const isAllowed = ({ kind }: Fault): boolean => allowed.includes(kind);
   const count = drawCount(draws);
-  const faults: F[] = [];
+  const faults: Fault[] = [];
   for (let index = 0; faults.length < count && index < 2 * count; index++) {
     const entry = drawsOf(mixKey(4, index));
     const combination =
@@ -41,7 +35,7 @@ export function drawFaults<F extends FaultRecord, D extends BaseFaultDraws>(
     const kind = entry.among(weighted);
     // Half of a combination finds little, so combinations may use kinds that are not enabled.
     if (combination !== undefined) faults.push(...combination(entry).filter(isAllowed));
-    else if (kind !== undefined) faults.push(mix.generate(kind, entry));
+    else if (kind !== undefined) faults.push(faultOfKind(kind, entry));
   }
   return faults.sort((a, b) => a.at - b.at);
 }
