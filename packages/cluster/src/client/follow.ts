@@ -1,7 +1,7 @@
 // Follows a submitted job to its end. It reports progress, and turns a failure into the error that a
 // local run would throw.
 import { dirname, resolve } from 'node:path';
-import { LispingError, type Counters } from '@lisping/core';
+import { isVerdict, LispingError, type Counters } from '@lisping/core';
 import type { JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/protocol';
 import type { OnProgress, PassPlan } from '@lisping/driver';
 import { displayPath } from '@lisping/bundle/load';
@@ -91,8 +91,10 @@ export function outcomeOf(
   if (error === null) throw new LispingError('LISPING_E_CANCELLED', `Job ${job} was canceled`);
   const { code, message, where, exhausted, ...details } = error;
   const retries =
-    exhausted && ` (${exhausted.kind} task ${exhausted.task} failed ${exhausted.failures} times)`;
-  throw new LispingError(code, message + (retries ?? ''), {
+    exhausted && !isVerdict(code)
+      ? ` (${exhausted.kind} task ${exhausted.task} failed ${exhausted.failures} times)`
+      : '';
+  throw new LispingError(code, message + retries, {
     ...details,
     where: where && { ...where, file: displayPath(resolve(dirname(jobFile), where.file)) },
   });

@@ -1,6 +1,7 @@
 // Turns exceptions in a task into errors that identify the current record. It remembers the first
 // failure, so the task fails even if the job's code catches the error and continues.
 import type { Role } from '../codec/codec.ts';
+import { isVerdict } from '../errors/codes.ts';
 import { describeValue } from '../errors/describe.ts';
 import { isLispingError, LispingError } from '../errors/lisping-error.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
@@ -22,8 +23,7 @@ export class FailureTracker {
 
   /** Attaches the current record to `error` and stores it, unless there was an earlier failure. */
   record(error: LispingError): LispingError {
-    // An expectation is about all rows, and shows some of them itself.
-    const isAboutRecord = this.#hasRecord && error.code !== 'LISPING_E_EXPECTATION';
+    const isAboutRecord = this.#hasRecord && !isVerdict(error.code);
     this.first ??= isAboutRecord ? error.with({ record: recordAt(this.#position) }) : error;
     return this.first;
   }

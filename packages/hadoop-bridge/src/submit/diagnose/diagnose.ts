@@ -2,7 +2,7 @@
 // killed attempts are a consequence, not a cause. The evidence, from best to worst, is: the child's
 // error report, Hadoop's diagnostics of the attempt, the application master's log, and YARN's
 // diagnostics.
-import { ERRORS, isLispingError, LispingError, withMemoryRemedy } from '@lisping/core';
+import { ERRORS, isLispingError, isVerdict, LispingError, withMemoryRemedy } from '@lisping/core';
 import { parseFailureLine, POSITION_PREFIX, type TaskFailure } from '../../streaming/reporter.ts';
 import { fetchLog } from '../../yarn/container-log.ts';
 import { endedJob, jobIdOf, pollHistory, type JobSource } from '../../yarn/mapreduce-job.ts';
@@ -142,7 +142,8 @@ const CLUSTER_HINTS: Record<NonNullable<TaskFailure['cause']>, string> = {
 /** Rebuilds the error from the child's own report. */
 function fromTaskReport({ error, cause }: TaskFailure, where: string): LispingError {
   const hint = cause === undefined ? error.hint : CLUSTER_HINTS[cause];
-  return LispingError.from({ ...error, message: `${error.message}; ${where}`, hint });
+  const message = isVerdict(error.code) ? error.message : `${error.message}; ${where}`;
+  return LispingError.from({ ...error, message, hint });
 }
 
 function hadoopJobError(message: string, application: string): LispingError {
