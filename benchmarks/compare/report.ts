@@ -81,7 +81,7 @@ function markdownTable(header: readonly string[], body: readonly string[][]): st
 const SUMMARY_PEERS = ['DuckDB', 'Spark, running session', 'Spark'];
 
 /** Returns the table of the README, which has the geometric means of each suite of dataset programs. */
-export function formatSummary(report: Report): string {
+function formatSummary(report: Report): string {
   const means = rowsBySuite(report)
     .filter(([suite]) => suite !== 'Hand-written jobs')
     .map(([suite, rows]) => geometricMean(`${suite} (${rows.length})`, rows));

@@ -195,7 +195,7 @@ class MachineSimulation<Of extends Nodes> {
     for (let schedule = 0; schedule < schedules && failure === null; schedule++) {
       const next = generated.next().value;
       const { seed: runSeed, faults } = next;
-      const { outcome, timeline } = this.runFirst(next, schedule);
+      const { outcome, timeline } = this.runSchedule(next, schedule);
       hashes.push(outcome.hash);
       events += outcome.events;
       simulated += outcome.now;
@@ -288,26 +288,27 @@ class MachineSimulation<Of extends Nodes> {
     }
   }
 
+  /** Returns the events of a schedule. It runs the schedule, unless that was the last one to run. */
   private logOf(schedule: Schedule): TriggerLog {
     if (this.lastRun?.schedule === schedule) return this.lastRun.log;
-    const run = this.createRun(schedule.seed, schedule.faults);
-    const log = new TriggerLog(run.names, this.config.duration);
-    run.run([log]);
-    return log;
+    return this.runWithLog(schedule).log;
   }
 
-  /** Runs a schedule for the first time. Lazy initialization affects only the very first run, so that one gets a timeline. */
-  private runFirst(
+  private runWithLog(schedule: Schedule): { outcome: MachineOutcome; log: TriggerLog } {
+    const run = this.createRun(schedule.seed, schedule.faults);
+    const log = new TriggerLog(run.names, this.config.duration);
+    this.lastRun = { schedule, log };
+    return { outcome: run.run([log]), log };
+  }
+
+  private runSchedule(
     schedule: Schedule,
     index: number,
   ): { outcome: MachineOutcome; timeline?: MachineTimeline } {
-    if (this.options.faults !== 'swarm')
-      return index === 0
-        ? this.recordRun(schedule.seed, schedule.faults)
-        : { outcome: this.outcomeOf(schedule.seed, schedule.faults) };
-    const run = this.createRun(schedule.seed, schedule.faults);
-    this.lastRun = { schedule, log: new TriggerLog(run.names, this.config.duration) };
-    return { outcome: run.run([this.lastRun.log]) };
+    if (this.options.faults === 'swarm') return this.runWithLog(schedule);
+    // Lazy initialization affects only the very first run, so record its timeline right away.
+    if (index === 0) return this.recordRun(schedule.seed, schedule.faults);
+    return { outcome: this.outcomeOf(schedule.seed, schedule.faults) };
   }
 
   private createRun(seed: string, faults: readonly BaseFault[]): MachineRun {

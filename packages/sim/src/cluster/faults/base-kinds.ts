@@ -66,9 +66,8 @@ function crash(draws: FaultDraws): CrashFault {
   const target = draws.target('crash');
   const at = startTime(draws, target, draws.at());
   const unsynced = draws.pick('kept', 'unsynced-lost', 'torn');
-  const isWorker = isReplica(target);
-  const disk = isWorker && draws.oneIn(2) ? 'wiped' : unsynced;
-  const until = isWorker && draws.oneIn(4) ? null : at + draws.duration();
+  const disk = isReplica(target) && draws.oneIn(2) ? 'wiped' : unsynced;
+  const until = isReplica(target) && draws.oneIn(4) ? null : at + draws.duration();
   return { at, kind: 'crash', target, disk, until };
 }
 
@@ -101,7 +100,6 @@ function delay(draws: FaultDraws): BaseFault {
   return { at, kind: 'delay', target, until, by, perMille };
 }
 
-/** Only the disk of a replica can be wiped. */
 function isReplica(node: string): boolean {
   return node.startsWith('replica-');
 }

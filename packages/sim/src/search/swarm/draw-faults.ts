@@ -11,14 +11,14 @@ import { FAULT_WEIGHTS, faultOfKind } from '../../cluster/faults/kinds.ts';
  * Draws a schedule, sorted by time. Most have one to three faults, and a few have up to about 20.
  *
  * @param allowed The kinds that may occur. Their order affects the result.
- * @param combinations Generators of faults that belong together. If there are any, they supply half
+ * @param scenarios Generators of faults that belong together. If there are any, they supply half
  *   of the entries.
  * @param drawsOf Creates the draws for one entry from its key.
  */
 export function drawFaults(
   draws: Draws,
   allowed: readonly FaultKind[],
-  combinations: readonly ((draws: FaultDraws) => readonly Fault[])[],
+  scenarios: readonly ((draws: FaultDraws) => readonly Fault[])[],
   drawsOf: (key: number) => FaultDraws,
 ): Fault[] {
   const enabled = allowed.filter((_, index) => draws.perMille(500, mixKey(16, index)));
@@ -30,11 +30,10 @@ export function drawFaults(
   const faults: Fault[] = [];
   for (let index = 0; faults.length < count && index < 2 * count; index++) {
     const entry = drawsOf(mixKey(4, index));
-    const combination =
-      combinations.length > 0 && entry.oneIn(2) ? entry.among(combinations) : undefined;
+    const scenario = scenarios.length > 0 && entry.oneIn(2) ? entry.among(scenarios) : undefined;
     const kind = entry.among(weighted);
-    // Half of a combination finds little, so combinations may use kinds that are not enabled.
-    if (combination !== undefined) faults.push(...combination(entry).filter(isAllowed));
+    // Half of a scenario finds little, so scenarios may use kinds that are not enabled.
+    if (scenario !== undefined) faults.push(...scenario(entry).filter(isAllowed));
     else if (kind !== undefined) faults.push(faultOfKind(kind, entry));
   }
   return faults.sort((a, b) => a.at - b.at);
