@@ -419,6 +419,13 @@ describe('with a limit', () => {
     ]);
   });
 
+  test('says that it has enforced no expectation', async () => {
+    const program = () => table().expect('never', () => false);
+    const { verdict, warnings } = await audit(program, { rows: 8000 });
+    expect(verdict).toBe('passed');
+    expect(warnings.map(({ code }) => code)).toContain('LISPING_W_EXPECTATION_SKIPPED');
+  });
+
   test('a function that yields without end is stopped', async () => {
     const endless = function* (): Generator<number> {
       for (;;) yield 1;

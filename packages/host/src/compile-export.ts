@@ -78,7 +78,10 @@ export function withOwnDeclarations<T>(load: () => T): T {
   if (!(DECLARATION_SCOPE in globalThis))
     Object.defineProperty(globalThis, DECLARATION_SCOPE, { value: new AsyncLocalStorage() });
   const scope = Reflect.get(globalThis, DECLARATION_SCOPE) as AsyncLocalStorage<Declarations>;
-  return scope.run({ inputs: new Set(), sideFiles: new Set() }, load);
+  return scope.run(
+    { inputs: new Set(), sideFiles: new Set(), unusedExpectations: new Map() },
+    load,
+  );
 }
 
 /** Makes a setup function throw if it leaves a callback behind, which would run after the task. */

@@ -86,6 +86,10 @@ export function withProperties(
     const place = namesPass && { pass: { index: property.pass, name } };
     return propertyWarnings([property]).map((warning) => ({ ...warning, ...place }));
   });
+  // Schedules on the whole input have enforced the expectations that the check has skipped.
+  const skipped = checked.warnings.filter(
+    ({ code }) => code === 'LISPING_W_EXPECTATION_SKIPPED' && reply.inputShare < 1,
+  );
   const tested = {
     ...reply,
     properties,
@@ -96,7 +100,7 @@ export function withProperties(
       ...(stopped && { sampleError: stopped.message }),
     },
     checks: [...checks, ...reply.checks],
-    warnings: [...reply.warnings, ...warnings],
+    warnings: [...reply.warnings, ...warnings, ...skipped],
   };
   if (checked.verdict !== 'failed') return tested;
   const { failing: _, ...rest } = tested;

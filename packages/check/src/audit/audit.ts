@@ -1,5 +1,12 @@
 // Checks a dataset program by auditing a real run of it, which writes no output (ADR 72).
-import { createWarning, LispingError, plural, withSite, type Warning } from '@lisping/core';
+import {
+  createWarning,
+  LispingError,
+  plural,
+  withSite,
+  type ProgramFacts,
+  type Warning,
+} from '@lisping/core';
 import { runPasses, type EndsLoop, type PassPlan, type RunSummary } from '@lisping/driver';
 import { unpassedVariableWarning, userReads } from '../properties/environment.ts';
 import type { Finding } from '../properties/invariance.ts';
@@ -171,6 +178,7 @@ class Audit {
         ...propertyWarnings(properties),
         ...(isWhole ? unreached.map(unreachedWarning) : []),
         ...(isComplete && error === undefined ? smallShareWarnings(leastCovered) : []),
+        ...(isComplete && !isWhole ? skippedExpectationWarnings(check.program.facts) : []),
       ],
       ...(error && { error: error.toJSON() }),
     };
@@ -180,6 +188,13 @@ class Audit {
 function unreachedWarning(unreached: CheckedFunction): Warning {
   const message = `No row reached ${describeFunction(unreached)}, so it was not tested`;
   return createWarning('LISPING_W_UNTESTED_FUNCTION', message);
+}
+
+function skippedExpectationWarnings({ hasExpectations }: ProgramFacts): Warning[] {
+  if (!hasExpectations) return [];
+  const message =
+    'Expectations and lookups were not enforced, since only a part of the rows was tested';
+  return [createWarning('LISPING_W_EXPECTATION_SKIPPED', message)];
 }
 
 function smallShareWarnings(leastCovered: CheckedFunction | undefined): Warning[] {

@@ -94,7 +94,7 @@ export class BudgetedEngine implements Engine {
   readonly taskMemoryBytes: number = MEMORY_BYTES / 2;
   /** The error that has ended the run. */
   failure: TaskFailure | undefined;
-  /** The coverage of each input of the program. If several passes read an input, the lowest coverage counts. */
+  /** The coverage of each input of the program. Of several passes that read it, the lowest share and the most rows count. */
   readonly inputs: Map<string, Coverage> = new Map();
   /** The indexes of the main passes that have skipped rows or keys to stay within the budget. */
   readonly cutShort: Set<number> = new Set();
@@ -287,11 +287,13 @@ export class BudgetedEngine implements Engine {
   }
 
   #noteInput(name: string, coverage: Coverage): void {
-    const known = this.inputs.get(name);
-    // Of two passes with the same share, keep the one with more rows: a trial may have stopped at its quota.
-    const hasLowerCoverage = known === undefined || coverage.share < known.share;
-    if (hasLowerCoverage || (coverage.share === known.share && coverage.rows > known.rows))
-      this.inputs.set(name, coverage);
+    const known = this.inputs.get(name) ?? coverage;
+    this.inputs.set(name, {
+      // A trial that stops at its quota has read few rows, so only the largest count says what was tested.
+      rows: Math.max(known.rows, coverage.rows),
+      share: Math.min(known.share, coverage.share),
+      isWhole: known.isWhole && coverage.isWhole,
+    });
   }
 
   async #report({ pass }: PassPlan): Promise<void> {

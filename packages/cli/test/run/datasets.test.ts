@@ -149,6 +149,20 @@ test.each([
   expect(warnings.map(({ code }) => code)).toEqual(codes.map((code) => `LISPING_W_${code}`));
 });
 
+// prettier-ignore
+test.each([
+  ['(sales.expectUnique("id"), sales)', ['EXPECTATION_UNUSED']],
+  ['(sales.filter((sale) => sale.n > 0).expect("never", () => false), sales)', ['EXPECTATION_UNUSED']],
+  ['(items.expectUnique("id"), sales)', []],
+  ['(sales.expectUnique("id").write(jsonLines()), sales)', []],
+  ['sales.expectUnique("id").expect("always", () => true)', []],
+])('the file that exports %s warns of %j', async (exported, codes) => {
+  const flags = ['--input', 'sales=shop/sales.csv', '--output', 'warned', '--overwrite', '--json'];
+  expect(parseJson(await sandbox.lisping('run', program(exported), ...flags))).toMatchObject({
+    warnings: codes.map((code) => ({ code: `LISPING_W_${code}` })),
+  });
+});
+
 test.each([
   ['mixed', [{ code: 'LISPING_W_MIXED_INPUT' }]],
   ['sales=mixed', []],

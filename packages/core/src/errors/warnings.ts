@@ -32,6 +32,14 @@ export const WARNINGS = {
     summary: 'The job read an environment variable that was not passed',
     hint: 'Pass it with `--env NAME=VALUE`.',
   },
+  LISPING_W_EXPECTATION_SKIPPED: {
+    summary: 'A test read a part of the input, on which no expectation or lookup can fail',
+    hint: 'A run on the whole input tests them. To test them here, pass `--sample all`, or a smaller input.',
+  },
+  LISPING_W_EXPECTATION_UNUSED: {
+    summary: 'No output uses the result of an expectation, so it is not tested',
+    hint: 'Continue with the result, as in `const checked = sales.expect(…)`, and write `checked` in place of `sales`. If the expectation is for another program, move it to that program.',
+  },
   LISPING_W_GROUP_MEMORY: {
     summary: 'reduce() holds all values of a key in memory',
     hint: 'Read the values in one loop, and keep only what the result needs.',
@@ -167,6 +175,7 @@ export type WarningCode = keyof typeof WARNINGS;
 
 /** The warnings about speed, memory or diagnostics. Any other says that the output may be wrong. */
 const ADVISORY: readonly WarningCode[] = [
+  'LISPING_W_EXPECTATION_SKIPPED',
   'LISPING_W_GROUP_MEMORY',
   'LISPING_W_LOGS_INCOMPLETE',
   'LISPING_W_NO_CHECKPOINT',

@@ -1,13 +1,25 @@
-// Collects the names of the inputs and side files that a job file declares while the loader evaluates it. The plan of a
-// dataset does not show them all: an input may be unused, and a side file is used only inside a function.
+// Collects the inputs, side files and expectations that a job file declares while the loader evaluates it. The plan of a
+// dataset does not show them all: an input or an expectation may be unused, and a side file is used only inside a function.
 
 /** The global property that holds a `DeclarationScope`. It is shared by all copies of Lisping. */
 export const DECLARATION_SCOPE: unique symbol = Symbol.for('lisping.declarations') as never; // cast to unique
 
-/** The names that were given to `read()` and to `sideFile()`. */
+/** What one job file has declared. */
 export interface Declarations {
+  /** The names that were given to `read()`. */
   readonly inputs: Set<string>;
+  /** The names that were given to `sideFile()`. */
   readonly sideFiles: Set<string>;
+  /** The calls of `expect()` and `expectUnique()` whose results no output has used so far, by their call sites. */
+  readonly unusedExpectations: Map<string, DeclaredExpectation>;
+}
+
+/** A call of `expect()` or `expectUnique()`. */
+export interface DeclaredExpectation {
+  /** Its name in messages, in quotes. */
+  readonly name: string;
+  /** The names of the inputs that its rows come from. */
+  readonly inputs: readonly string[];
 }
 
 interface DeclarationScope {

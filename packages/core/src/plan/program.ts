@@ -63,6 +63,8 @@ export interface ProgramFacts {
    * analysis to the tasks, so that all tasks prune the same columns.
    */
   readonly analysis: string | null;
+  /** True if the program has an expectation or a lookup, which only a run on the whole input can fail. */
+  readonly hasExpectations: boolean;
   readonly joins: readonly JoinRef[];
   /** The operators whose rows a run counts, each after those that it reads. */
   readonly operators: readonly CountedOperator[];
@@ -156,6 +158,7 @@ export function factsOfJobs(jobs: readonly AnyJob[]): ProgramFacts {
     declaredInputs: [],
     declaredSideFiles: [],
     analysis: null,
+    hasExpectations: false,
     joins: [],
     operators: [],
   };

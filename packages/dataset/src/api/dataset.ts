@@ -34,6 +34,11 @@ import {
   expectArgument,
 } from './arguments.ts';
 import { asAggregations, asWindowColumns } from './columns.ts';
+import {
+  declareExpectation,
+  markExpectationsUsed,
+  unusedExpectationWarnings,
+} from './unused-expectations.ts';
 import type { Descending, OrderedKey } from './key-types.ts';
 import {
   acceptedRecordsOf,
@@ -199,6 +204,7 @@ class Outputs implements Output<never> {
 
   constructor(plan: Plan) {
     this.plan = plan;
+    markExpectationsUsed(plan);
   }
 
   [PROGRAM](host: ProgramHost): DatasetProgram {
@@ -207,6 +213,7 @@ class Outputs implements Output<never> {
     return compile(chosen.length > 0 ? chosen : this.plan, host, {
       declaredInputs: [...inputs],
       declaredSideFiles: [...sideFiles],
+      warnings: unusedExpectationWarnings(this.plan),
     });
   }
 }
@@ -264,7 +271,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     const f = asFunction(call, test);
     const { maxFailed = 0 } = asOptions(call, options, ['maxFailed']);
     const limit = asFraction(call, maxFailed, 'a maxFailed');
-    return new Dataset(expecting(this.#node, { kind: 'test', call, name, f, limit }));
+    return this.#expecting({ kind: 'test', call, name, f, limit });
   }
 
   expectUnique(by: unknown, ...surplus: unknown[]): Dataset {
@@ -276,7 +283,12 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
       surplus[0],
     );
     const key = asGroupKey(call, [by].flat());
-    return new Dataset(expecting(this.#node, { kind: 'unique', call, key, limit: 0 }));
+    return this.#expecting({ kind: 'unique', call, key, limit: 0 });
+  }
+
+  #expecting(expectation: Expectation): Dataset {
+    declareExpectation(this.#node, expectation);
+    return new Dataset(expecting(this.#node, expectation));
   }
 
   sample(fraction: unknown, options: Partial<Record<'by' | 'seed', unknown>> = {}): Dataset {

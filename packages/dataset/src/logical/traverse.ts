@@ -68,14 +68,14 @@ export function parentsOf(node: Node): Node[] {
 }
 
 /** Lists each node of a plan once, after its parents. */
-export function nodesOf(plan: Plan): Node[] {
+export function nodesOf(roots: readonly Node[]): Node[] {
   const nodes = new Set<Node>();
   const visit = (node: Node): void => {
     if (nodes.has(node)) return;
     parentsOf(node).forEach(visit);
     nodes.add(node);
   };
-  plan.forEach(visit);
+  roots.forEach(visit);
   return [...nodes];
 }
 

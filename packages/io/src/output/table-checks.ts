@@ -66,7 +66,7 @@ export async function assertNoTableFormat(
   names?: readonly string[],
 ): Promise<void> {
   const refuse = (table: string, hint = HINTS[access]): never => {
-    const message = `Cannot ${access} in ${directory}: it is ${table}`;
+    const message = `Cannot ${access} the files of ${directory} directly: it is ${table}`;
     throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint });
   };
   const hasMarker = async (marker: string): Promise<boolean> => {
