@@ -13,7 +13,7 @@ import { startLocalHadoop, type LocalHadoop } from './fidelity/src/local-hadoop.
 
 const isCi = process.env['CI'] === 'true';
 // `npm run soak -- hadoop` runs many more.
-const CASES = isCi ? 300 : 8;
+const CASES = isCi ? 100 : 8;
 const SEED = 20_261_128;
 const CASE_MS = 10_000; // about 0.3 s on an idle machine
 

@@ -45,6 +45,7 @@ const PROGRAMS = {
       LISPING_CONFORMANCE: 'all',
       LISPING_FAULTED_OPERATIONS: '10000',
     }),
+    engines: tests('packages/cli/test/engines/', { LISPING_ALL_CASES: 'true' }),
     failures: tests('packages/cli/test/submit/failures.test.ts', { LISPING_FAILURES: 'all' }),
     chaos: tests('packages/cli/test/cluster/chaos.test.ts', { LISPING_CHAOS_RUNS: '100' }),
   },

@@ -12,6 +12,7 @@ const SLOWEST = [
   'tools/snippets',
   'tools/tutorial',
   'tools/package',
+  'test/engines/',
   'test/submit/',
   'test/run/hdfs-input',
   'test/cluster/',

@@ -15,7 +15,7 @@ jobs:
       fail-fast: false
       matrix:
         # The suites of tools/programs.mjs.
-        suite: [swarm, exhaustive, hadoop, yarn, clusters, webhdfs, failures, chaos]
+        suite: [swarm, exhaustive, hadoop, yarn, clusters, webhdfs, engines, failures, chaos]
     uses: ./.github/workflows/debian.yml
     with:
       stage: soak ${{ matrix.suite }}

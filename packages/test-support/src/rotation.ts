@@ -22,3 +22,10 @@ export function subsetOfCommit(
   const { status, stdout } = spawnSync('git', args, { cwd: directory, encoding: 'utf8' });
   return status === 0 ? Number.parseInt(stdout.slice(0, 8), 16) % subsets : 0;
 }
+
+/** Returns one of every `subsets` cases, as the commit selects them. With `LISPING_ALL_CASES=true`, returns them all. */
+export function casesOfCommit<T>(cases: readonly T[], subsets: number): readonly T[] {
+  if (process.env['LISPING_ALL_CASES'] === 'true') return cases;
+  const subset = subsetOfCommit(subsets);
+  return cases.filter((_, index) => index % subsets === subset);
+}

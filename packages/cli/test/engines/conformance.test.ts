@@ -8,6 +8,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
+import { casesOfCommit } from '@lisping/test-support/rotation';
 import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
 import {
@@ -305,7 +306,8 @@ async function checkRemoteCsv(onYarn: Outcome, inHdfs: string, env: object): Pro
   }
 }
 
-describe.each([
+/** The runs on YARN, which take a minute each. The commit selects a quarter, and `npm run soak -- engines` runs all. */
+const ON_YARN = [
   ['diamond.mjs', 'http', false, 'every pass'],
   ['dataset.mjs', 'http', false, 'every pass, resumed'],
   ['dataset.mjs', 'http', false, 'the first pass'],
@@ -322,55 +324,66 @@ describe.each([
   ['rejected.mjs', 'http', false, 'every pass'],
   ['one-pass.mjs', 'cli', false, 'every pass'],
   ['one-pass.mjs', 'http', true, 'every pass'],
-] as const)('%s on YARN via %s, with Kerberos: %s, %s', (plan, via, secure, onYarn) => {
-  test.skipIf(skipReason({ secure }) !== null)(
-    'equals a local run',
-    { timeout: 600_000 },
-    async () => {
-      const cluster = secure ? await hadoopCluster({ secure }) : await hadoopCluster();
-      const env = {
-        HADOOP_CONF_DIR: cluster.conf,
-        HADOOP_HOME: cluster.command.split('/bin/')[0]!,
-        ...(cluster.env ?? { HADOOP_USER_NAME: cluster.user }),
-      };
-      const home = `engines-${randomUUID()}`;
-      const hdfs = async (...args: string[]): Promise<void> =>
-        expect(await sandbox.lispingWithEnv(env, 'hdfs', ...args)).toMatchObject({ code: 0 });
-      await hdfs('mkdir', home);
-      onTestFinished(() => hdfs('rm', '--recursive', home));
-      await hdfs('put', 'in', home);
-      const flags = ['submit', `--via=${via}`, `--output=${home}/out`];
-      if (onYarn !== 'the first pass') flags.push('--local-bytes=0');
-      // The run below needs the output directory, so it also shows that this one has left nothing.
-      if (plan === 'lookup.mjs') await expectFailedRule(flags, `${home}/in`, env);
-      const isResumed = onYarn === 'every pass, resumed';
-      if (isResumed) {
-        const args = argumentsOf(plan, flags, `${home}/in`);
-        await killInSecondRound(args, env);
-        const fresh = await sandbox.lispingWithEnv(env, ...args);
-        // The hint does not repeat a command with `--env`, whose values may be secret.
-        expect(fresh.stderr).toMatch(/`--resume`.*lisping hdfs rm/s);
-        flags.push('--resume');
-      }
-      const checkPlaces = (passes: readonly Pass[]): void => {
-        const lastReused = isResumed ? passes.findIndex(({ round }) => round === 2) : -1;
-        expect(passes).toMatchObject(
-          passes.map((_, step) => ({
-            ranOn: onYarn === 'the first pass' && step > 0 ? 'client' : 'yarn',
-            reused: step <= lastReused,
-          })),
+] as const;
+
+describe.each(casesOfCommit(ON_YARN, 4))(
+  '%s on YARN via %s, with Kerberos: %s, %s',
+  (plan, via, secure, onYarn) => {
+    test.skipIf(skipReason({ secure }) !== null)(
+      'equals a local run',
+      { timeout: 600_000 },
+      async () => {
+        const cluster = secure ? await hadoopCluster({ secure }) : await hadoopCluster();
+        const env = {
+          HADOOP_CONF_DIR: cluster.conf,
+          HADOOP_HOME: cluster.command.split('/bin/')[0]!,
+          ...(cluster.env ?? { HADOOP_USER_NAME: cluster.user }),
+        };
+        const home = `engines-${randomUUID()}`;
+        const hdfs = async (...args: string[]): Promise<void> =>
+          expect(await sandbox.lispingWithEnv(env, 'hdfs', ...args)).toMatchObject({ code: 0 });
+        await hdfs('mkdir', home);
+        onTestFinished(() => hdfs('rm', '--recursive', home));
+        await hdfs('put', 'in', home);
+        const flags = ['submit', `--via=${via}`, `--output=${home}/out`];
+        if (onYarn !== 'the first pass') flags.push('--local-bytes=0');
+        // The run below needs the output directory, so it also shows that this one has left nothing.
+        if (plan === 'lookup.mjs') await expectFailedRule(flags, `${home}/in`, env);
+        const isResumed = onYarn === 'every pass, resumed';
+        if (isResumed) {
+          const args = argumentsOf(plan, flags, `${home}/in`);
+          await killInSecondRound(args, env);
+          const fresh = await sandbox.lispingWithEnv(env, ...args);
+          // The hint does not repeat a command with `--env`, whose values may be secret.
+          expect(fresh.stderr).toMatch(/`--resume`.*lisping hdfs rm/s);
+          flags.push('--resume');
+        }
+        const checkPlaces = (passes: readonly Pass[]): void => {
+          const lastReused = isResumed ? passes.findIndex(({ round }) => round === 2) : -1;
+          expect(passes).toMatchObject(
+            passes.map((_, step) => ({
+              ranOn: onYarn === 'the first pass' && step > 0 ? 'client' : 'yarn',
+              reused: step <= lastReused,
+            })),
+          );
+        };
+        const outcome = await outcomeOf(
+          plan,
+          [...flags, '--fetch'],
+          `${home}/in`,
+          env,
+          checkPlaces,
         );
-      };
-      const outcome = await outcomeOf(plan, [...flags, '--fetch'], `${home}/in`, env, checkPlaces);
-      if (plan === 'filtered.mjs')
-        await checkRemoteCsv(outcome, `hdfs:///user/${cluster.user}/${home}/in`, env);
-      else expect(outcome).toEqual(local.get(plan));
-      // Neither the failed attempt nor an intermediate pass has left a file.
-      await hdfs('get', home, `copy-${home}`);
-      expect(Object.keys(sandbox.readDirectory(`copy-${home}`))).toEqual([
-        ...Object.keys(sandbox.readDirectory('in')).map((name) => `in/${name}`),
-        ...Object.keys(local.get(plan)!.files).map((name) => `out/${name}`),
-      ]);
-    },
-  );
-});
+        if (plan === 'filtered.mjs')
+          await checkRemoteCsv(outcome, `hdfs:///user/${cluster.user}/${home}/in`, env);
+        else expect(outcome).toEqual(local.get(plan));
+        // Neither the failed attempt nor an intermediate pass has left a file.
+        await hdfs('get', home, `copy-${home}`);
+        expect(Object.keys(sandbox.readDirectory(`copy-${home}`))).toEqual([
+          ...Object.keys(sandbox.readDirectory('in')).map((name) => `in/${name}`),
+          ...Object.keys(local.get(plan)!.files).map((name) => `out/${name}`),
+        ]);
+      },
+    );
+  },
+);

@@ -1,6 +1,6 @@
 /** `npm run mutants`: runs the swarm against each mutant and prints the check that killed it. */
 import { parseArgs } from 'node:util';
-import { subsetOfCommit } from '../../rotation.ts';
+import { casesOfCommit } from '../../rotation.ts';
 import { mutantNamed, MUTANTS } from '../mutants/index.ts';
 import type { Mutant } from './mutant.ts';
 import { findKill } from './search.ts';
@@ -23,11 +23,9 @@ function positiveInteger(flag: string, text: string): number {
   return Number(text);
 }
 
-function rotated(mutants: readonly Mutant[], subsets: number): Mutant[] {
-  const subset = subsetOfCommit(subsets);
-  return mutants
-    .filter(({ knownSurvivor }) => knownSurvivor === undefined)
-    .filter((_, index) => index % subsets === subset);
+function rotated(mutants: readonly Mutant[], subsets: number): readonly Mutant[] {
+  const killable = mutants.filter(({ knownSurvivor }) => knownSurvivor === undefined);
+  return casesOfCommit(killable, subsets);
 }
 
 function parseCommandLine(): { mutants: readonly Mutant[]; schedules: number; seed: string } {
