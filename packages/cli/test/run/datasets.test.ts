@@ -153,6 +153,7 @@ test.each([
 test.each([
   ['(sales.expectUnique("id"), sales)', ['EXPECTATION_UNUSED']],
   ['(sales.filter((sale) => sale.n > 0).expect("never", () => false), sales)', ['EXPECTATION_UNUSED']],
+  ['(sales.antiJoin(items, "id", "id").expect("never", () => false), sales)', ['EXPECTATION_UNUSED']],
   ['(items.expectUnique("id"), sales)', []],
   ['(sales.expectUnique("id").write(jsonLines()), sales)', []],
   ['sales.expectUnique("id").expect("always", () => true)', []],

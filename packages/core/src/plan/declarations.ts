@@ -18,8 +18,8 @@ export interface Declarations {
 export interface DeclaredExpectation {
   /** Its name in messages, in quotes. */
   readonly name: string;
-  /** The names of the inputs that its rows come from. */
-  readonly inputs: readonly string[];
+  /** Where its rows come from: the name of each input, and the call site of each `fromRows()`. */
+  readonly sources: readonly string[];
 }
 
 interface DeclarationScope {

@@ -1,5 +1,5 @@
-// Finds the expectations whose results the program has dropped, as in the statement `sales.expect(…);`. No plan has
-// such an expectation, so the loader's declarations keep track of it.
+// Finds the expectations whose results the program has dropped, as in the statement `sales.expect(…);`. No output
+// leads to such an expectation, so each call is noted in the `declarations()` of the job file that is being loaded.
 import { createWarning, declarations, type Warning } from '@lisping/core';
 import { describeExpectation } from '../logical/describe.ts';
 import type { Expectation } from '../logical/expressions.ts';
@@ -10,7 +10,7 @@ import { nodesOf } from '../logical/traverse.ts';
 export function declareExpectation(parent: Node, expectation: Expectation): void {
   declarations()?.unusedExpectations.set(expectation.call.site, {
     name: describeExpectation(expectation),
-    inputs: inputNamesOf([parent]),
+    sources: sourcesOf([parent]),
   });
 }
 
@@ -24,14 +24,14 @@ export function markExpectationsUsed(plan: Plan): void {
 }
 
 /**
- * Warns of each unused expectation about inputs that `plan` reads. An expectation about other inputs belongs to another
- * program, as in a module of tables that several programs share.
+ * Warns of each unused expectation that shares a source with `plan`. One that shares none belongs to another program, as
+ * in a module of tables that several programs import.
  */
 export function unusedExpectationWarnings(plan: Plan): Warning[] {
-  const read = inputNamesOf(plan);
+  const read = sourcesOf(plan);
   const unused = [...(declarations()?.unusedExpectations.values() ?? [])];
   return unused
-    .filter(({ inputs }) => inputs.every((name) => read.includes(name)))
+    .filter(({ sources }) => sources.some((source) => read.includes(source)))
     .map(({ name }) =>
       createWarning(
         'LISPING_W_EXPECTATION_UNUSED',
@@ -40,6 +40,9 @@ export function unusedExpectationWarnings(plan: Plan): Warning[] {
     );
 }
 
-function inputNamesOf(roots: readonly Node[]): string[] {
-  return nodesOf(roots).flatMap((node) => (node.kind === 'read' ? [node.name] : []));
+function sourcesOf(roots: readonly Node[]): string[] {
+  return nodesOf(roots).flatMap((node) => {
+    if (node.kind === 'read') return [node.name];
+    return node.kind === 'rows' ? [node.call.site] : [];
+  });
 }
