@@ -29,7 +29,7 @@ export function baseFaultText(fault: BaseFault): string {
     case 'crash':
       return `${crashes(fault.until)}${DISK_TEXT[fault.disk]}`;
     case 'crash-at-write':
-      return `${crashes(fault.down)} ${WHEN_TEXT[fault.when]} durable write ${fault.write} (counted from ${formatSeconds(fault.at)})`;
+      return `${crashes(fault.down)} ${WHEN_TEXT[fault.when]} ${nthWrite(fault.write)} since ${formatSeconds(fault.at)}`;
     case 'pause':
       return `pauses for ${formatSeconds(fault.until - fault.at)}`;
     case 'slow':
@@ -78,6 +78,10 @@ const END_TEXT: Readonly<Partial<Record<BaseFaultKind, string>>> = {
 export function baseFaultEndText(fault: BaseFault): string | null {
   if (isLinkKind(fault.kind)) return `heals ${formatLink(fault.target)}`;
   return END_TEXT[fault.kind] ?? null;
+}
+
+function nthWrite(n: number): string {
+  return n === 1 ? 'its first write' : `write ${n}`;
 }
 
 function crashes(restart: Microseconds | null): string {

@@ -67,11 +67,13 @@ export interface MachineOutcome {
 export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserProtocol> {
   readonly world: World<UserProtocol>;
   readonly names: Names;
+  readonly view: View;
   private readonly hosts: readonly MachineHost[];
   private readonly faults: FaultInjector<UserProtocol>;
   private readonly config: RunConfig;
+  /** `config.maxEvents`, scaled up if faults prolong the fault phase. */
+  private readonly maxEvents: number;
   private readonly outputs: MachineOutput[] = [];
-  private readonly view: View;
   private violation: Violation | null = null;
   /**
    * When the `eventually` checks begin: `duration` after healing, to let delayed packets arrive.
@@ -111,6 +113,7 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
     this.faults.plan(faults.filter((fault) => !isEarly(fault)));
     const healTime = Math.max(this.faults.healTime, config.duration);
     this.world.queue.add(healTime, EVENT.heal, 0);
+    this.maxEvents = Math.ceil(config.maxEvents * (healTime / config.duration));
   }
 
   private addProcesses(): void {
@@ -134,9 +137,9 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
         this.fail('no machine throws', `${this.names.nameOf(node)}: ${formatError(error)}`),
     };
     world.dispatcher = new Dispatcher<UserProtocol>([...observers, checker]);
-    world.run(config.maxEvents);
+    world.run(this.maxEvents);
     if (!world.stopped) {
-      const detail = `still running after ${config.maxEvents} events. Raise maxEvents if that is expected`;
+      const detail = `still running after ${this.maxEvents} events. Raise maxEvents if that is expected`;
       this.fail('the run terminates', detail);
     } else if (this.violation === null) this.check(config.atEnd);
     const { events, now, hash } = world;

@@ -83,13 +83,16 @@ export interface MachinesOptions<Of extends Nodes> {
    * [default: 10 s]
    */
   readonly duration?: Microseconds;
-  /** The time after that within which all `eventually` checks must hold together. [default: 60 s] */
+  /** The time within which all `eventually` checks must hold together. It starts `duration` after healing. [default: 60 s] */
   readonly timeout?: Microseconds;
   /** The latency of a message. [default: `{ base: 500, jitter: 1000 }`] */
   readonly network?: Latency;
   /** The latency of a disk read or write. [default: `{ base: 1000, jitter: 2000 }`] */
   readonly disk?: Latency;
-  /** A schedule fails as nonterminating after this many events. [default: 100,000] */
+  /**
+   * A schedule fails as nonterminating after this many events. If its faults outlast `duration`, the limit grows in
+   * proportion. [default: 100,000]
+   */
   readonly maxEvents?: number;
   /** Safety checks, evaluated after every event. */
   readonly always?: MachineChecks<Of>;
@@ -278,6 +281,7 @@ class MachineSimulation<Of extends Nodes> {
         seed,
         without,
         spare,
+        timerMax: this.config.duration + this.config.timeout,
         logOf: (schedule) => this.logOf(schedule),
       });
     const given = faults === 'none' ? [] : faults;
@@ -306,7 +310,7 @@ class MachineSimulation<Of extends Nodes> {
     index: number,
   ): { outcome: MachineOutcome; timeline?: MachineTimeline } {
     if (this.options.faults === 'swarm') return this.runWithLog(schedule);
-    // Lazy initialization affects only the very first run, so record its timeline right away.
+    // A machine's lazily initialized module state changes only the very first run, which a rerun could not record.
     if (index === 0) return this.recordRun(schedule.seed, schedule.faults);
     return { outcome: this.outcomeOf(schedule.seed, schedule.faults) };
   }
@@ -340,7 +344,7 @@ class MachineSimulation<Of extends Nodes> {
     const at = first.lines[Math.max(index, 0)]?.at ?? 0;
     const detail =
       index < 0
-        ? describeUnlocated(violation, again.violation)
+        ? describeHiddenDifference(violation, again.violation)
         : `first run "${exactLine(first.lines[index])}", second run "${exactLine(second.lines[index])}"`;
     return {
       check: DETERMINISM_CHECK,
@@ -385,7 +389,7 @@ class MachineSimulation<Of extends Nodes> {
     faults: readonly BaseFault[],
   ): { timeline: MachineTimeline; outcome: MachineOutcome } {
     const run = this.createRun(seed, faults);
-    const timeline = new MachineTimeline(run.names);
+    const timeline = new MachineTimeline(run.names, run.view);
     return { timeline, outcome: run.run([timeline]) };
   }
 }
@@ -398,7 +402,7 @@ function isSame(one: Violation | null, other: Violation | null): boolean {
 }
 
 /** Describes two runs that differ although their timelines are equal. */
-function describeUnlocated(one: Violation | null, other: Violation | null): string {
+function describeHiddenDifference(one: Violation | null, other: Violation | null): string {
   return isSame(one, other)
     ? 'two runs differ in the truncated end of a long value, or in state that is initialized lazily and outlives a run'
     : `first run ${describeOutcome(one)}, second run ${describeOutcome(other)}`;

@@ -3,11 +3,16 @@
  * produced. The lines explain a failure, and locate the first difference between two runs.
  */
 import type { Microseconds, NodeId } from '@lisping/protocol';
-import { baseFaultEndText, faultLocation, baseFaultText } from '../faults/describe.ts';
-import type { BaseFault } from '../faults/fault.ts';
+import {
+  baseFaultEndText,
+  faultLocation,
+  baseFaultText,
+  formatSeconds,
+} from '../faults/describe.ts';
+import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
 import type { Fate, WorldObserver } from '../kernel/observer.ts';
 import { omittedLines, type TimelineLine } from '../kernel/timeline.ts';
-import type { Violation } from './run.ts';
+import type { View, Violation } from './run.ts';
 import type { UserProtocol, UserEffect, UserRequest, Names } from './protocol.ts';
 import type { MachineEffectResult } from './machine.ts';
 import { formatError } from './format-error.ts';
@@ -17,20 +22,38 @@ interface Entry extends TimelineLine {
   readonly exactText: string;
   /** Lines about faults take priority when the timeline is shortened. */
   readonly isFault: boolean;
-  /** True for an event that tells nothing: a timer, a start or a successful operation that only sets timers. */
+  /** True for a first start, a timer, a read or work that has no effect other than on timers. A timeline omits it. */
   readonly isIdle: boolean;
 }
 
 /** The approximate length to which a timeline is shortened. */
 const MAX_LINES = 40;
 
+/** The faults that keep a message in the network. A timeline with one of them ends with the messages that are missing. */
+const DELAYING_KINDS: readonly BaseFaultKind[] = ['hold', 'delay', 'reorder'];
+/** The most missing messages that a timeline lists. */
+const MAX_MISSING = 3;
+
+/** A message that was sent, and has not arrived. */
+interface InFlight {
+  readonly sentAt: Microseconds;
+  readonly to: NodeId;
+  /** The message and its sender. */
+  readonly text: string;
+}
+
 export class MachineTimeline implements WorldObserver<UserProtocol> {
   private readonly entries: Entry[] = [];
   private readonly names: Names;
+  private readonly view: View;
+  /** In the order of sending. */
+  private readonly inFlight: InFlight[] = [];
   private hasFaults = false;
+  private hasDelays = false;
 
-  constructor(names: Names) {
+  constructor(names: Names, view: View) {
     this.names = names;
+    this.view = view;
   }
 
   /** All entries, before shortening. */
@@ -55,21 +78,21 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     node: NodeId,
     cause: string,
     effects: readonly UserEffect[],
-    { isNotable = false } = {},
+    { isAlwaysShown = false } = {},
   ): void {
-    const done = effects.map(effectText).filter((text) => text !== '');
+    const shownEffects = effects.map(effectText).filter((text) => text !== '');
     const name = this.names.nameOf(node);
     this.entries.push({
       at,
       node: name,
-      text: withEffects(cause, done),
+      text: withEffects(cause, shownEffects),
       exactText: withEffects(
         cause,
         effects.map((effect) => this.exactEffectText(effect)),
       ),
       isViolation: false,
       isFault: false,
-      isIdle: done.length === 0 && !isNotable,
+      isIdle: shownEffects.length === 0 && !isAlwaysShown,
     });
   }
 
@@ -81,6 +104,7 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
 
   faultApplied(now: Microseconds, fault: BaseFault): void {
     this.hasFaults = true;
+    this.hasDelays ||= DELAYING_KINDS.includes(fault.kind);
     this.add(now, faultLocation(fault), baseFaultText(fault), true);
   }
 
@@ -99,29 +123,45 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     incarnation: number,
     effects: readonly UserEffect[],
   ): void {
-    this.addEvent(now, node, incarnation > 1 ? 'restarts' : 'starts', effects);
+    if (incarnation === 1) return this.addEvent(now, node, 'starts', effects);
+    // The disk shows which of the writes before the crash have survived.
+    const disk = this.view.disk(this.names.nameOf(node));
+    const content =
+      disk.size === 0 ? 'an empty disk' : `the disk ${formatValue(Object.fromEntries(disk))}`;
+    this.addEvent(now, node, `restarts with ${content}`, effects, { isAlwaysShown: true });
   }
 
-  sent(now: Microseconds, from: NodeId, to: NodeId, { message }: Envelope, fate: Fate): void {
-    if (fate === 'in-flight') return;
-    const what = `${formatValue(message)} from ${this.names.nameOf(from)} to ${this.names.nameOf(to)}`;
-    this.add(now, 'network', `${FATE_VERBS[fate]} ${what}`);
+  sent(now: Microseconds, from: NodeId, to: NodeId, envelope: Envelope, fate: Fate): void {
+    const text = this.describeMessage(envelope, from);
+    if (fate === 'in-flight') this.inFlight.push({ sentAt: now, to, text });
+    else this.add(now, 'network', `${FATE_VERBS[fate]} ${text} to ${this.names.nameOf(to)}`);
   }
 
-  undelivered(now: Microseconds, node: NodeId, from: NodeId, { message }: Envelope): void {
-    const what = `${formatValue(message)} from ${this.names.nameOf(from)}`;
-    this.add(now, 'network', `drops ${what}: ${this.names.nameOf(node)} is down`);
+  undelivered(now: Microseconds, node: NodeId, from: NodeId, envelope: Envelope): void {
+    const text = this.describeMessage(envelope, from);
+    this.noteArrival(node, text);
+    this.add(now, 'network', `drops ${text}: ${this.names.nameOf(node)} is down`);
   }
 
   delivered(
     now: Microseconds,
     node: NodeId,
     from: NodeId,
-    { message }: Envelope,
+    envelope: Envelope,
     effects: readonly UserEffect[],
   ): void {
-    const cause = `receives ${formatValue(message)} from ${this.names.nameOf(from)}`;
-    this.addEvent(now, node, cause, effects, { isNotable: true });
+    const text = this.describeMessage(envelope, from);
+    this.noteArrival(node, text);
+    this.addEvent(now, node, `receives ${text}`, effects, { isAlwaysShown: true });
+  }
+
+  private describeMessage({ message }: Envelope, from: NodeId): string {
+    return `${formatValue(message)} from ${this.names.nameOf(from)}`;
+  }
+
+  private noteArrival(node: NodeId, text: string): void {
+    const index = this.inFlight.findIndex((each) => each.to === node && each.text === text);
+    if (index >= 0) this.inFlight.splice(index, 1);
   }
 
   timerFired(now: Microseconds, node: NodeId, timer: number, effects: readonly UserEffect[]): void {
@@ -137,7 +177,7 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     effects: readonly UserEffect[],
   ): void {
     this.addEvent(now, node, resultText(request, result), effects, {
-      isNotable: result.kind === 'disk-full',
+      isAlwaysShown: request.kind === 'write',
     });
   }
 
@@ -147,7 +187,7 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
 
   /** A copy with only the entries up to and including time `at`. */
   upTo(at: Microseconds): MachineTimeline {
-    const prefix = new MachineTimeline(this.names);
+    const prefix = new MachineTimeline(this.names, this.view);
     for (const entry of this.entries) if (entry.at <= at) prefix.entries.push(entry);
     return prefix;
   }
@@ -156,7 +196,19 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
   format({ name, detail, at }: Violation): TimelineLine[] {
     const text = detail === '' ? name : `${name}: ${detail}`;
     const lines = shorten(collapseRepeats(this.entries.filter(({ isIdle }) => !isIdle)));
-    return [...lines, { at, node: 'check', text, isViolation: true, title: name }];
+    const violation = { at, node: 'check', text, isViolation: true, title: name };
+    return [...lines, ...this.missingMessages(at), violation];
+  }
+
+  /** Returns a line for each of the oldest messages that are still in the network. */
+  private missingMessages(at: Microseconds): TimelineLine[] {
+    if (!this.hasDelays) return [];
+    return this.inFlight.slice(0, MAX_MISSING).map(({ sentAt, to, text }) => ({
+      at,
+      node: this.names.nameOf(to),
+      text: `has not received ${text}, sent at ${formatSeconds(sentAt)}`,
+      isViolation: false,
+    }));
   }
 }
 
@@ -171,11 +223,14 @@ function shorten(entries: readonly Entry[]): TimelineLine[] {
   const lines: TimelineLine[] = [];
   let skipped: Entry[] = [];
   for (const [index, entry] of entries.entries()) {
-    skipped.push(entry);
-    if ((distances[index] ?? 0) > farthest) continue;
+    if ((distances[index] ?? 0) > farthest) {
+      skipped.push(entry);
+      continue;
+    }
     // Replacing a single entry by an "omitted" line would save nothing.
-    if (skipped.length > 2) lines.push(omittedLines(entry.at, skipped.length - 1));
-    lines.push(...(skipped.length > 2 ? [entry] : skipped).map(lineOf));
+    if (skipped.length > 1) lines.push(omittedLines(entry.at, skipped.length));
+    else lines.push(...skipped.map(lineOf));
+    lines.push(lineOf(entry));
     skipped = [];
   }
   return lines;
@@ -198,8 +253,8 @@ function lineOf({ at, node, text }: Entry): TimelineLine {
   return { at, node, text, isViolation: false };
 }
 
-function withEffects(cause: string, done: readonly string[]): string {
-  return done.length === 0 ? cause : `${cause} → ${done.join(', ')}`;
+function withEffects(cause: string, effects: readonly string[]): string {
+  return effects.length === 0 ? cause : `${cause} → ${effects.join(', ')}`;
 }
 
 type Envelope = UserProtocol['message'];

@@ -23,8 +23,8 @@ export const WEIGHTS: Readonly<Record<Trigger['kind'], Partial<Record<BaseFaultK
   timer: { crash: 1, pause: 1, clock: 1, tie: 1 },
 };
 
-/** A fault of this duration affects only the messages or writes of one event. */
-const ONE_EVENT = 1;
+/** A fault of one microsecond affects only the messages or writes of one event. */
+const ONE_EVENT: Microseconds = 1;
 /** Stands in for the timers of a system that sets none. */
 const DEFAULT_TIMER = 1_000_000;
 /** The longest fault, as a multiple of a timer. It outlasts several retries. */
@@ -41,6 +41,7 @@ export function aimFault(
   const timer = Math.max(1, choices.among(timers) ?? DEFAULT_TIMER);
   const duration = (): Microseconds => drawDuration(timer, choices);
   const until = at + duration();
+  // Here and below, a value that is listed twice is twice as likely.
   const link = choices.pick(
     `${node}->${peer}`,
     `${node}->${peer}`,
@@ -74,6 +75,7 @@ export function aimFault(
       return { at, kind, target: node, until: at + timer, write: 1, when, down: duration() };
     }
     case 'pause':
+      // The sender has already acted, so the recipient pauses.
       return { at, kind, target: peer, until };
     case 'slow':
       return { at, kind, target: node, until, factor: choices.pick(2, 10) };

@@ -1,7 +1,7 @@
 // Many systems finish their work within milliseconds. The swarm must inject its faults within that
 // time, and the timeline must show their consequences however long the run continues.
 import { expect, test } from 'vitest';
-import type { Machine, MachineEffect } from '../machine.ts';
+import type { Machine, MachineEffect, NodeContext } from '../machine.ts';
 import { simulateMachines } from '../simulate-machines.ts';
 
 interface Add {
@@ -108,4 +108,64 @@ test('the timeline shows a delivery without an effect, and a failed write', () =
   expect(failure?.timeline.map(({ text }) => text)).toEqual(
     expect.arrayContaining(['receives "hello" from writer', 'write fails (disk full)']),
   );
+});
+
+test('the timeline shows the disk of a restart, and a message that is held', () => {
+  const writer = ({ disk }: NodeContext): Machine => ({
+    effects: disk.has('a')
+      ? []
+      : [
+          { kind: 'send', to: 'deaf', message: 'hello' },
+          { kind: 'write', effect: 1, values: { a: 1 } },
+        ],
+  });
+  const { failure } = simulateMachines({
+    nodes: {
+      writer,
+      deaf: () => ({
+        effects: [],
+        heard: false,
+        receive() {
+          this.heard = true;
+        },
+      }),
+    },
+    seed: 'a',
+    faults: [
+      { at: 0, kind: 'hold', target: 'writer->deaf', until: 5_000_000 },
+      { at: 1_000_000, kind: 'crash', target: 'writer', disk: 'kept', until: 2_000_000 },
+    ],
+    always: {
+      heard: ({ now, machine, disk }) =>
+        now < 1_000_000 ||
+        !disk('writer').has('a') ||
+        machine('writer') === null ||
+        machine('deaf')?.heard === true,
+    },
+  });
+  expect(failure?.timeline.map(({ text }) => text)).toEqual(
+    expect.arrayContaining([
+      'restarts with the disk {a: 1}',
+      'has not received "hello" from writer, sent at 0.000 s',
+    ]),
+  );
+});
+
+test.each([60, 3600])('passes a correct system with a heartbeat and a timer of %d s', (seconds) => {
+  const beat = { kind: 'set-timer', timer: 'beat', after: 100_000 } as const;
+  const ticker = (): Machine => {
+    const effects: MachineEffect[] = [
+      beat,
+      { kind: 'set-timer', timer: 'clean', after: seconds * 1_000_000 },
+    ];
+    return { effects, timer: () => effects.push(beat) };
+  };
+  const options = {
+    seed: 'a',
+    schedules: 30,
+    faults: 'swarm',
+    maxEvents: 1000,
+    twice: false,
+  } as const;
+  expect(simulateMachines({ nodes: { ticker }, ...options }).failure).toBeNull();
 });

@@ -1,4 +1,4 @@
-/** Learns from a run where faults can start: at its messages, writes and timers. */
+/** Learns from a run where faults can start: at its messages, writes, work and timers. */
 import type { Microseconds, NodeId } from '@lisping/protocol';
 import type { Fate, WorldObserver } from '../../kernel/observer.ts';
 import type { Names, UserEffect, UserProtocol } from '../protocol.ts';
