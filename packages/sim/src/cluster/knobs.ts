@@ -126,11 +126,13 @@ export function describeKnobs(knobs: Knobs): string[] {
     phrases.push(`transfers take ${time(knobs.extraTransferTime)} longer`);
   }
   if (knobs.roundTripsMessages === true) phrases.push('messages pass through the wire codec');
-  if (knobs.secondJob !== undefined) phrases.push(`a second job after ${time(knobs.secondJob)}`);
+  if (knobs.secondJob !== undefined)
+    phrases.push(`a copy of the job (…-again) submitted after ${time(knobs.secondJob)}`);
   if (knobs.noInput === true) phrases.push('missing input');
   if (knobs.outputExists === 'whole') phrases.push('existing output directory');
   if (knobs.outputExists === 'part') phrases.push('another job writes an output part');
-  if (knobs.nondeterministicMaps === true) phrases.push('nondeterministic map output');
+  if (knobs.nondeterministicMaps === true)
+    phrases.push('map attempts write equivalent output with different bytes');
   if (knobs.noSpeculation === true) phrases.push('speculation off');
   if (knobs.compaction === true) phrases.push('frequent journal compaction');
   if (knobs.livenessMode === true) phrases.push('a minority of the replicas never heals');

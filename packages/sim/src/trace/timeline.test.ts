@@ -105,8 +105,12 @@ test('a wrong output shows the maps that were retried', () => {
       counters: {},
     }) as const;
   timeline.journalDurable(1_000_000, PRIMARY, epoch(1), 0, [map(0, 0), map(1, 2)]);
-  const [first] = timeline.lines([
-    { name: 'output-equals-oracle', ok: false, title: 'Output differs' },
-  ]);
-  expect(first?.text).toBe('commits map-1 attempt 2');
+  const checks = [{ name: 'output-equals-oracle', ok: false, title: 'Output differs' }];
+  expect(timeline.lines(checks)[0]?.text).toBe('commits map-1 attempt 2');
+
+  const restart = (second: number): void => timeline.processStarted(second * 1_000_000, PRIMARY, 2);
+  for (let second = 2; second < 12; second++) restart(second);
+  timeline.journalDurable(12_000_000, PRIMARY, epoch(1), 0, [map(3, 1)]);
+  for (let second = 13; second < 23; second++) restart(second);
+  expect(texts(timeline.lines(checks))).toContain('12 primary: commits map-3 attempt 1');
 });

@@ -42,10 +42,14 @@ interface Entry {
   /** Entries with the highest verbosity are dropped first when the timeline is too long. */
   readonly verbosity: number;
   /** Marks a likely cause of the failure, which survives when the middle is cut out. */
-  readonly isCause?: true;
+  readonly isCause?: boolean;
+  /** Marks the commit of a map's output that is not from its first attempt. */
+  readonly isRetriedMap?: boolean;
 }
 
 const MAX_LINES = 12;
+/** The most causes that are kept from the middle of a timeline that is too long. */
+const MAX_CAUSES = 3;
 // Verbosity levels. Faults, failures and job outcomes have level 0.
 const DECISION = 1;
 const REQUEST = 2;
@@ -57,8 +61,6 @@ export class Timeline implements Observer {
   private sawFault = false;
   /** The first successful execution of each map, by job and task. */
   private readonly firstOutputs = new Map<string, Pick<Execution, 'attempt' | 'checksums'>>();
-  /** The maps whose committed output is not from their first attempt. */
-  private readonly retriedMaps = new Set<string>();
   /** The error message that the client received, if any. */
   private jobError = '';
   private readonly hasSeveralJobs: boolean;
@@ -206,12 +208,13 @@ export class Timeline implements Observer {
       }
       case 'map-committed':
       case 'part-committed': {
-        if (entry.kind === 'map-committed' && entry.attempt.number > 0)
-          this.retriedMaps.add(taskName(entry.attempt));
         const version =
           'version' in entry && entry.version > 1 ? ` as output version ${entry.version}` : '';
         const text = `commits ${this.describeAttempt(entry.attempt)}${version}`;
-        return this.add(now, node, text, taskName(entry.attempt), DECISION);
+        const subject = taskName(entry.attempt);
+        const isRetriedMap = entry.kind === 'map-committed' && entry.attempt.number > 0;
+        this.entries.push({ at: now, node, text, subject, verbosity: DECISION, isRetriedMap });
+        return;
       }
       case 'attempt-failed':
       case 'process-lost': {
@@ -263,10 +266,13 @@ export class Timeline implements Observer {
     const subjects = subjectsIn([...details, this.jobError].join(' ').toLowerCase());
     // A part differs because of its reduce or of a map, and only a map that was retried can differ from the reference run.
     const hasWrongOutput = failed.some(({ name }) => name === 'output-equals-oracle');
-    if (hasWrongOutput) for (const map of this.retriedMaps) subjects.add(map);
-    const relevant = this.entries.filter(
-      ({ subject }) => subject === null || subjects.has(subject),
+    const suspects = new Set(
+      hasWrongOutput ? this.entries.filter((each) => each.isRetriedMap) : [],
     );
+    for (const { subject } of suspects) if (subject !== null) subjects.add(subject);
+    const relevant = this.entries
+      .filter(({ subject }) => subject === null || subjects.has(subject))
+      .map((entry) => (suspects.has(entry) ? { ...entry, isCause: true } : entry));
     const violations: TimelineLine[] = failed.map(({ title, detail, at }) => ({
       at: at ?? this.entries.at(-1)?.at ?? 0,
       node: 'checker',
@@ -303,10 +309,11 @@ function shorten(entries: readonly Entry[]): readonly Entry[] {
   }
   if (kept.length <= MAX_LINES) return kept;
   const tail = (2 * MAX_LINES) / 3 - 1;
-  const cause = kept.slice(MAX_LINES / 3, -tail).findLast(({ isCause }) => isCause);
-  const causes = cause === undefined ? [] : [cause];
-  const head = MAX_LINES / 3 - causes.length;
-  const omitted = kept.length - (MAX_LINES - 1);
+  const head = MAX_LINES / 3;
+  const middle = kept.slice(head, -tail);
+  const causes = middle.filter(({ isCause }) => isCause).slice(-MAX_CAUSES);
+  const omitted = middle.length - causes.length;
+  if (omitted === 0) return kept;
   const gap = { ...omittedLines(kept[head]?.at ?? 0, omitted), subject: null, verbosity: 0 };
   return [...kept.slice(0, head), gap, ...causes, ...kept.slice(-tail)];
 }

@@ -145,7 +145,9 @@ function scheduleOf(reply: SimReply, error: ErrorReport | null): FailingSchedule
   const faults = shrunk?.faults ?? failing.faults.length;
   const isClusterFailure =
     reply.verdict === 'no-convergence' || error?.code === 'LISPING_E_INVARIANT';
-  if (faults === 0 && !isClusterFailure) return undefined;
+  // A knob, such as a permanent partition, can cause retries without any fault.
+  const needsKnobs = shrunk !== null && describeKnobs(shrunk.knobs).length > 0;
+  if (faults === 0 && !needsKnobs && !isClusterFailure) return undefined;
 
   const rows: FailingSchedule['rows'][number][] = [
     ['Schedule', `${failing.schedule + 1} (seed ${failing.seed})`],

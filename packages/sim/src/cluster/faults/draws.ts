@@ -10,7 +10,7 @@ import { nodeName, replicaNode } from '../nodes.ts';
 import type { Fault } from './fault.ts';
 import type { InjectionPoint } from './injection-point.ts';
 
-/** `FaultGeneratorOptions` with the defaults filled in. */
+/** The cluster and the job for which the swarm draws faults. See `FaultGeneratorOptions`. */
 export interface SwarmOptions {
   readonly replicas: number;
   readonly makespan: Microseconds;
@@ -24,7 +24,7 @@ export interface SwarmOptions {
 /** A journal write and its immediate consequences are over within this time. */
 const WRITE_WINDOW: Microseconds = 6_000;
 
-/** Enough replicas for the primary to tell which node is at fault. */
+/** Limits {@link FaultDraws.others}. With this many, the primary can tell which node is at fault. */
 const MAX_OTHERS = 8;
 
 /** Correlates the faults of one schedule. */
@@ -56,7 +56,7 @@ export class FaultDraws extends Choices {
 
   // ------------------------------------------------------------------ times
 
-  /** A start time: near the theme's focus if it has one, else mostly uniform over the run. */
+  /** A start time: near the theme's focus if it has one, else mostly uniform over the run. A tenth is late, and a tenth early. */
   at(): Microseconds {
     const { focus } = this.theme;
     const uniform = this.below(this.options.makespan);
@@ -109,7 +109,7 @@ export class FaultDraws extends Choices {
     return this.pick(short, timer, timer, long);
   }
 
-  /** Long enough for the primary to expire a node and re-execute its work. */
+  /** A duration long enough for the primary to expire a node and re-execute its work. */
   long(): Microseconds {
     return this.options.timing.expiryTimeout + 2_000_000 + this.below(14_000_000);
   }
@@ -134,7 +134,7 @@ export class FaultDraws extends Choices {
     return Math.max(1, timer + this.epsilon());
   }
 
-  /** Between one and two expiry timeouts. */
+  /** A duration between one and two expiry timeouts. */
   pastExpiry(): Microseconds {
     const { expiryTimeout } = this.options.timing;
     return expiryTimeout + this.below(expiryTimeout);
