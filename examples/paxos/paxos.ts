@@ -1,7 +1,11 @@
 // Single-decree Paxos (L. Lamport, "Paxos Made Simple", 2001), with three textbook bugs that can be switched on.
 import type { Machine, MachineEffect, NodeContext } from 'lisping/sim';
 
-export const BUGS = ['volatile-promise', 'first-value', 'stale-promise'] as const;
+export const BUGS = [
+  'volatile-promise', // an acceptor promises without writing the promise to its disk
+  'first-value', // a proposer adopts the first accepted value that it hears of, and not that of the highest ballot
+  'stale-promise', // a proposer counts a promise for an earlier ballot
+] as const;
 export type Bug = (typeof BUGS)[number] | 'none';
 
 export const ACCEPTORS = ['a', 'b', 'c'] as const;
@@ -81,10 +85,12 @@ export function proposer(
 
   /** The ballot is written first, so that a restarted proposer never uses one twice. */
   function beginRound(): void {
+    // Proposer 0 has the even ballots, and proposer 1 the odd ones.
     ballot = Math.max(ballot, Number(context.disk.get('ballot') ?? id)) + 2;
     value = null;
     promises.clear();
     acceptances.clear();
+    // The ballot is also the id of the write, which `completed` receives.
     effects.push({ kind: 'write', effect: ballot, values: { ballot } });
     effects.push({ kind: 'set-timer', timer: 'retry', after: RETRY + context.random(RETRY) });
   }

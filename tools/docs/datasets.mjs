@@ -1,5 +1,5 @@
-// Generates the page of the methods of datasets, from their doc comments. Their real signatures exist to infer rows and to
-// word type errors, so the page shows only the parameters.
+// Generates the page of the methods of datasets, from their doc comments. Their real signatures have many type parameters,
+// which infer rows and improve type errors, so the page shows only the parameters.
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 
@@ -15,10 +15,16 @@ export const DATASET_TYPES = [
   { name: 'WindowFunctions', receiver: 'w' },
 ];
 
+/** What the page shows in place of result types that it does not list. */
+const READABLE_RESULTS = { GroupsBy: 'Groups', Separated: '{ rows, rejected }' };
+
 const INTRODUCTION = `# The methods of datasets
 
 A program begins with [\`read\`](lisping.job.md#read), [\`tryRead\`](lisping.job.md#tryread) or [\`fromRows\`](lisping.job.md#fromrows), and exports a dataset
-or [\`outputs\`](lisping.job.md#outputs). [The guide](../guide/datasets.md) introduces the methods.`;
+or [\`outputs\`](lisping.job.md#outputs). [The guide](../guide/datasets.md) introduces the methods. \`?\` marks what is optional.
+
+Joins and lookups take the option \`broadcast\`. With \`true\`, every task loads the other dataset into memory, and with \`false\`, both are shuffled. By default,
+[Lisping chooses](../guide/speed.md#joins).`;
 
 /** Returns the text of the page. It throws if a method has no example. */
 export function datasetsPage() {
@@ -62,22 +68,17 @@ function methodsOf(declaration) {
 
 function formatMethod(checker, title, overloads) {
   if (examplesOf(overloads).length === 0) throw new Error(`${title}() has no @example`);
-  const signatures = new Set(
-    overloads.map((overload) => formatSignature(checker, title, overload)),
-  );
   // The last overload is the most general one.
-  return [
-    `### ${title}`,
-    codeBlock([...signatures].join('\n')),
-    ...describe(overloads.toReversed()),
-  ];
+  const ordered = overloads.toReversed();
+  const signatures = new Set(ordered.map((overload) => formatSignature(checker, title, overload)));
+  return [`### ${title}`, codeBlock([...signatures].join('\n')), ...describe(ordered)];
 }
 
 function formatSignature(checker, title, { parameters, type }) {
   const shown = parameters
     .filter(({ name }) => name.text !== 'this')
     .map((parameter) => formatParameter(checker, parameter));
-  const result = type.typeName.text === 'GroupsBy' ? 'Groups' : type.typeName.text;
+  const result = READABLE_RESULTS[type.typeName.text] ?? type.typeName.text;
   return `${title}(${shown.join(', ')}): ${result}`;
 }
 
@@ -89,7 +90,10 @@ function formatParameter(checker, parameter) {
     return `${label}: (${type.parameters.map((each) => each.name.text).join(', ')}) => …`;
   if (name.text !== 'options') return label;
   const options = checker.getTypeFromTypeNode(type).getProperties();
-  return `${label}: { ${options.map((option) => option.name).join(', ')} }`;
+  const names = options.map((option) =>
+    option.flags & ts.SymbolFlags.Optional ? `${option.name}?` : option.name,
+  );
+  return `${label}: { ${names.join(', ')} }`;
 }
 
 /** Returns the paragraphs of the comments of some declarations, followed by their examples. */

@@ -1,5 +1,5 @@
-// Calls `check` for the properties that say that a program has one output, however a cluster divides
-// and repeats the work. No schedule can test them, since it is compared with a run on the same splits.
+// Runs the part of `check` that tests whether a program's output depends on how a cluster divides and repeats the work.
+// Schedules cannot test that, because each schedule is compared with a sequential run on the same splits.
 import {
   checkProgram,
   propertyWarnings,
@@ -24,7 +24,7 @@ const PROPERTIES: readonly PropertyName[] = [
   'state',
 ];
 
-/** Returns null if there is nothing to check: in a replay, a single pass, a built-in job or an empty input. */
+/** Returns null if there is nothing to check: for a replay, one pass cut out of its program, a built-in job or an empty input. */
 export async function checkProperties(
   request: SimRequest,
   loaded: LoadedSimulation,
@@ -32,17 +32,17 @@ export async function checkProperties(
 ): Promise<CheckResult | null> {
   const { compiled, loadInstance, isBuiltIn, isAlone, fileSystems, locator } = loaded;
   if (isBuiltIn || isAlone || request.subject.kind === 'replay') return null;
-  // `check` knows the public kinds of program, of which only datasets have passes with several inputs.
+  // A hand-written pass with several inputs exists only in Lisping's own tests, and `check` does not support it.
   if (compiled.passes.some(({ mappers, kind }) => mappers !== undefined && kind === 'job'))
     return null;
   const { seed, sample, settings } = request;
   onProgress();
   const scope = { limit: { rows: SIM_ROW_LIMIT }, only: PROPERTIES, allowsSideEffects: true };
   try {
-    // The schedules have used the module-level variables of a program that cannot be instantiated.
-    const isUsed = compiled.instantiate === undefined && loadInstance !== undefined;
+    // Without `instantiate`, the schedules have changed the program's module-level variables, so load it again.
+    const needsReload = compiled.instantiate === undefined && loadInstance !== undefined;
     return await checkProgram(
-      isUsed ? await loadInstance() : compiled,
+      needsReload ? await loadInstance() : compiled,
       { ...scope, seed, sample, run: settings, inputs: loaded.wholeInput },
       { fileSystems, loadInstance, locate: (error) => locator?.find(error), progress: onProgress },
     );
@@ -59,8 +59,9 @@ export function withProperties(
   checked: CheckResult,
   program: CompiledProgram,
 ): SimReply {
-  // The schedules have tested `runs` too. It only warns of an error that a sample may have caused.
-  const stopped = checked.properties.find(
+  // The schedules have shown whether the program runs. So the property `runs` is listed only if it has failed. It is a
+  // warning if the program threw on a sample, which may be the sample's fault.
+  const errorOnSample = checked.properties.find(
     ({ name, status }) => name === 'runs' && status === 'warning',
   );
   const properties = checked.properties.filter(
@@ -90,20 +91,20 @@ export function withProperties(
   const skipped = checked.warnings.filter(
     ({ code }) => code === 'LISPING_W_EXPECTATION_SKIPPED' && reply.inputShare < 1,
   );
-  const tested = {
+  const combined = {
     ...reply,
     properties,
     checked: {
       share: checked.sample.share,
       isWhole: checked.sample.isWhole,
-      unreached: stopped ? [] : checked.functions.filter(({ rows }) => rows === 0),
-      ...(stopped && { sampleError: stopped.message }),
+      unreached: errorOnSample ? [] : checked.functions.filter(({ rows }) => rows === 0),
+      ...(errorOnSample && { sampleError: errorOnSample.message }),
     },
     checks: [...checks, ...reply.checks],
     warnings: [...reply.warnings, ...warnings, ...skipped],
   };
-  if (checked.verdict !== 'failed') return tested;
-  const { failing: _, ...rest } = tested;
+  if (checked.verdict !== 'failed') return combined;
+  const { failing: _, ...rest } = combined;
   return {
     ...rest,
     verdict: 'failed',
@@ -111,7 +112,7 @@ export function withProperties(
     stack: '',
     outputs: undefined,
     checks: [...checks, ...reply.checks.filter(({ ok }) => ok)],
-    // State that earlier runs have left can empty the output.
-    warnings: tested.warnings.filter(({ code }) => code !== 'LISPING_W_EMPTY_OUTPUT'),
+    // A program with state, such as a set of rows already seen, may write nothing on a rerun. The failure explains that.
+    warnings: combined.warnings.filter(({ code }) => code !== 'LISPING_W_EMPTY_OUTPUT'),
   };
 }

@@ -76,7 +76,7 @@ export interface Aggregators<T, Empty> {
    */
   sum<V extends Value<T, Numeric | null>>(value: V): Aggregator<Total<TypeOf<T, V> | Empty>>;
   /**
-   * The exact sum of Decimals, bigints or safe integers, divided by their count and rounded to `places` digits as by
+   * With `places`, it is the exact sum of Decimals, bigints or safe integers, divided by their count and rounded to `places` digits as by
    * `dividedBy`. It is null if there are none.
    *
    * @example
@@ -177,7 +177,7 @@ export interface Aggregators<T, Empty> {
    */
   first<O extends Order<T>>(n: number, ...order: O): Aggregator<T[]>;
   /**
-   * A fold of your own, such as a sketch. `A` must be a valid row. `add` and `merge` may modify their
+   * A fold of your own, such as a sketch. Its accumulator must be a valid row. `add` and `merge` may modify their
    * first argument. The order and grouping of rows must not matter, which `lisping check` tests.
    *
    * @example

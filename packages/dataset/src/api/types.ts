@@ -184,7 +184,7 @@ export interface Dataset<out T> {
   /**
    * Keeps the rows of about this `fraction` of the keys, which are chosen by their hashes. Rows with equal keys stay
    * together, also in two datasets with the same `seed`, so a join of two samples finds all its matches. A smaller
-   * fraction gives a subset of a larger one.
+   * fraction gives a subset of a larger one. `by` is the key, and another `seed`, a string or a number, chooses other keys.
    *
    * @example
    * orders.sample(0.01, { by: 'customer' }).join(customers.sample(0.01, { by: 'id' }), 'customer', 'id');
@@ -344,12 +344,13 @@ export interface Dataset<out T> {
   sortBy<O extends Order<T>>(...order: O): Sorted<T>;
 
   /**
-   * Applies `step` a fixed number of times, or until `changes` is empty. Both functions only describe a
-   * round, and are called once. What does not depend on `current` is computed once.
+   * Applies `step` repeatedly. `stop` is `{ times }` for a fixed number of rounds, or `{ maxIterations, changes }` to go on
+   * until `changes(previous, next)` is empty. `step` and `changes` only describe a round, and are called once. What does not depend on `current` is computed once.
    *
    * Reaching `maxIterations` fails the run with `LISPING_E_ITERATIONS`.
    *
    * @example
+   * reached.iterate((current) => current.union(neighborsOf(current)).distinct(), { times: 3 });
    * reached.iterate((current) => current.union(neighborsOf(current)).distinct(), {
    *   maxIterations: 50,
    *   changes: (previous, next) => next.antiJoin(previous, 'id', 'id'),
@@ -401,7 +402,7 @@ type GroupsBy<T, K, C> = [Extract<C, string>] extends [never]
     ? Groups<{ [N in C]: T[N & keyof T] }, T>
     : Groups<T, T, {}>;
 
-/** The result of `groupBy()`. An aggregate cannot have the name of a column of `Taken`. */
+/** The result of `groupBy()`. An aggregate cannot have the name of a column of the key. */
 export interface Groups<K, T, Taken = KeyColumns<K>> {
   /**
    * Gives one row per key: `{ ...key, ...aggregates }` if the key is an object, or else `{ key, ...aggregates }`.

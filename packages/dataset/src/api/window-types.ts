@@ -47,14 +47,14 @@ export interface WindowFunctions<T> {
    */
   denseRank(): WindowColumn<number>;
   /**
-   * The value of the row that is `offset` rows earlier, or null if there is none. [default: 1]
+   * The value of the row that is `offset` rows earlier, or null if there is none. The default `offset` is 1.
    *
    * @example
    * orders.groupBy('customer').sortBy('day').window((w) => ({ previous: w.lag('day') }));
    */
   lag<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
   /**
-   * The value of the row that is `offset` rows later, or null if there is none. [default: 1]
+   * The value of the row that is `offset` rows later, or null if there is none. The default `offset` is 1.
    *
    * @example
    * orders.groupBy('customer').sortBy('day').window((w) => ({ next: w.lead('day') }));
