@@ -20,6 +20,9 @@ export function codeBlocks(md) {
     if (language === 'mermaid') return `<Diagram source="${escapeHtml(content)}" />`;
     const file = words.find((word) => word.startsWith('file='))?.slice('file='.length);
     const caption = words.includes('output') ? 'Output' : file;
+    // VitePress would take a number among the words, as in `exit=1`, for a line to highlight.
+    tokens[index].info = language;
+    tokens[index].attrs = null;
     const block = fence(tokens, index, ...rest);
     if (caption === undefined) return block;
     return `<figure class="code"><figcaption>${escapeHtml(caption)}</figcaption>${block}</figure>`;

@@ -99,12 +99,13 @@ export class InputFinder {
 
   /**
    * Call this after the last `find`, so that it also notices a commit that has begun meanwhile.
+   * `plainDirectories` are those that an earlier search has found to be no table format.
    *
    * @throws `LISPING_E_TABLE_FORMAT` or `UnfinishedCommitError`.
    */
-  async assertReadable(): Promise<void> {
+  async assertReadable(plainDirectories: Set<string> = new Set()): Promise<void> {
     for (const [origin, tree] of this.#treesByOrigin)
-      await assertReadable(this.#files, origin, tree);
+      await assertReadable(this.#files, origin, tree, plainDirectories);
   }
 
   #treeOf(location: string): FileTree {
@@ -129,11 +130,12 @@ export async function findConsistently<T>(
   search: (finder: InputFinder) => Promise<T>,
 ): Promise<T> {
   let activity = 'Listing';
+  const plainDirectories = new Set<string>();
   const searchOnce = async (): Promise<{ result: T; versions: Versions }> => {
     const finder = new InputFinder(files, options.onNotice, activity);
     activity = 'Listing again';
     const result = await search(finder);
-    await finder.assertReadable();
+    await finder.assertReadable(plainDirectories);
     return { result, versions: finder.versions };
   };
   const searchBetweenCommits = () =>

@@ -20,6 +20,7 @@ export interface Findings {
 
 /**
  * Checks the directories that the walks have listed, and all those above the paths that they have visited.
+ * `plainDirectories` are known to be no table format, which saves requests. This function adds to them.
  *
  * @throws `LISPING_E_TABLE_FORMAT` or `UnfinishedCommitError`.
  */
@@ -27,15 +28,18 @@ export async function assertReadable(
   files: Pick<FileSystem, 'status' | 'list' | 'read'>,
   origin: string,
   findings: Findings,
+  plainDirectories: Set<string>,
 ): Promise<void> {
   await requestAll(sortedByPath(findings.listings), async ([path, names]) => {
     await assertNoTableFormat(files, origin + path, 'read', names);
+    plainDirectories.add(origin + path);
     // If the commit has ended since, the listing still shows a state in the middle of it.
     if (names.includes(INTENT)) throw new UnfinishedCommitError(origin + path);
   });
   await requestAll(sortedByPath(pathsByAncestor(origin, findings)), async (entry) => {
     const [directory, paths] = entry;
-    await assertNoTableFormat(files, directory, 'read');
+    if (!plainDirectories.has(directory)) await assertNoTableFormat(files, directory, 'read');
+    plainDirectories.add(directory);
     await assertNoCommit(files, directory, paths, INTENT);
   });
 }
