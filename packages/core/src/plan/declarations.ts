@@ -15,7 +15,7 @@ export interface Declarations {
 }
 
 /** A call of `expect()` or `expectUnique()`. */
-export interface DeclaredExpectation {
+interface DeclaredExpectation {
   /** Its name in messages, in quotes. */
   readonly name: string;
   /** Where its rows come from: the name of each input, and the call site of each `fromRows()`. */
