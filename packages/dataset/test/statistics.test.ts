@@ -102,3 +102,15 @@ test('a standard deviation is exact for large values, and a mean of Decimals is 
   const { parts } = await runInMemory(prices.aggregate((a) => ({ mean: a.mean((x) => x, 2) })));
   expect(Object.values(parts)).toEqual(['{"mean":0.02}\n']);
 });
+
+test('collect keeps duplicates and the sign of zero, and sorts alike in any order of rows', async () => {
+  const values = [1, -0, null, 0, -1, 1];
+  for (const rows of [values, values.toReversed()]) {
+    const { parts } = await runInMemory(
+      fromRows(rows)
+        .aggregate((a) => ({ all: a.collect((x) => x) }))
+        .map(({ all }) => all.map((x) => (Object.is(x, -0) ? '-0' : String(x))).join(' ')),
+    );
+    expect(Object.values(parts).join('')).toContain('-1 0 -0 1 1');
+  }
+});
