@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { RUNS_LONG } from './packages/test-support/src/hadoop/runs-long.ts';
+import { numberOfCommit } from './packages/test-support/src/rotation.ts';
 import { skippedTestsReporter } from './tools/long-tests.ts';
 import { SlowestFirst } from './tools/slowest-first.ts';
 
@@ -17,6 +18,9 @@ const jsonFile = process.env['LISPING_TEST_JSON'];
 // that reach the npm registry get them back from `REGISTRY_ENV` in test-support.
 process.env['LISPING_REGISTRY_CA_CERTS'] ??= process.env['NODE_EXTRA_CA_CERTS'] ?? '';
 delete process.env['NODE_EXTRA_CA_CERTS'];
+
+// The commit seeds the property tests, so a second run repeats the first, and each commit tries other cases.
+process.env['FC_SEED'] ??= String(numberOfCommit());
 
 export default defineConfig({
   resolve: {
@@ -56,6 +60,7 @@ export default defineConfig({
     ],
     exclude: ['**/node_modules/**', '**/dist/**'],
     globalSetup: 'packages/test-support/src/hadoop/test-run.ts',
+    setupFiles: 'tools/seed-properties.ts',
     // This only catches hangs. It is generous because machine speeds vary widely.
     testTimeout: 300_000,
     // Hadoop tests mostly wait, and vitest would use only one worker on two cores.
