@@ -95,6 +95,13 @@ test('null keys are not duplicates, and at most five rows are shown', async () =
   await expect(rowsOf(zeros)).rejects.toThrow(/7 of 7 rows, such as:(\n0){5}$/);
 });
 
+test('the examples of wide rows are whole, and fewer', async () => {
+  const rows = fromRows([1, 2, 3].map((id) => ({ id, text: 'x'.repeat(1500), amount: -id })));
+  await expect(rowsOf(rows.expect('positive', ({ amount }) => amount > 0))).rejects.toThrow(
+    /3 of 3 rows, such as:\n.*"amount":-1\}\n.*"amount":-2\}$/,
+  );
+});
+
 test('the examples of duplicates share their keys', async () => {
   const rows = fromRows(Array.from({ length: 12 }, (_, n) => ({ n, k: n % 6 })));
   await expect(rowsOf(rows.expectUnique('k'))).rejects.toThrow('\n{"n":0,"k":0}\n{"n":6,"k":0}\n');

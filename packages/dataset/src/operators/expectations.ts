@@ -21,6 +21,8 @@ import { isAccepted } from './try-map.ts';
 type Finding = [example: unknown, broken: number[]] | null;
 
 const EXAMPLES_MAX = 5;
+/** The characters of all the examples in an error. A cluster cuts a message at 8,000. */
+const EXAMPLES_LENGTH_MAX = 4000;
 
 export function findings(createOperator: CreateOperator, { expectations }: FindingsNode): Step {
   const rules = expectations.map((each, index) => ({
@@ -122,7 +124,21 @@ function assertWithinLimit(expectation: Expectation, { total, failed, examples }
   const counted = `${formatCount(failed)} of ${plural(total, 'row')}${allowed}`;
   const rows =
     kind === 'unique' ? examples.map((pair) => (pair as [unknown, unknown])[1]) : examples;
-  const shown = [failed > rows.length ? ', such as:' : ':', ...rows.map(showRow)].join('\n');
+  const lines = showExamples(rows);
+  const shown = [failed > lines.length ? ', such as:' : ':', ...lines].join('\n');
   const message = `The expectation ${describeExpectation(expectation)} failed for ${counted}${shown}`;
   throw callError(call, 'LISPING_E_EXPECTATION', message, { hint: HINTS[kind] });
+}
+
+/** Returns the text of the first rows. Any column may be the one that breaks the rule, so it shows fewer rows rather than cut them. */
+function showExamples(rows: readonly unknown[]): string[] {
+  const lines: string[] = [];
+  let length = 0;
+  for (const row of rows) {
+    const line = showRow(row, EXAMPLES_LENGTH_MAX);
+    length += line.length;
+    if (length > EXAMPLES_LENGTH_MAX) break;
+    lines.push(line);
+  }
+  return lines;
 }
