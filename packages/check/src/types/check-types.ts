@@ -22,6 +22,12 @@ interface Compiler {
   readonly version: string;
 }
 
+/** The `package.json` of `typescript`. As an alias of `@typescript/typescript6`, it names its program `tsc6`. */
+interface CompilerManifest {
+  readonly bin: { readonly tsc?: string; readonly tsc6?: string };
+  readonly version: string;
+}
+
 const ERRORS_LISTED_MAX = 5;
 const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
 
@@ -47,8 +53,9 @@ function findCompiler(importer: string): Compiler | null {
   try {
     const require = createRequire(importer);
     const path = require.resolve('typescript/package.json');
-    const { bin, version } = require(path) as { bin: { tsc: string }; version: string }; // as npm publishes it
-    return { script: join(dirname(path), bin.tsc), version };
+    const { bin, version } = require(path) as CompilerManifest;
+    const script = bin.tsc ?? bin.tsc6;
+    return script === undefined ? null : { script: join(dirname(path), script), version };
   } catch {
     return null;
   }

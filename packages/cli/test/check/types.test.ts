@@ -14,6 +14,9 @@ const sandbox = createSandbox({
   'optional.ts': `${program('', 'true').slice(0, -1)}
   .map((order) => ({ state: order.status.at(0) })).groupBy('state').aggregate((a) => ({ n: a.count() }));`,
   'broken.ts': 'export default (;',
+  'aliased/node_modules/typescript/package.json': '{"version":"6.0.99","bin":{"tsc6":"tsc6.js"}}',
+  'aliased/node_modules/typescript/tsc6.js': '',
+  'aliased/job.ts': program('', 'true'),
   'project/tsconfig.json': JSON.stringify({
     compilerOptions: {
       strict: true,
@@ -61,6 +64,13 @@ test('the error about a key that may be undefined says so', async () => {
 test("the project's aliases and globals apply, and missing declarations and other files do not matter", async () => {
   const { properties } = parseJson(await check('project/src/job.ts', '--strict'));
   expect(properties).toContainEqual(expect.objectContaining({ name: 'types', status: 'passed' }));
+});
+
+test("runs the project's compiler if it is an alias of @typescript/typescript6", async () => {
+  const { properties } = parseJson(await check('aliased/job.ts'));
+  expect(properties).toContainEqual(
+    expect.objectContaining({ message: 'TypeScript 6.0.99 finds no error' }),
+  );
 });
 
 test('a syntax error is reported as by any other command', async () => {
