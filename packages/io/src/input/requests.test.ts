@@ -95,6 +95,14 @@ test('lists no skipped partition, and asks about each depth once per search', as
   expect(seen.requests.filter((request) => request.includes('day='))).toHaveLength(2 * 4);
 });
 
+test('looks for a table format above the input only in the first search', async () => {
+  const { files, seen } = await remoteWith(['/t/day=1/part']);
+  await findFiles(files, `${MEMORY}/t/day=1`);
+  const probes = seen.requests.filter((request) => request.includes('_delta_log'));
+  expect(probes).toContain('status /t/_delta_log');
+  expect(probes).toEqual([...new Set(probes)]);
+});
+
 test('reports progress only in a long listing, also while one request is pending', async () => {
   vi.useFakeTimers();
   const noticesAfter = async (delayMs: number): Promise<string[]> => {
