@@ -17,6 +17,7 @@ import {
 import { Choices } from '../../faults/choices.ts';
 import { scheduleSeed } from '../../kernel/random.ts';
 import { aimFault, WEIGHTS } from './aim.ts';
+import { groupBySteps } from './steps.ts';
 import type { Trigger, TriggerLog } from './triggers.ts';
 
 export interface Schedule {
@@ -78,16 +79,6 @@ function drawFault(
     if (!options.without.includes(kind) && !isSpared) return fault;
   }
   return null;
-}
-
-function groupBySteps(triggers: readonly Trigger[]): Trigger[][] {
-  const steps = new Map<string, Trigger[]>();
-  for (const trigger of triggers) {
-    const repetitions = steps.get(trigger.step) ?? [];
-    repetitions.push(trigger);
-    steps.set(trigger.step, repetitions);
-  }
-  return [...steps.values()];
 }
 
 function drawKind({ kind }: Trigger, choices: Choices): BaseFaultKind {

@@ -3,6 +3,8 @@ import type { Microseconds, NodeId } from '@lisping/protocol';
 import type { Fate, WorldObserver } from '../../kernel/observer.ts';
 import type { Names, UserEffect, UserProtocol } from '../protocol.ts';
 
+type Label = readonly [field: string, text: string];
+
 /** An event at which a fault can start. */
 export interface Trigger {
   readonly kind: 'message' | 'write' | 'work' | 'timer';
@@ -11,8 +13,8 @@ export interface Trigger {
   readonly node: string;
   /** The recipient of a message. Otherwise it is `node`. */
   readonly peer: string;
-  /** Equal for the repetitions of one step of the protocol, such as all heartbeats on a link. */
-  readonly step: string;
+  /** The strings at the top of the message or the write, by their field. Those can name its type, whereas numbers and nested data vary. */
+  readonly labels: readonly Label[];
 }
 
 export class TriggerLog implements WorldObserver<UserProtocol> {
@@ -97,15 +99,12 @@ export class TriggerLog implements WorldObserver<UserProtocol> {
     if (at > this.until) return;
     const node = this.names.nameOf(from);
     const peer = this.names.nameOf(to);
-    this.triggers.push({ kind, at, node, peer, step: `${kind} ${from} ${to} ${shapeOf(content)}` });
+    this.triggers.push({ kind, at, node, peer, labels: labelsOf(content) });
   }
 }
 
-/** Returns the strings at the top of a value. Those name the type of a message, whereas numbers and nested data vary. */
-function shapeOf(value: unknown): string {
-  const parts =
-    typeof value === 'object' && value !== null && !(value instanceof Uint8Array)
-      ? Object.values(value)
-      : [value];
-  return parts.filter((part) => typeof part === 'string').join(' ');
+function labelsOf(value: unknown): Label[] {
+  if (typeof value === 'string') return [['', value]];
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
+  return Object.entries(value).filter((entry) => typeof entry[1] === 'string');
 }
