@@ -11,7 +11,8 @@ const WIDTH_MAX = 300;
 const ZOOM_MIN = 0.45;
 const PADDING = 26;
 const HEIGHT = { data: 26, pass: 62 };
-const CHARACTER_WIDTH = { title: 8, fact: 6.6 };
+/** The font size of a fact, as in `pass-graph.css`. */
+const FACT_SIZE = '12px';
 
 interface Box {
   readonly x: number;
@@ -69,12 +70,18 @@ export class PassGraph {
   }
 }
 
-/** Estimates the width of the text. Whatever does not fit ends in an ellipsis. */
+/** Returns the width of a text in the font of the page. */
+function widthOf(text: string, kind: 'title' | 'fact'): number {
+  const { fontSize, fontFamily } = getComputedStyle(document.body);
+  const context = document.createElement('canvas').getContext('2d');
+  if (context === null) return WIDTH_MAX;
+  context.font = `${kind === 'title' ? `bold ${fontSize}` : FACT_SIZE} ${fontFamily}`;
+  return context.measureText(text).width;
+}
+
+/** Fits a box to its text. A text that is too long for the widest box ends in an ellipsis. */
 function sizeOf({ title, facts, pass }: GraphNode): Pick<Box, 'width' | 'height'> {
-  const text = Math.max(
-    CHARACTER_WIDTH.title * title.length,
-    ...facts.map((fact) => CHARACTER_WIDTH.fact * fact.length),
-  );
+  const text = Math.max(widthOf(title, 'title'), ...facts.map((fact) => widthOf(fact, 'fact')));
   return {
     width: Math.min(WIDTH_MAX, Math.ceil(text) + PADDING),
     height: pass === null ? HEIGHT.data : HEIGHT.pass,
