@@ -1,7 +1,7 @@
 // The rows into and out of each operator. The random programs compare them across strategies.
 import { csv, parquet } from '@lisping/formats';
 import { expect, test } from 'vitest';
-import { outputs, read, tryRead } from '../src/index.ts';
+import { outputs, read, tryRead, type Dataset } from '../src/index.ts';
 import { parquetFile } from './support/parquet-file.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
@@ -45,6 +45,25 @@ test.each([{}, { broadcast: true }, { broadcast: false }])(
       },
       { kind: 'grouping', name: 'aggregate by a function', rowsIn: 60, rowsOut: 2 },
     ]);
+  },
+);
+
+test.each([{}, { broadcast: true }, { broadcast: false }])(
+  'a join with %j counts the rows of one dataset if the other is empty',
+  async (options) => {
+    const none = sales.filter(() => false).distinct();
+    const joinOf = async (joined: Dataset<unknown>) => {
+      const count = joined.aggregate((a) => ({ n: a.count() }));
+      return (await operatorsOf(count, true)).find(({ kind }) => kind === 'join');
+    };
+    expect(await joinOf(none.join(shops, 'shop', 'id', options))).toMatchObject({
+      rowsIn: 0,
+      unmatched: [{ rows: 0 }, { rows: 4 }],
+    });
+    expect(await joinOf(shops.join(none, 'id', 'shop', options))).toMatchObject({
+      rowsIn: 4,
+      unmatched: [{ rows: 4 }, { rows: 0 }],
+    });
   },
 );
 

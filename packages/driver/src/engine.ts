@@ -1,6 +1,7 @@
 // The interface between the driver, which plans every pass, and the engines, which run its tasks:
 // local threads, a live cluster, Hadoop and the simulator.
 import type {
+  CountedBroadcast,
   Counters,
   InputOutline,
   PassOutline,
@@ -45,6 +46,8 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   readonly parameters: Readonly<Record<string, string>>;
   readonly environment: JobEnvironment;
   readonly sideFiles: Readonly<Record<string, FileRef>>;
+  /** The counted broadcast joins that the pass runs, with the rows of the dataset that each loads. */
+  readonly broadcasts: readonly (CountedBroadcast & { readonly rows: number })[];
 }
 
 /** The output of one task. */

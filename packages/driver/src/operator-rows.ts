@@ -69,9 +69,19 @@ function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | 
   const all = passes.flatMap(({ plan, result }) => {
     const position = plan.operators?.counted.indexOf(index) ?? -1;
     if (position < 0) return [];
-    return [result.isPartial === true ? null : rowCountsIn(result.counters, position)];
+    const counts = result.isPartial === true ? null : rowCountsIn(result.counters, position);
+    const broadcast = plan.broadcasts.find(({ operator }) => operator === index);
+    if (counts !== null && broadcast !== undefined) addUnloadedRows(counts, broadcast);
+    return [counts];
   });
   return all.length > 0 && all.every((each) => each !== null) ? all : null;
+}
+
+/** If the streamed dataset is empty, no task may have run the join. Nothing has then counted the rows of the broadcast one. */
+function addUnloadedRows(counts: RowCounts, { side, rows }: PassPlan['broadcasts'][number]): void {
+  if (counts.loads > 0 || counts.secondLoads > 0) return;
+  if (side === 'left') counts.in += rows;
+  else counts.secondIn += rows;
 }
 
 function summarize(

@@ -138,7 +138,17 @@ export async function planPass(
     }),
     environment,
     sideFiles: { ...inputs.sideFiles, ...broadcastFilesOf(outline, cursor) },
+    broadcasts: activeBroadcastsOf(outline, cursor),
   };
+}
+
+/** Returns the counted broadcasts of a pass, except those of a join strategy that was not chosen. */
+function activeBroadcastsOf(outline: PassOutline, cursor: PassCursor): PassPlan['broadcasts'] {
+  return (outline.operators?.broadcasts ?? []).flatMap((broadcast) => {
+    const input = broadcast.input === null ? undefined : outline.inputs[broadcast.input];
+    if (input !== undefined && !cursor.isActive(input)) return [];
+    return { ...broadcast, rows: cursor.outputOf({ pass: broadcast.pass })?.records ?? 0 };
+  });
 }
 
 /** Returns the parts of earlier passes that every task of a pass reads, by their names as side files. */

@@ -1,5 +1,5 @@
 // The place of a pass in its program: its role, and its links to the other passes.
-import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
+import type { AdaptiveJoin, InputAlternative, JoinSide } from './adaptive-join.ts';
 import type { FinalShuffle } from './output-parts.ts';
 
 /**
@@ -91,6 +91,18 @@ export interface OperatorRef {
   readonly needsAllColumns?: Pick<OperatorRef, 'text' | 'site'> | undefined;
 }
 
+/** A broadcast join whose rows a pass counts. */
+export interface CountedBroadcast {
+  /** The index of the join in `ProgramFacts.operators`. */
+  readonly operator: number;
+  /** The input whose map tasks run the join, or null if the reduce tasks run it. */
+  readonly input: number | null;
+  /** The dataset that the tasks load. */
+  readonly side: JoinSide;
+  /** The index of the pass that stores that dataset. */
+  readonly pass: number;
+}
+
 /** The operators that a pass was compiled from. */
 export interface PassOperators {
   /**
@@ -102,6 +114,8 @@ export interface PassOperators {
   readonly reduce: readonly OperatorRef[];
   /** The indexes in `ProgramFacts.operators` of the operators whose rows the pass counts, by their positions. */
   readonly counted: readonly number[];
+  /** The broadcast joins among the counted operators. */
+  readonly broadcasts: readonly CountedBroadcast[];
   /** True if the shuffle groups rows by a user-defined key, as `aggregate`, `distinct` and `flatMapGroups` do. */
   readonly groupsByKey: boolean;
   /** The name of the output format, or null if the pass is intermediate. */
