@@ -67,6 +67,17 @@ test.each([{}, { broadcast: true }, { broadcast: false }])(
   },
 );
 
+test('an abandoned trial adds no rows to a broadcast that it has run', async () => {
+  const known = sales.join(shops, 'shop', 'id', { broadcast: true }).map(([sale]) => sale);
+  const program = known.join(known, 'id', 'id').aggregate((a) => ({ n: a.count() }));
+  const { summary } = await runInMemory(program, INPUTS, { optimize: true, taskMemoryBytes: 6000 });
+  expect(summary.passes.map(({ trial }) => trial)).toContain('abandoned');
+  expect(summary.operators.find(({ kind }) => kind === 'join')?.unmatched).toEqual([
+    { dataset: 'sales', rows: 60 },
+    { dataset: 'shops', rows: 1 },
+  ]);
+});
+
 test('rows that a reader drops count for their only filter, and are marked if there are several', async () => {
   const inShop = sales.filter(({ shop }) => shop === 1);
   expect((await operatorsOf(inShop, true))[1]).toEqual({

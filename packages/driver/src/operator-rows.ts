@@ -35,6 +35,8 @@ export interface OperatorSummary {
 interface CountedPass {
   readonly plan: PassPlan;
   readonly result: PassResult;
+  /** An abandoned trial counts nothing, since a later pass reads its rows again. */
+  readonly trial?: 'collected' | 'abandoned';
 }
 
 /** Returns the summaries of the operators. It leaves out an operator whose counts a pass has lost. */
@@ -66,9 +68,9 @@ export function allRejectedWarnings(
 
 /** Returns an operator's counts in each pass that has counted it, or null if there is none or one has lost them. */
 function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | null {
-  const all = passes.flatMap(({ plan, result }) => {
+  const all = passes.flatMap(({ plan, result, trial }) => {
     const position = plan.operators?.counted.indexOf(index) ?? -1;
-    if (position < 0) return [];
+    if (position < 0 || trial === 'abandoned') return [];
     const counts = result.isPartial === true ? null : rowCountsIn(result.counters, position);
     const broadcast = plan.broadcasts.find(({ operator }) => operator === index);
     if (counts !== null && broadcast !== undefined) addUnloadedRows(counts, broadcast);
