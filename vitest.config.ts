@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { RUNS_LONG } from './packages/test-support/src/hadoop/runs-long.ts';
-import { numberOfCommit } from './packages/test-support/src/rotation.ts';
+import { seedOfCommit } from './packages/test-support/src/rotation.ts';
 import { skippedTestsReporter } from './tools/long-tests.ts';
 import { SlowestFirst } from './tools/slowest-first.ts';
 
@@ -20,7 +20,7 @@ process.env['LISPING_REGISTRY_CA_CERTS'] ??= process.env['NODE_EXTRA_CA_CERTS'] 
 delete process.env['NODE_EXTRA_CA_CERTS'];
 
 // The commit seeds the property tests, so a second run repeats the first, and each commit tries other cases.
-process.env['FC_SEED'] ??= String(numberOfCommit());
+process.env['FC_SEED'] ??= String(seedOfCommit());
 
 export default defineConfig({
   resolve: {

@@ -35,8 +35,6 @@ export interface OperatorSummary {
 interface CountedPass {
   readonly plan: PassPlan;
   readonly result: PassResult;
-  /** An abandoned trial counts nothing, since a later pass reads its rows again. */
-  readonly trial?: 'collected' | 'abandoned';
 }
 
 /** Returns the summaries of the operators. It leaves out an operator whose counts a pass has lost. */
@@ -68,9 +66,9 @@ export function allRejectedWarnings(
 
 /** Returns an operator's counts in each pass that has counted it, or null if there is none or one has lost them. */
 function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | null {
-  const all = passes.flatMap(({ plan, result, trial }) => {
+  const all = passes.flatMap(({ plan, result }) => {
     const position = plan.operators?.counted.indexOf(index) ?? -1;
-    if (position < 0 || trial === 'abandoned') return [];
+    if (position < 0) return [];
     const counts = result.isPartial === true ? null : rowCountsIn(result.counters, position);
     const broadcast = plan.broadcasts.find(({ operator }) => operator === index);
     if (counts !== null && broadcast !== undefined) addUnloadedRows(counts, broadcast);
@@ -79,7 +77,7 @@ function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | 
   return all.length > 0 && all.every((each) => each !== null) ? all : null;
 }
 
-/** If the streamed dataset is empty, no task may have run the join. Nothing has then counted the rows of the broadcast one. */
+/** Adds the rows of a broadcast dataset that no task has loaded and counted. That happens if the streamed dataset is empty. */
 function addUnloadedRows(counts: RowCounts, { side, rows }: PassPlan['broadcasts'][number]): void {
   if (counts.loads > 0 || counts.secondLoads > 0) return;
   if (side === 'left') counts.in += rows;

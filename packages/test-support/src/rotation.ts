@@ -9,7 +9,7 @@ export function caseCount(full: number): number {
 }
 
 /** Returns the first 32 bits of the commit that is checked out in `directory`. Outside a git checkout, or without git, it is 0. */
-export function numberOfCommit(
+export function seedOfCommit(
   directory: string = fileURLToPath(new URL('.', import.meta.url)),
 ): number {
   // In a container, the checkout often belongs to another user, and git would refuse to read it.
@@ -23,7 +23,7 @@ export function numberOfCommit(
  * `directory`, so that a second run repeats the first and many commits cover the whole suite.
  */
 export function subsetOfCommit(subsets: number, directory?: string): number {
-  return numberOfCommit(directory) % subsets;
+  return seedOfCommit(directory) % subsets;
 }
 
 /** Returns one of every `subsets` cases, as the commit selects them. With `LISPING_ALL_CASES=true`, returns them all. */

@@ -22,7 +22,7 @@ interface Compiler {
   readonly version: string;
 }
 
-/** The `package.json` of `typescript`. As an alias of `@typescript/typescript6`, it names its program `tsc6`. */
+/** The `package.json` of `typescript`. If that is an npm alias of `@typescript/typescript6`, the executable is `tsc6`. */
 interface CompilerManifest {
   readonly bin: { readonly tsc?: string; readonly tsc6?: string };
   readonly version: string;

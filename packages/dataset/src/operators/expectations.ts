@@ -21,7 +21,7 @@ import { isAccepted } from './try-map.ts';
 type Finding = [example: unknown, broken: number[]] | null;
 
 const EXAMPLES_MAX = 5;
-/** The characters of all the examples in an error. A cluster cuts a message at 8,000. */
+/** The maximum length of all examples in an error, in characters. A cluster truncates a message at 8,000. */
 const EXAMPLES_LENGTH_MAX = 4000;
 
 export function findings(createOperator: CreateOperator, { expectations }: FindingsNode): Step {
@@ -130,7 +130,7 @@ function assertWithinLimit(expectation: Expectation, { total, failed, examples }
   throw callError(call, 'LISPING_E_EXPECTATION', message, { hint: HINTS[kind] });
 }
 
-/** Returns the text of the first rows. Any column may be the one that breaks the rule, so it shows fewer rows rather than cut them. */
+/** Formats as many rows as fit. Rows are dropped rather than truncated, since any column may be the one that breaks the rule. */
 function showExamples(rows: readonly unknown[]): string[] {
   const lines: string[] = [];
   let length = 0;

@@ -1,7 +1,7 @@
 /** Groups the events of a run by the step of the protocol that they repeat, such as all heartbeats on a link. */
 import type { Trigger } from './triggers.ts';
 
-/** A field with more distinct strings than this on one link holds data, such as the id of a request, and names no type of message. */
+/** The most message types on one link. A field with more distinct strings holds data, such as a request id. */
 const TYPES_MAX = 16;
 
 /** Returns the repetitions of each step. The steps and their repetitions are in the order of time. */
@@ -19,7 +19,7 @@ export function groupBySteps(triggers: readonly Trigger[]): Trigger[][] {
   return [...steps.values()];
 }
 
-/** Returns the fields that hold data, each after its link. */
+/** Returns the fields that hold data rather than a message type, as keys of the form `link field`. */
 function findDataFields(triggers: readonly Trigger[]): Set<string> {
   const textsByField = new Map<string, Set<string>>();
   const dataFields = new Set<string>();

@@ -13,7 +13,7 @@ export interface Trigger {
   readonly node: string;
   /** The recipient of a message. Otherwise it is `node`. */
   readonly peer: string;
-  /** The strings at the top of the message or the write, by their field. Those can name its type, whereas numbers and nested data vary. */
+  /** The top-level string fields of the message or the write. One of them usually names its type. */
   readonly labels: readonly Label[];
 }
 
