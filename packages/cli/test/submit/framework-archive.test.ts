@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import {
+  containerFlags,
   hadoopCluster,
   skipReason,
   STARTING_MS,
@@ -46,7 +47,10 @@ describe.skipIf(!isEnabled || skipReason() !== null)('on a real cluster', () => 
       execFileSync('tar', ['-czhf', sandbox.file('framework.tgz'), '-C', library, ...packed]);
       const archive = `${fixture.directory}/framework.tgz`;
       await fixture.hdfs.create(archive, readFileSync(sandbox.file('framework.tgz')));
+      // The cluster's own flags put all jars on the class path, for the sake of its class data archive.
+      const flags = containerFlags({ library, classArchive: null });
       const properties = [
+        ...Object.entries(flags).map(([name, value]) => `${name}=${value}`),
         `mapreduce.application.framework.path=${archive}#hadoop`,
         `mapreduce.application.classpath=$HADOOP_CONF_DIR,$PWD/hadoop/*,${sandbox.file('nodes')}/*`,
         'mapreduce.job.tags=here, there',

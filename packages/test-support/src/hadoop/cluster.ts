@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { adminOf, type Admin } from './admin.ts';
+import { classArchive } from './class-archive.ts';
 import {
   environmentOf,
   fileSystemOf,
@@ -122,11 +123,26 @@ async function start(options: ClusterOptions): Promise<HadoopCluster> {
   return cluster;
 }
 
-async function install(options: ClusterOptions): Promise<Installation> {
+/** Downloads Hadoop and builds its class data archive, unless the cache has them. */
+export async function installSoftware(
+  options: ClusterOptions,
+): Promise<Pick<Installation, 'library' | 'javaHome' | 'classArchive'>> {
   const java = javaHome();
   const missing = missingPrerequisite(options);
   if (java === null || missing !== null) throw new Error(`Cannot start Hadoop: ${missing}`);
   const library = await hadoopLibrary(options.version);
+  // A secure cluster replaces one of Hadoop's classes, so the archived jars cannot come first on its class path.
+  // Other versions may need Java 8, which cannot archive them.
+  const sharesClasses = !options.secure && options.version === DEFAULT_OPTIONS.version;
+  return {
+    library,
+    javaHome: java,
+    classArchive: sharesClasses ? await classArchive(library, java) : null,
+  };
+}
+
+async function install(options: ClusterOptions): Promise<Installation> {
+  const software = await installSoftware(options);
   const inState = (name: string): string => {
     const path = join(stateDirectory(options.secure), name);
     mkdirSync(path, { recursive: true, mode: options.secure ? 0o700 : 0o777 });
@@ -137,8 +153,7 @@ async function install(options: ClusterOptions): Promise<Installation> {
     conf: inState('conf'),
     logs: inState('logs'),
     data: inState('data'),
-    library,
-    javaHome: java,
+    ...software,
     // Service principals are named after a host, not an address.
     host: options.secure ? 'localhost' : '127.0.0.1',
     ports,

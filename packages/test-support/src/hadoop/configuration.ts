@@ -39,6 +39,8 @@ export interface Installation {
   /** The jars. */
   readonly library: string;
   readonly javaHome: string;
+  /** The class data archive of the jars, if the cluster uses one. */
+  readonly classArchive: string | null;
   readonly host: string;
   readonly ports: Ports;
   readonly options: ClusterOptions;
@@ -59,6 +61,31 @@ export function javaFlags(realm?: Realm): string[] {
     '-Djava.net.preferIPv4Stack=true',
     ...(realm === undefined ? [] : [`-Djava.security.krb5.conf=${realm.config}`]),
   ];
+}
+
+/** Returns the flags that give a daemon or the `hadoop` command its classes and its configuration. */
+export function classFlags({ conf, library, classArchive }: Installation): string[] {
+  if (classArchive === null) return ['-cp', `${conf}:${library}/*`];
+  // A JVM uses an archive only if its class path starts with the archived jars.
+  return [`-XX:SharedArchiveFile=${classArchive}`, '-cp', `${library}/*:${conf}`];
+}
+
+/** Returns the properties with the JVM flags of application masters and tasks. */
+export function containerFlags({
+  library,
+  classArchive,
+  realm,
+}: Pick<Installation, 'library' | 'classArchive' | 'realm'>): Record<string, string> {
+  const shared =
+    classArchive === null
+      ? []
+      : [`-XX:SharedArchiveFile=${classArchive}`, '-cp', `${library}/*:$CLASSPATH`];
+  const flags = [...javaFlags(realm), ...shared].join(' ');
+  return {
+    'yarn.app.mapreduce.am.command-opts': `-Xmx300m ${flags}`,
+    'mapreduce.map.java.opts': `-Xmx160m ${flags}`,
+    'mapreduce.reduce.java.opts': `-Xmx160m ${flags}`,
+  };
 }
 
 /** Names the daemons of one kind: `NodeManager`, `NodeManager2`, and so on. */
@@ -126,8 +153,7 @@ export function writeHadoopCommand(file: string, installation: Installation): vo
   const java = [
     `"${javaHome}/bin/java"`,
     ...javaFlags(realm),
-    '-cp',
-    `"${conf}:${library}/*"`,
+    ...classFlags(installation).map((flag) => `"${flag}"`),
   ].join(' ');
   const script = `#!/bin/sh
 # The hadoop command of this cluster.
@@ -218,14 +244,15 @@ function yarn(installation: Installation): Properties {
     'yarn.nodemanager.aux-services': 'mapreduce_shuffle',
     'yarn.nodemanager.delete.debug-delay-sec': 0,
     'yarn.nodemanager.env-whitelist':
-      'JAVA_HOME,HADOOP_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,HADOOP_YARN_HOME,HADOOP_MAPRED_HOME,PATH,LANG,TZ,LD_PRELOAD',
+      'JAVA_HOME,HADOOP_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,HADOOP_YARN_HOME,HADOOP_MAPRED_HOME,PATH,LANG,TZ,LD_PRELOAD,JAVA_TOOL_OPTIONS',
     'yarn.application.classpath': `${conf},${library}/*`,
   };
 }
 
-function mapreduce({ library, host, ports, realm }: Installation): Properties {
-  const flags = javaFlags(realm).join(' ');
+function mapreduce(installation: Installation): Properties {
+  const { library, host, ports } = installation;
   return {
+    ...containerFlags(installation),
     'mapreduce.framework.name': 'yarn',
     'mapreduce.application.classpath': `${library}/*`,
     'mapreduce.shuffle.port': 0,
@@ -234,12 +261,9 @@ function mapreduce({ library, host, ports, realm }: Installation): Properties {
     'mapreduce.jobhistory.admin.address': `${host}:${ports.historyAdmin}`,
     'yarn.app.mapreduce.am.staging-dir': '/tmp/hadoop-yarn/staging',
     'yarn.app.mapreduce.am.resource.mb': 512,
-    'yarn.app.mapreduce.am.command-opts': `-Xmx300m ${flags}`,
     'yarn.app.mapreduce.am.scheduler.heartbeat.interval-ms': 100,
     'mapreduce.map.memory.mb': 384,
-    'mapreduce.map.java.opts': `-Xmx160m ${flags}`,
     'mapreduce.reduce.memory.mb': 384,
-    'mapreduce.reduce.java.opts': `-Xmx160m ${flags}`,
     'mapreduce.task.io.sort.mb': 32,
   };
 }
@@ -339,7 +363,7 @@ const QUEUES: Properties = {
   'yarn.scheduler.capacity.root.stopped.state': 'STOPPED',
 };
 
-const LOG4J = `log4j.rootLogger=INFO,console
+export const LOG4J = `log4j.rootLogger=INFO,console
 log4j.appender.console=org.apache.log4j.ConsoleAppender
 log4j.appender.console.target=System.err
 log4j.appender.console.layout=org.apache.log4j.PatternLayout

@@ -1,7 +1,7 @@
 // The command lines of a cluster's daemons, and its readiness check.
 import { join } from 'node:path';
 import type { Admin } from './admin.ts';
-import { daemonName, haId, javaFlags, type Installation } from './configuration.ts';
+import { classFlags, daemonName, haId, javaFlags, type Installation } from './configuration.ts';
 import type { HadoopCluster } from './state.ts';
 
 const CLASSES = {
@@ -14,7 +14,7 @@ const CLASSES = {
 
 /** The command line of each Hadoop daemon, by name. They run in the foreground. */
 export function daemonCommands(installation: Installation): Map<string, string[]> {
-  const { conf, library, logs, data, javaHome, host, ports, options, realm } = installation;
+  const { logs, data, javaHome, host, ports, options, realm } = installation;
   const commands = new Map<string, string[]>();
   // Daemons of one kind share the configuration files, so what differs is on the command line.
   const add = (
@@ -30,8 +30,7 @@ export function daemonCommands(installation: Installation): Map<string, string[]
       `-Dhadoop.log.dir=${logs}`,
       `-Dyarn.log.dir=${logs}`, // must be absolute, or no container starts
       ...systemProperties.map((property) => `-D${property}`),
-      '-cp',
-      `${conf}:${library}/*`,
+      ...classFlags(installation),
       CLASSES[kind],
       ...settings.map((setting) => `-D${setting}`),
     ]);

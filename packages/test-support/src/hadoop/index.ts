@@ -24,8 +24,10 @@ import type { HadoopCluster } from './state.ts';
 
 export { adminOf, failOver, killNodeManager } from './admin.ts';
 export { clear, startCluster, stopCluster } from './cluster.ts';
+export { containerFlags } from './configuration.ts';
 export { startGateway, type HadoopGateway } from './gateway.ts';
 export { hadoopLibrary } from './library.ts';
+export { installLocalRunner } from './local-runner.ts';
 export type { ClusterOptions } from './options.ts';
 export { freePorts } from './ports.ts';
 export type { HadoopCluster } from './state.ts';
@@ -50,14 +52,9 @@ export function skipReason({ secure = false }: { readonly secure?: boolean } = {
   const missing = missingPrerequisite({ secure });
   if (missing !== null && IS_CI) throw new Error(`The tests require a real Hadoop: ${missing}`);
   const isRequested = RUNS_LONG || runningCluster(secure) !== null;
-  const reason = missing ?? (isRequested ? null : notRequested(secure));
-  if (reason !== null) leaveNote('skipped', reason);
-  return reason;
-}
-
-function notRequested(secure: boolean): string {
-  const up = secure ? 'up --secure' : 'up';
-  return `they take minutes. To run them, set LISPING_LONG=true or run \`npm run hadoop -- ${up}\` first`;
+  if (!isRequested) return 'only the long tests start a cluster';
+  if (missing !== null) leaveNote('skipped', missing);
+  return missing;
 }
 
 /** Returns the shared cluster, starting it if necessary. */

@@ -1,12 +1,13 @@
 // `npm run hadoop -- up|down|status` manages this checkout's local Hadoop clusters.
 import { parseArgs } from 'node:util';
-import { clear, runningCluster, startCluster, stopCluster } from './cluster.ts';
+import { clear, installSoftware, runningCluster, startCluster, stopCluster } from './cluster.ts';
 import { DEFAULT_OPTIONS, type ClusterOptions } from './options.ts';
 import type { HadoopCluster } from './state.ts';
 
 const USAGE = `Usage: npm run -s hadoop -- up [--secure] [--ha] [--nodes N] [--version V]
        npm run -s hadoop -- status [--secure] [--json]
-       npm run -s hadoop -- down`;
+       npm run -s hadoop -- down
+       npm run -s hadoop -- install`;
 
 const FLAG = { type: 'boolean', default: false } as const;
 
@@ -30,6 +31,10 @@ async function main([command = '', ...args]: readonly string[]): Promise<number>
       print(stopped.includes(true) ? 'Stopped' : 'Not running');
       return 0;
     }
+    case 'install':
+      parseArgs({ args });
+      await installSoftware(DEFAULT_OPTIONS);
+      return 0;
     case 'status': {
       const { secure, json } = parseArgs({ args, options: { secure: FLAG, json: FLAG } }).values;
       return status(runningCluster(secure) ?? runningCluster(true), json);

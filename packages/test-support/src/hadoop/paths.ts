@@ -36,6 +36,17 @@ export function cacheDirectory(version: string): string {
   return join(cache, 'lisping', `hadoop-${version}-${hashOf(readFileSync(pomFile, 'utf8'))}`);
 }
 
+/** The names of the classes that Hadoop's JVMs load. */
+export const classListFile: string = fileURLToPath(
+  new URL('../../hadoop/classes.txt', import.meta.url),
+);
+
+/** The class data archive of a jar cache. It is valid for only one build of the JDK. */
+export function classArchiveFile(library: string, javaHome: string): string {
+  const sources = [classListFile, join(javaHome, 'release')];
+  return `${library}-${hashOf(sources.map((file) => readFileSync(file, 'utf8')).join())}.jsa`;
+}
+
 function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 12);
 }

@@ -1,5 +1,5 @@
 // Vitest's global setup. It starts nothing, so tests that need no cluster do not wait for one. Its
-// teardown stops the clusters that the tests started, and reports if the Hadoop tests were skipped.
+// teardown stops the clusters that the tests started, and reports if the machine could not run Hadoop.
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runningCluster, stopCluster } from './cluster.ts';

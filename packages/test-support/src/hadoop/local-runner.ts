@@ -1,0 +1,37 @@
+// A `hadoop` command that runs a job on Hadoop's LocalJobRunner, where the cluster's own would submit it to YARN.
+//
+// The job still reads and writes the cluster's HDFS, and goes through Streaming, Hadoop's sort and its committer. But
+// it needs one JVM, where YARN starts one for the application master and one for each task. It gets no second attempt.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { LOG4J } from './configuration.ts';
+import type { HadoopCluster } from './state.ts';
+
+/** Writes `bin/hadoop` in the directory `home`. With that as HADOOP_HOME, `lisping submit --via cli` uses it. */
+export function installLocalRunner({ command }: HadoopCluster, home: string): void {
+  const script = `#!/usr/bin/env bash
+# The local runner links a job's files into the working directory, so each job gets its own.
+cd "$(mktemp -d -p "${home}")" || exit
+words=()
+for word in "$@"; do
+  if [ "$word" = mapreduce.framework.name=yarn ]; then
+    words+=(mapreduce.framework.name=local -D "hadoop.tmp.dir=$PWD/tmp")
+    words+=(-D "mapreduce.jobtracker.staging.root.dir=$PWD/staging")
+    words+=(-D mapreduce.client.progressmonitor.pollinterval=50 -D mapreduce.task.io.sort.mb=4)
+    # Lisping reports a pass as Hadoop's only if it has an application, which YARN's client announces like this.
+    echo "Submitted application application_0_$$" >&2
+  else
+    words+=("$word")
+  fi
+done
+# Each task would log its own counters, which YARN's client never shows.
+export JDK_JAVA_OPTIONS="-Dlog4j.configuration=file:${home}/log4j.properties"
+exec "${command}" "\${words[@]}"
+`;
+  mkdirSync(join(home, 'bin'), { recursive: true });
+  writeFileSync(join(home, 'bin/hadoop'), script, { mode: 0o755 });
+  writeFileSync(
+    join(home, 'log4j.properties'),
+    `${LOG4J}log4j.logger.org.apache.hadoop.mapred=WARN\n`,
+  );
+}
