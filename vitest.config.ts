@@ -1,12 +1,12 @@
-// Tests import the TypeScript sources instead of dist, so they never see a stale build. Tests of the
-// command line spawn the built program, which is why `npm test` builds first.
+// `npx vitest` imports the TypeScript sources, so it needs no build. `npm test` builds first and passes `--mode built`,
+// in which the tests import that build, and run faster. Tests of the command line always start the last build.
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { RUNS_LONG } from './packages/test-support/src/hadoop/runs-long.ts';
-import { seedOfCommit } from './packages/test-support/src/rotation.ts';
-import { skippedTestsReporter } from './tools/long-tests.ts';
-import { SlowestFirst } from './tools/slowest-first.ts';
+import { BUILT_MODULE, builtModules } from './tools/vitest/built-modules.ts';
+import { skippedTestsReporter } from './tools/vitest/long-tests.ts';
+import { SlowestFirst } from './tools/vitest/slowest-first.ts';
 
 const source = (path: string): string =>
   fileURLToPath(new URL(`packages/${path}.ts`, import.meta.url));
@@ -19,10 +19,8 @@ const jsonFile = process.env['LISPING_TEST_JSON'];
 process.env['LISPING_REGISTRY_CA_CERTS'] ??= process.env['NODE_EXTRA_CA_CERTS'] ?? '';
 delete process.env['NODE_EXTRA_CA_CERTS'];
 
-// The commit seeds the property tests, so a second run repeats the first, and each commit tries other cases.
-process.env['FC_SEED'] ??= String(seedOfCommit());
-
-export default defineConfig({
+export default defineConfig(({ mode }) => ({
+  plugins: mode === 'built' ? [builtModules] : [],
   resolve: {
     alias: [
       { find: /^@lisping\/([\w-]+)$/, replacement: source('$1/src/index') },
@@ -60,7 +58,8 @@ export default defineConfig({
     ],
     exclude: ['**/node_modules/**', '**/dist/**'],
     globalSetup: 'packages/test-support/src/hadoop/test-run.ts',
-    setupFiles: 'tools/seed-properties.ts',
+    server: { deps: { external: [BUILT_MODULE] } },
+    setupFiles: 'tools/vitest/seed-properties.ts',
     // This only catches hangs. It is generous because machine speeds vary widely.
     testTimeout: 300_000,
     // Hadoop tests mostly wait, and vitest would use only one worker on two cores.
@@ -72,4 +71,4 @@ export default defineConfig({
     reporters: ['default', skippedTestsReporter, ...(jsonFile === undefined ? [] : ['json'])],
     ...(jsonFile === undefined ? {} : { outputFile: { json: jsonFile } }),
   },
-});
+}));

@@ -13,7 +13,7 @@ test('the golden seeds give the recorded hashes', { tags: 'long' }, () => {
   expect(stdout).toMatch(/^([1-9]\d*) of \1 hashes match/);
 });
 
-test('the command line gives the recorded hash for a golden seed', () => {
+test('the command line gives the recorded hash for a golden seed', { tags: 'long' }, () => {
   const file = join(ROOT, 'packages/sim/testdata/golden-hashes.json');
   const [run] = JSON.parse(readFileSync(file, 'utf8'));
   const flags = ['--replicas', run.replicas, '--reduces', run.reduces, '--fail-rate', run.faults];

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { SEED } from '@lisping/test-support/cases';
 import { skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
 import { CaseRunner, type Case } from './fidelity/src/case-runner.ts';
 import { checkCases } from './fidelity/src/check.ts';
@@ -14,7 +15,6 @@ import { startLocalHadoop, type LocalHadoop } from './fidelity/src/local-hadoop.
 const isCi = process.env['CI'] === 'true';
 // `npm run soak -- hadoop` runs many more.
 const CASES = isCi ? 100 : 8;
-const SEED = 20_261_128;
 const CASE_MS = 10_000; // about 0.3 s on an idle machine
 
 interface NamedCase extends Omit<Case, 'files'> {

@@ -1,6 +1,9 @@
 // Builds and starts the program behind `npm run bench` or `npm run soak`. The first argument selects
 // the program, and the others are passed to it.
 import { spawnSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+
+const VITEST = ['vitest', 'run', '--mode=built'];
 
 const benchmark = (path, ...nodeFlags) => ({
   project: 'benchmarks',
@@ -12,7 +15,7 @@ const fidelity = (name) => ({
 });
 const tests = (path, environment) => ({
   project: 'packages/test-support',
-  command: ['vitest', 'run', path],
+  command: [...VITEST, path],
   environment: { LISPING_LONG: 'true', ...environment },
 });
 const YOUNG_SPACE = '--max-semi-space-size=32';
@@ -32,6 +35,18 @@ const PROGRAMS = {
     webhdfs: benchmark('webhdfs'),
   },
   soak: {
+    // What CI fixes or leaves out: every test with a new seed and all its cases, and then every mutant.
+    fresh: [
+      {
+        project: 'packages/test-support',
+        command: VITEST,
+        environment: { CI: 'true', LISPING_ALL_CASES: 'true', FC_SEED: randomInt(2 ** 31) },
+      },
+      {
+        project: 'packages/test-support',
+        command: 'npm run -s mutants -- --schedules 3000'.split(' '),
+      },
+    ],
     swarm: { project: 'packages/test-support', command: ['node', 'tools/swarm.mjs', '100000'] },
     exhaustive: {
       // A reference to test-support would keep the search from compiling its own copy of sim.
@@ -42,7 +57,7 @@ const PROGRAMS = {
     yarn: fidelity('on-yarn'),
     clusters: fidelity('on-clusters'),
     webhdfs: tests('packages/hdfs/test/', {
-      LISPING_CONFORMANCE: 'all',
+      LISPING_ALL_CASES: 'true',
       LISPING_FAULTED_OPERATIONS: '10000',
     }),
     engines: tests('packages/cli/test/engines/', { LISPING_ALL_CASES: 'true' }),
@@ -68,8 +83,11 @@ if (given !== undefined && !Object.hasOwn(programs, given)) {
 }
 const defaults = script === 'bench' ? ['compare'] : Object.keys(programs);
 execute(['npm', 'run', '-s', 'build']);
-for (const name of given === undefined ? defaults : [given]) {
-  const { project, command, environment } = programs[name];
+const names = given === undefined ? defaults : [given];
+for (const { project, command, environment = {} } of names.flatMap((name) => programs[name])) {
   execute(['tsc', '-b', project].flat());
+  // Printing the variables, among them a random seed, lets a failure be repeated.
+  for (const [name, value] of Object.entries(environment))
+    console.error(`${name}=${process.env[name] ?? value}`);
   execute([...command, ...args], environment);
 }

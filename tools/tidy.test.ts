@@ -84,7 +84,7 @@ test('every source file starts with a comment, is not too long, and hides no sta
   expect(offenders(REFLECTED, (text) => text.match(/this\.#\w+/) ?? [])).toEqual([]);
 });
 
-test('the pure packages are synchronous and exact', () => {
+test('the pure packages are synchronous and exact', { tags: 'long' }, () => {
   expect(offenders(PURE, forbiddenSyntax)).toEqual([]);
 });
 

@@ -14,8 +14,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The suites of tools/programs.mjs.
-        suite: [swarm, exhaustive, hadoop, yarn, clusters, webhdfs, engines, failures, chaos]
+        # The suites of tools/programs.mjs. `fresh` includes `engines` and `failures`.
+        suite: [fresh, swarm, exhaustive, hadoop, yarn, clusters, webhdfs, chaos]
     uses: ./.github/workflows/debian.yml
     with:
       stage: soak ${{ matrix.suite }}

@@ -7,6 +7,6 @@ test.each(BUGS)('finds the bug %s', { tags: 'long' }, (bug) => {
   expect(simulatePaxos(bug, 'paxos', 20_000).failure?.check).toBe('only one value is chosen');
 });
 
-test('the correct protocol passes', () => {
+test('the correct protocol passes', { tags: 'long' }, () => {
   expect(simulatePaxos('none', 'paxos', 200).verdict).toBe('passed');
 });

@@ -1,4 +1,5 @@
 // Compares the job's output with coreutils and with a plain loop.
+// @module-tag long
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

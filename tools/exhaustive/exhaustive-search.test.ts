@@ -1,6 +1,6 @@
 import { assert } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { subsetOfCommit } from '@lisping/test-support/rotation';
+import { SEED } from '@lisping/test-support/cases';
 import { VARIANTS } from '@lisping/test-support/variants';
 import { exhaustiveSearch, searchSingleFaults, type SearchStep } from './exhaustive-search.ts';
 
@@ -18,9 +18,9 @@ test('every variant passes without faults', () => {
   );
 });
 
-test('no pair of faults violates an invariant in one shard, which the commit selects', LONG, () => {
+test('no pair of faults violates an invariant in one shard, which the seed selects', LONG, () => {
   const shards = 320;
-  const shard = subsetOfCommit(shards);
+  const shard = Math.abs(SEED) % shards;
   const steps = search({ depth: 2, variants: ['baseline'], shard, shards });
   for (const { failing } of steps) expect(failing, `shard ${shard} of ${shards}`).toBeNull();
   expect(steps.filter(({ branch }) => branch >= 0).length).toBeGreaterThan(1);

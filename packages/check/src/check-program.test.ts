@@ -230,7 +230,7 @@ describe('a pipeline', () => {
     },
   });
 
-  it('checks each pass on the output of the previous one', async () => {
+  it('checks each pass on the output of the previous one', { tags: 'long' }, async () => {
     const first = job({
       map: (line: string, emit) => emit(line, 1),
       reduce: (key, counts, emit) => emit(key, [...counts].length),

@@ -229,7 +229,7 @@ describe('a wrong program fails', () => {
       /^environment: .*LISPING_TEST_MIN/,
       () => table().filter(({ id }) => id >= Number(process.env['LISPING_TEST_MIN'] ?? 5)),
     ],
-  ])('%s', async (_, failure, program) => {
+  ])('%s', { tags: 'long' }, async (_, failure, program) => {
     expect(failureOf(await audit(program))).toMatch(failure);
     expect(failureOf(await audit(program, { isAsync: true }))).toMatch(failure);
   });
@@ -260,7 +260,7 @@ describe('a wrong program fails', () => {
     }
   });
 
-  test('if the optimizer drops a column that is used', async () => {
+  test('if the optimizer drops a column that is used', { tags: 'long' }, async () => {
     const mistaken = { ...analyzer, mayUseContext: () => true, projectionOf: () => NOTHING };
     const program = () =>
       table()
@@ -270,7 +270,7 @@ describe('a wrong program fails', () => {
   });
 });
 
-test('the plain plan may write the rows of a join in another order', async () => {
+test('the plain plan may write the rows of a join in another order', { tags: 'long' }, async () => {
   const program = () =>
     table('a')
       .semiJoin(
@@ -286,7 +286,7 @@ test('the plain plan may write the rows of a join in another order', async () =>
   );
 });
 
-test('a cache, a timed log, a reused row and a counter are no bugs', async () => {
+test('a cache, a timed log, a reused row and a counter are no bugs', { tags: 'long' }, async () => {
   const result = await audit(() => {
     const cache = new Map<number, string>();
     const reused = { label: '' };
@@ -312,7 +312,7 @@ test('a cache, a timed log, a reused row and a counter are no bugs', async () =>
   });
 });
 
-test('a fold may collect a list that a later pass sorts', async () => {
+test('a fold may collect a list that a later pass sorts', { tags: 'long' }, async () => {
   const program = () =>
     lists()
       .sortBy('group')
@@ -335,7 +335,7 @@ test('a comparison that cannot run says what the program threw', async () => {
   );
 });
 
-test('a group that is too large to hold reaches its function whole', async () => {
+test('a group that is too large to hold reaches its function whole', { tags: 'long' }, async () => {
   const result = await audit(() =>
     table()
       .flatMap(({ id }) => [id, id, id])
@@ -348,22 +348,26 @@ test('a group that is too large to hold reaches its function whole', async () =>
   expect(result).toMatchObject({ verdict: 'passed', skew: [{ pairs: 3 * ROWS, keys: 1 }] });
 });
 
-test('the rows of a function are counted once, although a trial and a broadcast repeat it', async () => {
-  const program = () =>
-    table('a')
-      .join(
-        table('b').filter(({ id }) => id < 100),
-        'id',
-        ({ id }) => id,
-      )
-      .map(([row]) => row);
-  const { functions } = await audit(program, { inputs: ['a', 'b'] });
-  expect(Object.fromEntries(functions.map(({ name, rows }) => [name, rows]))).toEqual({
-    filter: ROWS,
-    join: 100,
-    map: 100,
-  });
-});
+test(
+  'the rows of a function are counted once, although a trial and a broadcast repeat it',
+  { tags: 'long' },
+  async () => {
+    const program = () =>
+      table('a')
+        .join(
+          table('b').filter(({ id }) => id < 100),
+          'id',
+          ({ id }) => id,
+        )
+        .map(([row]) => row);
+    const { functions } = await audit(program, { inputs: ['a', 'b'] });
+    expect(Object.fromEntries(functions.map(({ name, rows }) => [name, rows]))).toEqual({
+      filter: ROWS,
+      join: 100,
+      map: 100,
+    });
+  },
+);
 
 describe('a function that no row reached', () => {
   const program = () =>
@@ -391,7 +395,7 @@ describe('a function that no row reached', () => {
 });
 
 describe('with a limit', () => {
-  test('the rows are spread over the input, and the share is known', async () => {
+  test('the rows are spread over the input, and the share is known', { tags: 'long' }, async () => {
     const seen = vi.fn((row: { id: number }) => row);
     const { verdict, sample, functions } = await audit(() => table().map(seen), { rows: 8000 });
     const rows = functions[0]?.rows ?? 0;
@@ -403,23 +407,27 @@ describe('with a limit', () => {
     expect(Math.max(...seen.mock.calls.map(([{ id }]) => id))).toBeGreaterThan(0.95 * ROWS);
   });
 
-  test('the share is that of the least covered function, and a small one is a warning', async () => {
-    const program = () =>
-      table()
-        .flatMap(({ id }) => [id, -id, id + 0.5, -id - 0.5])
-        .distinct()
-        .map((n) => n);
-    const { sample, functions, warnings } = await audit(program, { rows: 12_000 });
-    const { rows, share } = functions.find(({ name }) => name === 'map') ?? expect.unreachable();
-    expect(share / (rows / (4 * ROWS))).toBeCloseTo(1, 0);
-    expect(sample.share).toBe(share);
-    expect(share).toBeLessThan(sample.bytes / sample.inputBytes);
-    expect(warnings).toMatchObject([
-      { code: 'LISPING_W_SMALL_SAMPLE', message: expect.stringContaining('of map()') as unknown },
-    ]);
-  });
+  test(
+    'the share is that of the least covered function, and a small one is a warning',
+    { tags: 'long' },
+    async () => {
+      const program = () =>
+        table()
+          .flatMap(({ id }) => [id, -id, id + 0.5, -id - 0.5])
+          .distinct()
+          .map((n) => n);
+      const { sample, functions, warnings } = await audit(program, { rows: 12_000 });
+      const { rows, share } = functions.find(({ name }) => name === 'map') ?? expect.unreachable();
+      expect(share / (rows / (4 * ROWS))).toBeCloseTo(1, 0);
+      expect(sample.share).toBe(share);
+      expect(share).toBeLessThan(sample.bytes / sample.inputBytes);
+      expect(warnings).toMatchObject([
+        { code: 'LISPING_W_SMALL_SAMPLE', message: expect.stringContaining('of map()') as unknown },
+      ]);
+    },
+  );
 
-  test('says that it has enforced no expectation', async () => {
+  test('says that it has enforced no expectation', { tags: 'long' }, async () => {
     const program = () => table().expect('never', () => false);
     const { verdict, warnings } = await audit(program, { rows: 8000 });
     expect(verdict).toBe('passed');
@@ -451,7 +459,7 @@ describe('with a limit', () => {
     expect(completed).not.toHaveBeenCalled();
   });
 
-  test('a loop is ended early, and need not converge', async () => {
+  test('a loop is ended early, and need not converge', { tags: 'long' }, async () => {
     const program = () =>
       table().iterate((rows) => rows.distinct(), { maxIterations: 50, changes: (rows) => rows });
     expect(await audit(program, { rows: 40_000 })).toMatchObject({
@@ -460,18 +468,22 @@ describe('with a limit', () => {
     });
   });
 
-  test('an error after a pass that read a part is inconclusive, but one on a row of the input is a failure', async () => {
-    const expectAll = ({ n }: { n: number }): number => {
-      if (n !== ROWS) throw new Error('rows are missing');
-      return n;
-    };
-    const verdicts = [
-      await audit(() => count(table()).map(expectAll)),
-      await audit(() => count(table()).map(expectAll), { rows: 3000 }),
-      await audit(() => table().map(({ id }) => expectAll({ n: id })), { rows: 3000 }),
-    ];
-    expect(verdicts.map(({ verdict }) => verdict)).toEqual(['passed', 'inconclusive', 'failed']);
-  });
+  test(
+    'an error after a pass that read a part is inconclusive, but one on a row of the input is a failure',
+    { tags: 'long' },
+    async () => {
+      const expectAll = ({ n }: { n: number }): number => {
+        if (n !== ROWS) throw new Error('rows are missing');
+        return n;
+      };
+      const verdicts = [
+        await audit(() => count(table()).map(expectAll)),
+        await audit(() => count(table()).map(expectAll), { rows: 3000 }),
+        await audit(() => table().map(({ id }) => expectAll({ n: id })), { rows: 3000 }),
+      ];
+      expect(verdicts.map(({ verdict }) => verdict)).toEqual(['passed', 'inconclusive', 'failed']);
+    },
+  );
 });
 
 test('the passes include a broadcast, and say if they were cut short', async () => {

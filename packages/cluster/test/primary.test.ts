@@ -86,7 +86,7 @@ test('answers an upload for a job that has ended without storing it', async () =
   expect(await api.upload(attemptOf('ended'), upload, streamOf(DATA))).toBe('no-parent');
 });
 
-test('resumes a download that is cut, and never ends one early', async () => {
+test('resumes a download that is cut, and never ends one early', { tags: 'long' }, async () => {
   const { api, http, root } = await startNodes();
   const data = Buffer.concat(Array.from({ length: 16 }, () => DATA));
   const sha256 = sha256Of(data);

@@ -2,7 +2,7 @@
 // inputs and splits.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { runRecords } from './support/run-records.ts';
 import { sum } from '../src/fold/sum.ts';
 import { type AnyJob } from '../src/job/any-job.ts';

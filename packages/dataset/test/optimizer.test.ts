@@ -201,7 +201,7 @@ describe('a join', () => {
     let calls = 0;
     const rows = table('b').filter(({ n }) => (calls++, n === 1));
     const joined = table('a').leftJoin(rows, 'k', 'k');
-    const a = [file('1,1\n', 9000)];
+    const a = [file('2,1\n', 9000)];
     const clustered = file('1,1\n'.repeat(15) + '1,2\n'.repeat(1000));
     await runInMemory(counted(joined), { a, b: [clustered] }, SMALL);
     expect(calls).toBeLessThan(1015 + 15);

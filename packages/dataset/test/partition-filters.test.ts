@@ -5,7 +5,7 @@ import { compileProgram, type InputFormat, type OutputFormat } from '@lisping/co
 import { csv, jsonLines, lines, parquet, type Schema } from '@lisping/formats';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { outputs, read, sideFile, type Dataset, type RowContext } from '../src/index.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 import { runOnTable, type RunOptions, type Table } from './support/run-on-table.ts';
@@ -283,7 +283,7 @@ describe('random filters on random tables', () => {
     maxLength: 4,
   });
 
-  test('give the same rows and counters', { timeout: 1_800_000 }, async () => {
+  test('give the same rows and counters', { tags: 'long', timeout: 1_800_000 }, async () => {
     const numRuns = caseCount(200);
     let skipping = 0;
     const property = fc.asyncProperty(

@@ -18,7 +18,7 @@ describe('a sort into 8 parts', () => {
     ['40 distinct rows', (at: number) => `city${at % 40}`, 4000, 500],
     ['rows with a long common start', (at: number) => 'x'.repeat(600) + at, 800, 140],
     ['distinct rows', (at: number) => `row${(at * 7919) % 4001}`, 4000, 700],
-  ])('balances %s, whatever the splits', async (_, line, rows, largest) => {
+  ])('balances %s, whatever the splits', { tags: 'long' }, async (_, line, rows, largest) => {
     const inputs = { t: linesOf(rows, line) };
     const { parts } = await runInMemory(sorted, inputs, { parts: 8 });
     expect(Math.max(...rowsOf(parts))).toBeLessThanOrEqual(largest);
@@ -26,26 +26,30 @@ describe('a sort into 8 parts', () => {
     expect((await runInMemory(sorted, inputs, { parts: 8, splitBytes })).parts).toEqual(parts);
   });
 
-  test('divides equal keys of a table, with a sample of only some columns', async () => {
-    const schema = {
-      id: 'int',
-      a: 'int',
-      b: 'int',
-      c: 'int',
-      d: 'int',
-      e: 'int',
-      kind: 'int',
-    } as const;
-    const program = read('t', csv({ schema, header: false }))
-      .filter(({ e }) => e > 0)
-      .sortBy('kind');
-    const inputs = { t: linesOf(4000, (at) => `${at},0,0,0,${at},1,${at % 2}`) };
-    const { parts } = await runInMemory(program, inputs, { parts: 8, optimize: true });
-    expect(Math.max(...rowsOf(parts))).toBeLessThanOrEqual(700);
-    expect((await runInMemory(program, inputs, { parts: 8, optimize: false })).parts).toEqual(
-      parts,
-    );
-  });
+  test(
+    'divides equal keys of a table, with a sample of only some columns',
+    { tags: 'long' },
+    async () => {
+      const schema = {
+        id: 'int',
+        a: 'int',
+        b: 'int',
+        c: 'int',
+        d: 'int',
+        e: 'int',
+        kind: 'int',
+      } as const;
+      const program = read('t', csv({ schema, header: false }))
+        .filter(({ e }) => e > 0)
+        .sortBy('kind');
+      const inputs = { t: linesOf(4000, (at) => `${at},0,0,0,${at},1,${at % 2}`) };
+      const { parts } = await runInMemory(program, inputs, { parts: 8, optimize: true });
+      expect(Math.max(...rowsOf(parts))).toBeLessThanOrEqual(700);
+      expect((await runInMemory(program, inputs, { parts: 8, optimize: false })).parts).toEqual(
+        parts,
+      );
+    },
+  );
 
   test('gives a frequent row a part of its own, and balances the others', async () => {
     const inputs = { t: linesOf(4000, (at) => (at < 350 ? `a${at}` : 'frequent')) };

@@ -111,6 +111,7 @@ describe('tryRead', () => {
 
   test.each([true, false])(
     'the splits change nothing, with quotedNewlines: %s',
+    { tags: 'long' },
     (quotedNewlines) => {
       const unit = fc.constantFrom('1,a\n', '2,"b"\n', '"', ',', 'x', '\n', '\r\n', '3,"é');
       const both = tryRead('t', csv({ header: true, schema, quotedNewlines }));

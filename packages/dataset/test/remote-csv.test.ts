@@ -2,7 +2,7 @@
 import { csv } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { read, tryRead } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
@@ -55,7 +55,7 @@ test.each([
   expect((await runInMemory(program, { t: [fileWith(19)] }, REMOTE)).tasks).toEqual([1]);
 });
 
-test('any file gives the same rows, wherever it is divided', async () => {
+test('any file gives the same rows, wherever it is divided', { tags: 'long' }, async () => {
   const text = fc.string({
     unit: fc.constantFrom('a', ',', '"', '\n', '\r', '\n1,'),
     maxLength: 3,

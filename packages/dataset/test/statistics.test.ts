@@ -43,22 +43,26 @@ async function statistics(
   return text.split('\n').map((line) => JSON.parse(line) as number[]);
 }
 
-test('the exact statistics are those of DuckDB', async () => {
+test('the exact statistics are those of DuckDB', { tags: 'long' }, async () => {
   expect(await statistics('countDistinct', 'quantile')).toEqual(expected.map((row) => row.flat()));
 });
 
-test('the estimates are within their stated errors, and small counts and the extremes are exact', async () => {
-  const estimates = await statistics('approxCountDistinct', 'approxQuantile');
-  for (const [group, row] of expected.entries()) {
-    const errors = (row.flat() as number[]).map((exact, at) =>
-      Math.abs((estimates[group]?.[at] ?? 0) / exact - 1),
-    );
-    const [xs = 1, names = 1, min, ...rest] = errors;
-    expect(Math.max(xs, names)).toBeLessThanOrEqual(group < 2 ? 0 : 0.021);
-    expect([min, rest.pop()]).toEqual([0, 0]);
-    expect(Math.max(...rest)).toBeLessThan(0.008);
-  }
-});
+test(
+  'the estimates are within their stated errors, and small counts and the extremes are exact',
+  { tags: 'long' },
+  async () => {
+    const estimates = await statistics('approxCountDistinct', 'approxQuantile');
+    for (const [group, row] of expected.entries()) {
+      const errors = (row.flat() as number[]).map((exact, at) =>
+        Math.abs((estimates[group]?.[at] ?? 0) / exact - 1),
+      );
+      const [xs = 1, names = 1, min, ...rest] = errors;
+      expect(Math.max(xs, names)).toBeLessThanOrEqual(group < 2 ? 0 : 0.021);
+      expect([min, rest.pop()]).toEqual([0, 0]);
+      expect(Math.max(...rest)).toBeLessThan(0.008);
+    }
+  },
+);
 
 describe('a group that does not fit in memory', () => {
   const inputs = { t: [`g,x,s\n${lines.join('')}`] };

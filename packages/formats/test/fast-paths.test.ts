@@ -5,7 +5,7 @@ import { type FormatContext, type InputFormat, LispingError } from '@lisping/cor
 import { Parser } from 'csv-parse';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { utf8Csv } from '../src/csv/csv.ts';
 import { checkCsvOptions, type CsvOptions } from '../src/csv/options.ts';
 import { createDecoder, csv, jsonLines, type Schema } from '../src/index.ts';
@@ -151,7 +151,7 @@ describe('CSV', () => {
     expect(read(utf8Csv(checked), file, sizes)).toEqual(expected);
   }
 
-  test('the scanner agrees with csv-parse', { timeout: TIMEOUT }, () => {
+  test('the scanner agrees with csv-parse', { tags: 'long', timeout: TIMEOUT }, () => {
     fc.assert(
       fc.property(dialects, files, chunkSizes, (options, text, sizes) => {
         const local = text
@@ -228,39 +228,43 @@ describe('CSV', () => {
       });
     });
 
-  test('with a schema, the scanner agrees with csv-parse', { timeout: TIMEOUT }, () => {
-    const extras = fc.record({
-      nulls: fc.constantFrom([''], ['NA', ''], ['0', '2000-01-01']),
-      skipLines: rarely(fc.constant(1), fc.constant(0)),
-    });
-    const encodings = rarely(fc.constant('windows-1252'), fc.constant('utf-8'));
-    fc.assert(
-      fc.property(
-        dialects,
-        extras,
-        encodings,
-        tables,
-        chunkSizes,
-        (dialect, extra, encoding, table, sizes) => {
-          const { columns: _, ...syntax } = dialect;
-          const checked = checkCsvOptions({ ...syntax, ...extra, schema: table.schema });
-          const { all } = checked.table!;
-          const selected = { all, read: all.filter(({ name }) => table.selected.includes(name)) };
-          const formatOf = (isScannable: boolean) =>
-            textFormat(
-              utf8Csv({ ...checked, table: selected, isScannable }),
-              { encoding },
-              checked.quotedNewlines,
+  test(
+    'with a schema, the scanner agrees with csv-parse',
+    { tags: 'long', timeout: TIMEOUT },
+    () => {
+      const extras = fc.record({
+        nulls: fc.constantFrom([''], ['NA', ''], ['0', '2000-01-01']),
+        skipLines: rarely(fc.constant(1), fc.constant(0)),
+      });
+      const encodings = rarely(fc.constant('windows-1252'), fc.constant('utf-8'));
+      fc.assert(
+        fc.property(
+          dialects,
+          extras,
+          encodings,
+          tables,
+          chunkSizes,
+          (dialect, extra, encoding, table, sizes) => {
+            const { columns: _, ...syntax } = dialect;
+            const checked = checkCsvOptions({ ...syntax, ...extra, schema: table.schema });
+            const { all } = checked.table!;
+            const selected = { all, read: all.filter(({ name }) => table.selected.includes(name)) };
+            const formatOf = (isScannable: boolean) =>
+              textFormat(
+                utf8Csv({ ...checked, table: selected, isScannable }),
+                { encoding },
+                checked.quotedNewlines,
+              );
+            const file = corrupt(
+              table.text.replaceAll(',', checked.delimiter).replaceAll('"', checked.quote || '"'),
             );
-          const file = corrupt(
-            table.text.replaceAll(',', checked.delimiter).replaceAll('"', checked.quote || '"'),
-          );
-          expect(read(formatOf(true), file, sizes)).toEqual(read(formatOf(false), file, sizes));
-        },
-      ),
-      { numRuns },
-    );
-  });
+            expect(read(formatOf(true), file, sizes)).toEqual(read(formatOf(false), file, sizes));
+          },
+        ),
+        { numRuns },
+      );
+    },
+  );
 
   test('a number or a date in `nulls` is null', () => {
     const format = csv({ schema: { n: 'int?', day: 'date?' }, nulls: ['99', '9999-12-31'] });

@@ -107,7 +107,7 @@ test('text reaches the next pass unchanged, without a warning', () => {
   );
 });
 
-test('a job without input receives the pairs with their types', () => {
+test('a job without input receives the pairs with their types', { tags: 'long' }, () => {
   const value = fc.anything({
     withBigInt: true,
     withDate: true,

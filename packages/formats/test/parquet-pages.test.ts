@@ -5,7 +5,7 @@ import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
 import { ByteWriter } from 'hyparquet-writer';
 import { writeRleBitPackedHybrid } from 'hyparquet-writer/src/encoding.js';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { readRuns } from '../src/parquet/runs.ts';
 import { converterOf } from '../src/parquet/values.ts';
 import { vectorValues } from '../src/parquet/vectors.ts';

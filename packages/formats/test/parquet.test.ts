@@ -6,7 +6,7 @@ import { job, pipeline, type InputFormat } from '@lisping/core';
 import { withSettings } from '@lisping/driver';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { fromRows, read } from '../../dataset/src/index.ts';
 import { run } from '../../runtime/src/index.ts';
@@ -249,29 +249,33 @@ describe('input', () => {
     expect(shown.notes.join()).toContain('c (without its unknown logical type)');
   });
 
-  test('a corrupt file is read or refused, and a truncated one is refused', async () => {
-    const query = "SELECT range AS id, 's' || id % 3 AS s, [id % 2 = 0] AS l FROM range(50)";
-    const whole = readFileSync(await written(query, 'CODEC uncompressed, PARQUET_VERSION V2'));
-    const codeOf = (bytes: Buffer): unknown => {
-      try {
-        return parse(parquet(), 'f', { bytes }) && 'read';
-      } catch (error) {
-        return (error as { code?: string }).code;
-      }
-    };
-    // The patches include the largest varint, which asks for a run of a billion values.
-    const patch = fc.oneof(
-      fc.uint8Array({ minLength: 1, maxLength: 2 }),
-      fc.constant([0xfe, 255, 255, 255, 7]),
-    );
-    const property = fc.property(fc.noBias(fc.nat(whole.length - 6)), patch, (at, changed) => {
-      const bytes = Buffer.from(whole);
-      bytes.set(changed, at);
-      expect(['read', 'LISPING_E_INPUT_READ', 'LISPING_E_RECORD']).toContain(codeOf(bytes));
-      expect(codeOf(whole.subarray(0, at + 1))).toBe('LISPING_E_INPUT_READ');
-    });
-    fc.assert(property, { numRuns: caseCount(500), seed: 1 });
-  });
+  test(
+    'a corrupt file is read or refused, and a truncated one is refused',
+    { tags: 'long' },
+    async () => {
+      const query = "SELECT range AS id, 's' || id % 3 AS s, [id % 2 = 0] AS l FROM range(50)";
+      const whole = readFileSync(await written(query, 'CODEC uncompressed, PARQUET_VERSION V2'));
+      const codeOf = (bytes: Buffer): unknown => {
+        try {
+          return parse(parquet(), 'f', { bytes }) && 'read';
+        } catch (error) {
+          return (error as { code?: string }).code;
+        }
+      };
+      // The patches include the largest varint, which asks for a run of a billion values.
+      const patch = fc.oneof(
+        fc.uint8Array({ minLength: 1, maxLength: 2 }),
+        fc.constant([0xfe, 255, 255, 255, 7]),
+      );
+      const property = fc.property(fc.noBias(fc.nat(whole.length - 6)), patch, (at, changed) => {
+        const bytes = Buffer.from(whole);
+        bytes.set(changed, at);
+        expect(['read', 'LISPING_E_INPUT_READ', 'LISPING_E_RECORD']).toContain(codeOf(bytes));
+        expect(codeOf(whole.subarray(0, at + 1))).toBe('LISPING_E_INPUT_READ');
+      });
+      fc.assert(property, { numRuns: caseCount(500), seed: 1 });
+    },
+  );
 });
 
 describe('output', () => {
@@ -293,7 +297,7 @@ describe('output', () => {
     return output;
   };
 
-  test('DuckDB reads every type, in several row groups', async () => {
+  test('DuckDB reads every type, in several row groups', { tags: 'long' }, async () => {
     const rows = Array.from({ length: 100_001 }, (_, at) => ({
       ...ROW,
       s: at === 0 ? null : ROW.s,
@@ -312,7 +316,7 @@ describe('output', () => {
     ]);
   });
 
-  test('the bytes of a file do not depend on the files before it', () => {
+  test('the bytes of a file do not depend on the files before it', { tags: 'long' }, () => {
     const bytesOf = (s: string): string => {
       const part = parquet({ schema: { s: 'string' } }).openOutput();
       part.format({ s }, undefined);

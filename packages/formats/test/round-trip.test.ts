@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fromUnscaled, isDecimal, type InputFormat, type OutputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { createPartitionNamer, csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
 import { preview } from '../src/preview/preview.ts';
@@ -264,7 +264,7 @@ function schemaFromHead(bytes: Buffer): Schema {
 
 test(
   "DuckDB reads the same values and types from Parquet, and from a copy with head's schema",
-  { timeout },
+  { tags: 'long', timeout },
   async () => {
     const unpartitioned = tables(3).filter(({ fields }) => fields.every(([name]) => name !== 'p'));
     const property = fc.asyncProperty(unpartitioned, async ({ fields, rows }) => {

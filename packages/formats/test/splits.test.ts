@@ -2,7 +2,7 @@
 // naive reader of the whole file.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { allRecords, type OffsetRecord, readSplits } from './support/read-splits.ts';
 import { bytes, csv, jsonLines, keyValue, lines } from '../src/index.ts';
 

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isLispingError, type InputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { avro, sequenceFile } from '../src/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
@@ -161,7 +161,7 @@ describe('avro', () => {
     expect(() => read(avro(), file)).toThrow('a count in it is corrupt');
   });
 
-  test('reads a file that is larger than a piece, with few requests', () => {
+  test('reads a file that is larger than a piece, with few requests', { tags: 'long' }, () => {
     const small = fileOf('sales-null.avro');
     const blocks = small.subarray(small.indexOf(small.subarray(-16)) + 16);
     const bytes = Buffer.concat([small, ...Array.from({ length: 2000 }, () => blocks)]);

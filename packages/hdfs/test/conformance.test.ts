@@ -2,6 +2,7 @@
 // npm package's known failures are listed, and must keep failing under `npm run soak -- webhdfs`.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import {
   hadoopCluster,
   skipReason,
@@ -9,7 +10,7 @@ import {
   type HadoopCluster,
 } from '@lisping/test-support/hadoop';
 import { NPM_WEBHDFS_FAILURES } from './support/conformance/npm-webhdfs-failures.ts';
-import { CONFORMANCE_CASES, REPEATS_ALL_CASES } from './support/conformance/index.ts';
+import { CONFORMANCE_CASES } from './support/conformance/index.ts';
 import { withFixture, type Opener } from './support/fixture.ts';
 import { loadNpmWebHdfs } from '../src/client/npm-webhdfs.ts';
 import { webHdfs } from '../src/client/webhdfs.ts';
@@ -37,7 +38,7 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
   describe.each(CLIENTS)('$name', ({ opener, expectedFailures }) => {
     for (const { name, run } of CONFORMANCE_CASES) {
       const isExpectedFailure = expectedFailures.includes(name);
-      if (isExpectedFailure && !REPEATS_ALL_CASES) continue; // Many of them wait for the timeout.
+      if (isExpectedFailure && !RUNS_ALL_CASES) continue; // Many of them wait for the timeout.
       test(isExpectedFailure ? `expected failure: ${name}` : name, async () => {
         if (!isExpectedFailure) return await withFixture(cluster, opener, run);
         const trial = withFixture(

@@ -1,6 +1,7 @@
 // Runs the conformance suite against a real HttpFS gateway behind the fault proxy. It also tests
 // delegation tokens, which HttpFS issues without Kerberos.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import {
   hadoopCluster,
   skipReason,
@@ -9,7 +10,7 @@ import {
   type HadoopCluster,
   type HadoopGateway,
 } from '@lisping/test-support/hadoop';
-import { CONFORMANCE_CASES, REPEATS_ALL_CASES } from './support/conformance/index.ts';
+import { CONFORMANCE_CASES } from './support/conformance/index.ts';
 import { collect, withFixture, type Fixture } from './support/fixture.ts';
 import { webHdfs } from '../src/client/webhdfs.ts';
 
@@ -35,9 +36,7 @@ describe.skipIf(skipReason() !== null)('through HttpFS', () => {
 
   // The full suite takes two minutes. Outside CI, run only the cases that differ on a gateway.
   const isSelected = (name: string): boolean =>
-    process.env['CI'] === 'true' ||
-    REPEATS_ALL_CASES ||
-    /rename|upload|without a length/.test(name);
+    process.env['CI'] === 'true' || RUNS_ALL_CASES || /rename|upload|without a length/.test(name);
   for (const { name, run } of CONFORMANCE_CASES.filter((conformanceCase) =>
     isSelected(conformanceCase.name),
   )) {

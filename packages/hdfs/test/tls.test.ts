@@ -3,6 +3,7 @@
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import {
   hadoopCluster,
   skipReason,
@@ -11,7 +12,7 @@ import {
 } from '@lisping/test-support/hadoop';
 import { selfSigned } from './support/certificate.ts';
 import type { Certificate } from './support/fault-proxy.ts';
-import { CONFORMANCE_CASES, REPEATS_ALL_CASES } from './support/conformance/index.ts';
+import { CONFORMANCE_CASES } from './support/conformance/index.ts';
 import { collect, withFixture, pseudorandomBytes } from './support/fixture.ts';
 import { DEFAULT_RETRY_CONFIG } from '../src/client/options.ts';
 import { applyHostMap, parseServer } from '../src/client/http/server.ts';
@@ -34,8 +35,7 @@ describe.skipIf(skipReason() !== null)('over TLS', () => {
 
   // By default, run only the cases that interrupt a transfer.
   const run = CONFORMANCE_CASES.filter(
-    ({ name }) =>
-      !PLAIN_HTTP_CASES.includes(name) && (REPEATS_ALL_CASES || /body|upload/.test(name)),
+    ({ name }) => !PLAIN_HTTP_CASES.includes(name) && (RUNS_ALL_CASES || /body|upload/.test(name)),
   );
   for (const { name, run: conformanceCase } of run) {
     test(name, async () => {

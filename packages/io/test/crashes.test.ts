@@ -3,7 +3,7 @@
 import { isLispingError } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { findFiles, readAll, repairTable, type FileRef, type FileSystem } from '../src/index.ts';
 import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
 import type { Processes } from '../src/output/lock.ts';
@@ -214,12 +214,16 @@ function property(planted: PlantedFault): fc.IAsyncProperty<[Scenario]> {
   return fc.asyncProperty(scenarios, (scenario) => runScenario(scenario, planted));
 }
 
-test('after recovery, the table equals a serial order of whole commits, with every acknowledged one', async () => {
-  await fc.assert(
-    property(() => ({})),
-    { numRuns: RUNS },
-  );
-});
+test(
+  'after recovery, the table equals a serial order of whole commits, with every acknowledged one',
+  { tags: 'long' },
+  async () => {
+    await fc.assert(
+      property(() => ({})),
+      { numRuns: RUNS },
+    );
+  },
+);
 
 test.each<[string, PlantedFault]>([
   [

@@ -20,37 +20,45 @@ function sizeOf(root: unknown): number {
   return size;
 }
 
-test('the primary, its journal and a replica stay flat over 1,000 jobs and 200 replicas', () => {
-  const world = new World({ ...DEFAULT_TIMING, lostReplicaRetention: 60_000_000 }, perform);
-  runCommand(world, 'cluster replicas=1 slots=4');
-  for (const task of ['map-0', 'reduce-0']) runCommand(world, `task ${task} takes=10ms`);
-  let jobs = 0;
+test(
+  'the primary, its journal and a replica stay flat over 1,000 jobs and 200 replicas',
+  { tags: 'long' },
+  () => {
+    const world = new World({ ...DEFAULT_TIMING, lostReplicaRetention: 60_000_000 }, perform);
+    runCommand(world, 'cluster replicas=1 slots=4');
+    for (const task of ['map-0', 'reduce-0']) runCommand(world, `task ${task} takes=10ms`);
+    let jobs = 0;
 
-  /** Runs 5 jobs while a short-lived replica joins, and returns the sizes afterward. */
-  const round = (index: number): number[] => {
-    const visitor = replicaNode(2 + index);
-    world.startReplica(visitor);
-    for (let i = 0; i < 5; i++) {
-      runCommand(world, `submit j${++jobs} maps=1 output=out${jobs}`);
-      world.run(2_000_000);
-    }
-    world.crash(visitor);
-    world.run(6_000_000);
-    const succeeded = world.lines.splice(0).filter(({ what }) => /^job-completed.*succ/.test(what));
-    world.printed = 0;
-    expect(succeeded).toHaveLength(5);
-    const [primary, replica] = [PRIMARY, replicaNode(1)].map((node) => world.process(node).machine);
-    return [sizeOf(primary), world.journal.history().length, sizeOf(replica)];
-  };
-  const sizes = Array.from({ length: 200 }, (_, index) => round(index));
+    /** Runs 5 jobs while a short-lived replica joins, and returns the sizes afterward. */
+    const round = (index: number): number[] => {
+      const visitor = replicaNode(2 + index);
+      world.startReplica(visitor);
+      for (let i = 0; i < 5; i++) {
+        runCommand(world, `submit j${++jobs} maps=1 output=out${jobs}`);
+        world.run(2_000_000);
+      }
+      world.crash(visitor);
+      world.run(6_000_000);
+      const succeeded = world.lines
+        .splice(0)
+        .filter(({ what }) => /^job-completed.*succ/.test(what));
+      world.printed = 0;
+      expect(succeeded).toHaveLength(5);
+      const [primary, replica] = [PRIMARY, replicaNode(1)].map(
+        (node) => world.process(node).machine,
+      );
+      return [sizeOf(primary), world.journal.history().length, sizeOf(replica)];
+    };
+    const sizes = Array.from({ length: 200 }, (_, index) => round(index));
 
-  // The sizes rise and fall, so compare the peaks of the second and the last quarter.
-  ['primary', 'journal', 'replica'].forEach((name, column) => {
-    const peak = (from: number): number =>
-      Math.max(...sizes.slice(from, from + 50).map((row) => row[column] ?? 0));
-    expect.soft(peak(150), name).toBeLessThan(1.05 * peak(50));
-  });
-});
+    // The sizes rise and fall, so compare the peaks of the second and the last quarter.
+    ['primary', 'journal', 'replica'].forEach((name, column) => {
+      const peak = (from: number): number =>
+        Math.max(...sizes.slice(from, from + 50).map((row) => row[column] ?? 0));
+      expect.soft(peak(150), name).toBeLessThan(1.05 * peak(50));
+    });
+  },
+);
 
 test(
   'a primary restarts with a checkpoint of more entries than a call can take as arguments',

@@ -76,7 +76,7 @@ test('describes faults as the simulator does', () => {
   });
 });
 
-test('names the job of every bar and record when several jobs run', () => {
+test('names the job of every bar and record when several jobs run', { tags: 'long' }, () => {
   const two = tracedRun({ replicas: 6, knobs: { secondJob: 2 * second } });
   const bars = taskBars(two.events);
   const { map, reduce } = two.result.tasks;
@@ -109,16 +109,20 @@ describe('a report opens', () => {
     expect(firstRun(runs, verdict)).toBe(index);
   });
 
-  test('where the client learns that the job failed, if no invariant was violated', () => {
-    const full = parseFaults(
-      [{ at: 0, kind: 'store-full', target: 'store', until: 900 * second }],
-      6,
-    );
-    const failed = tracedRun({ replicas: 6, faults: full });
-    expect(failed.result.verdict).toBe('failed');
-    const shown = decodeRun(encodeRun({ ...encoded, events: failed.events, timeline: [] }));
-    expect(describeRecord(shown, firstView(shown).record)).toBe('job-completed failed');
-  });
+  test(
+    'where the client learns that the job failed, if no invariant was violated',
+    { tags: 'long' },
+    () => {
+      const full = parseFaults(
+        [{ at: 0, kind: 'store-full', target: 'store', until: 900 * second }],
+        6,
+      );
+      const failed = tracedRun({ replicas: 6, faults: full });
+      expect(failed.result.verdict).toBe('failed');
+      const shown = decodeRun(encodeRun({ ...encoded, events: failed.events, timeline: [] }));
+      expect(describeRecord(shown, firstView(shown).record)).toBe('job-completed failed');
+    },
+  );
 
   test('does not select the success of a job whose output is wrong', () => {
     const completion = events.findIndex(({ event }) => event === 'job-completed');

@@ -2,7 +2,7 @@
 // crash and lose responses. The versions of the table must be those of a serial history of the same writers.
 import { errorCode } from '@lisping/core';
 import { directoryStaging, MemoryFileSystem, type FileSystem, type TableCommit } from '@lisping/io';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { CatalogTable } from '../src/catalog/catalog.ts';
@@ -167,65 +167,69 @@ async function runWriter(
 
 const byId = (rows: readonly Row[]): Row[] => rows.toSorted((a, b) => a.id - b.id);
 
-test.each(FORMATS)('the commits to a table of %s are serializable', async (format) => {
-  const outcomesSeen = new Set<string>();
-  const three = fc.array(writer, { minLength: 3, maxLength: 3 });
-  const property = fc.asyncProperty(
-    fc.scheduler(),
-    fc.boolean(),
-    three,
-    async (scheduler, exists, concurrent) => {
-      const lake = new Lake(format);
-      const first: Writer = {
-        kind: 'append',
-        day: 'mon',
-        appendName: 'first',
-        crashesAt: null,
-        fault: 'none',
-      };
-      const writers = exists ? [first, ...concurrent] : concurrent;
-      const start = (given: Writer): Promise<Outcome> =>
-        runWriter(lake, new Connection(lake, scheduler, given), given, writers.indexOf(given));
-      const outcomes = exists ? [await scheduler.waitFor(start(first))] : [];
-      outcomes.push(...(await scheduler.waitFor(Promise.all(concurrent.map(start)))));
-      await scheduler.waitIdle();
+test.each(FORMATS)(
+  'the commits to a table of %s are serializable',
+  { tags: 'long' },
+  async (format) => {
+    const outcomesSeen = new Set<string>();
+    const three = fc.array(writer, { minLength: 3, maxLength: 3 });
+    const property = fc.asyncProperty(
+      fc.scheduler(),
+      fc.boolean(),
+      three,
+      async (scheduler, exists, concurrent) => {
+        const lake = new Lake(format);
+        const first: Writer = {
+          kind: 'append',
+          day: 'mon',
+          appendName: 'first',
+          crashesAt: null,
+          fault: 'none',
+        };
+        const writers = exists ? [first, ...concurrent] : concurrent;
+        const start = (given: Writer): Promise<Outcome> =>
+          runWriter(lake, new Connection(lake, scheduler, given), given, writers.indexOf(given));
+        const outcomes = exists ? [await scheduler.waitFor(start(first))] : [];
+        outcomes.push(...(await scheduler.waitFor(Promise.all(concurrent.map(start)))));
+        await scheduler.waitIdle();
 
-      // Each version must be the work of one more writer, and its files must still be there.
-      const versions = new Map<number, string | null>();
-      let model: Row[] = [];
-      for (const table of await lake.history()) {
-        const rows = await readRows(lake.files, table);
-        const { id } =
-          rows.find((row) => !versions.has(row.id)) ??
-          expect.unreachable('A writer has committed twice');
-        versions.set(id, table.version);
-        model = apply(model, writers[id] ?? expect.unreachable(), id);
-        expect(byId(rows)).toEqual(byId(model));
-      }
-      const appended = writers
-        .filter(({ kind }, id) => kind === 'append' && versions.has(id))
-        .map(({ appendName }) => appendName);
-      expect(appended).toEqual([...new Set(appended)]);
-      for (const [id, outcome] of outcomes.entries()) {
-        outcomesSeen.add(
-          typeof outcome === 'string' ? outcome : `duplicate: ${outcome.isDuplicate}`,
-        );
-        if (outcome === 'unknown') continue;
-        const hasCommitted = outcome !== 'refused' && !outcome.isDuplicate;
-        expect(versions.get(id)).toBe(hasCommitted ? outcome.version : undefined);
-        if (outcome === 'refused') expect(writers[id]?.kind).not.toBe('append');
-        else if (outcome.isDuplicate) expect(appended).toContain(writers[id]?.appendName);
-      }
-    },
-  );
-  await fc.assert(property, { numRuns: caseCount(600) });
-  expect([...outcomesSeen].sort()).toEqual([
-    'duplicate: false',
-    'duplicate: true',
-    'refused',
-    'unknown',
-  ]);
-});
+        // Each version must be the work of one more writer, and its files must still be there.
+        const versions = new Map<number, string | null>();
+        let model: Row[] = [];
+        for (const table of await lake.history()) {
+          const rows = await readRows(lake.files, table);
+          const { id } =
+            rows.find((row) => !versions.has(row.id)) ??
+            expect.unreachable('A writer has committed twice');
+          versions.set(id, table.version);
+          model = apply(model, writers[id] ?? expect.unreachable(), id);
+          expect(byId(rows)).toEqual(byId(model));
+        }
+        const appended = writers
+          .filter(({ kind }, id) => kind === 'append' && versions.has(id))
+          .map(({ appendName }) => appendName);
+        expect(appended).toEqual([...new Set(appended)]);
+        for (const [id, outcome] of outcomes.entries()) {
+          outcomesSeen.add(
+            typeof outcome === 'string' ? outcome : `duplicate: ${outcome.isDuplicate}`,
+          );
+          if (outcome === 'unknown') continue;
+          const hasCommitted = outcome !== 'refused' && !outcome.isDuplicate;
+          expect(versions.get(id)).toBe(hasCommitted ? outcome.version : undefined);
+          if (outcome === 'refused') expect(writers[id]?.kind).not.toBe('append');
+          else if (outcome.isDuplicate) expect(appended).toContain(writers[id]?.appendName);
+        }
+      },
+    );
+    await fc.assert(property, { numRuns: caseCount(600) });
+    expect([...outcomesSeen].sort()).toEqual([
+      'duplicate: false',
+      'duplicate: true',
+      'refused',
+      'unknown',
+    ]);
+  },
+);
 
 test.each(FORMATS)(
   'an append that has read its %s table fails after any other commit',

@@ -242,7 +242,7 @@ async function observe(program: Program, row: unknown, result: Projection): Prom
   return events;
 }
 
-test('a function behaves the same on a projected row', async () => {
+test('a function behaves the same on a projected row', { tags: 'long' }, async () => {
   const cases = fc.record({ source: expand(PROGRAM, 2), row: rows(3), result: projections(2) });
   const batches = fc.array(fc.noBias(cases), { minLength: BATCH, maxLength: BATCH });
   let pruned = 0;

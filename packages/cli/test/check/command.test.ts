@@ -21,7 +21,7 @@ afterAll(() => sandbox.remove());
 
 const ARGS = ['--input', 'in.txt', '--seed', 's', '--no-types'];
 
-it('measures the skew', async () => {
+it('measures the skew', { tags: 'long' }, async () => {
   const result = await sandbox.lisping('check', 'skewed.ts', ...ARGS, '--json');
   expect(result.code).toBe(0);
   expect(parseJson(result)['skew']).toEqual([
@@ -41,7 +41,7 @@ it('measures the skew', async () => {
   ]);
 });
 
-it('states a failure once, with both outputs, within 80 columns', async () => {
+it('states a failure once, with both outputs, within 80 columns', { tags: 'long' }, async () => {
   const { code, stdout } = await sandbox.lisping('check', 'first.ts', ...ARGS);
   expect(code).toBe(1);
   expect(stdout.match(/Output depends on the order of values/g)).toHaveLength(1);
@@ -63,7 +63,7 @@ it('fails on a warning only with --strict', { tags: 'long' }, async () => {
   });
 });
 
-it('stops on Ctrl-C, and prints the command that repeats the run', async () => {
+it('stops on Ctrl-C, and prints the command that repeats the run', { tags: 'long' }, async () => {
   const { process, result } = sandbox.start(
     'check',
     'endless.ts',

@@ -1,4 +1,5 @@
 // The executable's code cache must never change what a command does.
+// @module-tag long
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,

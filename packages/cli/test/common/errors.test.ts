@@ -318,7 +318,7 @@ describe('user errors', () => {
     expect(await hintOf('sim')).toMatchObject({ hint: expect.not.stringContaining('overwrite') });
   });
 
-  it('sim also reports the location of a process.exit call', async () => {
+  it('sim also reports the location of a process.exit call', { tags: 'long' }, async () => {
     const result = await sandbox.lisping('sim', 'exits.ts', ...IN, '--json');
     const where = { file: 'exits.ts', line: 4, column: 17 };
     expect(parseJson(result)).toMatchObject({ error: { code: 'LISPING_E_TASK_DIED', where } });
@@ -334,6 +334,7 @@ describe('user errors', () => {
 
   it.skipIf(!existsSync('/proc/version'))(
     'rejects a special file that reports size 0',
+    { tags: 'long' },
     async () => {
       const args = ['run', 'word-count.ts', '--input', '/proc/version', ...OUT, '--json'];
       const { error } = parseJson(await sandbox.lisping(...args));
@@ -343,18 +344,22 @@ describe('user errors', () => {
 
   const textCases = CASES.filter((_, index) => checksTextForm(index));
 
-  it.each(textCases)('$title, as text', async ({ args, exit, code, message, where, record }) => {
-    const result = await sandbox.lisping(...args);
-    expect(result.stdout).toBe('');
-    expect(result.stderr).toContain(code);
-    expect(unwrapped(result)).toMatch(message);
-    expect(result.stderr).not.toMatch(/^\s+at .*\.js:\d+/m);
-    if (where !== undefined) expect(result.stderr).toContain(Object.values(where).join(':'));
-    if (record !== undefined)
-      expect(result.stderr).toContain(JSON.stringify(Object.values(record).at(-1)));
-    expect(result.code).toBe(exit);
-    expect(sandbox.listFiles()).toEqual(before);
-  });
+  it.each(textCases)(
+    '$title, as text',
+    { tags: 'long' },
+    async ({ args, exit, code, message, where, record }) => {
+      const result = await sandbox.lisping(...args);
+      expect(result.stdout).toBe('');
+      expect(result.stderr).toContain(code);
+      expect(unwrapped(result)).toMatch(message);
+      expect(result.stderr).not.toMatch(/^\s+at .*\.js:\d+/m);
+      if (where !== undefined) expect(result.stderr).toContain(Object.values(where).join(':'));
+      if (record !== undefined)
+        expect(result.stderr).toContain(JSON.stringify(Object.values(record).at(-1)));
+      expect(result.code).toBe(exit);
+      expect(sandbox.listFiles()).toEqual(before);
+    },
+  );
 
   it.each(CASES)(
     '$title, as JSON',

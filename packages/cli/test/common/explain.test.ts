@@ -1,4 +1,5 @@
 // `lisping explain`, and the names that it shares with the summary of a run.
+// @module-tag long
 import { afterAll, expect, test } from 'vitest';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 

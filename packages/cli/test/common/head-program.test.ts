@@ -39,16 +39,20 @@ afterAll(() => sandbox.remove());
 const head = (flags: string) => sandbox.lisping('head', ...flags.split(' '));
 const json = async (flags: string) => parseJson(await head(`${flags} --json`));
 
-test.concurrent('shows each member of outputs(), and leaves no files', async () => {
-  const temporary = sandbox.file('tmp');
-  mkdirSync(temporary);
-  const { stdout } = await sandbox.lispingWithEnv(
-    { TMPDIR: temporary },
-    ...'head steps.ts --input numbers -n 1'.split(' '),
-  );
-  expect(stdout).toBe('lisping head  steps.ts\n\ntotal\ntotal\n10\n\nodd\nn\n3\n');
-  expect(readdirSync(temporary)).toEqual([]);
-});
+test.concurrent(
+  'shows each member of outputs(), and leaves no files',
+  { tags: 'long' },
+  async () => {
+    const temporary = sandbox.file('tmp');
+    mkdirSync(temporary);
+    const { stdout } = await sandbox.lispingWithEnv(
+      { TMPDIR: temporary },
+      ...'head steps.ts --input numbers -n 1'.split(' '),
+    );
+    expect(stdout).toBe('lisping head  steps.ts\n\ntotal\ntotal\n10\n\nodd\nn\n3\n');
+    expect(readdirSync(temporary)).toEqual([]);
+  },
+);
 
 // prettier-ignore
 test.concurrent.for<[string, string, unknown[]]>([
@@ -59,11 +63,11 @@ test.concurrent.for<[string, string, unknown[]]>([
   ['shows the first rows of a sort', 'steps.ts --export sorted --input numbers -n 2', [{ n: 4 }, { n: 3 }]],
   ['takes parameters and side files', 'units.ts --export weights --input numbers -n 1 --param each=0.5 --file unit=unit.txt', [{ value: ['1.5', 'kg'] }]],
   ['shows the pairs of a job across its parts', 'count --input numbers -n 3', [{ key: '1', value: 1 }, { key: '3', value: 1 }, { key: '2', value: 1 }]],
-])('%s', async ([, flags, rows]) => {
+])('%s', { tags: 'long' }, async ([, flags, rows]) => {
   expect((await json(flags))['rows']).toEqual(rows);
 });
 
-test.concurrent('fails on a row that it cannot read', async () => {
+test.concurrent('fails on a row that it cannot read', { tags: 'long' }, async () => {
   const { error } = await json('steps.ts --export numbers --input broken');
   expect(JSON.stringify(error)).toContain('not a number');
 });

@@ -118,7 +118,7 @@ test.for([
   expect(text.split('\n')[0]).toBe(firstRow);
 });
 
-test('prints N rows as a table', async () => {
+test('prints N rows as a table', { tags: 'long' }, async () => {
   const { stdout } = await sandbox.lisping('head', 'avro', '-n', '2');
   expect(stdout.split('\n').slice(2, 6)).toEqual([
     'id                shop  day         tags',
@@ -128,7 +128,7 @@ test('prints N rows as a table', async () => {
   ]);
 });
 
-test('reads only the start of a file', async () => {
+test('reads only the start of a file', { tags: 'long' }, async () => {
   expect(parseJson(await sandbox.lisping('head', 'large.csv.gz', '-n1', '--json'))['rows']).toEqual(
     [{ n: '1' }],
   );
@@ -151,7 +151,7 @@ test('says how to read a JSON array', async () => {
   expect((await show('array.json')).text).toContain('wholeFiles()');
 });
 
-test('refuses ORC', async () => {
+test('refuses ORC', { tags: 'long' }, async () => {
   const { code, stderr } = await sandbox.lisping('head', 'table.orc');
   expect([code, stderr]).toEqual([2, expect.stringContaining('it is an ORC file')]);
 });

@@ -26,36 +26,52 @@ async function interruptOnceRunning(...args: readonly string[]): Promise<Process
 }
 
 describe('Ctrl-C', () => {
-  it('stops a map in an infinite loop, reports the current record, and keeps the old output', async () => {
-    const before = sandbox.listFiles();
-    const result = await interruptOnceRunning(
-      'run',
-      'endless.ts',
-      '--input',
-      'in.txt',
-      '--output',
-      'old',
-      '--overwrite',
-    );
-    expect(result).toMatchObject({ code: 130, signal: null, stdout: '' });
-    expect(result.stderr).toMatch(
-      /Interrupted after 0 of 1 map tasks, at the record at\s+byte 0 of in\.txt/,
-    );
-    expect(sandbox.listFiles()).toEqual(before);
-  });
+  it(
+    'stops a map in an infinite loop, reports the current record, and keeps the old output',
+    { tags: 'long' },
+    async () => {
+      const before = sandbox.listFiles();
+      const result = await interruptOnceRunning(
+        'run',
+        'endless.ts',
+        '--input',
+        'in.txt',
+        '--output',
+        'old',
+        '--overwrite',
+      );
+      expect(result).toMatchObject({ code: 130, signal: null, stdout: '' });
+      expect(result.stderr).toMatch(
+        /Interrupted after 0 of 1 map tasks, at the record at\s+byte 0 of in\.txt/,
+      );
+      expect(sandbox.listFiles()).toEqual(before);
+    },
+  );
 
-  it('stops a reduce in an infinite loop and prints one JSON object', async () => {
-    const before = sandbox.listFiles();
-    const args = ['run', 'endless-reduce.ts', '--input', 'in.txt', '--output', 'a/b/out', '--json'];
-    const { process: child, result } = sandbox.start(...args);
-    while (!sandbox.listFiles().includes('a/b')) await sleep(20);
-    await sleep(200);
-    child.kill('SIGINT');
-    const exited = await result;
-    expect(exited.code).toBe(130);
-    expect(parseJson(exited)).toMatchObject({ error: { code: 'LISPING_E_INTERRUPTED' } });
-    expect(sandbox.listFiles()).toEqual(before);
-  });
+  it(
+    'stops a reduce in an infinite loop and prints one JSON object',
+    { tags: 'long' },
+    async () => {
+      const before = sandbox.listFiles();
+      const args = [
+        'run',
+        'endless-reduce.ts',
+        '--input',
+        'in.txt',
+        '--output',
+        'a/b/out',
+        '--json',
+      ];
+      const { process: child, result } = sandbox.start(...args);
+      while (!sandbox.listFiles().includes('a/b')) await sleep(20);
+      await sleep(200);
+      child.kill('SIGINT');
+      const exited = await result;
+      expect(exited.code).toBe(130);
+      expect(parseJson(exited)).toMatchObject({ error: { code: 'LISPING_E_INTERRUPTED' } });
+      expect(sandbox.listFiles()).toEqual(before);
+    },
+  );
 
   it(
     'is not triggered by SIGHUP without a terminal, as under nohup',
@@ -74,7 +90,7 @@ describe('Ctrl-C', () => {
     },
   );
 
-  it('stops a simulation and prints its seed', async () => {
+  it('stops a simulation and prints its seed', { tags: 'long' }, async () => {
     const before = sandbox.listFiles();
     const args = [
       'sim',

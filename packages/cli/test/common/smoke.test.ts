@@ -106,3 +106,28 @@ test('a live cluster runs a job, and answers status, logs and cancel', async () 
   expect(logs.stdout).toContain('saw oops');
   expect(cancel).toMatchObject({ error: { code: 'LISPING_E_JOB_UNKNOWN' } });
 });
+
+test('head shows the rows of a file, and explain the passes of a program', async () => {
+  expect(await json('head next.csv')).toMatchObject({ rows: [{ day: 2, sold: 21 }] });
+  expect(await json('explain count.ts')).toMatchObject({ passes: [{ name: 'word-count' }] });
+});
+
+test('version prints a version', async () => {
+  expect((await sandbox.lisping('version')).stdout).toMatch(/\d+\.\d+\.\d+/);
+});
+
+test.each(['doctor', 'hdfs ls /', 'submit count.ts --input in --output out'])(
+  '%s asks for a cluster',
+  async (line) => {
+    const nowhere = {
+      HADOOP_CONF_DIR: '',
+      HADOOP_HOME: '',
+      PATH: '/nowhere',
+      LISPING_NAMENODE: '',
+    };
+    const result = await sandbox.lispingWithEnv(nowhere, ...line.split(' '), '--json');
+    expect(parseJson(result)).toMatchObject({
+      error: { hint: expect.stringMatching(/--namenode|--resource-manager/) },
+    });
+  },
+);

@@ -60,7 +60,7 @@ test.each([
   [{}, false],
   [{ FORCE_COLOR: '1' }, true],
   [{ FORCE_COLOR: '1', NO_COLOR: '1' }, false],
-])('color in a pipe with %j: %s', async (environment, hasColor) => {
+])('color in a pipe with %j: %s', { tags: 'long' }, async (environment, hasColor) => {
   const help = await sandbox.lispingWithEnv(environment, '--help');
   const error = await sandbox.lispingWithEnv(environment, 'nonsense');
   expect([help.stdout, error.stderr].map((text) => text.includes('\u001B['))).toEqual([
@@ -69,7 +69,7 @@ test.each([
   ]);
 });
 
-test('errors include a stack trace only under LISPING_DEBUG=1', async () => {
+test('errors include a stack trace only under LISPING_DEBUG=1', { tags: 'long' }, async () => {
   const frame = /at .*\.js:\d+/;
   expect((await sandbox.lisping('run')).stderr).not.toMatch(frame);
   expect((await sandbox.lispingWithEnv({ LISPING_DEBUG: '1' }, 'run')).stderr).toMatch(frame);

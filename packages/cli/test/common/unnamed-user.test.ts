@@ -36,12 +36,12 @@ const unknownUser = {
   USER: '',
 };
 
-test('run reads local files', async () => {
+test('run reads local files', { tags: 'long' }, async () => {
   const args = ['run', 'word-count.ts', '--input', 'in.txt', '--output', 'out'];
   expect(await sandbox.lispingWithEnv(unknownUser, ...args)).toMatchObject({ code: 0 });
 });
 
-test('doctor runs its checks', async () => {
+test('doctor runs its checks', { tags: 'long' }, async () => {
   const result = await sandbox.lispingWithEnv(unknownUser, 'doctor');
   expect(result).toMatchObject({ code: 2, stderr: '' });
   expect(result.stdout).toMatch(/✗ route/);
@@ -53,7 +53,7 @@ describe('the HDFS user name', () => {
     [{}, '/user/12345/a:b'],
     [{ USER: 'ann' }, '/user/ann/a:b'],
     [{ USER: 'ann', HADOOP_USER_NAME: 'hdfs' }, '/user/hdfs/a:b'],
-  ])('%j', async (environment, path) => {
+  ])('%j', { tags: 'long' }, async (environment, path) => {
     const nameNode = createServer(({ url = '' }, response) => {
       const user = new URL(url, 'http://nn').searchParams.get('user.name');
       response.end(JSON.stringify({ Path: `/user/${user}` }));

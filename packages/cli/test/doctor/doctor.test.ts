@@ -28,7 +28,7 @@ function states(result: ProcessResult): Record<string, string> {
 describe('without a cluster', () => {
   const nowhere = { HADOOP_CONF_DIR: '', HADOOP_HOME: '', PATH: '/nowhere', LISPING_NAMENODE: '' };
 
-  test('explains how to specify a cluster', async () => {
+  test('explains how to specify a cluster', { tags: 'long' }, async () => {
     const result = await sandbox.lispingWithEnv(nowhere, 'doctor', 'word.ts', '--json');
     expect(result).toMatchObject({ code: 2, stderr: '' });
     expect(states(result)).toMatchObject({ node: 'ok', job: 'ok', route: 'failed' });
@@ -37,14 +37,14 @@ describe('without a cluster', () => {
     });
   });
 
-  test('reports a compile error in the job with its location', async () => {
+  test('reports a compile error in the job with its location', { tags: 'long' }, async () => {
     const result = await sandbox.lispingWithEnv(nowhere, 'doctor', 'broken.ts');
     expect(result.code).toBe(2);
     expect(result.stdout).toMatch(/✗ job .*\n +broken\.ts:1:27\n/);
     expect(result.stdout).toMatch(/✗ route/);
   });
 
-  test('reports a 401 as a failed login, not as a wrong port', async () => {
+  test('reports a 401 as a failed login, not as a wrong port', { tags: 'long' }, async () => {
     const gateway = createServer((_, response) => response.writeHead(401).end());
     const site = ['--resource-manager', `http://127.0.0.1:${await listen(gateway)}`];
     const result = await sandbox.lispingWithEnv(nowhere, 'doctor', ...site, '--json');

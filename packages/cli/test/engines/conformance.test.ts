@@ -5,10 +5,11 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
-import { casesOfCommit } from '@lisping/test-support/rotation';
+import { hadoopCluster, installLocalRunner, skipReason } from '@lisping/test-support/hadoop';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
 import {
@@ -306,84 +307,116 @@ async function checkRemoteCsv(onYarn: Outcome, inHdfs: string, env: object): Pro
   }
 }
 
-/** The runs on YARN, which take a minute each. The commit selects a quarter, and `npm run soak -- engines` runs all. */
-const ON_YARN = [
-  ['diamond.mjs', 'http', false, 'every pass'],
-  ['dataset.mjs', 'http', false, 'every pass, resumed'],
-  ['dataset.mjs', 'http', false, 'the first pass'],
-  ['joins.mjs', 'http', false, 'every pass'],
-  ['small-join.mjs', 'http', false, 'every pass'],
-  ['filtered.mjs', 'http', false, 'every pass'],
-  ['values.mjs', 'http', false, 'the first pass'],
-  ['parquet.mjs', 'http', false, 'every pass'],
-  ['table.mjs', 'http', false, 'every pass'],
-  ['lookup.mjs', 'http', false, 'every pass'],
-  ['types.mjs', 'http', false, 'every pass'],
-  ['empty.mjs', 'http', false, 'every pass'],
-  ['partitions.mjs', 'http', false, 'every pass'],
-  ['rejected.mjs', 'http', false, 'every pass'],
-  ['one-pass.mjs', 'cli', false, 'every pass'],
-  ['one-pass.mjs', 'http', true, 'every pass'],
-] as const;
+interface HadoopRun {
+  readonly plan: Plan;
+  /** How a job is started. The local runner takes the place of YARN behind `--via cli`. */
+  readonly route: 'the local runner' | 'YARN via http' | 'YARN via cli' | 'YARN with Kerberos';
+  /** The passes that Hadoop runs. The client runs the others. */
+  readonly passes: 'every pass' | 'every pass, resumed' | 'the first pass';
+}
 
-describe.each(casesOfCommit(ON_YARN, 4))(
-  '%s on YARN via %s, with Kerberos: %s, %s',
-  (plan, via, secure, onYarn) => {
-    test.skipIf(skipReason({ secure }) !== null)(
-      'equals a local run',
-      { timeout: 600_000 },
-      async () => {
-        const cluster = secure ? await hadoopCluster({ secure }) : await hadoopCluster();
-        const env = {
-          HADOOP_CONF_DIR: cluster.conf,
-          HADOOP_HOME: cluster.command.split('/bin/')[0]!,
-          ...(cluster.env ?? { HADOOP_USER_NAME: cluster.user }),
-        };
-        const home = `engines-${randomUUID()}`;
-        const hdfs = async (...args: string[]): Promise<void> =>
-          expect(await sandbox.lispingWithEnv(env, 'hdfs', ...args)).toMatchObject({ code: 0 });
-        await hdfs('mkdir', home);
-        onTestFinished(() => hdfs('rm', '--recursive', home));
-        await hdfs('put', 'in', home);
-        const flags = ['submit', `--via=${via}`, `--output=${home}/out`];
-        if (onYarn !== 'the first pass') flags.push('--local-bytes=0');
-        // The run below needs the output directory, so it also shows that this one has left nothing.
-        if (plan === 'lookup.mjs') await expectFailedRule(flags, `${home}/in`, env);
-        const isResumed = onYarn === 'every pass, resumed';
-        if (isResumed) {
-          const args = argumentsOf(plan, flags, `${home}/in`);
-          await killInSecondRound(args, env);
-          const fresh = await sandbox.lispingWithEnv(env, ...args);
-          // The hint does not repeat a command with `--env`, whose values may be secret.
-          expect(fresh.stderr).toMatch(/`--resume`.*lisping hdfs rm/s);
-          flags.push('--resume');
-        }
-        const checkPlaces = (passes: readonly Pass[]): void => {
-          const lastReused = isResumed ? passes.findIndex(({ round }) => round === 2) : -1;
-          expect(passes).toMatchObject(
-            passes.map((_, step) => ({
-              ranOn: onYarn === 'the first pass' && step > 0 ? 'client' : 'yarn',
-              reused: step <= lastReused,
-            })),
-          );
-        };
-        const outcome = await outcomeOf(
-          plan,
-          [...flags, '--fetch'],
-          `${home}/in`,
-          env,
-          checkPlaces,
-        );
-        if (plan === 'filtered.mjs')
-          await checkRemoteCsv(outcome, `hdfs:///user/${cluster.user}/${home}/in`, env);
-        else expect(outcome).toEqual(local.get(plan));
-        // Neither the failed attempt nor an intermediate pass has left a file.
-        await hdfs('get', home, `copy-${home}`);
-        expect(Object.keys(sandbox.readDirectory(`copy-${home}`))).toEqual([
-          ...Object.keys(sandbox.readDirectory('in')).map((name) => `in/${name}`),
-          ...Object.keys(local.get(plan)!.files).map((name) => `out/${name}`),
-        ]);
-      },
+function runOf(plan: Plan, route: HadoopRun['route']): HadoopRun {
+  // These two have many passes, and also show that the client can continue from Hadoop's output.
+  const isLong = plan === 'dataset.mjs' || plan === 'values.mjs';
+  return { plan, route, passes: isLong ? 'the first pass' : 'every pass' };
+}
+
+// Lisping's planning, mappers, reducers and commit are the same on the local runner, which is several times cheaper.
+// YARN adds the submission over HTTP, Lisping's own split files, second attempts, Kerberos and resuming.
+const ON_HADOOP: readonly HadoopRun[] = [
+  ...ALL.map((plan) => runOf(plan, 'the local runner')),
+  { plan: 'dataset.mjs', route: 'YARN via http', passes: 'every pass, resumed' },
+  runOf('one-pass.mjs', 'YARN with Kerberos'),
+  ...(RUNS_ALL_CASES
+    ? [...ALL.map((plan) => runOf(plan, 'YARN via http')), runOf('one-pass.mjs', 'YARN via cli')]
+    : [runOf('small-join.mjs', 'YARN via http')]),
+];
+
+describe.each(ON_HADOOP)('$plan on $route, $passes', (run) => {
+  test.skipIf(skipReason({ secure: run.route === 'YARN with Kerberos' }) !== null)(
+    'equals a local run',
+    { timeout: 900_000 },
+    () => compareOnHadoop(run),
+  );
+});
+
+/** Returns the cluster of a route, and the variables and the flags with which `lisping submit` takes that route. */
+async function connect(route: HadoopRun['route']) {
+  const cluster = await (route === 'YARN with Kerberos'
+    ? hadoopCluster({ secure: true })
+    : hadoopCluster());
+  const env = {
+    HADOOP_CONF_DIR: cluster.conf,
+    HADOOP_HOME: dirname(dirname(cluster.command)),
+    ...(cluster.env ?? { HADOOP_USER_NAME: cluster.user }),
+  };
+  if (route !== 'the local runner')
+    return { cluster, env, flags: [route === 'YARN via cli' ? '--via=cli' : '--via=http'] };
+  env.HADOOP_HOME = sandbox.file('local-runner');
+  installLocalRunner(cluster, env.HADOOP_HOME);
+  return { cluster, env, flags: ['--via=cli'] };
+}
+
+type Variables = Readonly<Record<string, string>>;
+
+async function hdfs(env: Variables, ...args: string[]): Promise<void> {
+  expect(await sandbox.lispingWithEnv(env, 'hdfs', ...args)).toMatchObject({ code: 0 });
+}
+
+const HDFS_HOME = `engines-${randomUUID()}`;
+/** The variables that lead to each cluster that has the inputs, by its NameNode. */
+const uploaded = new Map<string, Variables>();
+afterAll(async () => {
+  for (const env of uploaded.values()) await hdfs(env, 'rm', '--recursive', HDFS_HOME);
+}, 120_000);
+
+/** Copies the inputs to a cluster once, and returns their path there. */
+async function uploadInputs(nameNode: string, env: Variables): Promise<string> {
+  if (!uploaded.has(nameNode)) {
+    await hdfs(env, 'mkdir', HDFS_HOME);
+    await hdfs(env, 'put', 'in', HDFS_HOME);
+    uploaded.set(nameNode, env);
+  }
+  return `${HDFS_HOME}/in`;
+}
+
+async function compareOnHadoop({ plan, route, passes: onHadoop }: HadoopRun): Promise<void> {
+  const { cluster, env, flags: routeFlags } = await connect(route);
+  const inputs = await uploadInputs(cluster.nameNode, env);
+  const home = `${HDFS_HOME}/run-${runs++}`;
+  const flags = ['submit', ...routeFlags, `--output=${home}/out`];
+  // These plans fail their first attempt, and the local runner makes no second one.
+  if (route === 'the local runner' && (plan === 'one-pass.mjs' || plan === 'diamond.mjs'))
+    flags.push('--param=throws=no');
+  if (onHadoop !== 'the first pass') flags.push('--local-bytes=0');
+  // The run below needs the output directory, so it also shows that this one has left nothing.
+  if (plan === 'lookup.mjs') await expectFailedRule(flags, inputs, env);
+  const isResumed = onHadoop === 'every pass, resumed';
+  if (isResumed) {
+    const args = argumentsOf(plan, flags, inputs);
+    await killInSecondRound(args, env);
+    const fresh = await sandbox.lispingWithEnv(env, ...args);
+    // The hint does not repeat a command with `--env`, whose values may be secret.
+    expect(fresh.stderr).toMatch(/`--resume`.*lisping hdfs rm/s);
+    flags.push('--resume');
+  }
+  const checkPlaces = (passes: readonly Pass[]): void => {
+    const lastReused = isResumed ? passes.findIndex(({ round }) => round === 2) : -1;
+    expect(passes).toMatchObject(
+      passes.map((_, step) => ({
+        ranOn: onHadoop === 'the first pass' && step > 0 ? 'client' : 'yarn',
+        reused: step <= lastReused,
+      })),
     );
-  },
-);
+  };
+  const outcome = await outcomeOf(plan, [...flags, '--fetch'], inputs, env, checkPlaces);
+  if (plan === 'filtered.mjs')
+    await checkRemoteCsv(outcome, `hdfs:///user/${cluster.user}/${inputs}`, env);
+  else expect(outcome).toEqual(local.get(plan));
+  // Neither the failed attempt nor an intermediate pass has left a file.
+  const copy = `copy-${runs++}`;
+  await hdfs(env, 'get', home, copy);
+  expect(Object.keys(sandbox.readDirectory(copy))).toEqual(
+    Object.keys(local.get(plan)!.files).map((name) => `out/${name}`),
+  );
+}

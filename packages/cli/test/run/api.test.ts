@@ -31,21 +31,25 @@ const JOBS = [
   ['a job object', wordCount],
 ] as const;
 
-test.each(JOBS)('%s yields its results once if there is no output', async (_kind, given) => {
-  const results = await run(given, { input });
-  const collect = async (): Promise<unknown[]> => {
-    const pairs: unknown[] = [];
-    for await (const pair of results) pairs.push(pair);
-    return pairs;
-  };
-  expect(await collect()).toEqual([
-    ['a', 1],
-    ['b', 2],
-  ]);
-  await expect(collect()).rejects.toMatchObject({ code: 'LISPING_E_USAGE' });
-});
+test.each(JOBS)(
+  '%s yields its results once if there is no output',
+  { tags: 'long' },
+  async (_kind, given) => {
+    const results = await run(given, { input });
+    const collect = async (): Promise<unknown[]> => {
+      const pairs: unknown[] = [];
+      for await (const pair of results) pairs.push(pair);
+      return pairs;
+    };
+    expect(await collect()).toEqual([
+      ['a', 1],
+      ['b', 2],
+    ]);
+    await expect(collect()).rejects.toMatchObject({ code: 'LISPING_E_USAGE' });
+  },
+);
 
-test('several runs at once each report their own progress', async () => {
+test('several runs at once each report their own progress', { tags: 'long' }, async () => {
   const runs = [...JOBS, ...JOBS].map(async ([, given], index) => {
     const output = sandbox.file(`out-${index}`);
     const events: RunProgress[] = [];
@@ -97,7 +101,7 @@ test('a memory limit in bytes is a usage error', async () => {
   });
 });
 
-test('takes a file URL, and fails if an async callback rejects', async () => {
+test('takes a file URL, and fails if an async callback rejects', { tags: 'long' }, async () => {
   const error = new Error('from the callback');
   const onProgress = (): unknown => Promise.reject(error);
   const url = pathToFileURL(sandbox.file('word-count.ts'));

@@ -77,7 +77,7 @@ test.each<[program: string, code: string, message: string, { input?: string; lin
   [BOTH, 'USAGE', `The input "items" is not bound. ${NAMES}`, { input: 'sales=other.csv', line: 4 }],
   [BOTH, 'USAGE', `Unknown input "sale". ${NAMES}`, { input: 'sale=other.csv', line: null }],
   [BOTH, 'USAGE', `Both twice/sales.csv and twice/sales.tsv could be the input "sales". ${NAMES}`, { input: 'twice', line: 3 }],
-])('in a job file, %s fails with %s: %s', async (exported, code, message, { input = 'shop', line = 6 } = {}) => {
+])('in a job file, %s fails with %s: %s', { tags: 'long' }, async (exported, code, message, { input = 'shop', line = 6 } = {}) => {
   const file = program(exported);
   const before = sandbox.listFiles();
   const flags = ['--input', input, '--output', 'out', '--workers', '1', '--max-memory', '4'];
@@ -92,7 +92,7 @@ test.each<[program: string, code: string, message: string, { input?: string; lin
   expect(sandbox.listFiles()).toEqual(before);
 });
 
-test('the rows of a hot join key spill, and leave no file', async () => {
+test('the rows of a hot join key spill, and leave no file', { tags: 'long' }, async () => {
   const joined = 'items.union(items).join(large, "id", "id")';
   const file = program(`${joined}.aggregate((a) => ({ n: a.sum(([, { text }]) => text.length) }))`);
   const before = sandbox.listFiles();
@@ -102,18 +102,22 @@ test('the rows of a hot join key spill, and leave no file', async () => {
   expect(sandbox.listFiles()).toEqual(before);
 });
 
-test('a task fails if its program differs from the one that was analyzed', async () => {
-  const loads = '(process.loads = (process.loads ?? 0) + 1)';
-  const file = program(`sales.map(${loads} === 1 ? (row) => row.id : (row) => row.n).distinct()`);
-  const { stderr } = await sandbox.lisping(
-    'run',
-    file,
-    '--input=shop',
-    '--output=-',
-    '--workers=1',
-  );
-  expect(stderr).toContain('The job file describes other datasets in this task');
-});
+test(
+  'a task fails if its program differs from the one that was analyzed',
+  { tags: 'long' },
+  async () => {
+    const loads = '(process.loads = (process.loads ?? 0) + 1)';
+    const file = program(`sales.map(${loads} === 1 ? (row) => row.id : (row) => row.n).distinct()`);
+    const { stderr } = await sandbox.lisping(
+      'run',
+      file,
+      '--input=shop',
+      '--output=-',
+      '--workers=1',
+    );
+    expect(stderr).toContain('The job file describes other datasets in this task');
+  },
+);
 
 test('run() analyzes a program that is an object, unless `optimize` is false', async () => {
   writeFileSync(sandbox.file('bad.csv'), 'id,n\n1,x\n');
@@ -130,7 +134,7 @@ test.each([
   ['a directory may hold unused inputs', 'items', '--input shop', [7]],
   ['an unused input may be bound', 'sales', '--input sales=other.csv --input items=nowhere', [6]],
   ['a directory binds each input, and a function gets the parameters', '((c) => sales.map(() => ({ n: +c.parameter("a") })).union(c.parameter("b") ? items : sales))', '--input shop --param a=2 --param b=yes', [2, 7]],
-])('%s', async (_, exported, flags, expected) => {
+])('%s', { tags: 'long' }, async (_, exported, flags, expected) => {
   const args = [...flags.split(' '), '--output', '-', '--strict'];
   const { stdout, stderr } = await sandbox.lisping('run', program(exported), ...args);
   expect(stdout.match(/(?<="n":)\d+/g)?.map(Number), stderr).toEqual(expected);
@@ -157,7 +161,7 @@ test.each([
   ['(items.expectUnique("id"), sales)', []],
   ['(sales.expectUnique("id").write(jsonLines()), sales)', []],
   ['sales.expectUnique("id").expect("always", () => true)', []],
-])('the file that exports %s warns of %j', async (exported, codes) => {
+])('the file that exports %s warns of %j', { tags: 'long' }, async (exported, codes) => {
   const flags = ['--input', 'sales=shop/sales.csv', '--output', 'warned', '--overwrite', '--json'];
   expect(parseJson(await sandbox.lisping('run', program(exported), ...flags))).toMatchObject({
     warnings: codes.map((code) => ({ code: `LISPING_W_${code}` })),
@@ -167,20 +171,20 @@ test.each([
 test.each([
   ['mixed', [{ code: 'LISPING_W_MIXED_INPUT' }]],
   ['sales=mixed', []],
-])('--input %s warns of %j', async (input, warnings) => {
+])('--input %s warns of %j', { tags: 'long' }, async (input, warnings) => {
   const flags = ['--input', input, '--output', 'warned', '--overwrite', '--json'];
   expect(parseJson(await sandbox.lisping('run', program('sales'), ...flags))).toMatchObject({
     warnings,
   });
 });
 
-test('refuses to print partitions, whose directories would be lost', async () => {
+test('refuses to print partitions, whose directories would be lost', { tags: 'long' }, async () => {
   const file = program("sales.write(jsonLines(), { partitionBy: ['id'] })");
   const result = await sandbox.lisping('run', file, '--input', 'shop', '--output', '-');
   expect(result).toMatchObject({ code: 2, stdout: '' });
 });
 
-test('writes more partitions than it can have open files', () => {
+test('writes more partitions than it can have open files', { tags: 'long' }, () => {
   const rows = 'sales.flatMap(() => Array.from({ length: 600 }, (_, n) => ({ p: n % 300, n })))';
   const file = program(`${rows}.write(jsonLines(), { partitionBy: ['p'] })`);
   const command = [process.execPath, BIN, 'run', file, '--input', 'shop', '--output', 'many'];
@@ -193,17 +197,23 @@ test('writes more partitions than it can have open files', () => {
 
 const table = csv({ header: true, schema: { id: 'bigint', n: 'int' } });
 
-test('run() yields rows with their types, from a file or from a function', async () => {
-  const dated = ({ parameter }: Lisping.JobContext) =>
-    read('items', table).map(({ id, n }) => [id, new Date(n), parameter('p')]);
-  const file = program(`(c) => items.map((r) => [BigInt(r.id), new Date(r.n), c.parameter('p')])`);
-  const options = { input: { items: sandbox.file('shop/items') }, parameters: { p: '~m1' } };
-  for (const results of [await run(dated, options), await run(sandbox.file(file), options)]) {
-    const rows: unknown[] = [];
-    for await (const row of results) rows.push(row);
-    expect(rows).toEqual([[1n, new Date(7), '~m1']]);
-  }
-});
+test(
+  'run() yields rows with their types, from a file or from a function',
+  { tags: 'long' },
+  async () => {
+    const dated = ({ parameter }: Lisping.JobContext) =>
+      read('items', table).map(({ id, n }) => [id, new Date(n), parameter('p')]);
+    const file = program(
+      `(c) => items.map((r) => [BigInt(r.id), new Date(r.n), c.parameter('p')])`,
+    );
+    const options = { input: { items: sandbox.file('shop/items') }, parameters: { p: '~m1' } };
+    for (const results of [await run(dated, options), await run(sandbox.file(file), options)]) {
+      const rows: unknown[] = [];
+      for await (const row of results) rows.push(row);
+      expect(rows).toEqual([[1n, new Date(7), '~m1']]);
+    }
+  },
+);
 
 test('run() yields the values that neither JSON nor a structured clone holds', async () => {
   const given = [{ price: decimal('1.10'), raw: Uint8Array.of(255), ratio: Number.NaN }];

@@ -13,12 +13,16 @@ afterAll(() => sandbox.remove());
 
 const RUN = ['run', 'job.mjs', '--input', 'map-1', '--output', 'out'];
 
-test('an error shows its record or its key, even if the input is named like a task', async () => {
-  expect((await sandbox.lisping(...RUN, '--param', 'map=b')).stderr).toContain(
-    'map-1 at byte 2: "b"',
-  );
-  expect((await sandbox.lisping(...RUN)).stderr).toContain('"b" (key 2 of reduce-0)');
-});
+test(
+  'an error shows its record or its key, even if the input is named like a task',
+  { tags: 'long' },
+  async () => {
+    expect((await sandbox.lisping(...RUN, '--param', 'map=b')).stderr).toContain(
+      'map-1 at byte 2: "b"',
+    );
+    expect((await sandbox.lisping(...RUN)).stderr).toContain('"b" (key 2 of reduce-0)');
+  },
+);
 
 test('a parameter with the reserved prefix is a usage error', async () => {
   const { code, stderr } = await sandbox.lisping(...RUN, '--param', 'lisping.sample=x');

@@ -1,4 +1,5 @@
 // `lisping run` with empty input, empty output, and input that disappears.
+// @module-tag long
 import { mkdirSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';

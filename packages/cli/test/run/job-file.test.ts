@@ -1,4 +1,5 @@
 // A bundled job file keeps the semantics of ordinary JavaScript and TypeScript modules.
+// @module-tag long
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { jobFile } from '../support/jobs.ts';

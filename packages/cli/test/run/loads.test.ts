@@ -29,21 +29,25 @@ function merge(table: string, ...flags: string[]): string[] {
   return ['run', 'merge.mjs', ...inputs, '--output', table, '--json', ...flags];
 }
 
-test('a merge keeps the names of a table that another program has written', async () => {
-  const stray = await sandbox.lisping(...merge('theirs', '--overwrite-partitions=day=2'));
-  expect([stray.code, parseJson(stray)['error']]).toMatchObject([
-    1,
-    { message: expect.stringMatching(/^The row \d belongs to the partition day=01,/) },
-  ]);
-  const merged = await sandbox.lisping(...merge('theirs', '--overwrite-partitions=day=1'));
-  expect(parseJson(merged)).toMatchObject({
-    parts: [{ name: 'day=01/part-00000.csv', records: 2 }],
-  });
-  expect(Object.keys(sandbox.readDirectory('theirs'))).toEqual([
-    '_SUCCESS',
-    'day=01/part-00000.csv',
-  ]);
-});
+test(
+  'a merge keeps the names of a table that another program has written',
+  { tags: 'long' },
+  async () => {
+    const stray = await sandbox.lisping(...merge('theirs', '--overwrite-partitions=day=2'));
+    expect([stray.code, parseJson(stray)['error']]).toMatchObject([
+      1,
+      { message: expect.stringMatching(/^The row \d belongs to the partition day=01,/) },
+    ]);
+    const merged = await sandbox.lisping(...merge('theirs', '--overwrite-partitions=day=1'));
+    expect(parseJson(merged)).toMatchObject({
+      parts: [{ name: 'day=01/part-00000.csv', records: 2 }],
+    });
+    expect(Object.keys(sandbox.readDirectory('theirs'))).toEqual([
+      '_SUCCESS',
+      'day=01/part-00000.csv',
+    ]);
+  },
+);
 
 test(
   'a rewrite deletes neither columns nor files that it has not read',

@@ -24,40 +24,44 @@ async function run(...args: readonly string[]): Promise<Record<string, unknown>>
 }
 
 describe('lisping run', () => {
-  it("sorts by bytes, partitions by Hadoop's hash, writes empty parts, and reports each part", async () => {
-    sandbox = createSandbox({ 'wc.ts': WORD_COUNT, 'in.txt': 'the é a\nhello the 世界 𝒳\n' });
-    const json = await run('wc.ts', '--input', 'in.txt', '--reduces', '7');
-    // A real Hadoop assigned these partitions: a 2, the 0, hello 5, é 0, 世界 4, 𝒳 3.
-    expect([0, 1, 2, 3, 4, 5, 6].map((number) => part(number))).toEqual([
-      'the\t2\né\t1\n',
-      '',
-      'a\t1\n',
-      '𝒳\t1\n',
-      '世界\t1\n',
-      'hello\t1\n',
-      '',
-    ]);
-    expect(readdirSync(sandbox.file('out'))).toHaveLength(8);
-    expect(readFileSync(sandbox.file('out/_SUCCESS'))).toHaveLength(0);
-    expect(json).toMatchObject({ job: 'word-count', output: 'out' });
-    expect(json['wallMilliseconds']).toBeGreaterThan(0);
-    expect(json['counters']).toMatchObject({
-      'lisping.map_input_records': 2,
-      'lisping.map_output_records': 7,
-    });
-    const expected = [0, 1, 2, 3, 4, 5, 6].map((number) => {
-      const name = `part-0000${number}`;
-      const bytes = readFileSync(sandbox.file(`out/${name}`));
-      const records = bytes.toString().split('\n').length - 1;
-      return {
-        name,
-        bytes: bytes.length,
-        records,
-        sha256: createHash('sha256').update(bytes).digest('hex'),
-      };
-    });
-    expect(json['parts']).toEqual(expected);
-  });
+  it(
+    "sorts by bytes, partitions by Hadoop's hash, writes empty parts, and reports each part",
+    { tags: 'long' },
+    async () => {
+      sandbox = createSandbox({ 'wc.ts': WORD_COUNT, 'in.txt': 'the é a\nhello the 世界 𝒳\n' });
+      const json = await run('wc.ts', '--input', 'in.txt', '--reduces', '7');
+      // A real Hadoop assigned these partitions: a 2, the 0, hello 5, é 0, 世界 4, 𝒳 3.
+      expect([0, 1, 2, 3, 4, 5, 6].map((number) => part(number))).toEqual([
+        'the\t2\né\t1\n',
+        '',
+        'a\t1\n',
+        '𝒳\t1\n',
+        '世界\t1\n',
+        'hello\t1\n',
+        '',
+      ]);
+      expect(readdirSync(sandbox.file('out'))).toHaveLength(8);
+      expect(readFileSync(sandbox.file('out/_SUCCESS'))).toHaveLength(0);
+      expect(json).toMatchObject({ job: 'word-count', output: 'out' });
+      expect(json['wallMilliseconds']).toBeGreaterThan(0);
+      expect(json['counters']).toMatchObject({
+        'lisping.map_input_records': 2,
+        'lisping.map_output_records': 7,
+      });
+      const expected = [0, 1, 2, 3, 4, 5, 6].map((number) => {
+        const name = `part-0000${number}`;
+        const bytes = readFileSync(sandbox.file(`out/${name}`));
+        const records = bytes.toString().split('\n').length - 1;
+        return {
+          name,
+          bytes: bytes.length,
+          records,
+          sha256: createHash('sha256').update(bytes).digest('hex'),
+        };
+      });
+      expect(json['parts']).toEqual(expected);
+    },
+  );
 
   it('separates key and value by a tab, and omits the tab if there is no value', async () => {
     sandbox = createSandbox({ 'in.txt': 'k\n' });
@@ -95,40 +99,48 @@ describe('lisping run', () => {
     expect(part(0, 'cut')).toBe(part(0));
   });
 
-  it('reads inputs in argument order, skips hidden files, and keeps duplicates', async () => {
-    sandbox = createSandbox({
-      'job.ts': jobFile(`map(line, emit, context) { emit(context.input.file + ':' + line); },`),
-      'd/b': 'b\n',
-      'd/a': 'a\n',
-      'd/_x': 'x\n',
-      'd/.y': 'y\n',
-      c: 'c\n',
-    });
-    await run('job.ts', '--input', 'c,d', '--input', 'c');
-    expect([0, 1, 2, 3].map((number) => part(number))).toEqual([
-      'c:c\n',
-      'd/a:a\n',
-      'd/b:b\n',
-      'c:c\n',
-    ]);
-  });
+  it(
+    'reads inputs in argument order, skips hidden files, and keeps duplicates',
+    { tags: 'long' },
+    async () => {
+      sandbox = createSandbox({
+        'job.ts': jobFile(`map(line, emit, context) { emit(context.input.file + ':' + line); },`),
+        'd/b': 'b\n',
+        'd/a': 'a\n',
+        'd/_x': 'x\n',
+        'd/.y': 'y\n',
+        c: 'c\n',
+      });
+      await run('job.ts', '--input', 'c,d', '--input', 'c');
+      expect([0, 1, 2, 3].map((number) => part(number))).toEqual([
+        'c:c\n',
+        'd/a:a\n',
+        'd/b:b\n',
+        'c:c\n',
+      ]);
+    },
+  );
 
-  it('replaces and reports invalid UTF-8 in the input and in an imported file', async () => {
-    sandbox = createSandbox({
-      'job.ts': `import names from './names.txt';\n${jobFile('map(line, emit) { emit(line, names); },')}`,
-      'names.txt': Buffer.from('Müller', 'latin1'),
-      'in.txt': Buffer.from('a\nö\nä\n', 'latin1'),
-    });
-    const json = await run('job.ts', '--input', 'in.txt');
-    expect(part(0)).toBe('a\tM\uFFFDller\n' + '\uFFFD\tM\uFFFDller\n'.repeat(2));
-    expect(json['counters']).toMatchObject({ 'lisping.invalid_utf8_lines': 2 });
-    expect(json['warnings']).toMatchObject([
-      { count: 1, message: 'Invalid UTF-8 in names.txt at byte 1 was replaced by U+FFFD' },
-      { count: 2, message: 'Invalid UTF-8 in in.txt at byte 2 was replaced by U+FFFD' },
-    ]);
-  });
+  it(
+    'replaces and reports invalid UTF-8 in the input and in an imported file',
+    { tags: 'long' },
+    async () => {
+      sandbox = createSandbox({
+        'job.ts': `import names from './names.txt';\n${jobFile('map(line, emit) { emit(line, names); },')}`,
+        'names.txt': Buffer.from('Müller', 'latin1'),
+        'in.txt': Buffer.from('a\nö\nä\n', 'latin1'),
+      });
+      const json = await run('job.ts', '--input', 'in.txt');
+      expect(part(0)).toBe('a\tM\uFFFDller\n' + '\uFFFD\tM\uFFFDller\n'.repeat(2));
+      expect(json['counters']).toMatchObject({ 'lisping.invalid_utf8_lines': 2 });
+      expect(json['warnings']).toMatchObject([
+        { count: 1, message: 'Invalid UTF-8 in names.txt at byte 1 was replaced by U+FFFD' },
+        { count: 2, message: 'Invalid UTF-8 in in.txt at byte 2 was replaced by U+FFFD' },
+      ]);
+    },
+  );
 
-  it("feeds each pass of a pipeline the previous pass's output", async () => {
+  it("feeds each pass of a pipeline the previous pass's output", { tags: 'long' }, async () => {
     const passes = `const count = job({ name: 'count',
         map(line: string, emit) { for (const word of line.split(' ')) emit(word, 1); },
         combine: sum, reduce(word, counts, emit) { emit(word, sum(counts)); } });
@@ -158,39 +170,50 @@ describe('lisping run', () => {
     ]);
   });
 
-  it('reads records from source, and passes --param values to the job', async () => {
-    sandbox = createSandbox({
-      'job.ts': jobFile(
-        `source: ['b', 'a'], map(record, emit, context) { emit(record + context.parameter('suffix'), context.input.offset); }, reduce(key, values, emit) { emit(key, [...values]); },`,
-      ),
-    });
-    await run('job.ts', '--param', 'suffix=!=');
-    expect(part(0)).toBe('a!=\t[1]\nb!=\t[0]\n');
-  });
+  it(
+    'reads records from source, and passes --param values to the job',
+    { tags: 'long' },
+    async () => {
+      sandbox = createSandbox({
+        'job.ts': jobFile(
+          `source: ['b', 'a'], map(record, emit, context) { emit(record + context.parameter('suffix'), context.input.offset); }, reduce(key, values, emit) { emit(key, [...values]); },`,
+        ),
+      });
+      await run('job.ts', '--param', 'suffix=!=');
+      expect(part(0)).toBe('a!=\t[1]\nb!=\t[0]\n');
+    },
+  );
 
-  it('retries a failed task without counting its counters twice', async () => {
-    sandbox = createSandbox({
-      'job.ts': jobFile(
-        `map(line, emit, context) { context.counter('seen'); if (context.attempt < 3) throw new Error('not yet'); emit(line, 1); }, reduce(key, values, emit) { emit(key); },`,
-      ),
-      'in.txt': 'a\n',
+  it('retries a failed task, and counts its counters once', async () => {
+    sandbox = createSandbox({ 'in.txt': 'a\n' });
+    const job = lisping.job({
+      map(line, emit, context) {
+        context.counter('seen');
+        if (context.attempt < 3) throw new Error('not yet');
+        emit(line, 1);
+      },
+      reduce: (key, _, emit) => emit(key),
     });
-    const json = await run('job.ts', '--input', 'in.txt');
-    expect(json['counters']).toMatchObject({ seen: 1 });
+    const options = { input: sandbox.file('in.txt'), output: sandbox.file('out') };
+    expect(await lisping.run(job, options)).toMatchObject({ counters: { seen: 1 } });
     expect(part(0)).toBe('a\n');
   });
 
-  it('accepts a directory that contains job.ts, and resolves its imports', async () => {
-    sandbox = createSandbox({
-      'deep/er/job.ts': `import { word } from '../word.ts';\n${jobFile(`map(line, emit) { emit(line + word); },`)}`,
-      'deep/word.ts': `export const word: string = '!';\n`,
-      'in.txt': 'a\n',
-    });
-    await run('deep/er', '--input', 'in.txt');
-    expect(part(0)).toBe('a!\n');
-  });
+  it(
+    'accepts a directory that contains job.ts, and resolves its imports',
+    { tags: 'long' },
+    async () => {
+      sandbox = createSandbox({
+        'deep/er/job.ts': `import { word } from '../word.ts';\n${jobFile(`map(line, emit) { emit(line + word); },`)}`,
+        'deep/word.ts': `export const word: string = '!';\n`,
+        'in.txt': 'a\n',
+      });
+      await run('deep/er', '--input', 'in.txt');
+      expect(part(0)).toBe('a!\n');
+    },
+  );
 
-  it("redirects the job's console output to stderr under --json", async () => {
+  it("redirects the job's console output to stderr under --json", { tags: 'long' }, async () => {
     sandbox = createSandbox({
       'job.ts': jobFile(`map(line, emit) { console.log('said', line); emit(line); },`),
       'in.txt': 'a\n',
@@ -216,28 +239,32 @@ describe('lisping run', () => {
     expect(part(0)).toBe('old\n');
   });
 
-  it('replaces existing output with --overwrite only if the job succeeds', async () => {
-    sandbox = createSandbox({
-      'wc.ts': WORD_COUNT,
-      'in.txt': 'a\n',
-      'bad.ts': jobFile(`map() { throw new Error('no'); }, reduce() {},`),
-      'out/part-00000': 'old\n',
-      'out/part-00001': 'old\n',
-    });
-    const failed = await sandbox.lisping(
-      'run',
-      'bad.ts',
-      '--input',
-      'in.txt',
-      '--output',
-      'out',
-      '--overwrite',
-    );
-    expect(failed.code).toBe(1);
-    expect(part(1)).toBe('old\n');
-    await run('wc.ts', '--input', 'in.txt', '--overwrite');
-    expect(part(0)).toBe('a\t1\n');
-    expect(existsSync(sandbox.file('out/part-00001'))).toBe(false);
-    expect(sandbox.listFiles().filter((name) => name.includes('.lisping-'))).toEqual([]);
-  });
+  it(
+    'replaces existing output with --overwrite only if the job succeeds',
+    { tags: 'long' },
+    async () => {
+      sandbox = createSandbox({
+        'wc.ts': WORD_COUNT,
+        'in.txt': 'a\n',
+        'bad.ts': jobFile(`map() { throw new Error('no'); }, reduce() {},`),
+        'out/part-00000': 'old\n',
+        'out/part-00001': 'old\n',
+      });
+      const failed = await sandbox.lisping(
+        'run',
+        'bad.ts',
+        '--input',
+        'in.txt',
+        '--output',
+        'out',
+        '--overwrite',
+      );
+      expect(failed.code).toBe(1);
+      expect(part(1)).toBe('old\n');
+      await run('wc.ts', '--input', 'in.txt', '--overwrite');
+      expect(part(0)).toBe('a\t1\n');
+      expect(existsSync(sandbox.file('out/part-00001'))).toBe(false);
+      expect(sandbox.listFiles().filter((name) => name.includes('.lisping-'))).toEqual([]);
+    },
+  );
 });

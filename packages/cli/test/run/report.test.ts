@@ -61,23 +61,27 @@ test('counts spills', async () => {
   expect(Number(attemptDetails(readReport(report))[0]?.['spills'])).toBeGreaterThan(0);
 });
 
-test('explains a failure, and hides the values of parameters and variables', async () => {
-  const flags = '--input in --output out --report failed.html --param p=hunter2 --env E=hunter2';
-  const result = await sandbox.lisping('run', 'throws.ts', ...flags.split(' '), '--json');
-  expect([result.code, parseJson(result)['report']]).toEqual([1, 'failed.html']);
-  expect(readReport(sandbox.file('failed.html'))).toMatchObject({
-    verdict: 'failed',
-    command: 'lisping run throws.ts --input in --output out --param p=… --env E=…',
-    failure: {
-      code: 'LISPING_E_JOB_THREW',
-      facts: [
-        ['At', expect.stringContaining('throws.ts:4:')],
-        ['Record', 'in/b.txt at byte 0: "c"'],
-      ],
-    },
-  });
-  expect(readFileSync(sandbox.file('failed.html'), 'utf8')).not.toContain('hunter2');
-});
+test(
+  'explains a failure, and hides the values of parameters and variables',
+  { tags: 'long' },
+  async () => {
+    const flags = '--input in --output out --report failed.html --param p=hunter2 --env E=hunter2';
+    const result = await sandbox.lisping('run', 'throws.ts', ...flags.split(' '), '--json');
+    expect([result.code, parseJson(result)['report']]).toEqual([1, 'failed.html']);
+    expect(readReport(sandbox.file('failed.html'))).toMatchObject({
+      verdict: 'failed',
+      command: 'lisping run throws.ts --input in --output out --param p=… --env E=…',
+      failure: {
+        code: 'LISPING_E_JOB_THREW',
+        facts: [
+          ['At', expect.stringContaining('throws.ts:4:')],
+          ['Record', 'in/b.txt at byte 0: "c"'],
+        ],
+      },
+    });
+    expect(readFileSync(sandbox.file('failed.html'), 'utf8')).not.toContain('hunter2');
+  },
+);
 
 test('is written when the run is interrupted', async () => {
   const interrupt = new AbortController();

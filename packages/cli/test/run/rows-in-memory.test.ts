@@ -129,33 +129,37 @@ test('outputs() gives its members by name, whatever their formats', async () => 
   expect(result.outputs).toEqual({ table: rows, more: { none: [], n: [1] } });
 });
 
-test('a job file takes rows beside paths', async () => {
+test('a job file takes rows beside paths', { tags: 'long' }, async () => {
   const input = { names: sandbox.file('names.csv'), visits: [{ id: 1 }] };
   const result = await run(sandbox.file('join.ts'), { input });
   expect(result.outputs).toEqual({ seen: [{ name: 'Ada' }] });
   expect(() => result[Symbol.asyncIterator]()).toThrow('Cannot iterate');
 });
 
-test('check() and simulate() take rows, for a dataset and for a job', async () => {
-  const format = csv({ header: true, schema });
-  const byDay = job({
-    input: format,
-    map: ({ day }, emit) => emit(day, 1),
-    reduce: (day, ones, emit) => emit(day, [...ones].length),
-  });
-  const programs = [
-    byDay,
-    read('orders', format).select('id'),
-    read('orders', parquet({ schema })).select('note').distinct(),
-  ];
-  for (const program of programs) {
-    const options = { input: orders, seed: '1' };
-    const simulated = await simulate(program, { ...options, replicas: 2, splitBytes: 64 });
-    const checked = await check(program, { ...options, types: false });
-    expect([simulated.error, checked.error]).toEqual([undefined, undefined]);
-    expect([simulated.verdict, checked.verdict]).toEqual(['passed', 'passed']);
-  }
-}, 60_000);
+test(
+  'check() and simulate() take rows, for a dataset and for a job',
+  { tags: 'long' },
+  async () => {
+    const format = csv({ header: true, schema });
+    const byDay = job({
+      input: format,
+      map: ({ day }, emit) => emit(day, 1),
+      reduce: (day, ones, emit) => emit(day, [...ones].length),
+    });
+    const programs = [
+      byDay,
+      read('orders', format).select('id'),
+      read('orders', parquet({ schema })).select('note').distinct(),
+    ];
+    for (const program of programs) {
+      const options = { input: orders, seed: '1' };
+      const simulated = await simulate(program, { ...options, replicas: 2, splitBytes: 64 });
+      const checked = await check(program, { ...options, types: false });
+      expect([simulated.error, checked.error]).toEqual([undefined, undefined]);
+      expect([simulated.verdict, checked.verdict]).toEqual(['passed', 'passed']);
+    }
+  },
+);
 
 test('an input may be called like the properties of a file in memory', async () => {
   const format = csv({ header: true, schema: { id: 'int' } });

@@ -1,6 +1,7 @@
 // The side files of a dataset program. The conformance suite has one on every engine.
+import { lines, read, run, sideFile } from 'lisping';
 import { afterAll, expect, test } from 'vitest';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { createSandbox } from '../support/lisping.ts';
 
 const program = (body: string): string => `import { lines, read, sideFile } from 'lisping';
 const names = sideFile('names', (bytes) => (console.error('parsing'), JSON.parse(String(bytes))));
@@ -12,10 +13,6 @@ const sandbox = createSandbox({
   'lookup.mjs': program(
     'map((id, context) => names.get(context)[id]).filter((name, context) => names.get(context).includes(name))',
   ),
-  'key.mjs': program(
-    'groupBy((id, context) => names.get(context)[id]).aggregate((a) => ({ n: a.count() }))',
-  ),
-  'file.mjs': program("map((_, context) => context.file('names'))"),
   'geo.mmdb': Uint8Array.of(0xff, 0xfe, 0),
   'binary.mjs':
     "import { fromRows } from 'lisping';\nimport geo from './geo.mmdb' with { type: 'bytes' };\nexport default fromRows([geo.length]);",
@@ -24,54 +21,67 @@ afterAll(() => sandbox.remove());
 
 const BOUND = '--file=names=names.json';
 
-test('a task parses a side file once, however many functions use it', async () => {
-  const { stdout, stderr } = await sandbox.lisping(
-    'run',
-    'lookup.mjs',
-    '--input=ids.txt',
-    BOUND,
-    '--output=-',
-    '--strict',
-  );
-  expect(stdout).toBe('"ann"\n"bob"\n"ann"\n');
-  expect(stderr.match(/parsing/g)).toHaveLength(1);
-});
+test(
+  'a task parses a side file once, however many functions use it',
+  { tags: 'long' },
+  async () => {
+    const { stdout, stderr } = await sandbox.lisping(
+      'run',
+      'lookup.mjs',
+      '--input=ids.txt',
+      BOUND,
+      '--output=-',
+      '--strict',
+    );
+    expect(stdout).toBe('"ann"\n"bob"\n"ann"\n');
+    expect(stderr.match(/parsing/g)).toHaveLength(1);
+  },
+);
 
-test('`check` passes it', async () => {
+test('`check` passes it', { tags: 'long' }, async () => {
   expect(
     await sandbox.lisping('check', 'lookup.mjs', '--input=ids.txt', BOUND, '--strict'),
   ).toMatchObject({ code: 0 });
 });
 
-test.each([
-  [
-    'an unbound name, before any task',
-    'lookup.mjs',
-    [],
-    /declares the side file "names".*--file names=PATH/,
-  ],
-  [
-    'a file that cannot be parsed',
-    'lookup.mjs',
-    ['--file=names=ids.txt'],
-    /parses the side file "names" threw SyntaxError/,
-  ],
-  ['a function without a context', 'key.mjs', [BOUND], /needs the context of a row/],
-  ['context.file()', 'file.mjs', [BOUND], /sideFile\('names'/],
-])('it explains %s', async (_, job, flags, expected) => {
-  const result = await sandbox.lisping(
+const ids = read('ids', lines());
+const names = sideFile('names', (bytes): unknown => JSON.parse(String(bytes)));
+const lookup = ids.map((_, context) => names.get(context));
+// @ts-expect-error The function of a key gets no context.
+const inKey = ids
+  .groupBy((_, context) => String(names.get(context)))
+  .aggregate((a) => ({ n: a.count() }));
+// @ts-expect-error Only the context of a job has this method.
+const asInJob = ids.map((_, context) => context.file('names'));
+
+test('an unbound name is explained before any task', { tags: 'long' }, async () => {
+  const { stdout } = await sandbox.lisping(
     'run',
-    job,
+    'lookup.mjs',
     '--input=ids.txt',
     '--output=out',
     '--json',
-    ...flags,
   );
-  const { message, hint } = parseJson(result)['error'] as { message: string; hint: string };
-  expect(`${message} ${hint}`).toMatch(expected);
+  expect(stdout).toMatch(/declares the side file \\"names.*--file names=PATH/s);
 });
 
-test('a file that is imported as bytes need not be UTF-8', async () => {
+test.each([
+  [
+    'a file that cannot be parsed',
+    lookup,
+    'ids.txt',
+    /parses the side file "names" threw SyntaxError/,
+  ],
+  ['a function without a context', inKey, 'names.json', /needs the context of a row/],
+  ['context.file()', asInJob, 'names.json', /sideFile\('names'/],
+])('it explains %s', async (_, dataset, file, expected) => {
+  const options = { input: sandbox.file('ids.txt'), files: { names: sandbox.file(file) } };
+  await expect(run(dataset, options)).rejects.toSatisfy(({ message, hint }) =>
+    expected.test(`${message} ${hint}`),
+  );
+});
+
+test('a file that is imported as bytes need not be UTF-8', { tags: 'long' }, async () => {
   expect(await sandbox.lisping('run', 'binary.mjs', '--output=-', '--strict')).toMatchObject({
     code: 0,
     stdout: '3\n',

@@ -1,4 +1,5 @@
 // The commands on a local table of which a filter skips some partitions.
+// @module-tag long
 import { symlinkSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { createSandbox, parseJson } from '../support/lisping.ts';

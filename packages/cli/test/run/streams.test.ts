@@ -37,24 +37,31 @@ async function collect<T>(rows: AsyncIterable<T>): Promise<T[]> {
   return all;
 }
 
-test('a job file reads a generator of rows and a stream of bytes, and reports the fraction of the run', async () => {
-  async function* visits(): AsyncGenerator<{ id: number }> {
-    for (let at = 0; at < 30_000; at++) yield { id: 1 + (at % 2) };
-  }
-  const fractions: number[] = [];
-  const result = await run<Lisping.Dataset<{ name: string; n: number }>>(sandbox.file('count.ts'), {
-    input: { visits: visits(), names: createReadStream(sandbox.file('names.csv')) },
-    onProgress: ({ fraction }) => fractions.push(fraction),
-  });
-  const rows = await collect(result);
-  expectTypeOf(rows).toEqualTypeOf<{ name: string; n: number }[]>();
-  expect(rows).toEqual([
-    { name: 'Ada', n: 15_000 },
-    { name: 'Bo', n: 15_000 },
-  ]);
-  expect(fractions).toEqual(fractions.toSorted((a, b) => a - b));
-  expect([fractions[0], fractions.at(-1)]).toEqual([0, 1]);
-});
+test(
+  'a job file reads a generator of rows and a stream of bytes, and reports the fraction of the run',
+  { tags: 'long' },
+  async () => {
+    async function* visits(): AsyncGenerator<{ id: number }> {
+      for (let at = 0; at < 30_000; at++) yield { id: 1 + (at % 2) };
+    }
+    const fractions: number[] = [];
+    const result = await run<Lisping.Dataset<{ name: string; n: number }>>(
+      sandbox.file('count.ts'),
+      {
+        input: { visits: visits(), names: createReadStream(sandbox.file('names.csv')) },
+        onProgress: ({ fraction }) => fractions.push(fraction),
+      },
+    );
+    const rows = await collect(result);
+    expectTypeOf(rows).toEqualTypeOf<{ name: string; n: number }[]>();
+    expect(rows).toEqual([
+      { name: 'Ada', n: 15_000 },
+      { name: 'Bo', n: 15_000 },
+    ]);
+    expect(fractions).toEqual(fractions.toSorted((a, b) => a - b));
+    expect([fractions[0], fractions.at(-1)]).toEqual([0, 1]);
+  },
+);
 
 test('any iterable is an input, even an empty one or the result of another run', async () => {
   expect(await collect(await run(ids, { input: new Set<object>() }))).toEqual([]);
@@ -87,13 +94,17 @@ test('an iterator can be read once, and a collection many times', async () => {
   await expect(run(ids, { input: iterator })).rejects.toThrow('has already been read');
 });
 
-test('unread results are removed when they are disposed, or when the process ends', () => {
-  const TMPDIR = sandbox.file('temporary');
-  mkdirSync(TMPDIR);
-  const printed = execFileSync(process.execPath, [sandbox.file('forget.mjs')], {
-    env: { TMPDIR },
-    encoding: 'utf8',
-  });
-  expect(printed).toBe('2\n1\n');
-  expect(readdirSync(TMPDIR).filter((name) => name.startsWith('.lisping-'))).toEqual([]);
-});
+test(
+  'unread results are removed when they are disposed, or when the process ends',
+  { tags: 'long' },
+  () => {
+    const TMPDIR = sandbox.file('temporary');
+    mkdirSync(TMPDIR);
+    const printed = execFileSync(process.execPath, [sandbox.file('forget.mjs')], {
+      env: { TMPDIR },
+      encoding: 'utf8',
+    });
+    expect(printed).toBe('2\n1\n');
+    expect(readdirSync(TMPDIR).filter((name) => name.startsWith('.lisping-'))).toEqual([]);
+  },
+);

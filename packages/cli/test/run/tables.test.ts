@@ -1,7 +1,8 @@
-// Loads into a Delta Lake table through the command line: on a disk, on a live cluster, in S3 and on Hadoop.
+// Loads into a Delta Lake table: on a disk, on a live cluster, in S3 and on Hadoop.
 import { randomUUID } from 'node:crypto';
 import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
 import { lacksSeaweedFs, startProxy, startSeaweedFs } from '@lisping/test-support/seaweedfs';
+import { csv, parquet, read, run, type RunOptions } from 'lisping';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
@@ -36,66 +37,86 @@ function commandsWith(env: Readonly<Record<string, string>> = {}) {
   };
 }
 
-const { lisping, load, list } = commandsWith();
+const { lisping, load } = commandsWith();
+
+// The programs of `TABLE_JOBS` as objects, which run without a process.
+const schema = { id: 'int', price: 'decimal(9,2)?', day: 'day' } as const;
+const feed = read('feed', csv({ header: true, schema }));
+const sales = read('sales', parquet({ schema }));
+const byDay = feed.write(parquet({ schema }), { partitionBy: ['day'] });
+
+function loadHere(file: string, table: string, options: RunOptions = {}, program = byDay) {
+  return run(program, { ...options, input: sandbox.file(file), output: sandbox.file(table) });
+}
+
+async function list(table: string): Promise<string> {
+  let text = '';
+  for await (const { id, price, day } of await run(sales.sortBy('id'), {
+    input: sandbox.file(table),
+  }))
+    text += `${id},${price?.toFixed(2) ?? ''},${day}\n`;
+  return text;
+}
 
 test('a named partition is replaced, a row for another changes nothing, and the old version stays', async () => {
-  await load('both.csv', 'named', '--delta');
+  const secondDay = { overwritePartitions: ['day=2026-03-02'] };
+  await loadHere('both.csv', 'named', { delta: true });
   const files = sandbox.listFiles();
-  expect(await load('both.csv', 'named', ...SECOND_DAY)).toMatchObject({
-    error: {
-      code: 'LISPING_E_OTHER_PARTITION',
-      message: expect.stringContaining('day=2026-03-01'),
-    },
+  await expect(loadHere('both.csv', 'named', secondDay)).rejects.toMatchObject({
+    code: 'LISPING_E_OTHER_PARTITION',
+    message: expect.stringContaining('day=2026-03-01'),
   });
   expect(sandbox.listFiles()).toEqual(files);
-  expect(await load('second.csv', 'named', ...SECOND_DAY)).toMatchObject({
+  expect(await loadHere('second.csv', 'named', secondDay)).toMatchObject({
     commit: { version: '1', addedFiles: 1, removedFiles: 1, isDuplicate: false },
     partitions: { replaced: 1, kept: 1 },
   });
   expect([await list('named'), await list('named@0')]).toEqual([AFTER, BEFORE]);
 });
 
-test("the paths of a table's files are ASCII, so that Spark's VACUUM recognizes them", async () => {
-  const args = ['run', 'shops.mjs', '--input', 'shops.csv', '--output', 'shops', '--delta'];
-  await lisping(...args);
-  expect(await lisping(...args, '--overwrite-partitions', 'shop=München')).toMatchObject({
-    commit: { version: '1', addedFiles: 1, removedFiles: 1 },
-  });
-  expect(sandbox.listFiles().filter((path) => /^shops\/.*parquet$/.test(path))).toEqual(
-    Array(2).fill(expect.stringContaining('/shop=M%C3%BCnchen/')),
-  );
-  expect(await lisping('head', 'shops')).toMatchObject({ rows: [{ id: 1, shop: 'München' }] });
-});
+test(
+  "the paths of a table's files are ASCII, so that Spark's VACUUM recognizes them",
+  LONG,
+  async () => {
+    const args = ['run', 'shops.mjs', '--input', 'shops.csv', '--output', 'shops', '--delta'];
+    await lisping(...args);
+    expect(await lisping(...args, '--overwrite-partitions', 'shop=München')).toMatchObject({
+      commit: { version: '1', addedFiles: 1, removedFiles: 1 },
+    });
+    expect(sandbox.listFiles().filter((path) => /^shops\/.*parquet$/.test(path))).toEqual(
+      Array(2).fill(expect.stringContaining('/shop=M%C3%BCnchen/')),
+    );
+    expect(await lisping('head', 'shops')).toMatchObject({ rows: [{ id: 1, shop: 'München' }] });
+  },
+);
 
 test('no hint or output path loses rows without saying so', async () => {
-  await lisping('run', 'flat.mjs', '--input', 'both.csv', '--output', 'flat', '--delta');
-  expect(await load('second.csv', 'flat', '--overwrite-partitions', 'written')).toMatchObject({
-    error: { hint: expect.stringContaining('then deletes all rows of the table') },
+  await loadHere('both.csv', 'flat', { delta: true }, feed.write(parquet({ schema })));
+  await expect(
+    loadHere('second.csv', 'flat', { overwritePartitions: 'written' }),
+  ).rejects.toMatchObject({
+    hint: expect.stringContaining('then deletes all rows of the table'),
   });
-  expect(await load('second.csv', 'flat@0')).toMatchObject({ error: { code: 'LISPING_E_USAGE' } });
+  await expect(loadHere('second.csv', 'flat@0')).rejects.toMatchObject({ code: 'LISPING_E_USAGE' });
   expect(await list('flat@0')).toBe(BEFORE);
 });
 
 test('an upsert may create its table, and a rewrite may not drop a column', async () => {
-  const into = [
-    '--input',
-    'sales=merged',
-    '--output',
-    'merged',
-    '--delta',
-    '--overwrite-partitions',
-    'all',
-  ];
+  const output = sandbox.file('merged');
+  const into = { input: output, output, delta: true, overwritePartitions: 'all' } as const;
+  const upsert = sales
+    .antiJoin(feed, 'id', 'id')
+    .union(feed)
+    .write(parquet({ schema }), { partitionBy: ['day'] });
   for (const file of ['both.csv', 'second.csv'])
-    await lisping('run', 'upsert.mjs', '--input', `feed=${file}`, ...into);
-  expect(await lisping('run', 'drop-price.mjs', ...into)).toMatchObject({
-    error: {
-      code: 'LISPING_E_OUTPUT_EXISTS',
-      message: expect.stringContaining('would lose the values of its column "price"'),
-    },
+    await run(upsert, { ...into, input: { feed: sandbox.file(file), sales: output } });
+  const dropPrice = sales.select('id', 'day').write(parquet({ schema: { id: 'int', day: 'day' } }));
+  await expect(run(dropPrice, into)).rejects.toMatchObject({
+    code: 'LISPING_E_OUTPUT_EXISTS',
+    message: expect.stringContaining('would lose the values of its column "price"'),
   });
-  expect(await lisping('run', 'drop-price.mjs', ...into, '--overwrite-schema')).toMatchObject({
-    error: { code: 'LISPING_E_USAGE' },
+  await expect(run(dropPrice, { ...into, overwriteSchema: true })).rejects.toMatchObject({
+    code: 'LISPING_E_USAGE',
   });
   expect(await list('merged')).toBe(AFTER);
 });

@@ -1,4 +1,5 @@
 // Warnings, --strict and the environment of tasks, in `lisping run` and `lisping sim`.
+// @module-tag long
 import { existsSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { ENVIRONMENT_JOB } from '../support/jobs.ts';

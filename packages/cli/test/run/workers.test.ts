@@ -167,7 +167,7 @@ describe('kill -9', () => {
     const duration = performance.now() - began;
     for (let kill = 0; kill < KILLS; kill++) {
       const { process: child, result } = sandbox.start(...args, '--output=killed');
-      await sleep(duration * (0.4 + (0.7 * (kill + Math.random())) / KILLS));
+      await sleep(duration * (0.4 + (0.7 * (kill + 0.5)) / KILLS));
       child.kill('SIGKILL');
       await result;
       if (existsSync(sandbox.file('killed'))) expect(contents('killed')).toEqual(contents('whole'));

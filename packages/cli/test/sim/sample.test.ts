@@ -31,7 +31,7 @@ async function json(...args: readonly string[]): Promise<Record<string, unknown>
   return parseJson(await sandbox.lisping(...args, '--json'));
 }
 
-test('sim reports a sample only if there is one', async () => {
+test('sim reports a sample only if there is one', { tags: 'long' }, async () => {
   const { stdout } = await sandbox.lisping('sim', 'job.ts', '--input=large.txt', ...SIM);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
     /properties were tested on .* --sample all.*PASSED/,

@@ -37,7 +37,7 @@ test.each([
   });
 });
 
-test('takes a file URL, and rejects a NameNode without a scheme', async () => {
+test('takes a file URL, and rejects a NameNode without a scheme', { tags: 'long' }, async () => {
   const result = submit(pathToFileURL(file), { input: 'a', output: 'z', nameNode: 'namenode' });
   await expect(result).rejects.toMatchObject({
     code: 'LISPING_E_CONFIG',
@@ -60,7 +60,7 @@ test('rejects with the reason of an aborted signal as the cause', async () => {
   );
 });
 
-test('importing the package does not load the Hadoop bridge', async () => {
+test('importing the package does not load the Hadoop bridge', { tags: 'long' }, async () => {
   const hooks = `export function load(url, context, next) {
     if (url.includes('/hadoop-bridge/')) throw new Error('loaded the bridge');
     return next(url, context);

@@ -1,5 +1,5 @@
 // Makes jobs fail on a real cluster and checks the error that `lisping submit` reports. The cases
-// are in test/support/failures. CI runs an eighth, which the commit selects. LISPING_FAILURES=all
+// are in test/support/failures. CI runs the subset that `catalog.ts` lists. LISPING_FAILURES=all
 // runs every case and prints its error; LISPING_FAILURES=TEXT runs those whose name contains TEXT.
 import type { ErrorReport } from '@lisping/core';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -9,15 +9,14 @@ import {
   STARTING_MS,
   type HadoopCluster,
 } from '@lisping/test-support/hadoop';
-import { casesOfCommit } from '@lisping/test-support/rotation';
-import { FAILURE_CASES } from '../support/failures/catalog.ts';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
+import { CASES_IN_CI, FAILURE_CASES } from '../support/failures/catalog.ts';
 import type { FailureCase } from '../support/failures/failure-case.ts';
 import { runCase, type CaseResult } from '../support/failures/run-case.ts';
 import { formatError } from '../../src/render/diagnostics/error.ts';
 import { createOutput } from '../../src/render/terminal/output.ts';
 
 const CASE_TIMEOUT_MS = 480_000; // Some cases wait for a Hadoop timeout of several minutes.
-const SUBSETS = 8;
 
 const filter = process.env['LISPING_FAILURES'];
 const selected = selectCases();
@@ -25,7 +24,8 @@ const selected = selectCases();
 function selectCases(): readonly FailureCase[] {
   if (filter !== undefined)
     return FAILURE_CASES.filter(({ name }) => filter === 'all' || name.includes(filter));
-  return process.env['CI'] === 'true' ? casesOfCommit(FAILURE_CASES, SUBSETS) : [];
+  if (RUNS_ALL_CASES) return FAILURE_CASES;
+  return process.env['CI'] === 'true' ? CASES_IN_CI : [];
 }
 
 test('the catalog has at least 25 cases, with unique names', () => {

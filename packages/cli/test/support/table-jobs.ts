@@ -8,9 +8,7 @@ const sales = read('sales', parquet({ schema }));
 
 export const TABLE_JOBS = {
   'load.mjs': `${HEADER}export default feed.write(parquet({ schema }), { partitionBy: ['day'] });`,
-  'flat.mjs': `${HEADER}export default feed.write(parquet({ schema }));`,
   'upsert.mjs': `${HEADER}export default sales.antiJoin(feed, 'id', 'id').union(feed).write(parquet({ schema }), { partitionBy: ['day'] });`,
-  'drop-price.mjs': `${HEADER}export default sales.select('id', 'day').write(parquet({ schema: { id: 'int', day: 'day' } }));`,
   'list.mjs': `${HEADER}export default sales.sortBy('id').write(csv({ schema }));`,
   'shops.mjs': `import { csv, parquet, read } from 'lisping';
 const schema = { id: 'int', shop: 'string' };

@@ -1,9 +1,6 @@
-// Selects a quarter of the error cases for a check of their text form. Only CI rotates them.
-import { subsetOfCommit } from '@lisping/test-support/rotation';
-
-const SUBSETS = 4;
-const subset = process.env['CI'] === 'true' ? subsetOfCommit(SUBSETS) : 0;
+// Every error case is checked as JSON. One function renders all errors as text, so a quarter of them also check that.
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 
 export function checksTextForm(index: number): boolean {
-  return index % SUBSETS === subset;
+  return RUNS_ALL_CASES || index % 4 === 0;
 }

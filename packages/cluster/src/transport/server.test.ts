@@ -1,5 +1,6 @@
 // Tests the limits on connections that have not authenticated. The clock is fake, so that the limit
 // on their number and their deadline cannot stand in for each other.
+// @module-tag long
 import { createSecretKey, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import * as net from 'node:net';

@@ -1,7 +1,7 @@
 // Tests the UTF-8 encoder and decoder against TextEncoder and TextDecoder.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { ESCAPES } from '../codec/escape.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { ByteWriter } from './byte-writer.ts';

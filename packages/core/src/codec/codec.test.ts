@@ -2,7 +2,7 @@
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { bytesCodec } from './bytes.ts';
@@ -84,7 +84,7 @@ describe('json', () => {
     expect(() => encoded(json(), value)).toThrow(error);
   });
 
-  test('rejects a circular reference', () => {
+  test('rejects a circular reference', { tags: 'long' }, () => {
     const loop: { self?: unknown } = {};
     loop.self = loop;
     expect(() => encoded(json(), loop)).toThrow(/circular/);

@@ -1,7 +1,7 @@
 // The fast paths for integers and plain strings must agree with the general code.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { encodeUtf8, type Encoder } from '../bytes/utf8-encode.ts';

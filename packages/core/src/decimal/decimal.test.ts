@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import Big from 'big.js';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { deepEqual } from '../codec/deep-equal.ts';
 import { jsonError } from '../codec/json-error.ts';
 import { RowCodec } from '../rows/row-codec.ts';

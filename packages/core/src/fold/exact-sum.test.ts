@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { exactSum } from './exact-sum.ts';
 
 /** Checks with BigInt arithmetic that neither neighbor of `result` is closer to the exact total. */

@@ -63,17 +63,21 @@ test('does not divide files of an unsplittable format', () => {
   ]);
 });
 
-test('covers every byte once, with no split over 1.1 times the split size', () => {
-  fc.assert(
-    fc.property(fc.nat(5000), fc.integer({ min: 1, max: 600 }), (size, splitBytes) => {
-      const splits = splitRanges(size, splitBytes).sort((a, b) => a[0] - b[0]);
-      let at = 0;
-      for (const [start, length] of splits) {
-        expect(start).toBe(at);
-        expect(length).toBeLessThanOrEqual(splitBytes * 1.1);
-        at += length;
-      }
-      expect(at).toBe(size);
-    }),
-  );
-});
+test(
+  'covers every byte once, with no split over 1.1 times the split size',
+  { tags: 'long' },
+  () => {
+    fc.assert(
+      fc.property(fc.nat(5000), fc.integer({ min: 1, max: 600 }), (size, splitBytes) => {
+        const splits = splitRanges(size, splitBytes).sort((a, b) => a[0] - b[0]);
+        let at = 0;
+        for (const [start, length] of splits) {
+          expect(start).toBe(at);
+          expect(length).toBeLessThanOrEqual(splitBytes * 1.1);
+          at += length;
+        }
+        expect(at).toBe(size);
+      }),
+    );
+  },
+);

@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decimal, fromDouble, fromUnscaled, isDecimal } from '../decimal/decimal.ts';
 import { keyFormOf, numericTypesOf } from './key-format.ts';
@@ -75,7 +75,7 @@ const nearDouble = fc
 
 const TAB = Buffer.from('\t');
 
-test('keys round-trip, and their lines sort in the order of the values', () => {
+test('keys round-trip, and their lines sort in the order of the values', { tags: 'long' }, () => {
   const lineOf = (text: string | Uint8Array): Buffer => Buffer.concat([Buffer.from(text), TAB]);
   const inArrays = fc.oneof(neighbors, nearDouble).map((pair) => pair.map((each) => [each, 1n]));
   const property = fc.property(

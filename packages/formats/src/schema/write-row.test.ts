@@ -1,7 +1,7 @@
 // Compares the generated code for one object with the general path.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { parseScalar } from '../types/declaration.ts';
 import { createValuesOf } from './write-row.ts';
 

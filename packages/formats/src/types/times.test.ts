@@ -1,7 +1,7 @@
 // Compares the parsers of days and timestamps with Date.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { DATETIME, DAY, DAY_MS, TIMESTAMP } from './times.ts';
 
 const numRuns = caseCount(2000);

@@ -21,6 +21,7 @@ const O_NONBLOCK = 0o4000; // O_NONBLOCK
 
 test.runIf(process.platform === 'linux')(
   'standard output stays blocking when the job prints',
+  { tags: 'long' },
   async () => {
     const children = await prepareJob(SOURCE, job({ map() {}, reduce() {} }));
     const { out, log, code } = children.map('0\tprinted\n');

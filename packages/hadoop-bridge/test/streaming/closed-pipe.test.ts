@@ -16,15 +16,19 @@ export default job({
 });
 `;
 
-test('a child whose output pipe is closed exits with 0 and reports nothing', async () => {
-  const children = await prepareJob(SOURCE, job({ map() {} }));
-  const child = spawn(process.execPath, [PROGRAM_NAME, 'map'], { cwd: children.directory });
-  let log = '';
-  child.stderr.on('data', (chunk: Buffer) => void (log += chunk.toString()));
-  child.stdout.once('data', () => child.stdout.destroy());
-  child.stdin.on('error', () => undefined).end('0\tline\n');
-  const code = await new Promise((resolve) => child.once('close', resolve));
-  children.remove();
-  expect(code).toBe(0);
-  expect(log).not.toMatch(/lisping|counter/);
-});
+test(
+  'a child whose output pipe is closed exits with 0 and reports nothing',
+  { tags: 'long' },
+  async () => {
+    const children = await prepareJob(SOURCE, job({ map() {} }));
+    const child = spawn(process.execPath, [PROGRAM_NAME, 'map'], { cwd: children.directory });
+    let log = '';
+    child.stderr.on('data', (chunk: Buffer) => void (log += chunk.toString()));
+    child.stdout.once('data', () => child.stdout.destroy());
+    child.stdin.on('error', () => undefined).end('0\tline\n');
+    const code = await new Promise((resolve) => child.once('close', resolve));
+    children.remove();
+    expect(code).toBe(0);
+    expect(log).not.toMatch(/lisping|counter/);
+  },
+);

@@ -7,7 +7,7 @@ const SOURCE = `import { csv, job } from 'lisping';
 export default job({ output: csv(), map(line, emit) { emit(JSON.parse(line), 1); } });
 `;
 
-test('writes a quoted LF, and rejects a CR', async () => {
+test('writes a quoted LF, and rejects a CR', { tags: 'long' }, async () => {
   const children = await prepareJob(SOURCE, job({ map() {} }));
   const [lf, cr] = [children.map('0\t"a\\nb"\n'), children.map('0\t"a\\rb"\n')];
   children.remove();

@@ -37,7 +37,7 @@ function reduced(values: number): [sum: number, peak: number] {
 
 test.runIf(isLinux)(
   `reduces ${VALUES} values of one key in constant memory`,
-  { timeout: 120_000 },
+  { tags: 'long', timeout: 120_000 },
   () => {
     const [, empty] = reduced(1);
     const [sum, full] = reduced(VALUES);

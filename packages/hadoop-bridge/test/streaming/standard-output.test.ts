@@ -24,6 +24,7 @@ export default job({
 
 test.runIf(process.platform === 'linux')(
   'writes to descriptor 1 go to standard error, and descriptor 0 has no records',
+  { tags: 'long' },
   async () => {
     const children = await prepareJob(SOURCE, job({ map() {}, reduce() {} }));
     // Use shell pipes, because Hadoop provides real pipes and Node's spawn would provide sockets.

@@ -1,4 +1,5 @@
 // A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
+// @module-tag long
 import { job, warningKindOf, warningsIn } from '@lisping/core';
 import { jobEnvironment, NODE_MAJOR } from '@lisping/host';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';

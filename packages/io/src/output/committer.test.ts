@@ -239,12 +239,16 @@ describe('the fit of a load', () => {
     await expect(staged).rejects.toEqual(misfit('has the value "1.5"'));
   });
 
-  test('compares an output that is a partition with the others, but not with itself', async () => {
-    await createTree(files, OUT, { 'day=1/part-00000': '{"id":1,"note":"a"}' });
-    const options = { mode: 'files', layouts: tableIn(IDS) } as const;
-    await expect(stage(files, `${OUT}/day=2`, {}, options)).rejects.toEqual(misfit('"note"'));
-    await commit(files, `${OUT}/day=1`, { 'part-00000': '{"id":1}' }, options);
-  });
+  test(
+    'compares an output that is a partition with the others, but not with itself',
+    { tags: 'long' },
+    async () => {
+      await createTree(files, OUT, { 'day=1/part-00000': '{"id":1,"note":"a"}' });
+      const options = { mode: 'files', layouts: tableIn(IDS) } as const;
+      await expect(stage(files, `${OUT}/day=2`, {}, options)).rejects.toEqual(misfit('"note"'));
+      await commit(files, `${OUT}/day=1`, { 'part-00000': '{"id":1}' }, options);
+    },
+  );
 
   test('is checked again if another run has created the table meanwhile', async () => {
     const options = { mode: 'written', layouts: tableIn(IDS, 'day') } as const;

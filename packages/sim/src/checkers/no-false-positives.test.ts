@@ -1,7 +1,7 @@
 // The unmodified protocol must pass every checker under the swarm, for any shape of job.
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { swarmFaults } from '../search/swarm/swarm.ts';
 import { swarmKnobs } from '../search/swarm/swarm-knobs.ts';
 import { simulate } from '../run/simulate.ts';
@@ -27,7 +27,7 @@ const SHAPES = [
   { name: 'more replicas than work', replicas: 12, reduces: 1, splitBytes: 300 },
 ];
 
-test.each(SHAPES)('no violation: $name', ({ replicas, reduces, splitBytes }) => {
+test.each(SHAPES)('no violation: $name', { tags: 'long' }, ({ replicas, reduces, splitBytes }) => {
   const result = simulate({
     job: wordCount,
     jobName: 'word-count',

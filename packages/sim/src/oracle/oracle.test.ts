@@ -15,7 +15,7 @@ import {
 import { csv, lines } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { expectedOutput } from './oracle.ts';
 import { JobWorkload } from '../workload/job-workload.ts';
 

@@ -69,7 +69,7 @@ test.each([
   ['a job that depends on the order of values', orderDependent, 'passed', true],
   ['a job that fails in a later schedule', failsOnRetry, 'failed', false],
   ['a job that fails in a later schedule, with keepGoing', failsOnRetry, 'failed', true],
-])('1, 2 and 7 threads agree on %s', (_name, subject, verdict, keepGoing) => {
+])('1, 2 and 7 threads agree on %s', { tags: 'long' }, (_name, subject, verdict, keepGoing) => {
   const options = optionsFor(subject, { keepGoing });
   const alone = simulate(options);
   expect(alone.verdict).toBe(verdict);

@@ -89,12 +89,16 @@ describe('crash-at-write', () => {
     down: 2_000_000,
   } as const;
 
-  test('leaves no output, a torn output or a complete output on a replica', () => {
-    const target = `replica-${MAPPER}`;
-    expect(diskAfter({ ...crashPoint, target, when: 'before' })).toEqual({ held: 0, torn: 0 });
-    expect(diskAfter({ ...crashPoint, target, when: 'torn' })).toEqual({ held: 1, torn: 1 });
-    expect(diskAfter({ ...crashPoint, target, when: 'after' })).toEqual({ held: 1, torn: 0 });
-  });
+  test(
+    'leaves no output, a torn output or a complete output on a replica',
+    { tags: 'long' },
+    () => {
+      const target = `replica-${MAPPER}`;
+      expect(diskAfter({ ...crashPoint, target, when: 'before' })).toEqual({ held: 0, torn: 0 });
+      expect(diskAfter({ ...crashPoint, target, when: 'torn' })).toEqual({ held: 1, torn: 1 });
+      expect(diskAfter({ ...crashPoint, target, when: 'after' })).toEqual({ held: 1, torn: 0 });
+    },
+  );
 
   test.each(['before', 'torn', 'after'] as const)('crashes the primary at write 3: %s', (when) => {
     const durable: number[] = [];

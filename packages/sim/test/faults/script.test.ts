@@ -4,7 +4,7 @@ import { faultScript } from '../../src/faults/script.ts';
 import { referenceWorkload } from '../../src/workload/reference/workload.ts';
 import { simulate } from '../../src/run/simulate.ts';
 
-test('a script produces a valid fault schedule', () => {
+test('a script produces a valid fault schedule', { tags: 'long' }, () => {
   const faults = faultScript()
     .after(2_000_000)
     .partition('replica-1', 'primary')

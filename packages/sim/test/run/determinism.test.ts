@@ -36,14 +36,18 @@ function traced(given: SimulationOptions) {
 }
 
 describe('the same seed', () => {
-  test.each(['a', 'b', 'c'])('produces the same events and hash: seed %s', (seed) => {
-    const swarm = { ...options(seed), faults: swarmFaults };
-    const [first, second] = [traced(swarm), traced(swarm)];
-    expect(JSON.stringify(second.events) === JSON.stringify(first.events)).toBe(true);
-    expect(second.traceHash).toBe(first.traceHash);
-  });
+  test.each(['a', 'b', 'c'])(
+    'produces the same events and hash: seed %s',
+    { tags: 'long' },
+    (seed) => {
+      const swarm = { ...options(seed), faults: swarmFaults };
+      const [first, second] = [traced(swarm), traced(swarm)];
+      expect(JSON.stringify(second.events) === JSON.stringify(first.events)).toBe(true);
+      expect(second.traceHash).toBe(first.traceHash);
+    },
+  );
 
-  test('produces the same hash with or without tracing and caching', () => {
+  test('produces the same hash with or without tracing and caching', { tags: 'long' }, () => {
     const plain = simulate(options('traced'));
     const uncached = simulate({ ...options('traced'), memo: false });
     expect(traced(options('traced')).traceHash).toBe(plain.traceHash);

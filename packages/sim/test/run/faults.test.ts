@@ -2,7 +2,7 @@
 import type { Microseconds, NodeId, StoreOperation } from '@lisping/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { PRIMARY, SUCCESSOR } from '../../src/cluster/nodes.ts';
 import type { Observer } from '../../src/cluster/protocol.ts';
 import type { SimulationOptions } from '../../src/run/options.ts';
@@ -89,22 +89,26 @@ class SupersededPrimary implements Observer {
   }
 }
 
-test('a primary that is superseded while paused steps down without using the store', () => {
-  const step = Math.ceil(21_000_000 / caseCount(15)) + 77_001;
-  for (let at = 1_000_000; at < 22_000_000; at += step) {
-    const resumesAt = at + 6_000_000;
-    const primary = new SupersededPrimary();
-    const { verdict } = simulate({
-      ...options({ replicas: 10, maps: 50, reduces: 16 }, 'two held primaries'),
-      faults: [
-        { at, kind: 'pause', target: 'primary', until: resumesAt },
-        { at: at + 2_000_000, kind: 'successor', target: 'successor' },
-      ],
-      makespan: 30_000_000,
-      observe: () => [primary],
-    });
-    // Requests that it sent before the pause may still be applied while it is paused.
-    const afterPause = primary.operations.filter((operation) => operation.at >= resumesAt);
-    expect([at, verdict, primary.steppedDown, afterPause]).toEqual([at, 'passed', true, []]);
-  }
-});
+test(
+  'a primary that is superseded while paused steps down without using the store',
+  { tags: 'long' },
+  () => {
+    const step = Math.ceil(21_000_000 / caseCount(15)) + 77_001;
+    for (let at = 1_000_000; at < 22_000_000; at += step) {
+      const resumesAt = at + 6_000_000;
+      const primary = new SupersededPrimary();
+      const { verdict } = simulate({
+        ...options({ replicas: 10, maps: 50, reduces: 16 }, 'two held primaries'),
+        faults: [
+          { at, kind: 'pause', target: 'primary', until: resumesAt },
+          { at: at + 2_000_000, kind: 'successor', target: 'successor' },
+        ],
+        makespan: 30_000_000,
+        observe: () => [primary],
+      });
+      // Requests that it sent before the pause may still be applied while it is paused.
+      const afterPause = primary.operations.filter((operation) => operation.at >= resumesAt);
+      expect([at, verdict, primary.steppedDown, afterPause]).toEqual([at, 'passed', true, []]);
+    }
+  },
+);

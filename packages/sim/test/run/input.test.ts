@@ -2,7 +2,7 @@
 import { type AnyJob, type Emit, job, sum } from '@lisping/core';
 import { bytes } from '@lisping/formats';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
 import type { SimulationOptions } from '../../src/run/options.ts';
 import { simulate } from '../../src/run/simulate.ts';

@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { bytes, keyValue, lines } from '@lisping/formats';
 import { exactSum, job, max, min, sum, type AnyJob } from '@lisping/core';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
@@ -215,7 +215,7 @@ const faults: fc.Arbitrary<Fault[]> = fc.array(
 );
 
 describe('a random job', () => {
-  test("produces the oracle's output for any input and faults", () => {
+  test("produces the oracle's output for any input and faults", { tags: 'long' }, () => {
     const property = fc.property(
       jobChoices,
       files,

@@ -136,7 +136,7 @@ describe('user code', () => {
     expect(workload.firstTimeout).toBe(error);
   });
 
-  test('a task that makes progress may take longer than the timeout', () => {
+  test('a task that makes progress may take longer than the timeout', { tags: 'long' }, () => {
     const slow = job({
       map(line, emit: Emit<string, number>) {
         pause();
@@ -189,7 +189,7 @@ describe('user code', () => {
     expect(workloadOf(endless, 'a\n').map(0, 0).error?.code).toBe('LISPING_E_TASK_STUCK');
   });
 
-  test('a slow task does not time out because another task hung', () => {
+  test('a slow task does not time out because another task hung', { tags: 'long' }, () => {
     const workload = new JobWorkload({
       job: countWords((line) => {
         while (line === 'hangs');

@@ -18,7 +18,7 @@ test('a copy without edits survives', { tags: 'long' }, async () => {
 
 // The program that this project descends from merged the partial results of its peers with a
 // dictionary update, so a word that two replicas had mapped lost one of its counts.
-test('overwriting partial results is detected as wrong output', async () => {
+test('overwriting partial results is detected as wrong output', { tags: 'long' }, async () => {
   const kill = await findKill(mutantNamed('partial-results-overwrite'), { schedules: 10 });
   expect(kill?.failedChecks.map(({ detail }) => detail)).toEqual([
     expect.stringMatching(/part \d differs/i),

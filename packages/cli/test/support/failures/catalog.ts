@@ -13,3 +13,28 @@ export const FAILURE_CASES: readonly FailureCase[] = [
   ...HDFS_FAILURES,
   ...EXTERNAL_FAILURES,
 ];
+
+/** One case for each way in which a running application can fail. Each needs a job on YARN. */
+const ON_YARN_IN_CI = [
+  'reduce throws after every map has succeeded', // a task reports its own error
+  'the container exceeds its memory limit', // YARN kills a task
+  'Node runs out of heap', // only the task's log has the cause
+  'Node is not installed on the nodes', // no task starts
+  'the application master fails to start',
+  'the output exceeds the space quota', // HDFS refuses a task
+  'another client kills the job',
+  'the ResourceManager becomes unreachable right after the submission',
+  'the job succeeds although the response to its submission is lost',
+];
+
+/** The cases that CI runs: those above, and all that fail before a job is submitted. */
+export const CASES_IN_CI: readonly FailureCase[] = [
+  ...ON_YARN_IN_CI.map(caseNamed),
+  ...FAILURE_CASES.filter(({ expected }) => expected.beforeSubmission === true),
+];
+
+function caseNamed(name: string): FailureCase {
+  const found = FAILURE_CASES.find((each) => each.name === name);
+  if (found === undefined) throw new Error(`No failure case is called "${name}"`);
+  return found;
+}

@@ -1,7 +1,7 @@
 // Keys are equal if their encoded bytes are, for every codec and with or without a fold.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { runMap, runRecords } from '../../../test/support/run-records.ts';
 import { bytesCodec } from '../../codec/bytes.ts';
 import type { Codec } from '../../codec/codec.ts';
@@ -78,7 +78,7 @@ test.each(KINDS)('gives the same output as reduce alone with %s keys', (_name, k
   );
 });
 
-test('keeps thousands of keys and sorts them by their bytes', () => {
+test('keeps thousands of keys and sorts them by their bytes', { tags: 'long' }, () => {
   const keys = Array.from({ length: 20_000 }, (_, i) => `k${(i * 7919) % 20_011}`);
   const counting = job({
     map(line, emit) {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { runRecords } from '../../../test/support/run-records.ts';
 import { sortableInt } from '../../codec/sortable-int.ts';
 import { count } from '../../fold/count.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { runMap, taskConfigOf } from '../../../test/support/run-records.ts';
 import { decodeUtf8, type Decoder } from '../../bytes/utf8-decode.ts';
 import { json } from '../../codec/json.ts';

@@ -104,7 +104,7 @@ test('shuffleValues changes only the order of the values', () => {
   expect(permuted!.toSorted((a, b) => (a < b ? -1 : 1))).toEqual(plain);
 });
 
-test('segments are read lazily, as reduce consumes the values', () => {
+test('segments are read lazily, as reduce consumes the values', { tags: 'long' }, () => {
   let pulled = 0;
   const all = reducing((values) => {
     let read = 0;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount } from '@lisping/test-support/rotation';
+import { caseCount } from '@lisping/test-support/cases';
 import { RecordStore } from './record-store.ts';
 import { sortRecords } from './sort-records.ts';
 

@@ -14,9 +14,3 @@ export const CONFORMANCE_CASES: readonly ConformanceCase[] = [
   ...WRITE_CASES,
   ...FAILOVER_CASES,
 ];
-
-/**
- * Whether to repeat every case over TLS and through HttpFS, and to confirm the npm package's known
- * failures. This takes several minutes, so only `npm run soak -- webhdfs` does all of it.
- */
-export const REPEATS_ALL_CASES: boolean = process.env['LISPING_CONFORMANCE'] === 'all';

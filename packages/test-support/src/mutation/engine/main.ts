@@ -1,7 +1,6 @@
 /** `npm run mutants`: runs the swarm against each mutant and prints the check that killed it. */
 import { parseArgs } from 'node:util';
-import { casesOfCommit } from '../../rotation.ts';
-import { mutantNamed, MUTANTS } from '../mutants/index.ts';
+import { mutantNamed, MUTANTS, SAMPLE } from '../mutants/index.ts';
 import type { Mutant } from './mutant.ts';
 import { findKill } from './search.ts';
 
@@ -12,7 +11,7 @@ Exits with 1 if a mutant survives that is not marked as a known survivor.
 
   --schedules N    Schedules per mutant [default: 1000]
   --seed TEXT      Seed of the schedules [default: mutants]
-  --rotate N       Run only every Nth mutant, a subset that the commit selects, and skip known survivors`;
+  --sample         Run one mutant of each source file, as CI does`;
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
@@ -23,11 +22,6 @@ function positiveInteger(flag: string, text: string): number {
   return Number(text);
 }
 
-function rotated(mutants: readonly Mutant[], subsets: number): readonly Mutant[] {
-  const killable = mutants.filter(({ knownSurvivor }) => knownSurvivor === undefined);
-  return casesOfCommit(killable, subsets);
-}
-
 function parseCommandLine(): { mutants: readonly Mutant[]; schedules: number; seed: string } {
   try {
     const { values, positionals } = parseArgs({
@@ -35,18 +29,17 @@ function parseCommandLine(): { mutants: readonly Mutant[]; schedules: number; se
       options: {
         schedules: { type: 'string', default: '1000' },
         seed: { type: 'string', default: 'mutants' },
-        rotate: { type: 'string' },
+        sample: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h' },
       },
     });
-    const { rotate, seed, help } = values;
+    const { sample, seed, help } = values;
     if (help === true) {
       print(USAGE);
       process.exit(0);
     }
-    const named = positionals.length > 0 ? positionals.map(mutantNamed) : MUTANTS;
-    const mutants =
-      rotate === undefined ? named : rotated(named, positiveInteger('--rotate', rotate));
+    const byDefault = sample ? SAMPLE : MUTANTS;
+    const mutants = positionals.length > 0 ? positionals.map(mutantNamed) : byDefault;
     return { mutants, schedules: positiveInteger('--schedules', values.schedules), seed };
   } catch (error) {
     process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n\n${USAGE}\n`);

@@ -21,28 +21,35 @@ import { mutants as replica } from './replica.ts';
 import { mutants as replicaShuffle } from './replica-shuffle.ts';
 import { mutants as reduceTask } from './reduce-task.ts';
 
-export const MUTANTS: readonly Mutant[] = [
-  ...client,
-  ...primaryApply,
-  ...primaryAttempts,
-  ...primaryClients,
-  ...primaryCommit,
-  ...primaryFetchFailures,
-  ...primaryJournal,
-  ...primaryMapOutputs,
-  ...primaryMembership,
-  ...primary,
-  ...primaryScheduler,
-  ...primarySpeculation,
-  ...primaryTaskFailures,
-  ...primaryTaskReports,
-  ...replicaAttempts,
-  ...replicaCompletion,
-  ...replicaHeartbeat,
-  ...replica,
-  ...replicaShuffle,
-  ...reduceTask,
+const BY_FILE: readonly (readonly Mutant[])[] = [
+  client,
+  primaryApply,
+  primaryAttempts,
+  primaryClients,
+  primaryCommit,
+  primaryFetchFailures,
+  primaryJournal,
+  primaryMapOutputs,
+  primaryMembership,
+  primary,
+  primaryScheduler,
+  primarySpeculation,
+  primaryTaskFailures,
+  primaryTaskReports,
+  replicaAttempts,
+  replicaCompletion,
+  replicaHeartbeat,
+  replica,
+  replicaShuffle,
+  reduceTask,
 ];
+
+export const MUTANTS: readonly Mutant[] = BY_FILE.flat();
+
+/** The first mutant of each source file that the swarm can kill. */
+export const SAMPLE: readonly Mutant[] = BY_FILE.flatMap(
+  (mutants) => mutants.find(({ knownSurvivor }) => knownSurvivor === undefined) ?? [],
+);
 
 /** @throws If there is no mutant with this name. */
 export function mutantNamed(name: string): Mutant {
