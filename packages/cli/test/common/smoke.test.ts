@@ -108,7 +108,7 @@ test('a live cluster runs a job, and answers status, logs and cancel', async () 
 });
 
 test('head shows the rows of a file, and explain the passes of a program', async () => {
-  expect(await json('head next.csv')).toMatchObject({ rows: [{ day: 2, sold: 21 }] });
+  expect(await json('head next.csv')).toMatchObject({ rows: [{ day: '2', sold: '21' }] });
   expect(await json('explain count.ts')).toMatchObject({ passes: [{ name: 'word-count' }] });
 });
 

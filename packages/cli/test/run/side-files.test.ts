@@ -47,8 +47,8 @@ test('`check` passes it', { tags: 'long' }, async () => {
 const ids = read('ids', lines());
 const names = sideFile('names', (bytes): unknown => JSON.parse(String(bytes)));
 const lookup = ids.map((_, context) => names.get(context));
-// @ts-expect-error The function of a key gets no context.
 const inKey = ids
+  // @ts-expect-error The function of a key gets no context.
   .groupBy((_, context) => String(names.get(context)))
   .aggregate((a) => ({ n: a.count() }));
 // @ts-expect-error Only the context of a job has this method.

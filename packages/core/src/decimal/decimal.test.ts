@@ -124,8 +124,9 @@ test('messages show the value', () => {
 });
 
 test("a host accepts the Decimals of a bundle's copy of the class", async () => {
-  vi.resetModules();
-  const foreign = (await import('./decimal.ts')).decimal('1.1');
+  // The query makes it a second instance of the module.
+  const copy = await vi.importActual<{ decimal: typeof decimal }>('./decimal.ts?copy');
+  const foreign = copy.decimal('1.1');
   expect(foreign.constructor).not.toBe(decimal(1).constructor);
   expect(isDecimal(foreign)).toBe(true);
   expect(new RowCodec().toText(foreign)).toBe(new RowCodec().toText(decimal('1.1')));
