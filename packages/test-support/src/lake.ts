@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { RUNS_LONG } from './hadoop/runs-long.ts';
 
 const SERVER = fileURLToPath(new URL('../lake/server.py', import.meta.url));
 const PYTHON = process.env['LISPING_LAKE_PYTHON'] ?? 'python3';
@@ -15,8 +16,9 @@ export interface LakePeers {
   stop(): Promise<void>;
 }
 
-/** Prints a notice if the tests must be skipped. */
+/** Only the long tests start the peers. Prints a notice if those must be skipped. */
 export function lacksLakePeers(): boolean {
+  if (!RUNS_LONG) return true;
   const find =
     'import importlib.util as u; assert u.find_spec("deltalake") and u.find_spec("pyiceberg")';
   if (spawnSync(PYTHON, ['-c', find]).status === 0) return false;

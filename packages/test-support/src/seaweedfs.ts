@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { AwsClient } from 'aws4fetch';
 import { expect, onTestFinished, vi } from 'vitest';
 import { freePorts } from './hadoop/ports.ts';
+import { RUNS_LONG } from './hadoop/runs-long.ts';
 
 export interface S3Server {
   /** The variables that lead to the server. Its only bucket is `lake`. */
@@ -25,6 +26,7 @@ export interface S3Server {
 
 /** Prints a notice if the tests must be skipped. */
 export function lacksSeaweedFs(): boolean {
+  if (!RUNS_LONG) return true; // only the long tests start a server
   if (spawnSync('weed', ['version']).error === undefined) return false;
   process.stderr.write("\n!!!! SKIPPED the tests on S3: SeaweedFS's `weed` is not on the PATH.\n");
   return true;
