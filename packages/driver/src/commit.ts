@@ -12,6 +12,7 @@ import {
   type FileSystem,
   type Committer,
   type Part,
+  type PartNaming,
 } from '@lisping/io';
 import { asOutputFile } from './empty-file.ts';
 import type { TaskPart } from './engine.ts';
@@ -25,7 +26,6 @@ export interface CommitOptions {
   /** The file system that holds the parts. */
   readonly files: Pick<FileSystem, 'read'>;
   readonly committer: Pick<Committer, 'commitTask' | 'namingOf'>;
-  readonly compress?: 'gzip' | undefined;
   /** Aborts the commit, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -59,8 +59,9 @@ export async function commitPart(
   task: number,
   options: CommitOptions,
 ): Promise<Part[]> {
-  const { files, committer, compress } = options;
+  const { files, committer } = options;
   const naming = committer.namingOf(directory);
+  const { compress } = naming;
   const textSuffix = naming.suffix + (compress === undefined ? '' : '.gz');
   const nameIn = (inner: string, binarySuffix = ''): string =>
     [directory, respell(inner, naming), partName(task) + (binarySuffix || textSuffix)]
@@ -73,7 +74,7 @@ export async function commitPart(
       archived,
       ({ directory: inner, suffix, records, ranges }) => {
         // A binary format compresses its own blocks.
-        const how = suffix === '' ? options : { ...options, compress: undefined };
+        const how = suffix === '' ? { ...options, compress } : options;
         return copy(file, ranges, { name: nameIn(inner, suffix), records }, how);
       },
     );
@@ -82,7 +83,7 @@ export async function commitPart(
   const name = nameIn('');
   const ranges = [{ start: 0, length: file.size }];
   if (compress !== undefined)
-    return [await copy(file, ranges, { name, records: summary.records }, options)];
+    return [await copy(file, ranges, { name, records: summary.records }, { ...options, compress })];
   await committer.commitTask([
     { name, location: file.location, content: () => chunksOf(file, ranges, options) },
   ]);
@@ -94,7 +95,7 @@ async function copy(
   file: FileRef,
   ranges: readonly ByteRange[],
   { name, records }: Pick<Part, 'name' | 'records'>,
-  options: CommitOptions,
+  options: CommitOptions & Pick<PartNaming, 'compress'>,
 ): Promise<Part> {
   let hash = createHash('sha256');
   let bytes = 0;

@@ -79,5 +79,5 @@ export {
   type TableSummary,
   type TableVersions,
 } from './table-inputs.ts';
-export { openTableOutput } from './table-output.ts';
+export { openOutput, type OutputPlan, type OutputTarget } from './output-target.ts';
 export type { OperatorSummary } from './operator-rows.ts';

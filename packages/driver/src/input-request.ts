@@ -1,6 +1,6 @@
 // The inputs of a run as the user gives them.
 import { LispingError, type ErrorReport } from '@lisping/core';
-import type { FileRef, LockOptions, OverwriteOptions } from '@lisping/io';
+import type { FileRef, LockOptions, OverwriteRules } from '@lisping/io';
 import type { RunSettings } from './settings.ts';
 import type { TableVersions } from './table-inputs.ts';
 
@@ -38,7 +38,13 @@ export function chooseReading(
   return named.inputs;
 }
 
-export interface InputRequest extends LockOptions, Pick<OverwriteOptions, 'overwritePartitions'> {
+/** What the search for the inputs must know about the output. */
+export interface OutputKind {
+  readonly kind: 'directory' | 'lake table' | 'new lake table';
+  readonly rules: OverwriteRules;
+}
+
+export interface InputRequest extends LockOptions {
   /** The name of the command, for the hints in error messages. */
   readonly command: string;
   readonly inputs: readonly InputArgument[];
@@ -47,8 +53,8 @@ export interface InputRequest extends LockOptions, Pick<OverwriteOptions, 'overw
   readonly output?: string | undefined;
   /** The location of the output directory. [default: `output`] */
   readonly outputLocation?: string;
-  /** Present if the output is a Delta Lake or Iceberg table. */
-  readonly outputTable?: { readonly isNew: boolean } | null | undefined;
+  /** The opened output, if the run may also read it. */
+  readonly outputTarget?: OutputKind | undefined;
   /** The versions of the tables that an earlier client of the run has read. [default: the current ones] */
   readonly tableVersions?: TableVersions | undefined;
   /** Resolves a path to its location. [default: a plain path is local] */

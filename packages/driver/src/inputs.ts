@@ -45,6 +45,8 @@ export interface ResolvedInputs {
   readonly obstacles?: ReadonlyMap<string, SkipObstacle>;
   /** What each input reads of Delta Lake and Iceberg tables. */
   readonly tables?: readonly TableScan[];
+  /** The locations of the inputs that are empty, since they name a table that the run would create. */
+  readonly newTables?: readonly string[];
   readonly warnings?: readonly Warning[];
   /** The inputs in the form that the committer needs to protect a table that the run reads. */
   readonly asRunInput?: RunInput;
@@ -84,7 +86,8 @@ export async function resolveInputs(
 ): Promise<ResolvedInputs> {
   const { locate = (path) => path } = request;
   const search = new InputSearch(request, fileSystems);
-  const { bound, files, skipped, obstacles, tables, paths, warnings } = await search.run(program);
+  const { bound, files, skipped, obstacles, tables, newTables, paths, warnings } =
+    await search.run(program);
   const sideFiles: Record<string, FileRef> = {};
   const named = Object.entries(request.settings.files).sort(([a], [b]) => compareStrings(a, b));
   for (const [name, path] of named)
@@ -101,6 +104,7 @@ export async function resolveInputs(
     skipped,
     obstacles,
     tables,
+    newTables,
     warnings: [
       ...warnings,
       ...[...new Set(tables.map(({ table }) => table))].flatMap((table) => table.warnings),
@@ -109,6 +113,7 @@ export async function resolveInputs(
     ],
     asRunInput: {
       paths,
+      newTables,
       files: allFilesOf({ bound, files, sideFiles }),
       skipped: skipped.flatMap(({ locations }) => locations),
       parsed: new Set(
@@ -200,7 +205,16 @@ class InputSearch {
     const paths = this.#locationsOf([...given.values()].flat())
       .flatMap(splitPathList)
       .filter((path) => !isTableName(path));
-    return { bound, files, skipped, obstacles, tables: [...tables], warnings, paths };
+    return {
+      bound,
+      files,
+      skipped,
+      obstacles,
+      tables: [...tables],
+      newTables: newTables.removed,
+      warnings,
+      paths,
+    };
   }
 
   async #findFiles(

@@ -4,6 +4,7 @@ import {
   canonical,
   childOf,
   createRelativizer,
+  isLoad,
   isPattern,
   splitOrigin,
   tableOf,
@@ -14,6 +15,8 @@ import { outputLayouts } from './output-layouts.ts';
 
 /** Recognizes the input paths that name a table which the run writes, and which has no files yet. */
 export class NewTables {
+  /** The locations that `removeFrom` has removed. */
+  readonly removed: string[] = [];
   readonly #finder: InputFinder;
   readonly #locate: (path: string) => string;
   /** The locations of the tables that the run writes. Empty unless the run may read its own output. */
@@ -22,17 +25,12 @@ export class NewTables {
   readonly #newTable: string | undefined;
 
   constructor(passes: readonly PassOutline[], request: InputRequest, finder: InputFinder) {
-    const {
-      output,
-      outputLocation = output,
-      overwritePartitions,
-      outputTable,
-      locate = (path) => path,
-    } = request;
+    const { output, outputLocation = output, outputTarget, locate = (path) => path } = request;
     this.#finder = finder;
     this.#locate = locate;
-    if (outputTable?.isNew === true) this.#newTable = outputLocation;
-    if (outputTable || outputLocation === undefined || overwritePartitions === undefined) return;
+    if (outputTarget?.kind === 'new lake table') this.#newTable = outputLocation;
+    const loadsDirectory = outputTarget?.kind === 'directory' && isLoad(outputTarget.rules.mode);
+    if (!loadsDirectory || outputLocation === undefined) return;
     const members = outputLayouts(passes).map(({ directory }) =>
       childOf(outputLocation, directory),
     );
@@ -56,7 +54,10 @@ export class NewTables {
   async removeFrom(list: string): Promise<string | null> {
     if (this.#tables.length === 0 && this.#newTable === undefined) return list;
     const others: string[] = [];
-    for (const path of splitPathList(list)) if (!(await this.includes(path))) others.push(path);
+    for (const path of splitPathList(list)) {
+      if (await this.includes(path)) this.removed.push(this.#locate(path));
+      else others.push(path);
+    }
     return others.length === 0 ? null : others.join();
   }
 }

@@ -7,11 +7,11 @@ import {
   withInstructions,
   type InputOutline,
   type PassOutline,
-  type TableTarget,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { Engine, PassPlan } from './engine.ts';
 import type { ResolvedInputs } from './inputs.ts';
+import type { OutputPlan } from './output-target.ts';
 import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
 import type { RunSettings } from './settings.ts';
@@ -22,8 +22,8 @@ import { bytesOf, planMapTasks, planWholeFiles, usefulSlots, type Capacity } fro
 export interface PlanRequest extends Pick<PassPlan, 'environment' | 'limit'> {
   readonly settings: RunSettings;
   readonly inputs: ResolvedInputs;
-  /** Present if the output is a Delta Lake or Iceberg table. */
-  readonly target?: TableTarget | undefined;
+  /** Absent if the run commits nothing, as in the simulator. */
+  readonly output?: OutputPlan | undefined;
 }
 
 /** A placeholder file for the records of a `source`, so that they get one map task. It is never opened. */
@@ -105,7 +105,9 @@ export async function planPass(
   );
   const isOutput = outline.directory !== null;
   const limit = isOutput ? request.limit : undefined;
-  const target = isOutput ? request.target : undefined;
+  const target = isOutput ? request.output?.target : undefined;
+  const isRewritten = ({ origin }: InputOutline): boolean =>
+    request.output?.rewrittenInputs.some((name) => name === origin?.input) ?? false;
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
   const maps = readsOnlyStart
     ? planWholeFiles(outline, allFiles)
@@ -133,6 +135,7 @@ export async function planPass(
     parameters: withInstructions(settings.parameters, {
       analysis: program.facts.analysis ?? undefined,
       target,
+      rewrittenInputs: outline.inputs.flatMap((input, at) => (isRewritten(input) ? at : [])),
       lacksRows: capacity.lacksRows,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
     }),

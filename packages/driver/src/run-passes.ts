@@ -59,6 +59,7 @@ export async function runPasses(
 ): Promise<{ summary: RunSummary; outputs: PassOutput[] | null }> {
   const before = [
     ...request.warnings,
+    ...(request.output?.warnings ?? []),
     ...(request.inputs.warnings ?? []),
     ...program.facts.warnings,
   ];
@@ -150,7 +151,10 @@ class Run {
     const { index, directory, writesArchives } = outline;
     const step = this.#cursor.step - 1;
     if (directory !== null) {
-      const emptyFile = emptyFileOf({ ...outline, target: this.#request.target }, directory);
+      const emptyFile = emptyFileOf(
+        { ...outline, target: this.#request.output?.target },
+        directory,
+      );
       this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
       return undefined;
     }

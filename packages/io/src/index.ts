@@ -73,7 +73,30 @@ export {
   splitOrigin,
   TABLE_SCHEME,
 } from './location.ts';
-export type { PartitionChanges, ReplacedDirectory } from './output/changes.ts';
+export {
+  assertMayChange,
+  conflictError,
+  existsError,
+  isLoad,
+  keepsPartitions,
+  overwriteRulesOf,
+  type OverwriteOptions,
+  type OverwriteRules,
+} from './load-rules/modes.ts';
+export {
+  NamedPartitions,
+  parsePartition,
+  partitionForm,
+  type Partitioning,
+  type PartitionLevel,
+  type PartitionValues,
+} from './load-rules/named-partitions.ts';
+export {
+  countChanges,
+  type PartitionChanges,
+  type PartitionFile,
+  type ReplacedDirectory,
+} from './load-rules/partition-changes.ts';
 export {
   committing,
   OutputCommitter,
@@ -86,20 +109,15 @@ export {
   findWorkspaceDirectories,
   workspaceTag,
 } from './output/directory-staging.ts';
-export type { JobSetup } from './output/load.ts';
+export { createReplacementTest, type JobSetup } from './output/load.ts';
 export type { LockOptions } from './output/lock.ts';
 export { DEFAULT_NAMING, respell, type PartNaming } from './output/naming.ts';
-export {
-  assertWritable,
-  keepsPartitions,
-  overwriteRulesOf,
-  type OverwriteOptions,
-  type OverwriteRules,
-} from './output/overwrite.ts';
+export { assertWritable } from './output/overwrite.ts';
 export { createRelativizer, type RunInput } from './output/own-input.ts';
 export { describeRecovery } from './output/recovery.ts';
 export { repairTable, type RepairOptions, type RepairResult } from './output/repair.ts';
-export type { OutputLayout } from './output/partitions.ts';
+export { namedPartitionsOf, type OutputLayout } from './output/partitions.ts';
+export { assertStagedInNamed } from './output/staged-rows.ts';
 export { assertNotInTable } from './output/table-checks.ts';
 export { readRecord, tableOf } from './output/table.ts';
 export { connectToThread } from './thread/client.ts';

@@ -1,5 +1,5 @@
 // Computes with locations, which are local paths or URLs, and with the relative paths below them.
-import { realpathSync } from 'node:fs';
+import { lstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, posix, resolve, sep } from 'node:path';
 import { isUrl } from '@lisping/core';
 
@@ -49,6 +49,12 @@ export function canonical(location: string): string {
     const path = resolve(location);
     return path === dirname(path) ? path : canonical(dirname(path)) + basename(path) + sep;
   }
+}
+
+export function isSymbolicLink(location: string): boolean {
+  return (
+    !isUrl(location) && lstatSync(location, { throwIfNoEntry: false })?.isSymbolicLink() === true
+  );
 }
 
 export interface Ancestor {

@@ -1,6 +1,9 @@
 // The interfaces that Delta Lake and Iceberg both implement. Everything outside `delta` and `iceberg` uses only these.
 import type { ColumnRange, ColumnTexts, PartitionField, TableColumn, Warning } from '@lisping/core';
 import type { ColumnStatistics } from '@lisping/formats/tables';
+import type { PartitionValues } from '@lisping/io';
+
+export type { PartitionValues };
 
 export type TableKind = 'Delta Lake' | 'Iceberg';
 
@@ -33,9 +36,6 @@ export interface DataFile {
   /** Reads the positions of the deleted rows. Absent if there are none. */
   readonly readDeletedRows?: (() => Promise<number[]>) | undefined;
 }
-
-/** One text for each level of a table's partitions. Equal values have the same text, whoever has written them. */
-export type PartitionValues = readonly (string | null)[];
 
 /** The place where a table's current version is found and replaced: a log, or a name in a catalog. */
 export interface TableStore {

@@ -1,7 +1,13 @@
 // Runs the real commit of each format with three concurrent writers, whose requests fast-check interleaves. Writers
 // crash and lose responses. The versions of the table must be those of a serial history of the same writers.
 import { errorCode } from '@lisping/core';
-import { directoryStaging, MemoryFileSystem, type FileSystem, type TableCommit } from '@lisping/io';
+import {
+  directoryStaging,
+  MemoryFileSystem,
+  type FileSystem,
+  type OverwriteRules,
+  type TableCommit,
+} from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -12,7 +18,6 @@ import { icebergStore } from '../src/iceberg/store.ts';
 import { icebergTable } from '../src/iceberg/table.ts';
 import { openTable, TableOutput, type Table, type TableSource } from '../src/index.ts';
 import type { TableStore } from '../src/table.ts';
-import type { ReplacementRules } from '../src/write/replacement.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
 import { readRows, stageRows, type Row } from './support/rows.ts';
 
@@ -38,7 +43,7 @@ const writer = fc.record<Writer>({
   fault: fc.constantFrom('none', 'lost-request', 'lost-response', 'repeated', 'late'),
 });
 
-function rulesOf({ kind, day, appendName }: Writer): ReplacementRules {
+function rulesOf({ kind, day, appendName }: Writer): OverwriteRules {
   if (kind === 'append') return { mode: 'nothing', append: appendName };
   if (kind === 'named') return { mode: 'named', namedPartitions: [`day=${day}`] };
   return { mode: kind === 'all' ? 'all' : 'written' };

@@ -112,7 +112,7 @@ test('an upsert may create its table, and a rewrite may not drop a column', asyn
     await run(upsert, { ...into, input: { feed: sandbox.file(file), sales: output } });
   const dropPrice = sales.select('id', 'day').write(parquet({ schema: { id: 'int', day: 'day' } }));
   await expect(run(dropPrice, into)).rejects.toMatchObject({
-    code: 'LISPING_E_OUTPUT_EXISTS',
+    code: 'LISPING_E_TABLE_MISMATCH',
     message: expect.stringContaining('would lose the values of its column "price"'),
   });
   await expect(run(dropPrice, { ...into, overwriteSchema: true })).rejects.toMatchObject({

@@ -250,7 +250,7 @@ export const ERRORS = {
   },
   LISPING_E_OUTPUT_TAKEN: {
     exit: 1,
-    title: 'Another writer used the output directory',
+    title: 'Another writer has changed the output',
     hint: 'Give each job its own output directory.',
   },
   LISPING_E_TABLE_LOCKED: {

@@ -37,6 +37,8 @@ export interface TaskInstructions {
   readonly sampleSize?: SampleSize | undefined;
   /** For a pass that writes to a Delta Lake or Iceberg table: the layout of the table's files. */
   readonly target?: TableTarget | undefined;
+  /** The positions of the pass's inputs whose files the run replaces. See `FormatContext.isRewrite`. */
+  readonly rewrittenInputs?: readonly number[] | undefined;
   /** True if the pass may lack rows that it would have in a real run, so that no expectation or lookup may fail. */
   readonly lacksRows?: boolean | undefined;
 }
@@ -53,12 +55,13 @@ const ANALYSIS = 'lisping.analysis';
 const QUOTA = 'lisping.quota';
 const SAMPLE = 'lisping.sample';
 const TARGET = 'lisping.target';
+const REWRITTEN = 'lisping.rewritten';
 const LACKS_ROWS = 'lisping.lacks_rows';
 
 /** Adds instructions to the parameters of a pass. */
 export function withInstructions(
   parameters: Parameters,
-  { analysis, quota, sampleSize, target, lacksRows }: TaskInstructions,
+  { analysis, quota, sampleSize, target, rewrittenInputs = [], lacksRows }: TaskInstructions,
 ): Parameters {
   return {
     ...parameters,
@@ -66,6 +69,7 @@ export function withInstructions(
     ...(sampleSize !== undefined && { [SAMPLE]: JSON.stringify(sampleSize) }),
     ...(quota !== undefined && { [QUOTA]: JSON.stringify(quota) }),
     ...(target !== undefined && { [TARGET]: JSON.stringify(target) }),
+    ...(rewrittenInputs.length > 0 && { [REWRITTEN]: rewrittenInputs.join() }),
     ...(lacksRows === true && { [LACKS_ROWS]: 'true' }),
   };
 }
@@ -89,6 +93,7 @@ export function instructionsOf(context: {
     quota: decode(QUOTA, (text) => JSON.parse(text) as TrialQuota),
     sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize),
     target: decode(TARGET, (text) => JSON.parse(text) as TableTarget),
+    rewrittenInputs: decode(REWRITTEN, (text) => text.split(',').map(Number)),
     lacksRows: decode(LACKS_ROWS, Boolean),
   };
 }

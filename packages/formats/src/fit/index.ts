@@ -20,8 +20,8 @@ import { isRow } from '../types/convert.ts';
 import { parseColumn } from '../types/declaration.ts';
 import { compareCsv, readCsvStart } from './csv.ts';
 import { compareJson, visitPaths } from './json.ts';
-import { otherFormat, type Comparison, type Fit } from './misfit.ts';
-import { compareParquet } from './parquet.ts';
+import { otherFormat, type Comparison, type Fit, type Misfit } from './misfit.ts';
+import { compareParquet, compareParquetTypes } from './parquet.ts';
 
 export { missingColumn, type Fate, type Fit, type Misfit } from './misfit.ts';
 
@@ -54,6 +54,15 @@ export function* compareWithFile(
     if (error.code === 'LISPING_E_INPUT_NOT_TEXT') return otherFormat('not UTF-8 text', written);
     return 'unknown'; // a load may replace a corrupt file
   }
+}
+
+/** Compares the types of some columns with those in a Parquet file. See `compareParquetTypes`. */
+export function compareTypes(
+  columns: DeclaredColumns,
+  { size }: InputFile,
+  names?: readonly string[],
+): Reading<Misfit | string[]> {
+  return compareParquetTypes(size, parseColumns(columns), names);
 }
 
 function* compareText(

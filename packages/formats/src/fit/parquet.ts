@@ -25,15 +25,45 @@ export function* compareParquet(
   columns: readonly Field[],
   comparison: Comparison,
 ): Reading<Fit> {
-  const footer = readFooter(size);
-  let stored: readonly SchemaTree[];
-  try {
-    stored = (yield* footer).columns;
-  } catch {
-    return 'unknown'; // a load may replace a corrupt file
-  }
+  const stored = yield* readColumns(size);
+  if (stored === null) return 'unknown';
   const inFile = stored.filter(({ element }) => !comparison.inPath.includes(element.name));
   return compareFields(inFile, columns, '', comparison) ?? 'fits';
+}
+
+/**
+ * Compares the types of the columns `names`, by default all that the file has. Returns those that the file leaves
+ * undecided: it lacks them, or gives them or one of their parts the null type.
+ */
+export function* compareParquetTypes(
+  size: number,
+  columns: readonly Field[],
+  names: readonly string[] | undefined,
+): Reading<Misfit | string[]> {
+  const stored = (yield* readColumns(size)) ?? [];
+  const wanted = names ?? stored.map(({ element }) => element.name);
+  const undecided: string[] = [];
+  for (const field of columns.filter(({ name }) => wanted.includes(name))) {
+    const node = stored.find(({ element }) => element.name === field.name);
+    const misfit = node && compareField(node, field, { fate: 'kept', inPath: [] });
+    if (misfit !== undefined) return misfit;
+    if (node === undefined || hasNullType(node)) undecided.push(field.name);
+  }
+  return undecided;
+}
+
+function hasNullType({ element, children }: SchemaTree): boolean {
+  return kindOf(element) === 'NULL' || children.some(hasNullType);
+}
+
+/** Returns null for a corrupt file, which a load may replace. */
+function* readColumns(size: number): Reading<readonly SchemaTree[] | null> {
+  const footer = readFooter(size);
+  try {
+    return (yield* footer).columns;
+  } catch {
+    return null;
+  }
 }
 
 function compareFields(

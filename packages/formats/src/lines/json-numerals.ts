@@ -1,4 +1,5 @@
 // Keeps what `JSON.parse` loses: the digits of numbers, and the order and the repetitions of names.
+import { printsAs } from '../types/exact.ts';
 
 /** A number as it is written. */
 export class Numeral {
@@ -51,4 +52,14 @@ function untag(value: unknown): unknown {
 /** Returns the members of an object from `parseExactly` in their written order, with repeated names. */
 export function membersOf(object: object): readonly Member[] {
   return writtenMembers.get(object) ?? Object.entries(object);
+}
+
+/** A double keeps any 15 digits, unless the number is tiny. */
+const MAY_BE_ROUNDED = /[\d.]{16}|e-\d{3}/i;
+
+/** Returns the numbers in valid JSON that would be printed with another value after `JSON.parse`. */
+export function findRoundedNumbers(json: string): string[] {
+  if (!MAY_BE_ROUNDED.test(json)) return [];
+  const numerals = (json.match(TOKEN) ?? []).filter((token) => !token.startsWith('"'));
+  return numerals.filter((numeral) => !printsAs(Number(numeral), numeral));
 }

@@ -135,10 +135,11 @@ export function normalizePartitionName(
   return nameOf(column, field ? typedText(field.type, typed, column) : untypedText(typed));
 }
 
-/** Returns whether a directory's value can be read as the declared type of its column, if it has one. */
-export function fitsPartitionColumn(value: string | null, column: PartitionColumn): boolean {
-  const field = fieldOf(column);
-  return value === null || field === undefined || field.type.fromText(value) !== undefined;
+/** Returns the text that Lisping would write for a directory's value, or undefined if it does not fit its column. */
+export function normalizePartitionValue(text: string, column: PartitionColumn): string | undefined {
+  const type = fieldOf(column)?.type ?? STRING;
+  const value = type.fromText(text);
+  return value === undefined ? undefined : typedText(type, value, column.name);
 }
 
 /** Reads text as the first type that it could have. */

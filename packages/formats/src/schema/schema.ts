@@ -1,6 +1,8 @@
 // Schemas: the names and types of a table's columns, for any format.
 import {
+  assert,
   type ColumnsOfSchema,
+  type FormatContext,
   LispingError,
   withOverrides,
   type InputFormat,
@@ -18,6 +20,7 @@ import {
 } from '../types/column-type.ts';
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
+import { withoutRounding } from '../types/exact.ts';
 import { createRowChecker } from './check-row.ts';
 import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
 import type { OutputColumns } from './write-row.ts';
@@ -133,8 +136,31 @@ export function inputOf(
     rangesBelow: (directory) => typedRangesBelow(columns, directory),
     createRowChecker: () => createRowChecker(schema, columns),
   };
-  const own: InputFormat<unknown> = { ...reader(columns), table };
+  const own: InputFormat<unknown> = { ...exactInRewrites(columns, reader), table };
   return own;
+}
+
+/** Returns the format that reads these columns. In a file that the run replaces, it refuses to round a value. */
+function exactInRewrites(
+  columns: readonly Column[],
+  reader: (columns: readonly Column[]) => InputFormat<unknown>,
+): InputFormat<unknown> {
+  const usual = reader(columns);
+  const formatFor = (file: string, { isRewrite }: FormatContext): InputFormat<unknown> =>
+    isRewrite === true ? reader(columns.map((column) => withoutRounding(column, file))) : usual;
+  const format: InputFormat<unknown> = {
+    ...usual,
+    open: (split, emit, context) => formatFor(split.file, context).open(split, emit, context),
+  };
+  if (usual.openNumbered === undefined) return format;
+  return {
+    ...format,
+    openNumbered(file, emit, context) {
+      const parser = formatFor(file, context).openNumbered?.(file, emit, context);
+      assert(parser !== undefined, 'the types of the columns do not change how a format is split');
+      return parser;
+    },
+  };
 }
 
 /** For a user's copy of a format with another parser, whose rows may have any columns and values. */

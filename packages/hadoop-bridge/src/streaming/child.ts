@@ -136,7 +136,7 @@ async function connectToHdfs() {
   if (settings.hdfs === undefined) return undefined;
   const access = (await import(HDFS_ACCESS_URL.href)) as typeof HdfsAccess; // built by bundleHdfsAccess
   const options = { hdfs: settings.hdfs, tokenFile: environment.tokenFile };
-  const { compress, naming, s3Output } = settings;
+  const { naming, s3Output } = settings;
   return {
     async openSplit(): Promise<MapChild['direct']> {
       const line = readManifestLine(readStream(inputFd));
@@ -148,7 +148,6 @@ async function connectToHdfs() {
     upload: (part: { task: number; writesArchives: boolean; onProgress: () => void }) =>
       access.uploadPart(options, {
         ...part,
-        compress,
         naming,
         s3Output,
         path: PART_PATH,

@@ -87,7 +87,6 @@ interface Upload {
   readonly path: string;
   readonly task: number;
   readonly writesArchives: boolean;
-  readonly compress: 'gzip' | undefined;
   readonly naming: PartNaming;
   /** The URL of the attempt's directory, whose content Hadoop commits. It does not exist yet. */
   readonly directory: string;
@@ -97,11 +96,10 @@ interface Upload {
 }
 
 export async function uploadPart(options: AccessOptions, upload: Upload): Promise<void> {
-  const { path, task, writesArchives, compress, naming, s3Output, onProgress } = upload;
+  const { path, task, writesArchives, naming, s3Output, onProgress } = upload;
   const hdfs: Hdfs = webHdfs(clientOptions(options));
   await storePart(localFile(path, path), task, {
     writesArchives,
-    compress,
     naming,
     s3:
       s3Output === undefined

@@ -39,7 +39,6 @@ export interface ChildSettings {
   readonly pairs: PartitionMode;
   /** The tasks that write output upload it themselves. */
   readonly writesFiles: boolean;
-  readonly compress?: 'gzip' | undefined;
   /** How they name those files. */
   readonly naming: PartNaming;
   /** The directory in S3 to which they upload it, if it is not Hadoop's own. */
@@ -59,7 +58,7 @@ export interface ChildSettings {
 }
 
 export interface StreamingOptions extends Partial<
-  Pick<ChildSettings, 'aliases' | 'writesFiles' | 'compress' | 'naming' | 's3Output' | 'hdfs'>
+  Pick<ChildSettings, 'aliases' | 'writesFiles' | 'naming' | 's3Output' | 'hdfs'>
 > {
   readonly outline: Pick<PassOutline, 'inputs' | 'shuffle' | 'hasReduce'>;
   /** 0 for a map-only job. It must be 0 if the job has no `reduce`. */
@@ -105,7 +104,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
   const { outline, reduces, pass = 0, parameters = {}, node = PLAIN_NODE } = options;
   const { stuckAfterMs = STUCK_AFTER_MS, combineBytes = COMBINE_BYTES } = options;
   assert(outline.hasReduce || reduces === 0, 'A job without reduce must have 0 reduce tasks');
-  const { input = inputModeOf(outline), writesFiles = false, compress, s3Output, hdfs } = options;
+  const { input = inputModeOf(outline), writesFiles = false, s3Output, hdfs } = options;
   const pairs = partitionModeOf(outline.shuffle, reduces);
   const settings: ChildSettings = {
     version: 1,
@@ -116,7 +115,6 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
     aliases: options.aliases ?? {},
     pairs,
     writesFiles,
-    compress,
     naming: options.naming ?? DEFAULT_NAMING,
     s3Output,
     hdfs,
@@ -148,7 +146,7 @@ export function planStreaming(options: StreamingOptions): StreamingPlan {
       'stream.jobconf.truncate.limit': '20000',
       'stream.stderr.reporter.prefix': REPORTER_PREFIX,
       ...LOSSLESS_PROPERTIES,
-      ...(writesFiles ? OWN_FILES_PROPERTIES : compress && GZIP_PROPERTIES),
+      ...(writesFiles ? OWN_FILES_PROPERTIES : settings.naming.compress && GZIP_PROPERTIES),
       ...pairProperties(pairs, outline.shuffle.sortsValues),
     },
   };

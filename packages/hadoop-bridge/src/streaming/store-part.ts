@@ -12,7 +12,6 @@ import type { S3FileSystem } from '@lisping/s3';
 
 export interface PartDestination {
   readonly writesArchives: boolean;
-  readonly compress: 'gzip' | undefined;
   readonly naming: PartNaming;
   /** Creates a file in HDFS. `name` is relative to the directory of the pass. */
   readonly create: (name: string, content: Content) => Promise<void>;
@@ -25,7 +24,7 @@ export interface PartDestination {
 export async function storePart(
   file: FileRef,
   task: number,
-  { writesArchives, compress, naming, create, s3, signal }: PartDestination,
+  { writesArchives, naming, create, s3, signal }: PartDestination,
 ): Promise<void> {
   const commitTask = async (files: readonly OutputFile[]): Promise<void> => {
     for (const { name, content } of files) {
@@ -38,7 +37,6 @@ export async function storePart(
   await commitPart({ directory: '', writesArchives }, part, task, {
     files: localFileSystem,
     committer: { commitTask, namingOf: () => naming },
-    compress,
     signal,
   });
 }

@@ -20,7 +20,6 @@ interface ClientOptions {
   readonly files: Pick<FileSystem, 'create'>;
   /** Creates the target directory of a pass, which must exist even if the pass writes no file. */
   readonly createDirectory: (location: string) => Promise<void>;
-  readonly compress: 'gzip' | undefined;
   readonly namingOf: JobOutput['namingOf'];
   /** The output of the run, if it is in S3. */
   readonly s3: PartDestination['s3'];
@@ -74,11 +73,10 @@ export class ClientPasses implements ClientRunner {
   }
 
   #destinationOf({ directory, writesArchives }: PassPlan, target: string): PartDestination {
-    const { files, compress, namingOf, s3, stop } = this.#options;
+    const { files, namingOf, s3, stop } = this.#options;
     const isOutput = directory !== null;
     return {
       writesArchives,
-      compress: isOutput ? compress : undefined,
       naming: isOutput ? namingOf(directory) : DEFAULT_NAMING,
       create: (name, content) => files.create(childOf(target, name), content),
       s3: isOutput && s3 !== null ? { ...s3, directory: childOf(s3.directory, directory) } : null,

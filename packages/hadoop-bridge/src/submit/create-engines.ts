@@ -48,7 +48,7 @@ export function createEngines(context: Context, setup: EngineSetup): Engines {
 
 function createYarnRunner(context: Context, setup: EngineSetup): HadoopEngine {
   const { options, route, launcher, hdfs, fileSystems, home, program, stop, onNote } = context;
-  const { settings, bundle, queue, compress, onEvent, environment = process.env } = options;
+  const { settings, bundle, queue, onEvent, environment = process.env } = options;
   const { output, inputs, memory, node } = setup;
   return new HadoopEngine({
     program,
@@ -61,7 +61,6 @@ function createYarnRunner(context: Context, setup: EngineSetup): HadoopEngine {
     s3Output: output.bucket && output.location,
     marksSuccess: output.isInPlace,
     work: output.work,
-    compress,
     namingOf: output.namingOf,
     queue,
     properties: {
@@ -85,13 +84,12 @@ function createClientRunner(
   { options, fileSystems, createDirectory, stop, onNote }: Context,
   { output: { location, bucket, isInPlace, namingOf }, memory }: EngineSetup,
 ): SubmissionEngineOptions['client'] {
-  const { local, compress } = options;
+  const { local } = options;
   if (local === undefined || isInPlace) return null;
   const runner = new ClientPasses({
     engine: local.engine({ memoryBytes: dataBytesOfTask(memory), signal: stop, onNotice: onNote }),
     files: fileSystems,
     createDirectory,
-    compress,
     namingOf,
     s3: bucket === undefined ? null : { bucket, directory: location },
     stop,

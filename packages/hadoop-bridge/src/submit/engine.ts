@@ -70,7 +70,6 @@ export interface EngineOptions {
   readonly marksSuccess: boolean;
   /** A hidden directory for temporary files, which need not exist. */
   readonly work: string;
-  readonly compress: 'gzip' | undefined;
   readonly namingOf: JobOutput['namingOf'];
   readonly queue: string | null;
   readonly properties: Properties;
@@ -203,7 +202,6 @@ export class HadoopEngine implements YarnRunner {
       outline: plan,
       reduces,
       pass: index,
-      compress: directory === null ? undefined : this.#options.compress,
       input: manifest === null ? modeOf(plan) : 'manifest',
       headers:
         manifest === null

@@ -63,7 +63,7 @@ export async function openFetch(fetch: string | null): Promise<OutputCommitter |
 }
 
 /** What the search for the inputs must know about tables. */
-export type TableRequest = Pick<InputRequest, 'outputTable' | 'tableVersions'>;
+export type TableRequest = Pick<InputRequest, 'outputTarget' | 'tableVersions'>;
 
 /** Checks the inputs, the output and the queue, and returns the resolved inputs. */
 export async function checkCluster(

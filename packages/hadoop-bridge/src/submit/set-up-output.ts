@@ -3,45 +3,39 @@ import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { isLispingError } from '@lisping/core';
 import {
+  openOutput,
   outputLayouts,
   stepsMax,
   tentativeInputsOf,
   versionsOf,
+  type OutputPlan,
+  type OutputTarget,
   type ResolvedInputs,
   type TableVersions,
 } from '@lisping/driver';
-import { isS3, keepsPartitions, overwriteRulesOf, splitOrigin } from '@lisping/io';
+import { isS3, keepsPartitions } from '@lisping/io';
 import { runsNear, type Context } from './context.ts';
 import { dataBytesOfTask, type TaskMemory } from './memory.ts';
-import { openHdfsOutput } from './output/hdfs-output.ts';
-import type { JobOutput, OpenOutput } from './output/job-output.ts';
-import { openS3Output } from './output/uploaded.ts';
+import { canCommitInPlace, setUpInRun } from './output/choose.ts';
+import { rethrowAsHdfsExists } from './output/directory.ts';
+import { setUpInPlace } from './output/in-place.ts';
+import type { JobOutput } from './output/job-output.ts';
 import { identityOf } from './resume/identity.ts';
 import { keepOrAbort, type OwnedRun } from './resume/keep-or-abort.ts';
 import { createRun, findClosestRun, findRun, type OpenRequest } from './resume/open-run.ts';
 
-/**
- * Opens an output that is no Delta Lake or Iceberg table, and checks that it can be written. Call this function before the inputs are resolved, since
- * it may repair a table that the job also reads.
- */
-export async function openDirectory(context: Context): Promise<OpenOutput> {
-  const { options, route, launcher, hdfs, fileSystems: files, output: location } = context;
-  const [origin, path] = splitOrigin(location);
-  const rules = {
-    ...overwriteRulesOf(options),
-    compress: options.compress,
-    nameNode: route.nameNodes.join(),
-    onNotice: context.onNote,
-    signal: context.stop,
-  };
-  if (isS3(location)) {
-    const bucket = await context.connectToS3(origin);
-    return await openS3Output({ bucket, files, location }, runsNear(context, location), rules);
-  }
-  const { configuration } = route;
-  const launcherCreatesOutput = launcher.createsOutput;
+/** Opens the output, and checks that it can be written. */
+export async function openOutputOf(context: Context): Promise<OutputTarget> {
+  const { options, route, fileSystems, output } = context;
   try {
-    return await openHdfsOutput({ hdfs, files, path, configuration, launcherCreatesOutput }, rules);
+    return await openOutput(fileSystems, output, {
+      ...options,
+      environment: options.environment ?? process.env,
+      nameNode: route.nameNodes.join(),
+      onNotice: context.onNote,
+      signal: context.stop,
+      onDirectoryError: isS3(output) ? undefined : rethrowAsHdfsExists,
+    });
   } catch (error) {
     throw options.resume === true ? withNothingToResumeHint(error) : error;
   }
@@ -55,6 +49,13 @@ function withNothingToResumeHint(error: unknown): unknown {
   return error.replacing({ hint: `${cause} ${error.hint}` });
 }
 
+/** What a submission reads and writes. Both have passed their checks. */
+export interface PlannedRun {
+  readonly target: OutputTarget;
+  readonly plan: OutputPlan;
+  readonly inputs: ResolvedInputs;
+}
+
 /** Where the passes of a submission write. */
 export interface Destination {
   readonly output: JobOutput;
@@ -65,23 +66,26 @@ export interface Destination {
 /** Resumes or creates the directory of the run, unless Hadoop can commit its only pass in place. */
 export async function setUpOutput(
   context: Context,
-  opened: OpenOutput,
-  inputs: ResolvedInputs,
+  planned: PlannedRun,
   memory: TaskMemory,
 ): Promise<Destination> {
+  const { target, plan, inputs } = planned;
   const { passes } = context.program;
   const layouts = outputLayouts(passes);
-  const request = describeRun(context, opened, inputs, memory);
+  const request = describeRun(context, planned, memory);
   const resumed = await findRun(request);
   const mayRepeat = tentativeInputsOf(passes, inputs, context.options.settings.splitBytes).size > 0;
   const isSinglePass = resumed === null && stepsMax(passes) === 1 && !mayRepeat;
-  const inPlace = isSinglePass ? await opened.setUpInPlace(layouts) : null;
-  if (inPlace !== null) return { output: inPlace, run: null };
+  if (isSinglePass && canCommitInPlace(context.output, target, layouts))
+    return { output: await setUpInPlace(context), run: null };
 
   const log = resumed ?? (await createRun(request));
   const run = { log, commands: request };
   try {
-    return { output: await opened.setUp({ layouts, input: inputs.asRunInput }, log), run };
+    return {
+      output: await setUpInRun(context, plan, { layouts, input: inputs.asRunInput }, log),
+      run,
+    };
   } catch (error) {
     const settled = await keepOrAbort({ error, run, mayRun: false, abort: () => log.delete() });
     throw settled.error;
@@ -91,12 +95,12 @@ export async function setUpOutput(
 /** Returns the versions of the tables that the run to resume has read, if this submission has found others. */
 export async function findEarlierVersions(
   context: Context,
-  opened: OpenOutput,
-  inputs: ResolvedInputs,
+  planned: PlannedRun,
   memory: TaskMemory,
 ): Promise<TableVersions | null> {
+  const { inputs } = planned;
   if (context.options.resume !== true || inputs.tables?.length === 0) return null;
-  const earlier = (await findClosestRun(describeRun(context, opened, inputs, memory)))?.start
+  const earlier = (await findClosestRun(describeRun(context, planned, memory)))?.start
     .tableVersions;
   return earlier === undefined || isDeepStrictEqual(earlier, versionsOf(inputs.tables))
     ? null
@@ -105,13 +109,12 @@ export async function findEarlierVersions(
 
 function describeRun(
   context: Context,
-  opened: OpenOutput,
-  inputs: ResolvedInputs,
+  { target, plan, inputs }: PlannedRun,
   memory: TaskMemory,
 ): OpenRequest {
   const { options, route, output } = context;
   const { bundle, settings, compress, resume = false, resumeCommand } = options;
-  const replacesSome = keepsPartitions(overwriteRulesOf(options).mode);
+  const replacesSome = keepsPartitions(target.rules.mode);
   const flags = {
     '--compress': compress,
     '--overwrite-partitions': replacesSome && String(options.overwritePartitions),
@@ -121,9 +124,9 @@ function describeRun(
     files: context.fileSystems,
     createWorkspace: context.createWorkspace,
     output,
-    near: opened.runsNear,
+    near: runsNear(context, plan.root),
     isShared: replacesSome || options.append !== undefined,
-    identity: identityOf({ program: bundle.hash, settings, flags, inputs, target: opened.target }),
+    identity: identityOf({ program: bundle.hash, settings, flags, inputs, target: plan.target }),
     runId: randomUUID(),
     tableVersions: versionsOf(inputs.tables),
     taskMemoryBytes: dataBytesOfTask(memory),

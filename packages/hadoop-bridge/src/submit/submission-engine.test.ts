@@ -145,7 +145,6 @@ async function submit(submission: Submission = {}) {
     engine: submission.localEngine ?? localEngine,
     files,
     createDirectory,
-    compress: undefined,
     namingOf: () => DEFAULT_NAMING,
     s3: null,
     stop,

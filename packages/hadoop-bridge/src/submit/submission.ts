@@ -2,17 +2,15 @@
 // gives the program to the driver, and reads the output.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assert, createWarning, isLispingError, LispingError, type Warning } from '@lisping/core';
+import { createWarning, isLispingError, LispingError, type Warning } from '@lisping/core';
 import {
   environmentOf,
-  openTableOutput,
-  outputLayouts,
   runPasses,
   summarizeSkippedRun,
+  type OutputTarget,
   type ResolvedInputs,
   type RunRequest,
 } from '@lisping/driver';
-import type { TableOutput } from '@lisping/tables';
 import { createContext, type Caller, type Context } from './context.ts';
 import { createEngines, type Engines } from './create-engines.ts';
 import { CLUSTER } from './engine.ts';
@@ -21,19 +19,19 @@ import { taskMemory, type TaskMemory } from './memory.ts';
 import { shipNode } from './node-archive.ts';
 import type { SubmitEvent, SubmitOptions } from './options.ts';
 import { removeQuietly } from './output/directory.ts';
-import type { CommittedOutput, OpenOutput } from './output/job-output.ts';
+import type { CommittedOutput } from './output/job-output.ts';
 import { findParts, readParts } from './output/parts.ts';
-import { toOpenOutput } from './output/table.ts';
-import { checkCluster, checkOptions, findInputs, openFetch } from './preflight.ts';
+import { assertReachable, checkCluster, checkOptions, findInputs, openFetch } from './preflight.ts';
 import { withPlaces, type SubmitResult, type SubmitSummary } from './result.ts';
 import { hintToResume, keepOrAbort } from './resume/keep-or-abort.ts';
 import { findRoute } from './route.ts';
 import { assertRouteServesS3 } from './s3.ts';
 import {
   findEarlierVersions,
-  openDirectory,
+  openOutputOf,
   setUpOutput,
   type Destination,
+  type PlannedRun,
 } from './set-up-output.ts';
 
 /** How long an interruption waits for the cleanup if YARN has not received the job yet. */
@@ -169,32 +167,25 @@ export class Submission {
     const context = await createContext(this.#caller, route);
     this.#state = { kind: 'preparing', context };
 
-    const table = await openTableOutput(context.fileSystems, context.output, {
-      ...options,
-      environment: options.environment ?? process.env,
-      signal: stop,
-    });
+    const target = await openOutputOf(context);
     const result = { output: options.output, via: route.via };
-    if (table?.duplicate)
+    if (target.duplicate)
       return {
         ...withPlaces(summarizeSkippedRun(options.outline), []),
         ...result,
         parts: [],
-        commit: table.duplicate,
+        commit: target.duplicate,
       };
     const memory = taskMemory(route.configuration, context.launcher.memoryMax);
-    const { opened, inputs } = await prepare(context, table, memory);
+    const planned = await prepare(context, target, memory);
+    const { inputs } = planned;
     for (const { message } of inputs.warnings ?? []) onNote(message);
     const node = options.shipNode ? await shipNode(context.hdfs, route.user, stop) : null;
-    const destination = await setUpOutput(context, opened, inputs, memory);
+    const destination = await setUpOutput(context, planned, memory);
     const engines = createEngines(context, { ...destination, inputs, memory, node });
 
     const running: Running = { kind: 'running', context, ...destination, ...engines };
-    const request = createRequest(
-      context,
-      { inputs, target: opened.target },
-      table?.warningsBeyond(inputs.tables ?? []),
-    );
+    const request = createRequest(context, planned);
     const { summary, parts, partitions, commit } = await this.#runAndCommit(running, request);
     const { location } = destination.output;
     return {
@@ -211,20 +202,14 @@ export class Submission {
     request: RunRequest,
   ): Promise<CommittedOutput & { readonly summary: SubmitSummary }> {
     const { context, output, engine, yarn } = running;
-    const { options, hdfs, fileSystems, program } = context;
+    const { hdfs, fileSystems, program } = context;
     this.#state = running;
     try {
       const { summary } = await runPasses(program, request, engine);
       // Hadoop has committed an output in place, and a later failure must not remove it.
       if (output.isInPlace) this.#state = { kind: 'succeeded', context };
       const directory = CLUSTER + output.directory;
-      const parts = await findParts(
-        fileSystems,
-        directory,
-        engine.outputs,
-        options.compress,
-        output.namingOf,
-      );
+      const parts = await findParts(fileSystems, directory, engine.outputs, output.namingOf);
       const committed = await output.commit(parts);
       this.#state = { kind: 'succeeded', context };
       return { ...committed, summary: withPlaces(summary, engine.places) };
@@ -241,24 +226,21 @@ export class Submission {
   }
 }
 
-/** Finds the inputs, and checks them and the output. `table` is the output, if that is a Delta Lake or Iceberg table. */
+/** Finds the inputs, and checks them and the output. A resumed run reads the versions that the first has read. */
 async function prepare(
   context: Context,
-  table: TableOutput | null,
+  target: OutputTarget,
   memory: TaskMemory,
-): Promise<{ opened: OpenOutput; inputs: ResolvedInputs }> {
-  const directory = table === null ? await openDirectory(context) : null;
-  const withOutput = async (inputs: ResolvedInputs) => {
-    const plan = await table?.plan(outputLayouts(context.program.passes), inputs.tables ?? []);
-    const opened = plan === undefined ? directory : toOpenOutput(context, plan);
-    assert(opened !== null, 'an output is a table or a directory');
-    return { opened, inputs };
+): Promise<PlannedRun> {
+  const planFor = async (inputs: ResolvedInputs): Promise<PlannedRun> => {
+    const plan = await target.plan(context.program, inputs);
+    if (plan.target !== undefined) assertReachable(context, plan.root);
+    return { target, plan, inputs };
   };
-  const current = await withOutput(await checkCluster(context, { outputTable: table }));
-  const tableVersions = await findEarlierVersions(context, current.opened, current.inputs, memory);
-  return tableVersions === null
-    ? current
-    : await withOutput(await findInputs(context, { outputTable: table, tableVersions }));
+  const current = await planFor(await checkCluster(context, { outputTarget: target }));
+  const tableVersions = await findEarlierVersions(context, current, memory);
+  if (tableVersions === null) return current;
+  return await planFor(await findInputs(context, { outputTarget: target, tableVersions }));
 }
 
 /** Chooses the route to the cluster, HTTP or the `hadoop` command, and reports it to the caller. */
@@ -279,15 +261,15 @@ async function chooseRoute({ options, stop, onNote }: Caller): Promise<Context['
 
 function createRequest(
   { options, route, onNote }: Context,
-  resolved: Pick<RunRequest, 'inputs' | 'target'>,
-  ofOutput: readonly Warning[] = [],
+  { inputs, plan }: PlannedRun,
 ): RunRequest {
   const { settings, bundle, onEvent, environment = process.env } = options;
-  const warnings: Warning[] = [...bundle.warnings, ...ofOutput];
+  const warnings: Warning[] = [...bundle.warnings];
   if (route.warning !== null)
     warnings.push(createWarning('LISPING_W_CLUSTER_MISMATCH', route.warning));
   return {
-    ...resolved,
+    inputs,
+    output: plan,
     settings,
     environment: environmentOf(settings, environment),
     warnings,

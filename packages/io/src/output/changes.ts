@@ -3,15 +3,16 @@ import { posix } from 'node:path';
 import { compareStrings } from '@lisping/core';
 import type { ListedFile, Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
+import { existsError, type OverwriteMode } from '../load-rules/modes.ts';
+import {
+  countChanges,
+  type PartitionChanges,
+  type PartitionFile,
+} from '../load-rules/partition-changes.ts';
 import { childOf, isWithin, prefixesOf } from '../location.ts';
 import type { Changes } from './journal.ts';
 import type { Load } from './load.ts';
-import {
-  createdMeanwhileError,
-  existsError,
-  listReplaceable,
-  type OverwriteMode,
-} from './overwrite.ts';
+import { createdMeanwhileError, listReplaceable } from './overwrite.ts';
 import {
   assertDistinct,
   columnsError,
@@ -23,30 +24,6 @@ import {
 } from './partitions.ts';
 import { SUCCESS, tableOf } from './table.ts';
 import { CONCURRENCY, readDirectory, type StoredFile } from './tree.ts';
-
-/** How a run has changed the partitions of its output. */
-export interface PartitionChanges {
-  /** The number of partitions that are new. */
-  readonly added: number;
-  /** The number of partitions whose old rows the run has replaced. */
-  readonly replaced: number;
-  /** The number of partitions that the run has deleted without writing new rows to them. */
-  readonly removed: number;
-  /** The number of partitions that are unchanged. */
-  readonly kept: number;
-  /** The replaced partitions, and the replaced unpartitioned members of `outputs()`, sorted by path. */
-  readonly replacedDirectories: readonly ReplacedDirectory[];
-}
-
-/** A directory whose files a run has replaced. */
-export interface ReplacedDirectory {
-  /** The path within the output, such as `day=2026-03-02`. */
-  readonly directory: string;
-  /** The total size of the directory's old files. */
-  readonly bytesBefore: number;
-  /** The total size of the directory's new files. */
-  readonly bytesAfter: number;
-}
 
 /** An output directory, and what a run wants to commit to it. */
 export interface CommitRequest {
@@ -127,7 +104,7 @@ async function replaceSome(files: Listing, request: CommitRequest): Promise<Repl
   const { layouts, named } = load;
   const keyOf = (path: string): string => partitionKey(path, layouts);
   const existing = await listPartitions(files, location, layouts);
-  const written = sizesByPartition(staged, layouts);
+  const written = new Set(inPartitions(staged, layouts).map(({ key }) => key));
   const removedWith = (partition: string): string | undefined => {
     if (named !== null) return named.find(partition);
     return written.has(keyOf(partition)) ? partition : undefined;
@@ -135,7 +112,7 @@ async function replaceSome(files: Listing, request: CommitRequest): Promise<Repl
   const removed = [...new Set(existing.flatMap((path) => removedWith(path) ?? []))];
   const kept = existing.filter((path) => removedWith(path) === undefined);
   const existingKeys = new Set(existing.map(keyOf));
-  const wanted = [...written.keys(), ...(named?.keys ?? [])];
+  const wanted = [...written, ...(named?.paths.map(keyOf) ?? [])];
   assertDistinct(
     location,
     layouts,
@@ -260,12 +237,6 @@ function summarize(
   { load: { layouts }, staged }: CommitRequest,
   { oldFiles, kept }: Replacement,
 ): PartitionChanges {
-  const before = sizesByPartition(oldFiles, layouts);
-  const after = sizesByPartition(staged, layouts);
-  const replaced = [...after].flatMap(([key, { directory, bytes }]) => {
-    const old = before.get(key);
-    return old === undefined ? [] : [{ directory, bytesBefore: old.bytes, bytesAfter: bytes }];
-  });
   const members = layouts
     .filter(({ directory, partitionBy }) => directory !== '' && partitionBy.length === 0)
     .filter(({ directory }) => oldFiles.some(({ path }) => isWithin(path, directory)))
@@ -274,15 +245,12 @@ function summarize(
       bytesBefore: sizeOf(oldFiles, directory),
       bytesAfter: sizeOf(staged, directory),
     }));
-  return {
-    added: after.size - replaced.length,
-    replaced: replaced.length,
-    removed: before.size - replaced.length,
+  return countChanges(
+    inPartitions(oldFiles, layouts),
+    inPartitions(staged, layouts),
     kept,
-    replacedDirectories: [...replaced, ...members].sort((a, b) =>
-      compareStrings(a.directory, b.directory),
-    ),
-  };
+    members,
+  );
 }
 
 function sizeOf(files: readonly ListedFile[], directory: string): number {
@@ -290,17 +258,13 @@ function sizeOf(files: readonly ListedFile[], directory: string): number {
   return inside.reduce((sum, { size }) => sum + size, 0);
 }
 
-/** Returns the directory and the size of each partition that has files, by its `partitionKey`. */
-function sizesByPartition(
+/** Returns those of `files` that lie in a partition. */
+function inPartitions(
   files: readonly ListedFile[],
   layouts: readonly OutputLayout[],
-): Map<string, { directory: string; bytes: number }> {
-  const sizes = new Map<string, { directory: string; bytes: number }>();
-  for (const { path, size } of files) {
+): PartitionFile[] {
+  return files.flatMap(({ path, size }) => {
     const directory = partitionOfFile(path);
-    if (directory === null) continue;
-    const key = partitionKey(directory, layouts);
-    sizes.set(key, { directory, bytes: (sizes.get(key)?.bytes ?? 0) + size });
-  }
-  return sizes;
+    return directory === null ? [] : { key: partitionKey(directory, layouts), directory, size };
+  });
 }

@@ -20,7 +20,7 @@ import { MEMORY, MemoryFileSystem } from '../memory.ts';
 import { errorCode, LispingError } from '@lisping/core';
 import type { LockOptions } from './lock.ts';
 import { respell } from './naming.ts';
-import type { OverwriteMode } from './overwrite.ts';
+import type { OverwriteMode } from '../load-rules/modes.ts';
 import { repairTable } from './repair.ts';
 
 const OUT = `${MEMORY}/lake/out`;
@@ -203,7 +203,7 @@ describe('a run that reads its table', () => {
     const options = { ...written('day'), input: await skippingAll() };
     const slower = await stage(files, OUT, { 'day=2/part-00000': 'a' }, options);
     await commit(files, OUT, { 'day=2/part-00000': 'b' }, options);
-    await expect(slower.commitJob()).rejects.toEqual(hasCode('LISPING_E_INPUT_CHANGED'));
+    await expect(slower.commitJob()).rejects.toEqual(hasCode('LISPING_E_OUTPUT_TAKEN'));
   });
 
   test('replaces the files that it has read, whatever their names', async () => {

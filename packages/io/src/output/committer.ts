@@ -3,20 +3,17 @@
 import { assert, LispingError } from '@lisping/core';
 import { asOutputErrors } from '../errors.ts';
 import { contentOf, type FileSystem, type OutputFile, type StagingArea } from '../file-system.ts';
+import { isLoad } from '../load-rules/modes.ts';
+import type { PartitionChanges } from '../load-rules/partition-changes.ts';
 import { ancestorsOf, childOf, isS3 } from '../location.ts';
-import {
-  findSummaryFiles,
-  planChanges,
-  summarizeCreation,
-  type CommitRequest,
-  type PartitionChanges,
-} from './changes.ts';
+import { findSummaryFiles, planChanges, summarizeCreation, type CommitRequest } from './changes.ts';
 import { Journal, type Recovery } from './journal.ts';
 import { Load, type JobSetup, type LoadOptions } from './load.ts';
 import { COMMIT_WAIT_MS, TableLock, type LockOptions } from './lock.ts';
 import type { PartNaming } from './naming.ts';
-import { assertWritable, isLoad } from './overwrite.ts';
+import { assertWritable } from './overwrite.ts';
 import { describeRecovery, recoverLocked, recoverTable, retryAfterCommits } from './recovery.ts';
+import { assertStagedInNamed } from './staged-rows.ts';
 import { assertNoCommit, assertNoTableFormat } from './table-checks.ts';
 import { INTENT, LOCK, SUCCESS, tableOf, type TableOutput } from './table.ts';
 
@@ -37,7 +34,7 @@ export interface TableCommit {
 /** What an engine needs in order to commit an output, be it a directory or a table. See `OutputCommitter`. */
 export interface Committer extends Pick<
   OutputCommitter,
-  'setupJob' | 'namingOf' | 'commitTask' | 'commitJob' | 'abortJob'
+  'location' | 'setupJob' | 'namingOf' | 'commitTask' | 'commitJob' | 'abortJob'
 > {
   /** For a Delta Lake or Iceberg table: the result of `commitJob`. */
   readonly commit?: TableCommit | undefined;
@@ -65,8 +62,9 @@ interface Job<Area> {
  * const partitions = await committer.commitJob();
  */
 export class OutputCommitter<Area extends StagingArea = StagingArea> {
+  /** The directory that has the run's files after the commit. */
+  readonly location: string;
   readonly #files: Files<Area>;
-  readonly #location: string;
   readonly #target: TableOutput;
   readonly #options: CommitterOptions;
   #job: Job<Area> | null = null;
@@ -90,7 +88,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
 
   private constructor(files: Files<Area>, location: string, options: CommitterOptions) {
     this.#files = files;
-    this.#location = location;
+    this.location = location;
     this.#target = tableOf(location);
     this.#options = options;
   }
@@ -103,7 +101,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
    */
   async setupJob(setup: JobSetup = {}, area?: Area): Promise<Area> {
     const load = await this.#betweenCommits(() => this.#planLoad(setup));
-    const staging = area ?? (await this.#files.stage(this.#location));
+    const staging = area ?? (await this.#files.stage(this.location));
     this.#job = { staging, load };
     return staging;
   }
@@ -123,7 +121,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
    * output has no partitions and the mode is not a form of `--overwrite-partitions`.
    *
    * @throws The errors of `open` and `setupJob`, since another process may have changed the output meanwhile,
-   * `LISPING_E_OTHER_PARTITION`, or `LISPING_E_INPUT_CHANGED` if the run would undo another commit.
+   * `LISPING_E_OTHER_PARTITION`, or `LISPING_E_OUTPUT_TAKEN` if the run would undo another commit.
    */
   async commitJob(): Promise<PartitionChanges | null> {
     const job = this.#currentJob();
@@ -131,9 +129,10 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     const { mode } = this.#options;
     const summary = await this.#betweenCommits(async () => {
       const staged = await staging.list();
-      await load.checkStaged(staged, staging.isAtomic ? staging.directory : null);
+      await assertStagedInNamed(this.#files, staging, load);
+      await load.checkRewritten(staged);
       if (staging.isAtomic) await load.checkWritten(staged, staging.directory);
-      const request = { location: this.#location, mode, load, staged };
+      const request = { location: this.location, mode, load, staged };
       // A new table needs no lock, because only one rename can create it. A new partition needs the lock,
       // because other runs may be changing its table.
       if (this.#target.output === '' && (await this.#tryCreate(job, request)))
@@ -155,7 +154,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   /** Recovers an interrupted commit to the table, and runs the checks that do not depend on the program. */
   async #prepare(): Promise<void> {
     const files = this.#files;
-    const location = this.#location;
+    const location = this.location;
     if (isS3(location) && ancestorsOf(location).length === 1) {
       throw new LispingError('LISPING_E_USAGE', `The output ${location} is a whole bucket`, {
         hint: `Name a directory in it, such as ${childOf(location, 'out')}.`,
@@ -172,7 +171,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   }
 
   async #planLoad(setup: JobSetup): Promise<Load> {
-    const load = await Load.plan(this.#files, this.#location, this.#options, setup);
+    const load = await Load.plan(this.#files, this.location, this.#options, setup);
     // A concurrent commit may have moved to its backup the file or partition from which the load takes its
     // naming. In that case, this check throws, and the caller plans again.
     if (isLoad(this.#options.mode))
@@ -199,7 +198,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     // In S3, the new files cannot be read before they are published.
     const verify = staging.isAtomic
       ? undefined
-      : () => load.checkWritten(request.staged, this.#location);
+      : () => load.checkWritten(request.staged, this.location);
     await new Journal(this.#files, table, this.#options).commit(
       output,
       changes,
@@ -217,10 +216,10 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   async #tryCreate({ staging, load }: Job<Area>, { staged }: CommitRequest): Promise<boolean> {
     const exists = async (location: string): Promise<boolean> =>
       (await this.#files.status(location)) !== null;
-    if (!staging.isAtomic || (await exists(this.#location))) return false;
+    if (!staging.isAtomic || (await exists(this.location))) return false;
     await this.#assertNoOuterCommit();
     await load.checkCommit(staged, []);
-    for (const path of await findSummaryFiles(this.#files, this.#location, [], ['']))
+    for (const path of await findSummaryFiles(this.#files, this.location, [], ['']))
       await this.#files.delete(childOf(this.#target.table, path));
     await staging.add({ name: SUCCESS, content: contentOf('') });
     try {
@@ -230,7 +229,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       const isStaged = await exists(staging.directory);
       // Another process has created the table, if only to hold its lock for a moment.
       if (isStaged && this.#target.output === '') return false;
-      if (!(await exists(this.#location))) throw error;
+      if (!(await exists(this.location))) throw error;
       return !isStaged; // if the rename has taken effect, only its response was lost
     }
   }
@@ -250,7 +249,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
 
   /** Runs `action`. If another run's commit blocks the action, waits for or recovers that commit, and retries. */
   #betweenCommits<T>(action: () => Promise<T>): Promise<T> {
-    return asOutputErrors(this.#location, () =>
+    return asOutputErrors(this.location, () =>
       retryAfterCommits(action, (table) => this.#recover({ table, output: '' })),
     );
   }

@@ -2,33 +2,23 @@
 // rest of the table (ADR 76). A file is "rewritten" if the run both reads and replaces it. Each check runs as
 // early as possible:
 //
-//   `plan`          before the first task   the table's last partition, and the files known to be rewritten
-//   `checkStaged`   after the last task     the partitions that got rows, and their files that the run has read
-//   `checkWritten`  after `checkStaged`     the new files, if the output declares no columns
-//   `checkCommit`   under the table's lock  lost updates, the last partition again, and the other replaced files
+//   `plan`            before the first task   the table's last partition, and the files known to be rewritten
+//   `checkRewritten`  after the last task     the files that the run has read, in the partitions that got rows
+//   `checkWritten`    after that              the new files, if the output declares no columns
+//   `checkCommit`     under the table's lock  lost updates, the last partition again, and the other replaced files
 import { LispingError, type FileSchema } from '@lisping/core';
-import {
-  fileAt,
-  runReading,
-  type FileRef,
-  type FileSystem,
-  type ListedFile,
-} from '../file-system.ts';
+import { fileAt, type FileRef, type FileSystem, type ListedFile } from '../file-system.ts';
+import { isLoad, keepsPartitions, type OverwriteRules } from '../load-rules/modes.ts';
+import type { NamedPartitions } from '../load-rules/named-partitions.ts';
 import { childOf, isWithin } from '../location.ts';
-import { NamedPartitions, otherPartitionError } from './named-partitions.ts';
 import { DEFAULT_NAMING, findSpellings, suffixesOf, type PartNaming } from './naming.ts';
-import {
-  assertOutputExcludes,
-  isLoad,
-  keepsPartitions,
-  listReplaceable,
-  type OverwriteRules,
-} from './overwrite.ts';
-import { OwnInput, type RunInput } from './own-input.ts';
+import { assertOutputExcludes, listReplaceable } from './overwrite.ts';
+import { createRelativizer, OwnInput, type RunInput } from './own-input.ts';
 import {
   assertNotInOwnPartition,
   layoutOf,
   listPartitions,
+  namedPartitionsOf,
   partitionKey,
   partitionOfFile,
   type OutputLayout,
@@ -99,13 +89,15 @@ export class Load {
     this.#target = tableOf(location);
     this.#options = options;
     this.layouts = layouts;
-    const { namedPartitions } = options;
-    this.named = namedPartitions ? new NamedPartitions(namedPartitions, layouts) : null;
+    this.named = namedPartitionsOf(options, layouts);
   }
 
   /** Returns how to name the files of the output in `directory`. */
   namingOf(directory: string): PartNaming {
-    return this.#namings.get(directory) ?? DEFAULT_NAMING;
+    return {
+      ...(this.#namings.get(directory) ?? DEFAULT_NAMING),
+      compress: this.#options.compress,
+    };
   }
 
   /**
@@ -113,21 +105,6 @@ export class Load {
    * checked that the input covers the entire directory.
    */
   readonly rewrites = (directory: string): boolean => this.#own?.reaches(directory) ?? false;
-
-  /**
-   * Runs the checks that need the list of staged files. `directory` holds the staged files, or is null if they
-   * cannot be read before the commit, as in S3.
-   *
-   * @throws `LISPING_E_OTHER_PARTITION` or `LISPING_E_TABLE_MISMATCH`.
-   */
-  async checkStaged(staged: readonly ListedFile[], directory: string | null): Promise<void> {
-    const others = this.named?.findOthers(staged) ?? [];
-    if (others[0] !== undefined) {
-      const row = directory === null ? undefined : await this.#showFirstRow(directory, others[0]);
-      throw otherPartitionError(others, row);
-    }
-    await this.#checkRewritten(staged);
-  }
 
   /**
    * For each output that declares no columns, checks that the new files still have all columns of the rewritten
@@ -142,7 +119,7 @@ export class Load {
    * Runs the checks that depend on the current state of the table. The caller holds the table's lock, unless
    * the commit creates the table.
    *
-   * @throws `LISPING_E_INPUT_CHANGED` or `LISPING_E_TABLE_MISMATCH`.
+   * @throws `LISPING_E_OUTPUT_TAKEN` or `LISPING_E_TABLE_MISMATCH`.
    */
   async checkCommit(staged: readonly ListedFile[], replaced: readonly StoredFile[]): Promise<void> {
     await this.#own?.assertNoLostUpdate(replaced);
@@ -150,7 +127,7 @@ export class Load {
     for (const { layout, fit, replacesTable } of this.#outputs) {
       const keptFile = replacesTable ? null : await fit.checkTable();
       if (keptFile !== null) fit.checkCompression(keptFile);
-      // `#checkRewritten` has already checked the files that the run has read.
+      // `checkRewritten` has already checked the files that the run has read.
       const unread = filesOf(layout, refilled).filter(({ path }) => !this.#own?.read.has(path));
       if (this.#options.overwriteSchema !== true) await fit.checkReplaced(unread);
     }
@@ -179,7 +156,7 @@ export class Load {
         await this.#planOutput({ ...layout, schema: layout.schema }, partitions);
     }
     this.#assertNoOutputDropped();
-    await this.#checkRewritten([]);
+    await this.checkRewritten([]);
   }
 
   /**
@@ -252,7 +229,7 @@ export class Load {
   }
 
   /** Checks the files that the run reads and is known to replace, given the files that it has staged so far. */
-  async #checkRewritten(staged: readonly ListedFile[]): Promise<void> {
+  async checkRewritten(staged: readonly ListedFile[]): Promise<void> {
     const own = this.#own;
     if (own === null) return;
     const isWritten = this.#createPartitionTest(staged);
@@ -297,15 +274,6 @@ export class Load {
       .map(({ directory }) => directory);
   }
 
-  async #showFirstRow(directory: string, staged: ListedFile): Promise<string | undefined> {
-    const schema = layoutOf(staged.path, this.layouts)?.schema;
-    if (schema === undefined) return undefined;
-    const { showFirstRow } = await import('@lisping/formats/fit');
-    for await (const file of this.#locate(directory, [staged]))
-      return await runReading(this.#files, file, showFirstRow(schema, file));
-    return undefined;
-  }
-
   /** Yields the current version of each file that has rows. */
   async *#locate(directory: string, files: readonly ListedFile[]): AsyncGenerator<FileRef> {
     for (const { path } of files.filter(holdsData)) {
@@ -314,6 +282,24 @@ export class Load {
       if (status !== null) yield fileAt(location, status);
     }
   }
+}
+
+/** Returns a test for the input files that a load into the directory `location` may replace. */
+export function createReplacementTest(
+  location: string,
+  rules: OverwriteRules,
+  layouts: readonly OutputLayout[],
+): (file: FileRef) => boolean {
+  if (!isLoad(rules.mode)) return () => false;
+  const relativize = createRelativizer(location);
+  const named = namedPartitionsOf(rules, layouts);
+  return (file) => {
+    const path = relativize(file.location);
+    if (path === null) return false;
+    return (
+      rules.mode === 'all' || (layoutOf(path, layouts) !== undefined && !named?.excludes(path))
+    );
+  };
 }
 
 function filesOf<F extends ListedFile>({ directory }: OutputLayout, files: readonly F[]): F[] {

@@ -8,6 +8,8 @@ import { nameOf } from './table.ts';
 export interface PartNaming {
   /** The suffix after the number of a text part, such as `.csv`. A compression suffix comes after this one. */
   readonly suffix: string;
+  /** The compression of a text part, which adds the suffix `.gz`. */
+  readonly compress?: 'gzip' | undefined;
   /**
    * Maps Lisping's spelling of a directory to the table's, where they differ: for example, `month=3` to
    * `month=03`.

@@ -1,80 +1,12 @@
-// The rules for an output directory that exists already, on any file system.
+// Examines an output directory that exists already, so that a commit deletes only what a job has written.
 import { compareStrings, LispingError } from '@lisping/core';
 import type { Listing } from '../file-system.ts';
 import { isHidden } from '../input/walk.ts';
-import { canonical, childOf } from '../location.ts';
+import { assertMayChange, existsError, isLoad, type OverwriteMode } from '../load-rules/modes.ts';
+import { canonical, childOf, isSymbolicLink } from '../location.ts';
 import { assertNoTableFormat, UnfinishedCommitError } from './table-checks.ts';
 import { INTENT, isInternal, isPartition, LOCK, nameOf, SUCCESS } from './table.ts';
 import { readDirectory, walkTree, type Directory, type StoredFile } from './tree.ts';
-
-/**
- * What a commit may replace:
- *
- * - `unsupported`: nothing, and the command has no flag for it that a hint could suggest;
- * - `nothing`: the output must not exist;
- * - `files`: all of an output that has no partitions;
- * - `written`: the partitions that get rows, and each output without partitions;
- * - `named`: the partitions that the user has named, and each output without partitions;
- * - `all`: everything.
- */
-export type OverwriteMode = 'unsupported' | 'nothing' | 'files' | 'written' | 'named' | 'all';
-
-/** What the user allows a commit to do. */
-export interface OverwriteRules {
-  readonly mode: OverwriteMode;
-  /** In the mode `named`: the partitions to replace, as paths below the output, such as `sales/month=2026-03`. */
-  readonly namedPartitions?: readonly string[] | undefined;
-  /** In the mode `all`: whether a run that reads the table may change the table's columns. */
-  readonly overwriteSchema?: boolean | undefined;
-}
-
-/** The options of `run()` and `submit()` for an output that exists. */
-export interface OverwriteOptions {
-  /**
-   * Replaces an existing output directory once the job has succeeded. The directory must hold only job
-   * output, and no partitions. [default: false]
-   */
-  readonly overwrite?: boolean | undefined;
-  /**
-   * Loads into a table, which may already exist, and which the run may also read. Takes precedence over
-   * `overwrite`.
-   *
-   * An array such as `['day=2026-03-01']` replaces exactly those partitions, even if the run writes no rows to
-   * them. A row for any other partition fails the run. `written` replaces each partition that gets rows, and
-   * keeps the others. Neither form appends to a partition, and both replace an unpartitioned output entirely.
-   * `all` replaces the whole table.
-   */
-  readonly overwritePartitions?: 'written' | 'all' | readonly string[] | undefined;
-  /**
-   * Lets a run that reads its table drop or retype columns, or change the format. It requires
-   * `overwritePartitions: 'all'`. [default: false]
-   */
-  readonly overwriteSchema?: boolean | undefined;
-  /**
-   * Adds the rows to a Delta Lake or Iceberg table, unless the table already has a change with this name. So a run can be
-   * repeated safely. Name the change after its input, such as `sales-2026-03-02`.
-   */
-  readonly append?: string | undefined;
-  /** Creates the output as a Delta Lake table, if it does not exist. [default: false] */
-  readonly delta?: boolean | undefined;
-}
-
-export function overwriteRulesOf(options: OverwriteOptions): OverwriteRules {
-  const { overwrite, overwritePartitions, overwriteSchema } = options;
-  if (typeof overwritePartitions === 'object')
-    return { mode: 'named', namedPartitions: overwritePartitions };
-  return { mode: overwritePartitions ?? (overwrite ? 'files' : 'nothing'), overwriteSchema };
-}
-
-/** Returns whether a commit keeps the partitions that it does not replace, so that loads can share a table. */
-export function keepsPartitions(mode: OverwriteMode): boolean {
-  return mode === 'written' || mode === 'named';
-}
-
-/** Returns whether the mode is a form of `--overwrite-partitions`. */
-export function isLoad(mode: OverwriteMode): boolean {
-  return mode === 'all' || keepsPartitions(mode);
-}
 
 /** Matches the names of the data files of Lisping, Hadoop, Spark and Hive. */
 const PART = /^(part-([mr]-)?\d{5,}(-[\da-f-]{36}\S*|(\.\w+)*)|\d{6}_\d+(_copy_\d+)?(\.\w+)*)$/;
@@ -84,10 +16,9 @@ const DATA_FILE = /^data_?\d*\.\w+|\.(parquet|orc|avro)$/;
 const METADATA = /^(_SUCCESS|_metadata|_common_metadata|\..+\.crc|.+_\$folder\$)$/;
 const HADOOP_DIRECTORY = /^(_temporary|_logs)$/;
 
-/** Returns the hint that explains `--overwrite-partitions`. `partition` is an existing partition, for the example. */
-function partitionsHint(partition: string): string {
-  const example = partition.replace(/=[^/]*$/, '=VALUE');
-  return `To load one partition, name it: \`--overwrite-partitions ${example}\`. For a backfill, \`--overwrite-partitions written\` replaces each partition that gets rows. A replaced partition loses its old rows: nothing is appended. To delete every old partition instead, pass \`--overwrite-partitions all\`.`;
+/** Turns the path of a partition into an example for hints: `day=2026-03-01` becomes `day=VALUE`. */
+function formOf(partition: string): string {
+  return partition.replace(/=[^/]*$/, '=VALUE');
 }
 
 export function isPart(path: string): boolean {
@@ -124,11 +55,6 @@ export async function assertWritable(
   const top = await readDirectory(files, location);
   // An undone commit in S3 can leave its temporary files, and nothing else.
   if (top.names.length > 0 && top.names.every(isInternal)) return;
-  const hint = mode === 'nothing' ? await overwriteHint(files, location, top) : undefined;
-  throw existsError(`Output directory ${location} already exists`, hint);
-}
-
-async function overwriteHint(files: Listing, location: string, top: Directory): Promise<string> {
   const isComplete = top.names.includes(SUCCESS);
   const partitions: string[] = [];
   await walkTree(files, location, [''], ({ subdirectories }) => {
@@ -137,9 +63,12 @@ async function overwriteHint(files: Listing, location: string, top: Directory): 
     return isComplete && partitions.length === 0 ? subdirectories : [];
   });
   const [partition] = partitions.sort(compareStrings);
-  if (partition !== undefined) return partitionsHint(partition);
-  const hint = 'Choose another directory, or pass `--overwrite`, which deletes the old files.';
-  return isComplete ? hint : `It has no _SUCCESS, so a job may still be writing to it. ${hint}`;
+  const mayBeInUse = !isComplete && partition === undefined;
+  assertMayChange(mode, {
+    subject: `Output directory ${location}`,
+    partitionForm: partition === undefined ? null : formOf(partition),
+    advice: mayBeInUse ? 'It has no _SUCCESS, so a job may still be writing to it.' : undefined,
+  });
 }
 
 interface ReplaceableOptions {
@@ -169,6 +98,7 @@ export async function listReplaceable(
   let isTable = isRewritten || isPartition(nameOf(top));
   await walkTree(files, location, [top], async (directory) => {
     await assertNotNested(files, location, directory);
+    assertNoLinks(location, directory);
     found.push(directory.files);
     const names = directory.path.split('/');
     isTable ||= directory.path === top && directory.names.includes(SUCCESS);
@@ -178,10 +108,11 @@ export async function listReplaceable(
       return directory.subdirectories;
     }
     const partition = directory.subdirectories.find((path) => isPartition(nameOf(path)));
-    if (partition !== undefined && partitions === 'refuse') {
-      const message = `Cannot overwrite ${location}: it holds partitions, such as ${partition}`;
-      throw existsError(message, partitionsHint(partition));
-    }
+    if (partition !== undefined && partitions === 'refuse')
+      assertMayChange('files', {
+        subject: `Output directory ${location}`,
+        partitionForm: formOf(partition),
+      });
     const unread = directory.files.filter(({ path }) => !isRewritten || isHidden(path));
     assertJobOutput(location, { ...directory, files: unread }, directory.path === top);
     const skips = partitions === 'skip' && isTable;
@@ -209,6 +140,20 @@ function assertJobOutput(location: string, directory: Directory, isTop: boolean)
       location,
       `it contains the directory ${member}, and no _SUCCESS shows that one run wrote it all`,
     );
+}
+
+/**
+ * Refuses to replace a directory that is a symbolic link. A commit would remove only the link, and so leave the old rows
+ * at its target. The output itself may be a link, since a commit replaces only its entries.
+ */
+function assertNoLinks(location: string, { path, subdirectories }: Directory): void {
+  const replaced = path === '' ? subdirectories : [path, ...subdirectories];
+  const link = replaced.map((each) => childOf(location, each)).find(isSymbolicLink);
+  if (link === undefined) return;
+  throw existsError(
+    `Cannot replace ${link}: it is a symbolic link, so its old rows would stay in ${canonical(link)}`,
+    'Remove the link, move that directory into its place, and run the command again.',
+  );
 }
 
 function assertDataFiles(location: string, { files }: Directory): void {
@@ -256,8 +201,4 @@ export function createdMeanwhileError(location: string): LispingError {
   return existsError(
     `Output directory ${location} was created by another process while the job was running`,
   );
-}
-
-export function existsError(message: string, hint?: string): LispingError {
-  return new LispingError('LISPING_E_OUTPUT_EXISTS', message, { hint });
 }

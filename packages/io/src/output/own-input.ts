@@ -2,13 +2,11 @@
 // it has not read: rows that another run commits meanwhile, and rows outside the run's input paths.
 import { resolve, sep } from 'node:path';
 import { isLispingError, isUrl, LispingError, shellQuote } from '@lisping/core';
-import { inputChangedError } from '../errors.ts';
 import type { FileRef, Listing } from '../file-system.ts';
 import { assertUnchanged } from '../input/unchanged.ts';
+import { conflictError } from '../load-rules/modes.ts';
 import { canonical, childOf, isWithin } from '../location.ts';
 import { holdsData, listFiles, type StoredFile } from './tree.ts';
-
-const RUN_AGAIN = 'This run has changed nothing. Run it again, so that it reads the new rows.';
 
 /** What a run reads. */
 export interface RunInput {
@@ -17,6 +15,8 @@ export interface RunInput {
   readonly files: readonly FileRef[];
   /** The directories that partition pruning has skipped, since the program's filters reject all their rows. */
   readonly skipped: readonly string[];
+  /** Those of `paths` that were empty input, since they name a table that the run would create. */
+  readonly newTables?: readonly string[];
   /** The locations of the text files that the run reads as columns. */
   readonly parsed?: ReadonlySet<string>;
   /** Lists the input files again, in their current state. With `all`, includes the `skipped` directories. */
@@ -123,22 +123,25 @@ export class OwnInput {
    * Checks that the commit would not undo another run's commit. The caller holds the table's lock, unless the
    * commit creates the table.
    *
-   * @throws `LISPING_E_INPUT_CHANGED` if a file that the run has read has changed, or if a data file in
-   * `replaced` differs from the snapshot.
+   * @throws `LISPING_E_OUTPUT_TAKEN` if a file that the run has read has changed, if a data file in `replaced`
+   * differs from the snapshot, or if another run has created a table that this one has read as empty.
    */
   async assertNoLostUpdate(replaced: readonly StoredFile[]): Promise<void> {
     await assertUnchanged(this.#files, [...this.read.values()]).catch((error: unknown) => {
       const isConflict = isLispingError(error) && error.code === 'LISPING_E_INPUT_CHANGED';
-      throw isConflict ? error.replacing({ hint: RUN_AGAIN }) : error;
+      throw isConflict ? conflictError(error.message) : error;
     });
     const unseen = replaced
       .filter(holdsData)
       .find(({ path, ref }) => this.#snapshot.get(path)?.ref.version !== ref.version);
-    if (unseen === undefined) return;
-    throw inputChangedError(unseen.ref).replacing({
-      message: `Another run has written ${unseen.ref.location}, which this run would replace`,
-      hint: RUN_AGAIN,
-    });
+    if (unseen !== undefined)
+      throw conflictError(
+        `Another run has written ${unseen.ref.location}, which this run would replace`,
+      );
+    for (const table of this.#input.newTables ?? []) {
+      if ((await listFiles(this.#files, table)).some(holdsData))
+        throw conflictError(`Another run has created ${table}, which this run has read as empty`);
+    }
   }
 
   /** Returns the files that lie in the output, by their relative paths. */

@@ -2,14 +2,16 @@
 import { compareStrings, LispingError, type FileSchema, type PartitionColumn } from '@lisping/core';
 import { isHidden } from '../input/walk.ts';
 import {
-  fitsPartitionColumn,
   normalizePartitionName,
+  normalizePartitionValue,
   parseAsAnyType,
   parsePartitionName,
 } from '@lisping/formats/partitions';
 import type { Listing } from '../file-system.ts';
+import { existsError, type OverwriteRules } from '../load-rules/modes.ts';
+import { NamedPartitions } from '../load-rules/named-partitions.ts';
 import { childOf, isWithin, prefixesOf } from '../location.ts';
-import { assertNotNested, existsError, isPart } from './overwrite.ts';
+import { assertNotNested, isPart } from './overwrite.ts';
 import { isPartition, nameOf, type TableOutput } from './table.ts';
 import { readDirectory, walkTree, type Directory } from './tree.ts';
 
@@ -28,6 +30,23 @@ export interface OutputLayout {
 /** Returns the output that a path belongs to. */
 export function layoutOf(path: string, layouts: readonly OutputLayout[]): OutputLayout | undefined {
   return layouts.find(({ directory }) => isWithin(path, directory));
+}
+
+/** Returns the partitions of these outputs that the rules name, or null unless the mode is `named`. */
+export function namedPartitionsOf(
+  { namedPartitions }: OverwriteRules,
+  layouts: readonly OutputLayout[],
+): NamedPartitions | null {
+  if (namedPartitions === undefined) return null;
+  const outputs = layouts.map(({ directory, partitionBy }) => ({
+    directory,
+    levels: partitionBy.map((column) => ({
+      name: column.name,
+      type: column.type ?? 'string',
+      normalize: (text: string) => normalizePartitionValue(text, column),
+    })),
+  }));
+  return new NamedPartitions(namedPartitions, outputs);
 }
 
 /** Returns the columns of the partitions in a path, outermost first. */
@@ -148,7 +167,7 @@ async function listPartitionsOf(
  */
 function assertValueFits(location: string, path: string, column: PartitionColumn): void {
   const value = parsePartitionName(nameOf(path))?.value ?? null;
-  if (fitsPartitionColumn(value, column)) return;
+  if (value === null || normalizePartitionValue(value, column) !== undefined) return;
   const message = `The output does not fit the table: ${childOf(location, path)} has the value ${JSON.stringify(value)}, but the output's column "${column.name}" has the type ${column.type}`;
   throw new LispingError('LISPING_E_TABLE_MISMATCH', message, {
     hint: `Give "${column.name}" the type that \`lisping head\` shows for the table, or rename that directory.`,

@@ -82,11 +82,28 @@ export class TableFit {
       .flatMap(prefixesOf)
       .map(nameOf)
       .concat(this.#layout.partitionBy.map(({ name }) => `${name}=`));
+    let sample: FileRef | null = null;
+    let untyped: readonly string[] | undefined;
     for await (const files of this.#walkPartitions('', steps)) {
-      const sample = await this.checkOneOf(files, 'kept');
-      if (sample !== null) return sample;
+      sample ??= await this.checkOneOf(files, 'kept');
+      if (sample === null) continue;
+      untyped ??= await this.#checkTypes(sample);
+      // A column of only nulls may have no type in the sample, so the newest file that has one decides.
+      for (const { ref } of candidatesAmong(files))
+        if (untyped.length > 0) untyped = await this.#checkTypes(ref, untyped);
+      if (untyped.length === 0) break;
     }
-    return null;
+    return sample;
+  }
+
+  /** Compares the types of some columns, by default all, with a file's. Returns the columns that it gives no type. */
+  async #checkTypes(file: FileRef, names?: readonly string[]): Promise<readonly string[]> {
+    if (this.#schema.format !== 'parquet') return [];
+    const { compareTypes } = await loadFormats();
+    const comparison = compareTypes(this.#schema.columns, file, names);
+    const result = (await unlessReplaced(runReading(this.#files, file, comparison))) ?? names ?? [];
+    if ('problem' in result) throw this.#error(file, result);
+    return result;
   }
 
   /** Compares the output with one file from each partition of `replaced`. */
@@ -107,12 +124,7 @@ export class TableFit {
    */
   async checkOneOf(files: readonly StoredFile[], fate: Fate = 'replaced'): Promise<FileRef | null> {
     for (const { ref } of candidatesAmong(files)) {
-      const fit = await this.#check(ref, fate).catch((error: unknown) => {
-        // Another commit is replacing the file. This run checks again once it holds the lock.
-        if (errorCode(error) === 'LISPING_E_INPUT_CHANGED') return 'unknown';
-        throw error;
-      });
-      if (fit === 'fits') return ref;
+      if ((await unlessReplaced(this.#check(ref, fate))) === 'fits') return ref;
     }
     return null;
   }
@@ -286,4 +298,14 @@ function candidatesAmong(files: readonly StoredFile[]): StoredFile[] {
 
 function sortedByPath(files: readonly StoredFile[]): StoredFile[] {
   return files.toSorted((a, b) => compareStrings(a.path, b.path));
+}
+
+/** Returns null if another commit is replacing the file that is read. The run checks again once it holds the lock. */
+async function unlessReplaced<T>(reading: Promise<T>): Promise<T | null> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (errorCode(error) === 'LISPING_E_INPUT_CHANGED') return null;
+    throw error;
+  }
 }

@@ -15,7 +15,7 @@ import {
   type RunInput,
 } from '../../src/index.ts';
 import type { Processes } from '../../src/output/lock.ts';
-import type { OverwriteMode } from '../../src/output/overwrite.ts';
+import type { OverwriteMode } from '../../src/load-rules/modes.ts';
 import { contentOf, failing, hasCode, treeOf, type WithFileSystem } from './contract.ts';
 
 /** The text of each file, by its path. */

@@ -25,7 +25,7 @@ const IDS = csv({ header: true, schema: { id: 'int' } });
 const NOTES = csv({ header: true, schema: { id: 'int', note: 'string?' } });
 const TABLE = { _SUCCESS: '', 'day=01/data_0.csv': 'id\n1\n', 'day=02/data_0.csv': 'id\n2\n' };
 const ROWS = 'id\n3\n';
-const CHANGED = hasCode('LISPING_E_INPUT_CHANGED');
+const CONFLICT = hasCode('LISPING_E_OUTPUT_TAKEN');
 const layouts = tableIn(IDS, 'day');
 const written = { mode: 'written', layouts } as const;
 const named = (...namedPartitions: string[]) =>
@@ -153,7 +153,7 @@ export function testLoads(withFileSystem: WithFileSystem): void {
         );
         await merges[at]?.abortJob();
       }
-      expect(outcomes).toEqual([CHANGED, CHANGED, 'committed', CHANGED]);
+      expect(outcomes).toEqual([CONFLICT, CONFLICT, 'committed', CONFLICT]);
     },
   );
 
@@ -161,6 +161,6 @@ export function testLoads(withFileSystem: WithFileSystem): void {
     const input = await reading(files, out);
     await commit(files, out, { 'day=1/part-00000': 'id\n9\n' }, written);
     const merge = commit(files, out, { 'day=1/part-00000': ROWS }, { ...named('day=1'), input });
-    await expect(merge).rejects.toEqual(CHANGED);
+    await expect(merge).rejects.toEqual(CONFLICT);
   });
 }

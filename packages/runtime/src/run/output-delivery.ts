@@ -3,32 +3,34 @@ import { createReadStream } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  assert,
   errorCode,
   isUrl,
   LispingError,
   type PassOutline,
   type ProgramOutline,
   type Result,
-  type TableTarget,
 } from '@lisping/core';
-import { commitOutputs, openTableOutput, type CallerWatch } from '@lisping/driver';
+import {
+  commitOutputs,
+  openOutput,
+  outputLayouts,
+  type CallerWatch,
+  type OutputPlan,
+  type OutputTarget,
+  type ResolvedInputs,
+} from '@lisping/driver';
 import {
   createWorkspace,
-  OutputCommitter,
-  overwriteRulesOf,
   withWriteErrors,
   writeError,
   type Committer,
   type FileSystems,
-  type JobSetup,
   type LocalWorkspace,
   type Part,
   type PartitionChanges,
   type StagingArea,
   type TableCommit,
 } from '@lisping/io';
-import type { TableOutput, TableSource } from '@lisping/tables';
 import { readResults } from '../task/result-capture.ts';
 import { resultsOf } from './context.ts';
 import type { ResolvedRunOptions } from './run-options.ts';
@@ -43,20 +45,17 @@ interface DeliveryContext {
   readonly onNotice: (message: string) => void;
 }
 
-/** The directories that a run writes to. */
-interface RunDirectories {
+/** An output that passes can write to. */
+interface PreparedOutput {
+  readonly plan: OutputPlan;
+  readonly committer: Committer;
   readonly staging: StagingArea;
   /** A local directory for temporary files. */
   readonly workspace: string;
 }
 
-interface PreparedOutput extends RunDirectories {
-  /** Present if the output is a Delta Lake or Iceberg table. */
-  readonly target: TableTarget | undefined;
-}
-
 /** The output of a run whose passes have ended. It is ready to be staged. */
-export interface PendingOutput extends RunDirectories {
+export interface PendingOutput extends PreparedOutput {
   readonly program: ProgramOutline;
   readonly outputs: Parameters<typeof commitOutputs>[0];
 }
@@ -82,22 +81,20 @@ type Results = AsyncIterable<unknown> &
 export class OutputDelivery {
   /** Stands for the workspace in errors. */
   readonly displayPath: string;
+  readonly target: OutputTarget;
   readonly #context: DeliveryContext;
-  /** The output, if it is a Delta Lake or Iceberg table. */
-  readonly table: TableOutput | null;
-  /** That of a table exists once the output is set up. */
-  #committer: Committer | null;
   /** Holds output that is not kept, or the workspace for remote output. */
   readonly #temporary: LocalWorkspace | null;
   #setup: Promise<PreparedOutput> | undefined;
 
-  /** Opens the committer, which rejects an existing output directory. */
+  /** Opens the output, and rejects it if the flags allow no commit to it. */
   static async open(context: DeliveryContext): Promise<OutputDelivery> {
-    const { options, watch } = context;
+    const { options, files, watch, onNotice } = context;
     const { location, temporary } = await createLocation(options.output);
     try {
-      const opened = await watch.race(openOutput(context, location));
-      return new OutputDelivery(context, opened, { location, temporary });
+      const given = { ...options, environment: process.env, onNotice, signal: watch.stopped };
+      const target = await watch.race(openOutput(files, location, given));
+      return new OutputDelivery(context, target, { location, temporary });
     } catch (error) {
       temporary?.remove();
       throw error;
@@ -106,12 +103,11 @@ export class OutputDelivery {
 
   constructor(
     context: DeliveryContext,
-    opened: OpenedOutput,
+    target: OutputTarget,
     { location, temporary }: OutputLocation,
   ) {
     this.#context = context;
-    this.table = opened.table;
-    this.#committer = opened.committer;
+    this.target = target;
     this.#temporary = temporary;
     this.displayPath = temporary === null ? location : tmpdir();
   }
@@ -126,18 +122,19 @@ export class OutputDelivery {
     }
   }
 
-  /** `sources` are the Delta Lake and Iceberg tables that the run reads. */
-  setUp(setup: JobSetup, sources: readonly TableSource[]): Promise<PreparedOutput> {
-    this.#setup = this.#setUp(setup, sources);
+  /** Checks that the program fits the output, and creates the staging area. The commit must not delete `protect`. */
+  setUp(
+    program: ProgramOutline,
+    inputs: ResolvedInputs,
+    protect: readonly string[],
+  ): Promise<PreparedOutput> {
+    this.#setup = this.target.plan(program, inputs).then(async (plan) => {
+      const committer = plan.createCommitter();
+      const layouts = outputLayouts(program.passes);
+      const staging = await committer.setupJob({ layouts, input: inputs.asRunInput, protect });
+      return { plan, committer, staging, workspace: this.#temporary?.path ?? staging.workspace };
+    });
     return this.#setup;
-  }
-
-  async #setUp(setup: JobSetup, sources: readonly TableSource[]): Promise<PreparedOutput> {
-    const plan = await this.table?.plan(setup.layouts ?? [], sources);
-    const committer = (this.#committer ??= plan?.createCommitter() ?? null);
-    assert(committer !== null, 'an output is a table or a directory');
-    const staging = await committer.setupJob(setup);
-    return { staging, workspace: this.#temporary?.path ?? staging.workspace, target: plan?.target };
   }
 
   async deliver(pending: PendingOutput): Promise<DeliveredOutput> {
@@ -145,17 +142,11 @@ export class OutputDelivery {
       program: { passes },
       outputs,
       staging,
+      committer,
     } = pending;
     const { options, files, watch } = this.#context;
-    const { output, compress } = options;
-    const committer = this.#committer;
-    assert(committer !== null, 'the output is set up');
-    const parts = await commitOutputs(outputs, {
-      files,
-      committer,
-      compress,
-      signal: watch.stopped,
-    });
+    const { output } = options;
+    const parts = await commitOutputs(outputs, { files, committer, signal: watch.stopped });
     if (output === STANDARD_STREAM) {
       const header = writingPasses(passes)[0]?.header ?? '';
       await watch.race(printParts(staging.directory, parts, header, watch.stopped));
@@ -191,31 +182,10 @@ export class OutputDelivery {
   /** Removes what the run has written. No worker may be running. */
   async abort(): Promise<void> {
     // An interrupted run does not wait for `setUp`, which may still be creating directories.
-    await this.#setup?.catch(() => undefined);
-    await this.#committer?.abortJob();
+    const prepared = await this.#setup?.catch(() => undefined);
+    await prepared?.committer.abortJob();
     this.#temporary?.remove();
   }
-}
-
-/** A table, or the committer of a directory. */
-type OpenedOutput =
-  | { readonly table: TableOutput; readonly committer: null }
-  | { readonly table: null; readonly committer: Committer };
-
-async function openOutput(
-  { options, files, watch, onNotice }: DeliveryContext,
-  location: string,
-): Promise<OpenedOutput> {
-  const signal = watch.stopped;
-  const table = await openTableOutput(files, location, {
-    ...options,
-    environment: process.env,
-    signal,
-  });
-  if (table !== null) return { table, committer: null };
-  const { compress, nameNode } = options;
-  const rules = { ...overwriteRulesOf(options), compress, nameNode, onNotice, signal };
-  return { table, committer: await OutputCommitter.open(files, location, rules) };
 }
 
 interface OutputLocation {

@@ -1,6 +1,7 @@
 // Commits the files of one run to a table. They are published in a directory of their own, which no reader looks at, and
 // then one commit adds them all. Concurrency is optimistic: the commit is repeated on top of any other that has not
 // touched what this run replaces (ADR 86).
+import { posix } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -10,16 +11,20 @@ import {
   LispingError,
   type TableTarget,
 } from '@lisping/core';
-import { parsePartitionName } from '@lisping/formats/partitions';
 import { readStatistics } from '@lisping/formats/tables';
 import {
+  assertStagedInNamed,
+  conflictError,
   DEFAULT_NAMING,
+  parsePartition,
   requestAll,
   runReading,
   type Committer,
   type FileSystem,
   type JobSetup,
   type OutputFile,
+  type OutputLayout,
+  type OverwriteRules,
   type PartitionChanges,
   type PartNaming,
   type StagingArea,
@@ -38,13 +43,13 @@ import type {
   TableWriter,
   WritableTable,
 } from '../table.ts';
-import { parsePartitionValue, type Replacement, type ReplacementRules } from './replacement.ts';
+import type { Replacement } from './replacement.ts';
 
 /** Each lost race means that another writer has succeeded, so only a very busy table needs this many. */
 const ATTEMPTS_MAX = 30;
 const BACKOFF_STEP_MS = 50;
 
-export interface CommitOptions extends ReplacementRules {
+export interface CommitOptions extends OverwriteRules {
   readonly signal?: AbortSignal | undefined;
   /** Waits after the given number of lost races. [default: a random time, which grows with that number] */
   readonly backOff?: ((attempts: number) => Promise<void>) | undefined;
@@ -60,10 +65,11 @@ interface Job {
   readonly table: WritableTable;
   /** The versions in which the files that the run replaces must be the same as at the commit. */
   readonly bases: readonly Table[];
+  readonly layouts: readonly OutputLayout[];
   readonly replacement: Replacement;
   /** True if the run reads the table and replaces rows of it. */
   readonly isRewrite: boolean;
-  /** True if the run appends to a table that it reads. Any change may then affect its rows, as in an insert of new keys. */
+  /** True if the run reads a table that it appends to or creates. Any change may then affect its rows, as in an insert of new keys. */
   readonly dependsOnAllFiles: boolean;
 }
 
@@ -75,7 +81,7 @@ export function targetOf({ storedColumns, partitions }: TableWriter): TableTarge
 export class TableCommitter implements Committer {
   readonly runId: string;
   /** The location of the directory that gets the run's files. */
-  readonly directory: string;
+  readonly location: string;
   commit: TableCommit | undefined;
   readonly #job: Job;
   readonly #writer: TableWriter;
@@ -87,11 +93,11 @@ export class TableCommitter implements Committer {
     this.#job = job;
     this.#writer = job.table.writer({ removesFiles: false });
     this.runId = job.runId;
-    this.directory = `${this.#writer.dataRoot}/${runDirectoryName(job.runId)}`;
+    this.location = `${this.#writer.dataRoot}/${runDirectoryName(job.runId)}`;
   }
 
   async setupJob(_setup?: JobSetup, area?: StagingArea): Promise<StagingArea> {
-    this.#staging = area ?? (await this.#job.files.stage(this.directory));
+    this.#staging = area ?? (await this.#job.files.stage(this.location));
     return this.#staging;
   }
 
@@ -117,12 +123,11 @@ export class TableCommitter implements Committer {
         if (result !== 'lost-race') return result;
         await backOff(attempts);
       }
-      throw this.#takenError(
+      throw conflictError(
         `Other commits have changed the table ${this.#job.name} during each of ${ATTEMPTS_MAX} attempts`,
       );
     } finally {
-      if (!this.#mayBeCommitted)
-        await this.#job.files.delete(this.directory).catch(() => undefined);
+      if (!this.#mayBeCommitted) await this.#job.files.delete(this.location).catch(() => undefined);
       await this.abortJob();
     }
   }
@@ -134,15 +139,15 @@ export class TableCommitter implements Committer {
 
   /** Moves the staged files into the run's directory, and describes them. */
   async #publish(): Promise<NewFile[]> {
-    const { files, replacement } = this.#job;
+    const { files, replacement, layouts } = this.#job;
     const staging = this.#stagingArea();
     const staged = (await staging.list())
       .sort((a, b) => compareStrings(a.path, b.path))
       .map((file) => ({ ...file, partition: this.#partitionOf(file.path) }));
-    replacement.assertWithinNamed(staged.map(({ partition }) => partition));
+    await assertStagedInNamed(files, staging, { named: replacement.named, layouts });
     if (staged.length > 0) await staging.publish('');
     return await requestAll(staged, async ({ path, size, partition }) => {
-      const location = `${this.directory}/${path}`;
+      const location = `${this.location}/${path}`;
       const { rows, columns } = await runReading(
         files,
         await findFile(files, location),
@@ -158,17 +163,11 @@ export class TableCommitter implements Committer {
 
   /** Returns the partition of a file, which the task that wrote it has put in its path. */
   #partitionOf(path: string): PartitionValues {
-    const names = path.split('/');
-    return this.#writer.partitions.map((level, depth) => {
-      const parsed = parsePartitionName(names[depth] ?? '');
-      const text =
-        parsed?.value === null ? null : parsed && parsePartitionValue(level, parsed.value);
-      assert(
-        parsed?.column === level.name && text !== undefined,
-        'a task names the partition of its file',
-      );
-      return text;
-    });
+    const { partitioning } = this.#job.replacement;
+    if (partitioning.levels.length === 0) return [];
+    const values = parsePartition(posix.dirname(path), partitioning);
+    assert(!('problem' in values), 'a task names the partition of its file');
+    return values;
   }
 
   async #tryCommit(added: readonly NewFile[]): Promise<PartitionChanges | null | 'lost-race'> {
@@ -186,23 +185,30 @@ export class TableCommitter implements Committer {
       table.root !== this.#job.table.root ||
       !isDeepStrictEqual(targetOf(writer), targetOf(this.#writer))
     )
-      throw this.#takenError(
+      throw conflictError(
         `Another commit has changed the schema or the partitioning of the table ${this.#job.name}`,
       );
     replacement.assertAllowed(table);
     const removed = replacement.filesReplaced(table, added);
     if (!this.#job.bases.every((base) => areSame(replacement.filesReplaced(base, added), removed)))
-      throw this.#takenError(
+      throw conflictError(
         `Another commit has changed rows that this run replaces in the table ${this.#job.name}`,
       );
     if (
       this.#job.dependsOnAllFiles &&
       !this.#job.bases.every(({ files }) => areSame(files, table.files))
     )
-      throw this.#takenError(
+      throw conflictError(
         `Another commit has changed the table ${this.#job.name}, which this run has read`,
       );
-    const prepared = await writer.prepare({ runId, appendName, added, removed });
+    // A load may run before its input has arrived. Its name must stay free for the run that has the rows.
+    const hasRows = added.some(({ rows }) => rows > 0);
+    const prepared = await writer.prepare({
+      runId,
+      appendName: hasRows ? appendName : undefined,
+      added,
+      removed,
+    });
     signal?.throwIfAborted();
     const version = await this.#send(prepared);
     if (version === null) return 'lost-race';
@@ -220,7 +226,7 @@ export class TableCommitter implements Committer {
     const current = await store.load();
     if (current !== null) return current;
     if (table.kind === 'Delta Lake' && table.version === null) return table; // its first commit creates it
-    throw this.#takenError(`Another client has dropped the table ${name}`);
+    throw conflictError(`Another client has dropped the table ${name}`);
   }
 
   async #send(prepared: PreparedCommit): Promise<string | null> {
@@ -243,14 +249,8 @@ export class TableCommitter implements Committer {
       ? "The run has read this table, so a second run would apply its change twice if the commit has taken effect. Unless that is harmless, as for an upsert, look at the table's history first."
       : 'Run the same command again. That is safe whether or not the commit has taken effect.';
     return new LispingError('LISPING_E_OUTPUT_WRITE', message, {
-      hint: `${remedy} The files in ${this.directory} were kept.`,
+      hint: `${remedy} The files in ${this.location} were kept.`,
       cause,
-    });
-  }
-
-  #takenError(message: string): LispingError {
-    return new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
-      hint: 'This run has changed nothing. Run it again, so that it sees the new rows.',
     });
   }
 

@@ -2,8 +2,7 @@
 // become a column.
 import { LispingError, shellQuote, type TableColumn } from '@lisping/core';
 import { parseScalar, toTableColumn } from '@lisping/formats/tables';
-import type { OutputLayout } from '@lisping/io';
-import { unsupportedError } from '../errors.ts';
+import { existsError, type OutputLayout } from '@lisping/io';
 import type { Table, TableDefinition, TableWriter, TypedPartitionField } from '../table.ts';
 
 /** The most digits of a decimal in either table format. */
@@ -68,20 +67,14 @@ interface FitOptions {
   readonly replacesWritten: boolean;
 }
 
-/** @throws `LISPING_E_OUTPUT_EXISTS` unless the table can hold what the program writes. */
+/** @throws `LISPING_E_OUTPUT_EXISTS` if the program has other partitions, or `LISPING_E_TABLE_MISMATCH` for other columns. */
 export function assertFits(
   written: TableDefinition,
   table: Table,
   writer: TableWriter,
   { name, isRewrite, replacesWritten }: FitOptions,
 ): void {
-  const refuse = (problem: string, hint: string): never => {
-    throw new LispingError(
-      'LISPING_E_OUTPUT_EXISTS',
-      `The ${table.kind} table ${name} ${problem}`,
-      { hint },
-    );
-  };
+  const subject = `The ${table.kind} table ${name}`;
   const sources = writer.partitions.map(({ column }) => column);
   // A program that names its partitions relies on them to decide which old rows it replaces.
   const mayDiffer = replacesWritten && writer.partitions.some(isCoarse);
@@ -96,8 +89,8 @@ export function assertFits(
     const warning = replacesWritten
       ? ` With \`--overwrite-partitions written\`, the run then deletes ${replaced}.`
       : '';
-    refuse(
-      `${actual}, but partitionBy has ${written.partitionBy.join(', ')}`,
+    throw existsError(
+      `${subject} ${actual}, but partitionBy has ${written.partitionBy.join(', ')}`,
       `Remove \`partitionBy\`, since the table decides its partitions.${warning}`,
     );
   }
@@ -105,7 +98,13 @@ export function assertFits(
     (column) => !isWritable(column) && written.columns.some((each) => each.name === column.name),
   );
   if (unwritable !== undefined)
-    throw unsupportedError(name, 'write', `the type of the column "${unwritable.name}"`);
+    throw new LispingError(
+      'LISPING_E_TABLE_MISMATCH',
+      `${subject} has the type ${unwritable.type} in the column "${unwritable.name}", which Lisping cannot write`,
+      {
+        hint: "Write to another table or directory, and load that with the table's own tools.",
+      },
+    );
   const lacked = sources.find(
     (source) => !written.columns.some((column) => column.name === source),
   );
@@ -114,10 +113,9 @@ export function assertFits(
       ? findMisfit(written.columns, table.columns, isRewrite)
       : `needs its partition column "${lacked}"`;
   if (misfit === undefined) return;
-  refuse(
-    misfit,
-    `Write the schema that \`lisping head ${shellQuote(name)}\` prints. Lisping does not change the schema of a table.`,
-  );
+  throw new LispingError('LISPING_E_TABLE_MISMATCH', `${subject} ${misfit}`, {
+    hint: `Write the schema that \`lisping head ${shellQuote(name)}\` prints. Lisping does not change the schema of a table.`,
+  });
 }
 
 /** Returns true if one partition of a level holds several values of its column. */

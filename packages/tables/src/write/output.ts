@@ -5,6 +5,8 @@ import {
   assertNotInTable,
   canonical,
   isTableName,
+  namedPartitionsOf,
+  type FileRef,
   type FileSystem,
   type OutputLayout,
   type TableCommit,
@@ -15,10 +17,10 @@ import { RestClient } from '../catalog/rest-client.ts';
 import { deltaStore } from '../delta/store.ts';
 import { icebergStore } from '../iceberg/store.ts';
 import type { TableSource } from '../read/open.ts';
-import type { Table, TableDefinition, TableStore, WritableTable } from '../table.ts';
+import type { Table, TableStore, WritableTable } from '../table.ts';
 import { TableCommitter, targetOf, type CommitOptions } from './committer.ts';
 import { assertCreatable, assertFits, definitionOf } from './fit.ts';
-import { parseNamedPartitions, Replacement } from './replacement.ts';
+import { Replacement } from './replacement.ts';
 
 export interface TableOutputOptions extends CommitOptions {
   /** The variables that name a catalog. */
@@ -31,6 +33,9 @@ export interface TablePlan {
   readonly root: string;
   /** What the writing tasks need to know. */
   readonly target: TableTarget;
+  readonly warnings: readonly Warning[];
+  /** Returns true if the commit may replace the rows of this input file. */
+  readonly mayReplace: (file: FileRef) => boolean;
   /** Returns the committer of a run. A resumed run passes the `runId` of the first. */
   createCommitter(runId?: string): TableCommitter;
 }
@@ -113,12 +118,6 @@ export class TableOutput {
     return this.#opened === null;
   }
 
-  /** Returns the warnings about the table, unless the run reads it, and so has them already. */
-  warningsBeyond(sources: readonly TableSource[]): readonly Warning[] {
-    const table = this.#opened;
-    return table === null || sourcesOf(table, sources).length > 0 ? [] : table.warnings;
-  }
-
   /** The result of the run, if the table already has its append. The run then need not start. */
   get duplicate(): TableCommit | null {
     const { append } = this.#options;
@@ -130,17 +129,22 @@ export class TableOutput {
 
   /**
    * Checks that a program's output fits the table. A table that a catalog lacks is created here, without rows.
-   * `sources` are the tables that the run reads.
+   * `sources` are the tables that the run reads, and `readsNewTable` says that it reads this one before it exists.
    *
-   * @throws `LISPING_E_OUTPUT_EXISTS`, `LISPING_E_USAGE` or `LISPING_E_TABLE_FORMAT`.
+   * @throws `LISPING_E_OUTPUT_EXISTS`, `LISPING_E_TABLE_MISMATCH`, `LISPING_E_USAGE` or `LISPING_E_TABLE_FORMAT`.
    */
   async plan(
     layouts: readonly OutputLayout[],
     sources: readonly TableSource[],
+    readsNewTable = false,
   ): Promise<TablePlan> {
     const name = this.#name;
     const definition = definitionOf(layouts, name);
-    if (this.#opened === null) this.#assertCreatable(definition);
+    if (this.#opened === null) {
+      // A catalog creates a table at once, so a run that will be refused must not get that far.
+      assertCreatable(definition.columns, name);
+      namedPartitionsOf(this.#options, layouts);
+    }
     const table = this.#opened ?? (await this.#store.create(definition));
     const replacement = this.#replacementFor(table);
     const writer = table.writer({ removesFiles: false });
@@ -162,24 +166,24 @@ export class TableOutput {
       options: this.#options,
       table,
       bases,
+      layouts,
       replacement,
       isRewrite,
-      dependsOnAllFiles: read.length > 0 && !isRewrite,
+      dependsOnAllFiles: readsNewTable || (read.length > 0 && !isRewrite),
     };
+    const atStake = new Set(
+      own
+        .flatMap((source) => replacement.filesAtStake(source.table))
+        .map(({ location }) => location),
+    );
     return {
       root: table.root,
       target: targetOf(writer),
+      // A run that reads the table has its warnings already.
+      warnings: own.length > 0 ? [] : table.warnings,
+      mayReplace: ({ location }) => atStake.has(location),
       createCommitter: (runId = randomUUID()) => new TableCommitter({ ...job, runId }),
     };
-  }
-
-  /** A catalog creates a table at once, so a run that will be refused must not get that far. */
-  #assertCreatable({ columns, partitionBy }: TableDefinition): void {
-    assertCreatable(columns, this.#name);
-    const levels = columns
-      .filter(({ name }) => partitionBy.includes(name))
-      .map(({ name, type }) => ({ name, column: name, transform: 'identity', type }) as const);
-    parseNamedPartitions(this.#options, levels);
   }
 
   /** Checks that the flags and the table's features allow a commit. */

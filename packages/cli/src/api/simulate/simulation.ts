@@ -95,7 +95,10 @@ export async function simulateSubject(
     const committer =
       output === undefined
         ? undefined
-        : await OutputCommitter.open(files, output, { mode: 'unsupported' });
+        : await OutputCommitter.open(files, output, {
+            mode: 'unsupported',
+            compress: options.compress,
+          });
     try {
       const { outputs, ...reply } = await untilStopped<SimProgress, SimReply>(
         options,
@@ -122,7 +125,7 @@ function writeOutput(
   outputs: NonNullable<SimReply['outputs']>,
   committer: OutputCommitter,
   files: FileSystems,
-  { compress, signal }: SubjectOptions,
+  { signal }: SubjectOptions,
 ): Promise<Part[]> {
   const stored = outputs.map((output) => ({
     ...output,
@@ -131,7 +134,7 @@ function writeOutput(
       summary: { records, sha256: sha256Of(bytes) },
     })),
   }));
-  return committing(committer, () => commitOutputs(stored, { files, committer, compress, signal }));
+  return committing(committer, () => commitOutputs(stored, { files, committer, signal }));
 }
 
 /** Applies the defaults. */

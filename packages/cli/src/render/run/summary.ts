@@ -44,7 +44,7 @@ export function formatJobSummary(
     row('Input', inputTotals(result), output),
     ...(result.tables ?? []).map((table) => tableRow(table, output)),
     row('Output', outputTotals(parts), output),
-    ...(result.commit === undefined ? [] : [commitRow(result.commit, output)]),
+    ...(result.commit === undefined ? [] : commitRows(result.commit, output)),
     ...(result.partitions === undefined ? [] : partitionRows(result.partitions, output)),
   ];
   if (passes.length > 1 || joins.length > 0) {
@@ -78,16 +78,15 @@ function operatorRows(operators: readonly OperatorSummary[], output: Output): st
   );
 }
 
-function commitRow({ version, addedFiles, removedFiles }: TableCommit, output: Output): string {
-  return row(
-    'Commit',
-    [
-      `version ${version}`,
-      `${plural(addedFiles, 'file')} added`,
-      `${formatCount(removedFiles)} removed`,
-    ],
-    output,
-  );
+function commitRows({ version, addedFiles, removedFiles }: TableCommit, output: Output): string[] {
+  const counts = [`${plural(addedFiles, 'file')} added`, `${formatCount(removedFiles)} removed`];
+  const rows = [row('Commit', [`version ${version}`, ...counts], output)];
+  // A user who erases rows must know that they are still stored.
+  if (removedFiles > 0)
+    rows.push(
+      row('History', ['Older versions still hold the removed rows, until a vacuum'], output),
+    );
+  return rows;
 }
 
 function partitionRows(changes: PartitionChanges, output: Output): string[] {

@@ -18,7 +18,7 @@ import { createMapContext } from '../context.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
 import { surplusEmitError } from '../../errors/surplus-arguments.ts';
 import type { FilePlace } from '../../input/table-file.ts';
-import type { Counters } from '../../plan/exchange.ts';
+import { instructionsIn, type Counters } from '../../plan/exchange.ts';
 
 /** The result of a map attempt. */
 export interface MapOutput {
@@ -122,11 +122,13 @@ export function beginMapTask(
     emitPart(bytes, start, end, value);
   };
   attachRangeEmitter(emit, emitRange);
+  const { rewrittenInputs = [] } = instructionsIn(config.parameters);
 
   return {
     config,
     formatContext: {
       decode,
+      isRewrite: rewrittenInputs.includes(job.selectedInput ?? 0),
       count: (counter, n) => counters.add(counter, n),
       warn: (kind, describe) => counters.warn(kind, describe),
     },

@@ -42,13 +42,10 @@ async function readOutput(
   output: string,
   options: { fetch: OutputCommitter | null; stop: AbortSignal; compress?: 'gzip' },
 ): ReturnType<typeof readParts> {
-  const { stored } = await findParts(
-    files,
-    output,
-    outputs,
-    options.compress,
-    () => DEFAULT_NAMING,
-  );
+  const { stored } = await findParts(files, output, outputs, () => ({
+    ...DEFAULT_NAMING,
+    compress: options.compress,
+  }));
   return await readParts(files, stored, { ...options, output });
 }
 

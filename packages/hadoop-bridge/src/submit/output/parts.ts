@@ -102,7 +102,6 @@ export async function findParts(
   files: Files,
   output: string,
   outputs: readonly WrittenOutput[],
-  compress: 'gzip' | undefined,
   namingOf: (directory: string) => PartNaming,
 ): Promise<FoundParts> {
   const stored: StoredPart[] = [];
@@ -113,7 +112,7 @@ export async function findParts(
     // Tasks that write archives name and compress their files themselves.
     if (count !== null) {
       assertPartCount(splitOrigin(path)[1], found.length, count);
-      assertCompression(found, namingOf(directory).suffix, compress);
+      assertCompression(found, namingOf(directory));
     }
     for (const file of found)
       stored.push({ name: file.location.slice(output.length + 1), file, format });
@@ -168,11 +167,7 @@ export async function listParts(
  * Checks that each part has the expected suffix. Lisping sets the output compression, but a cluster can
  * override it.
  */
-function assertCompression(
-  parts: readonly FileRef[],
-  suffix: string,
-  compress: 'gzip' | undefined,
-): void {
+function assertCompression(parts: readonly FileRef[], { suffix, compress }: PartNaming): void {
   const expected = compress === undefined ? suffix : `${suffix}.gz`;
   const other = parts.find(({ path }) => path.replace(/^.*\/part-\d+/s, '') !== expected);
   if (other === undefined) return;

@@ -1,16 +1,22 @@
 // Commits an output in HDFS that has partitions or several directories, may replace existing files, or
 // takes several passes. Tasks write to the staging area, and the client commits it.
 import { asOutputFile } from '@lisping/driver';
-import { directoryStaging, splitOrigin, type JobSetup, type Committer } from '@lisping/io';
+import {
+  directoryStaging,
+  splitOrigin,
+  type FileSystem,
+  type JobSetup,
+  type Committer,
+} from '@lisping/io';
 import { CLUSTER } from '../engine.ts';
 import type { RunLog } from '../resume/run-log.ts';
 import { loggedStaging } from '../resume/staging.ts';
 import { rethrowAsHdfsExists } from './directory.ts';
-import type { HdfsOutput, JobOutput } from './job-output.ts';
+import type { JobOutput } from './job-output.ts';
 import { describeCommit } from './locate-parts.ts';
 
 export async function setUpStaged(
-  { files, path }: Pick<HdfsOutput, 'files' | 'path'>,
+  { files, path }: { readonly files: FileSystem; readonly path: string },
   committer: Committer,
   setup: JobSetup,
   log: RunLog,

@@ -5,11 +5,9 @@ import { asOutputFile } from '@lisping/driver';
 import {
   childOf,
   inParallel,
-  OutputCommitter,
   readAll,
   splitOrigin,
   type Committer,
-  type CommitterOptions,
   type FileRef,
   type FileSystem,
   type JobSetup,
@@ -18,7 +16,7 @@ import type { PendingUpload, S3FileSystem } from '@lisping/s3';
 import type { RunLog } from '../resume/run-log.ts';
 import { loggedStaging } from '../resume/staging.ts';
 import { ignoreFileErrors } from './directory.ts';
-import type { JobOutput, OpenOutput } from './job-output.ts';
+import type { JobOutput } from './job-output.ts';
 import { describeCommit } from './locate-parts.ts';
 import { listParts } from './parts.ts';
 
@@ -29,20 +27,6 @@ interface S3Output {
   /** The cluster's HDFS, which holds the receipts. */
   readonly files: FileSystem;
   readonly location: string;
-}
-
-/** `runsNear` is an unused location in HDFS, next to the directories of the user's runs. */
-export async function openS3Output(
-  output: S3Output,
-  runsNear: string,
-  options: CommitterOptions,
-): Promise<OpenOutput> {
-  const committer = await OutputCommitter.open(output.bucket, output.location, options);
-  return {
-    runsNear,
-    setUpInPlace: async () => null,
-    setUp: (setup, log) => setUpUploaded(output, committer, setup, log),
-  };
 }
 
 export async function setUpUploaded(

@@ -1,0 +1,25 @@
+// Refuses staged rows that belong to a partition which the user has not named, in a directory or a lake table.
+import { fileAt, runReading, type FileSystem, type StagingArea } from '../file-system.ts';
+import { otherPartitionError, type NamedPartitions } from '../load-rules/named-partitions.ts';
+import { childOf } from '../location.ts';
+import { layoutOf, type OutputLayout } from './partitions.ts';
+
+/** @throws `LISPING_E_OTHER_PARTITION`, with the first such row. In S3, a staged file cannot be read to show it. */
+export async function assertStagedInNamed(
+  files: FileSystem,
+  staging: StagingArea,
+  {
+    named,
+    layouts,
+  }: { readonly named: NamedPartitions | null; readonly layouts: readonly OutputLayout[] },
+): Promise<void> {
+  const others = named?.findOthers(await staging.list()) ?? [];
+  if (others[0] === undefined) return;
+  const schema = layoutOf(others[0].path, layouts)?.schema;
+  const location = childOf(staging.directory, others[0].path);
+  const status = staging.isAtomic ? await files.status(location) : null;
+  if (schema === undefined || status === null) throw otherPartitionError(others, undefined);
+  const { showFirstRow } = await import('@lisping/formats/fit');
+  const file = fileAt(location, status);
+  throw otherPartitionError(others, await runReading(files, file, showFirstRow(schema, file)));
+}
