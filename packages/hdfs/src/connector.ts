@@ -6,11 +6,9 @@ import { createHdfsResolver, selectClient } from './client/resolve.ts';
 import { hdfsFileSystem } from './file-system.ts';
 import { principalAt } from './security/authenticate.ts';
 import { cancelToken, getToken } from './security/delegation-token.ts';
+import { areNamed, type NamedClusters } from './security/named-clusters.ts';
 
-interface ConnectorOptions {
-  /** One NameNode URL, or a comma-separated list for HA. Undefined to use the environment. */
-  readonly nameNode: string | undefined;
-  readonly environment: Readonly<Record<string, string | undefined>>;
+interface ConnectorOptions extends NamedClusters {
   /** Receives a message for the user before each retry. */
   readonly onWait: (message: string) => void;
 }
@@ -19,17 +17,21 @@ interface ConnectorOptions {
 const BORROWED = '=';
 
 /**
- * Returns the function that connects one run to its clusters. Credentials are a delegation token.
+ * Returns the function that connects one run to its clusters. Credentials are a delegation token. A cluster that the
+ * user has not named gets none, and no Kerberos ticket (ADR 90).
  *
  * @example
- * const files = new FileSystems(hdfsConnector({ nameNode, environment: process.env, onWait }));
+ * const files = new FileSystems(hdfsConnector({ nameNode, namedOrigins, environment: process.env, onWait }));
  */
-export function hdfsConnector({ nameNode, environment, onWait }: ConnectorOptions): Connect {
-  const resolve = createHdfsResolver({ nameNode, environment });
+export function hdfsConnector({ onWait, ...clusters }: ConnectorOptions): Connect {
+  const resolve = createHdfsResolver(clusters);
   return async (origin, credentials) => {
     const options = { ...resolve(`${origin}/`).options, onWait };
     const token = credentials?.slice(credentials.startsWith(BORROWED) ? BORROWED.length : 0);
-    const connect = await selectClient(environment);
+    const connect = await selectClient(clusters.environment);
+    // A client delegates only for the clusters that its user has named.
+    const isTrusted = credentials !== null || areNamed(options.nameNodes, clusters);
+    if (!isTrusted) return hdfsFileSystem(connect({ ...options, isUntrusted: true }));
     return {
       ...hdfsFileSystem(connect({ ...options, ...(token !== undefined && { token }) })),
       async delegate() {

@@ -99,6 +99,12 @@ test.each([
   [{ AWS_SECRET_ACCESS_KEY: 'hunter2' }, 's3://a', 'invalid AccessKeyId'],
   [{ ...KEYS, AWS_SESSION_TOKEN: 'hunter2\nx' }, 's3://a', 'invalid SessionToken'],
   [{ ...KEYS, AWS_ENDPOINT_URL: 'http://id:hunter2@host' }, 's3://a', 'invalid endpoint'],
+  // A table's metadata can name any bucket. The name must not change the host that gets the signature.
+  [KEYS, 's3://example.com#', 'Invalid bucket name'],
+  [KEYS, 's3://example.com?', 'Invalid bucket name'],
+  [KEYS, 's3://example.com\\', 'Invalid bucket name'],
+  [KEYS, 's3://example.com:443', 'Invalid bucket name'],
+  [KEYS, 's3://..', 'Invalid bucket name'],
   [KEYS, 's3://id:hunter2@a', 'Invalid bucket name'],
 ])('refuses %j for %s without quoting a secret', async (environment, origin, message) => {
   const connecting = s3Connector({ environment, onWait() {} })(origin, null);

@@ -1,16 +1,34 @@
 // Connects the public functions and the replicas to remote file systems, by URL scheme. A client is
 // loaded only when a URL needs it.
-import { LispingError } from '@lisping/core';
+import { compareStrings, LispingError } from '@lisping/core';
 import type { RunSettings } from '@lisping/driver';
 import { isTableName, type Connect, type FileSystem, type FileSystemSettings } from '@lisping/io';
 
-/** Returns the settings that the options of a call imply. They also go to the replicas of a cluster. */
-export function fileSystemSettings({
-  nameNode = process.env['LISPING_NAMENODE'],
-}: {
-  readonly nameNode?: string | undefined;
-}): FileSystemSettings {
-  return nameNode === undefined ? {} : { hdfs: { nameNode } };
+/** The options of a call that can hold paths. */
+interface PathOptions {
+  readonly input?: unknown;
+  readonly output?: unknown;
+  readonly settings?: RunSettings;
+}
+
+/** Matches the origin of each HDFS URL in a path, a comma-separated list or `NAME=PATH`, unless it may hold a secret. */
+const HDFS_ORIGINS = /(?<=^|[,=])(?:s?web)?hdfs:\/\/[^/,@?#]+(?=[/,]|$)/g;
+
+/**
+ * Returns the settings that the options of a call imply. They also go to the replicas of a cluster. They list the
+ * clusters in the call's paths, because a cluster that the user has not named gets no credentials (ADR 90).
+ */
+export function fileSystemSettings(
+  options: PathOptions & { readonly nameNode?: string | undefined },
+): FileSystemSettings {
+  const { nameNode = process.env['LISPING_NAMENODE'] } = options;
+  const origins = new Set(listPaths(options).flatMap((path) => path.match(HDFS_ORIGINS) ?? []));
+  return {
+    hdfs: {
+      ...(nameNode !== undefined && { nameNode }),
+      namedOrigins: [...origins].sort(compareStrings).join(),
+    },
+  };
 }
 
 /** `onWait` receives a message for the user before each retry. */
@@ -40,8 +58,9 @@ export function connector(
       });
     }
     const nameNode = settings['hdfs']?.['nameNode'];
+    const namedOrigins = settings['hdfs']?.['namedOrigins']?.split(',').filter(Boolean) ?? [];
     hdfs ??= import('@lisping/hdfs').then(({ hdfsConnector }) =>
-      hdfsConnector({ nameNode, environment, onWait }),
+      hdfsConnector({ nameNode, namedOrigins, environment, onWait }),
     );
     return await (
       await hdfs
@@ -50,21 +69,28 @@ export function connector(
 }
 
 /** Gives a call whose options name a URL outside S3 its own Kerberos session. */
-export async function inSession<T>(
-  options: { readonly input?: unknown; readonly output?: unknown; readonly settings?: RunSettings },
-  call: () => Promise<T>,
-): Promise<T> {
-  const hasUrl = (value: unknown): boolean =>
-    typeof value === 'string' ? /(?<!\bs3):\/\//.test(value) : partsOf(value).some(hasUrl);
-  if (![options.input, options.output, options.settings?.files].some(hasUrl)) return await call();
+export async function inSession<T>(options: PathOptions, call: () => Promise<T>): Promise<T> {
+  if (!listPaths(options).some((path) => /(?<!\bs3):\/\//.test(path))) return await call();
   const environment = { ...process.env };
   const { withKerberosSession } = await import('@lisping/hdfs');
   return await withKerberosSession(environment, call);
 }
 
-/** Rows and the content of a file in memory are not searched. */
-function partsOf(value: unknown): unknown[] {
+function listPaths({ input, output, settings }: PathOptions): string[] {
+  return [input, output, ...Object.values(settings?.files ?? {})].flatMap(findPaths);
+}
+
+/** Returns the paths in an option. Rows, streams and files in memory are data, and are not searched. */
+function findPaths(value: unknown): string[] {
+  if (typeof value === 'string') return [value];
   if (Array.isArray(value)) return value.filter((item) => typeof item === 'string');
   if (typeof value !== 'object' || value === null) return [];
-  return 'lines' in value || 'content' in value ? [] : Object.values(value);
+  const isStreamOrBytes = Symbol.iterator in value || Symbol.asyncIterator in value;
+  return isStreamOrBytes || isFileInMemory(value) ? [] : Object.values(value).flatMap(findPaths);
+}
+
+/** Tells `{ lines: ['a b'] }` from named inputs, such as `{ orders: PATH, lines: PATH }`. */
+function isFileInMemory(value: object): boolean {
+  const hasData = 'content' in value || ('lines' in value && Array.isArray(value.lines));
+  return hasData && Object.keys(value).filter((key) => key !== 'name').length === 1;
 }

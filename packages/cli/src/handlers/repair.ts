@@ -11,9 +11,10 @@ export async function repair(
   io: CommandIO,
 ): Promise<Outcome> {
   const onNotice = io.progress.note;
-  const files = new FileSystems(connector(fileSystemSettings(flags), onNotice));
+  const options = { ...flags, output: location };
+  const files = new FileSystems(connector(fileSystemSettings(options), onNotice));
   try {
-    const result = await inSession({ output: location }, () =>
+    const result = await inSession(options, () =>
       repairTable(files, location, { ...flags, onNotice }),
     );
     return success({ ...result }, formatRepair(result));

@@ -22,7 +22,7 @@ interface ResolvedHdfsPath {
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-interface ResolverOptions {
+export interface ResolverOptions {
   /** The value of `--namenode`: one URL, or a comma-separated list for an HA nameservice. */
   readonly nameNode: string | undefined;
   readonly environment: Environment;

@@ -2,6 +2,9 @@
 import { parseCommaList } from './comma-list.ts';
 import type { Configuration } from './configuration.ts';
 
+const RPC_ADDRESS = 'dfs.namenode.rpc-address';
+const HA_MEMBERS = 'dfs.ha.namenodes.';
+
 /** The web URLs (`http://host:port`) of the configured ResourceManagers. */
 export function resourceManagerUrls(configuration: Configuration | null): string[] {
   const isSecure = configuration?.get('yarn.http.policy') === 'HTTPS_ONLY';
@@ -78,6 +81,21 @@ export function defaultAuthority(configuration: Configuration | null): string | 
   return /^hdfs:\/\/([^/]+)/.exec(configuration?.get('fs.defaultFS') ?? '')?.[1] ?? null;
 }
 
+/** The nameservices and the NameNodes' RPC addresses in a configuration. Each can be the authority of an `hdfs://` URI. */
+export function configuredAuthorities(configuration: Configuration | null): string[] {
+  const rpcAddresses = [...(configuration ?? [])]
+    .filter(([name]) => name.startsWith(RPC_ADDRESS))
+    .map(([, address]) => address);
+  const haServices = [...(configuration?.keys() ?? [])]
+    .filter((name) => name.startsWith(HA_MEMBERS))
+    .map((name) => name.slice(HA_MEMBERS.length));
+  return [
+    ...parseCommaList(configuration?.get('dfs.nameservices')),
+    ...haServices,
+    ...rpcAddresses,
+  ];
+}
+
 /**
  * The web URLs of the NameNodes that serve `hdfs://authority`, or of the default file system if
  * the authority is null. Empty if the configuration does not list them.
@@ -112,7 +130,15 @@ export function nameNodeUrls(
     return web.length > 0 ? web : webUrls('');
   }
   const own = [defaultAuthority(configuration), get('dfs.namenode.rpc-address')];
-  if (!own.some((each) => stripDefaultRpcPort(each ?? '') === service)) return [];
+  if (!own.some((each) => stripDefaultRpcPort(each ?? '') === service)) {
+    // The authority may be the RPC address of one NameNode of a nameservice.
+    const [setting] =
+      [...configuration].find(
+        ([name, address]) =>
+          name.startsWith(RPC_ADDRESS) && stripDefaultRpcPort(address) === service,
+      ) ?? [];
+    return setting === undefined ? [] : webUrls(setting.slice(RPC_ADDRESS.length));
+  }
   const web = webUrls('');
   return web.length > 0 ? web : [`${scheme}://${hostOf(authority)}:${port}`];
 }

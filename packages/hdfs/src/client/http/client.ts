@@ -1,7 +1,7 @@
 // The WebHDFS request layer. It builds the URL of an operation, sends it to the active NameNode,
 // and turns every error response into an HdfsFailure.
 import { parseJson } from '@lisping/core';
-import { sendAuthenticated } from '../../security/authenticate.ts';
+import { cookieHeader, sendAuthenticated } from '../../security/authenticate.ts';
 import { redactTokens } from '../../conf/redact-url.ts';
 import { excerpt, readText, type TextResponse } from './body.ts';
 import type { HttpResponse } from './exchange.ts';
@@ -33,6 +33,8 @@ export interface Client {
   request<T>(operation: Operation, read: (reply: TextResponse) => T): Promise<T>;
   /** Step one of a data operation: asks the NameNode which DataNode to use. */
   locate(operation: Operation): Promise<DataLocation>;
+  /** Returns the headers that authenticate step two. HttpFS redirects to itself, and then needs its cookie. */
+  credentialsFor(server: Server): Readonly<Record<string, string>>;
 }
 
 export function createClient(options: HdfsOptions): Client {
@@ -42,8 +44,23 @@ export function createClient(options: HdfsOptions): Client {
   if (first === undefined) throw new RangeError('At least one NameNode URL is required');
   const nameNodes = createNameNodes([first, ...others], retry, onWait);
   const transport = openTransport(retry, options.tls ?? {});
+  const { isUntrusted = false } = options;
   const auth = authParameters(options);
+  const sendWithoutCredentials = async (
+    server: Server,
+    operation: Operation,
+  ): Promise<HttpResponse> => {
+    const target = requestTarget(server, operation, {
+      'user.name': options.user,
+      doas: options.doAs,
+    });
+    const response = await transport.call({ method: operation.method, server, target });
+    if (response.status !== 401) return response;
+    response.body.destroy();
+    throw untrustedError(server, operation);
+  };
   const send = async (server: Server, operation: Operation): Promise<HttpResponse> => {
+    if (isUntrusted) return await sendWithoutCredentials(server, operation);
     return await sendAuthenticated(
       urlOf(server, requestTarget(server, operation, auth)),
       (credentials) => {
@@ -61,6 +78,8 @@ export function createClient(options: HdfsOptions): Client {
     nameNodes,
     retry,
     onWait,
+    // An untrusted server could redirect to the user's own cluster, with an operation of its choice.
+    credentialsFor: (server) => (isUntrusted ? {} : cookieHeader(urlOf(server, '/'))),
     request: async (operation, read) =>
       await nameNodes.request({
         idempotent: operation.idempotent,
@@ -81,6 +100,15 @@ export function createClient(options: HdfsOptions): Client {
         },
       }),
   };
+}
+
+function untrustedError(server: Server, { op, path }: Operation): HdfsFailure {
+  const { origin } = urlOf(server, '/');
+  return permanentFailure(
+    'LISPING_E_HDFS_DENIED',
+    `${op} ${path}: ${origin} requires authentication, but you have not named this cluster`,
+    'Lisping sends a token or a ticket only to the clusters that you name, and not to one that a table names. If you trust this one, pass its address with `--namenode`. For several clusters, omit the NameNode, and list their nameservices in HADOOP_CONF_DIR.',
+  );
 }
 
 type AuthParameters = Readonly<Record<string, string | undefined>>;

@@ -3,8 +3,6 @@
 // A DataNode can start creating a file long after the client has timed out. So each attempt uses a
 // different name, or a late first attempt could truncate the second. All attempts go into one
 // temporary directory; once that is deleted, late attempts fail.
-import { cookieHeader } from '../../security/authenticate.ts';
-import { urlOf } from '../http/server.ts';
 import { readFailure, type Client, type Operation } from '../http/client.ts';
 import { excerpt, readText } from '../http/body.ts';
 import { withDataNode } from '../http/data-node.ts';
@@ -133,8 +131,7 @@ async function sendTo(
     throw invalidResponse(location.response.from, `${op} succeeded before any data was sent`);
   }
   const { server, target } = location;
-  // HttpFS redirects to itself, and needs its cookie. There is none for a DataNode.
-  const call = { method, server, target, credentials: cookieHeader(urlOf(server, target)) };
+  const call = { method, server, target, credentials: client.credentialsFor(server) };
   const { response, sent, isComplete } = await client.transport.upload(call, source);
   if (response.status !== 201) throw await readFailure(response, operation, client.retry);
   const body = await readText(response, client.retry.idleTimeoutMs);
