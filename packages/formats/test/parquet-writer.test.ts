@@ -322,3 +322,16 @@ test('a file counts the buffers that it holds, and has none after a flush', () =
   part.buffer?.flush();
   expect(part.buffer?.bytes()).toBe(0);
 });
+
+test('a leaf of a nested column has no bounds if it holds NaN', async () => {
+  const schema = { reading: { value: 'number', other: 'number' }, list: ['number'] } as const;
+  const part = parquet({ schema }).openOutput();
+  const rows = [1, NaN, 2].map((value) => ({ reading: { value, other: 7 }, list: [value] }));
+  const pieces = [...rows.map((row) => part.format(row, undefined)), part.footer?.()];
+  const file = join(root, 'nested-nan.parquet');
+  writeFileSync(file, Buffer.concat(pieces.filter((piece) => piece instanceof Uint8Array)));
+  const maxima = await duckdb(
+    `SELECT stats_max_value::DOUBLE FROM parquet_metadata('${file}') ORDER BY column_id`,
+  );
+  expect(maxima.flat()).toEqual([null, 7, null]);
+});
