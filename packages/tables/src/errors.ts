@@ -33,12 +33,13 @@ export function missingFileError(file: string, state: 'missing' | 'empty'): Lisp
   });
 }
 
-export function missingVersionError(table: string, version: string): LispingError {
+/** `choices` says what may follow the `@` for this table. */
+export function missingVersionError(table: string, version: string, choices: string): LispingError {
   return new LispingError(
     'LISPING_E_INPUT_MISSING',
-    `The table ${table} has no version ${version}`,
+    `The table ${table} has no version ${version || '""'}`,
     {
-      hint: 'The version may have expired. Without @VERSION, a run reads the current one.',
+      hint: `${choices} Without @VERSION, a run reads the current version.`,
     },
   );
 }

@@ -33,8 +33,8 @@ export interface DataFile {
   readonly partition: PartitionValues | null;
   /** Returns the ranges that the metadata has for some top-level columns, by name. */
   rangesOf(columns: readonly TableColumn[]): Map<string, ColumnRange>;
-  /** Reads the positions of the deleted rows. Absent if there are none. */
-  readonly readDeletedRows?: (() => Promise<number[]>) | undefined;
+  /** Reads the positions of the deleted rows, as the text of `DeletedRowsEncoder`. Absent if there are none. */
+  readonly readDeletedRows?: (() => Promise<string>) | undefined;
 }
 
 /** The place where a table's current version is found and replaced: a log, or a name in a catalog. */

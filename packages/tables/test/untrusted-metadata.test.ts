@@ -1,9 +1,15 @@
 // A table that is corrupt, or that has an unknown feature, gives an error that names the file or the feature.
-import { contentOf, MemoryFileSystem } from '@lisping/io';
+import { gzipSync } from 'node:zlib';
+import { jsonLines } from '@lisping/formats';
+import { DeletedRowsEncoder } from '@lisping/formats/tables';
+import { contentOf, locateTable, MemoryFileSystem } from '@lisping/io';
 import { expect, test } from 'vitest';
 import { openTable, scanTable } from '../src/index.ts';
-import { toLocation } from '../src/metadata/files.ts';
+import { JSON_BYTES_MAX, MetadataBudget } from '../src/metadata/budget.ts';
+import { decodeDeletionVector } from '../src/metadata/deletion-vector.ts';
+import { readRecords, toLocation } from '../src/metadata/files.ts';
 import { parseExactJson, stringifyExactJson } from '../src/metadata/json.ts';
+import { warnOfOutsideFiles } from '../src/metadata/outside-files.ts';
 
 const PROTOCOL = { protocol: { minReaderVersion: 1, minWriterVersion: 2 } };
 const FIELDS = [{ name: 'id', type: 'long', nullable: true }];
@@ -21,9 +27,9 @@ const inline = (text: string) => ({
 });
 
 /** Each item of `commits` has the actions of one version, or its text. A hole is a missing commit. */
-async function scanDelta(
+async function createDelta(
   commits: readonly (readonly object[] | string | undefined)[],
-): Promise<unknown> {
+): Promise<MemoryFileSystem> {
   const files = new MemoryFileSystem();
   await files.create('/t/a.parquet', contentOf('x'));
   for (const [version, actions] of commits.entries()) {
@@ -34,6 +40,11 @@ async function scanDelta(
         : actions.map((action) => JSON.stringify(action)).join('\n');
     await files.create(`/t/_delta_log/${String(version).padStart(20, '0')}.json`, contentOf(text));
   }
+  return files;
+}
+
+async function scanDelta(commits: Parameters<typeof createDelta>[0]): Promise<unknown> {
+  const files = await createDelta(commits);
   return await scanTable(files, await openTable(files, { kind: 'delta', location: '/t' }));
 }
 
@@ -53,6 +64,75 @@ test.each<[string, Parameters<typeof scanDelta>[0], string, RegExp]>([
   ['another file system', [START, [add({ path: 'gs://bucket/a.parquet' })]], 'TABLE_FORMAT', /gs:\/\/bucket/],
 ])('Delta Lake with %s', async (_, commits, code, message) => {
   await expect(scanDelta(commits)).rejects.toMatchObject({ code: `LISPING_E_${code}`, message: expect.stringMatching(message) });
+});
+
+test('only the version that is read needs a schema', async () => {
+  const first = [PROTOCOL, { metaData: { ...METADATA, schemaString: undefined } }];
+  expect(await scanDelta([first, [{ metaData: METADATA }, add()]])).toHaveLength(1);
+  await expect(scanDelta([first])).rejects.toThrow('has no schema at version 0');
+});
+
+test.each(['2026-03-01T12:00:00Z', '2026/03/01', 'latest', '', '2'])(
+  'the error for "@%s" says what may follow the @',
+  async (version) => {
+    const files = await createDelta([START, [add()]]);
+    const location = (await locateTable(files, `/t@${version}`)) ?? expect.unreachable();
+    await expect(openTable(files, location)).rejects.toMatchObject({
+      hint: expect.stringContaining('the number of a version. The newest is 1.'),
+    });
+  },
+);
+
+// prettier-ignore
+test.each<[object, string]>([
+  [{ path: '%2E%2E/b.parquet' }, '/t/../b.parquet'],
+  [{ path: 'file:///t2/b.parquet' }, '/t2/b.parquet'],
+  [{ path: 'webhdfs://other/t/b.parquet' }, 'webhdfs://other/t/b.parquet'],
+  [{ deletionVector: { ...inline('/u/v.bin').deletionVector, storageType: 'p' } }, '/u/v.bin'],
+])('a warning names the outside file of %j', async (action, file) => {
+  const { warnings } = await openTable(await createDelta([START, [add(action)]]), { kind: 'delta', location: '/t' });
+  expect(warnings).toMatchObject([{ code: 'LISPING_W_OUTSIDE_TABLE', message: expect.stringContaining(file) }]);
+});
+
+test("another name of the table's directory gives no warning", () => {
+  expect(warnOfOutsideFiles('hdfs:///t', ['hdfs://prod/t/a'])).toEqual([]);
+  expect(warnOfOutsideFiles('t', [`${process.cwd()}/t/a`])).toEqual([]);
+});
+
+test('a deletion vector of half a billion rows stays one run', () => {
+  const containers = Array.from({ length: 8192 }, (_, key) => key);
+  const parts = [
+    Uint32Array.of(1_681_511_377, 1, 0, 0), // one bitmap, from position 0
+    Uint16Array.of(12_347, containers.length - 1),
+    new Uint8Array(containers.length / 8).fill(0xff), // all containers hold runs
+    Uint16Array.from(containers.flatMap((key) => [key, 0xffff])),
+    new Uint32Array(containers.length), // their offsets
+    Uint16Array.from(containers.flatMap(() => [1, 0, 0xffff])),
+  ];
+  const vector = Buffer.concat(parts.map(({ buffer }) => Buffer.from(buffer)));
+  const expected = new DeletedRowsEncoder();
+  expected.add(0, 2 ** 29);
+  expect(decodeDeletionVector(vector, 2 ** 29, 'v.bin')).toBe(expected.finish());
+});
+
+test('the records of several files share one budget', async () => {
+  const files = new MemoryFileSystem();
+  await files.create('/t/records', contentOf(JSON.stringify({ text: 'x'.repeat(600_000) })));
+  const budget = new MetadataBudget(2 ** 20);
+  const read = () => readRecords(files, '/t/records', jsonLines(), budget);
+  expect(await read()).toHaveLength(1);
+  await expect(read()).rejects.toThrow('inflates to more than 1 MiB, at /t/records');
+});
+
+test('a compressed metadata file is inflated only up to the limit', async () => {
+  const member = gzipSync(Buffer.alloc(2 ** 20, ' '));
+  const members = Array.from({ length: JSON_BYTES_MAX / 2 ** 20 + 1 }, () => member);
+  const files = new MemoryFileSystem();
+  const location = '/t/metadata/v1.gz.metadata.json';
+  await files.create(location, contentOf(Buffer.concat(members)));
+  await expect(openTable(files, { kind: 'iceberg-metadata', location })).rejects.toThrow(
+    'inflates to more than',
+  );
 });
 
 const ICEBERG = { 'format-version': 2, location: '/t', schemas: [{ type: 'struct', fields: [] }] };
@@ -77,6 +157,8 @@ test.each<[string, object, RegExp]>([
 test('a remote table cannot name a file of this machine', () => {
   expect(toLocation('/etc/a.parquet', 's3://lake/t')).toBe('s3://lake/etc/a.parquet');
   expect(() => toLocation('file:///etc/a.parquet', 's3://lake/t')).toThrow('another file system');
+  expect(() => toLocation('s3:/../a.parquet', 's3://lake/t')).toThrow('another file system');
+  expect(toLocation('.example.com/a', 'hdfs://nn/t')).toBe('hdfs://nn/.example.com/a');
   expect(['file:/a', 'file:///a/', 's3a://b/k'].map((url) => toLocation(url))).toEqual([
     '/a',
     '/a',

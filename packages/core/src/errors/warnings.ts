@@ -116,6 +116,10 @@ export const WARNINGS = {
     summary: 'Simulated tasks share module-level variables',
     hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',
   },
+  LISPING_W_OUTSIDE_TABLE: {
+    summary: "A table's metadata names a file outside the table's directory",
+    hint: 'A shallow clone or a table with imported files does this. If you expect it, `--allow LISPING_W_OUTSIDE_TABLE` lets `--strict` pass. Otherwise, check who has written the table, since it can list any file that you may read.',
+  },
   LISPING_W_NO_CHECKPOINT: {
     summary: 'A Delta Lake table has many commits since its last checkpoint',
     hint: "Lisping writes no checkpoints. Write one with another tool, such as `DeltaTable(path).create_checkpoint()` in Python's deltalake.",

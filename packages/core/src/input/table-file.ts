@@ -28,7 +28,7 @@ export interface TableFile {
   readonly columns: readonly TableColumn[];
   /** The values of the partition columns, which replace any in the file. */
   readonly constants: ColumnTexts;
-  /** The positions of the deleted rows, from `encodeDeletedRows`. */
+  /** The positions of the deleted rows, from `DeletedRowsEncoder`. */
   readonly deletedRows?: string | undefined;
 }
 

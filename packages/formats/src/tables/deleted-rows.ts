@@ -1,65 +1,127 @@
 // The positions of a file's deleted rows, in the compact text in which they reach a task. The text is Base64 of varints:
-// the length of a gap, the length of a run of deleted rows, the next gap, and so on.
+// the length of a gap, the length of a run of deleted rows, the next gap, and so on. A few bytes can stand for billions
+// of rows, so nothing here expands a run into its positions.
 
 const VARINT_BASE = 128;
+const VARINT_BYTES_MAX = 8;
 
-/** Encodes positions, which count from the start of the file. They may be in any order, and may repeat. */
-export function encodeDeletedRows(positions: readonly number[]): string {
-  const bytes: number[] = [];
-  const writeVarint = (value: number): void => {
-    let rest = value;
-    for (; rest >= VARINT_BASE; rest = Math.floor(rest / VARINT_BASE))
-      bytes.push(VARINT_BASE + (rest % VARINT_BASE));
-    bytes.push(rest);
-  };
-  let previousEnd = 0;
-  for (const { start, end } of runsOf(Float64Array.from(positions).sort())) {
-    writeVarint(start - previousEnd);
-    writeVarint(end - start);
-    previousEnd = end;
-  }
-  return Buffer.from(bytes).toString('base64');
-}
-
+/** The rows from `start` up to, but not including, `end`. Positions count from the start of the file. */
 interface Run {
   readonly start: number;
-  end: number;
+  readonly end: number;
 }
 
-function* runsOf(ascending: Iterable<number>): Generator<Run> {
-  let run: Run | undefined;
-  for (const position of ascending) {
-    if (run !== undefined && position > run.end) yield run;
-    if (run === undefined || position > run.end) run = { start: position, end: position };
-    run.end = position + 1;
+/** Encodes runs of deleted rows. It joins those that touch or overlap. */
+export class DeletedRowsEncoder {
+  #bytes = Buffer.alloc(VARINT_BYTES_MAX);
+  #length = 0;
+  #writtenEnd = 0;
+  /** The last run, which is not written while it can still grow. */
+  #start = 0;
+  #end = 0;
+
+  /** Adds the rows from `start` to before `end`. Runs must be added in the order of their starts. */
+  add(start: number, end: number): void {
+    if (start > this.#end) {
+      this.#writeRun();
+      this.#start = start;
+    }
+    this.#end = Math.max(this.#end, end);
   }
-  if (run !== undefined) yield run;
+
+  /** Returns the text, which is empty if no row is deleted. Call it once. */
+  finish(): string {
+    this.#writeRun();
+    return this.#bytes.toString('base64', 0, this.#length);
+  }
+
+  #writeRun(): void {
+    if (this.#end === this.#start) return;
+    this.#writeVarint(this.#start - this.#writtenEnd);
+    this.#writeVarint(this.#end - this.#start);
+    this.#writtenEnd = this.#end;
+  }
+
+  #writeVarint(value: number): void {
+    if (this.#length + VARINT_BYTES_MAX > this.#bytes.length)
+      this.#bytes = Buffer.concat([this.#bytes], 2 * this.#bytes.length);
+    let rest = value;
+    for (; rest >= VARINT_BASE; rest = Math.floor(rest / VARINT_BASE))
+      this.#bytes[this.#length++] = VARINT_BASE + (rest % VARINT_BASE);
+    this.#bytes[this.#length++] = rest;
+  }
 }
 
-/** The decoded form of `encodeDeletedRows`. */
+/** Encodes positions, which may be in any order, and may repeat. */
+export function encodeDeletedRows(positions: readonly number[]): string {
+  const encoder = new DeletedRowsEncoder();
+  for (const position of Float64Array.from(positions).sort()) encoder.add(position, position + 1);
+  return encoder.finish();
+}
+
+/** Returns the text for the rows that either text deletes. */
+export function mergeDeletedRows(first: string, second: string): string {
+  if (first === '' || second === '') return first + second;
+  const encoder = new DeletedRowsEncoder();
+  const others = decodeRuns(second);
+  let other = others.next().value;
+  const addOthersBefore = (position: number): void => {
+    for (; other !== undefined && other.start < position; other = others.next().value)
+      encoder.add(other.start, other.end);
+  };
+  for (const { start, end } of decodeRuns(first)) {
+    addOthersBefore(start);
+    encoder.add(start, end);
+  }
+  addOthersBefore(Infinity);
+  return encoder.finish();
+}
+
+function* decodeRuns(encoded: string): Generator<Run, undefined> {
+  const bytes = Buffer.from(encoded, 'base64');
+  let at = 0;
+  const readVarint = (): number => {
+    let value = 0;
+    for (let unit = 1; ; unit *= VARINT_BASE) {
+      const byte = bytes.readUInt8(at++);
+      value += (byte % VARINT_BASE) * unit;
+      if (byte < VARINT_BASE) return value;
+    }
+  };
+  for (let end = 0; at < bytes.length;) {
+    const start = end + readVarint();
+    end = start + readVarint();
+    yield { start, end };
+  }
+}
+
+/** Decodes the text for one row group at a time. For groups in ascending order, it decodes each run once. */
 export class DeletedRows {
-  /** The start and the end of each run, in ascending order. */
-  readonly #edges: number[] = [];
+  readonly #encoded: string;
+  #runs: Iterator<Run, undefined> | undefined;
+  /** The first run that ends after `#position`. */
+  #run: Run | undefined;
+  /** The end of the previous mask. */
+  #position = 0;
 
   constructor(encoded: string) {
-    let edge = 0;
-    let unit = 1;
-    for (const byte of Buffer.from(encoded, 'base64')) {
-      edge += (byte % VARINT_BASE) * unit;
-      unit = byte < VARINT_BASE ? 1 : unit * VARINT_BASE;
-      if (byte < VARINT_BASE) this.#edges.push(edge);
-    }
+    this.#encoded = encoded;
   }
 
   /** Returns 1 for each deleted row among the `count` rows from `first` on, or null if none of them is deleted. */
   maskOf(first: number, count: number): Uint8Array | null {
-    const edges = this.#edges;
+    if (this.#runs === undefined || first < this.#position) {
+      this.#runs = decodeRuns(this.#encoded);
+      this.#run = this.#runs.next().value;
+    }
+    this.#position = first + count;
     let mask: Uint8Array | null = null;
-    for (let at = 0; at + 1 < edges.length; at += 2) {
-      const start = edges[at]! - first;
-      const end = edges[at + 1]! - first;
-      if (start >= count) break;
-      if (end > 0) (mask ??= new Uint8Array(count)).fill(1, Math.max(0, start), end);
+    while (this.#run !== undefined && this.#run.start < this.#position) {
+      const { start, end } = this.#run;
+      if (end > first)
+        (mask ??= new Uint8Array(count)).fill(1, Math.max(0, start - first), end - first);
+      if (end > this.#position) break;
+      this.#run = this.#runs.next().value;
     }
     return mask;
   }

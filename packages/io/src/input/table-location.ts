@@ -1,5 +1,6 @@
 // Recognizes the inputs that name a Delta Lake or Iceberg table. It reads no metadata, so a run without tables need not
 // load the code that does.
+import { errorCode } from '@lisping/core';
 import type { Listing } from '../file-system.ts';
 import { childOf, isTableName, splitOrigin } from '../location.ts';
 import { ICEBERG_METADATA } from '../output/table-checks.ts';
@@ -15,7 +16,8 @@ export interface TableLocation {
   readonly version?: string | undefined;
 }
 
-const WITH_VERSION = /^(.+)@([\w.-]+)$/s;
+/** Takes any text for a version, so that the table can say what is wrong with it. */
+const WITH_VERSION = /^(.+)@(.*)$/s;
 const METADATA_FILE = /\.metadata\.json(\.gz)?$/;
 /** Captures the version of a metadata file whose creation is the commit, as in Iceberg's HadoopCatalog. */
 const NUMBERED_METADATA_FILE = /^v(\d+)(\.gz)?\.metadata\.json(\.gz)?$/;
@@ -25,9 +27,19 @@ export async function locateTable(files: Listing, given: string): Promise<TableL
   const [, base, version] = WITH_VERSION.exec(given) ?? [];
   if (isTableName(given)) return { kind: 'catalog', location: base ?? given, version };
   if (isPattern(splitOrigin(given)[1])) return null;
-  const hasVersion = base !== undefined && (await files.status(normalize(given))) === null;
+  const hasVersion = base !== undefined && !(await exists(files, normalize(given)));
   const table = await tableAt(files, normalize(hasVersion ? base : given));
   return table && hasVersion ? { ...table, version } : table;
+}
+
+async function exists(files: Listing, location: string): Promise<boolean> {
+  try {
+    return (await files.status(location)) !== null;
+  } catch (error) {
+    // HDFS rejects a path with a colon, as in `sales@12:00`.
+    if (errorCode(error) === 'LISPING_E_HDFS_PATH') return false;
+    throw error;
+  }
 }
 
 function normalize(location: string): string {

@@ -2,6 +2,7 @@
 // and a checkpoint is Parquet with the same fields.
 import { parquet } from '@lisping/formats';
 import * as v from 'valibot';
+import { MetadataBudget } from '../metadata/budget.ts';
 import { readBytes, readRecords, type ReadableFiles } from '../metadata/files.ts';
 import { Count, mapOf, parseJsonAs, validate, type Schema } from '../metadata/json.ts';
 
@@ -47,11 +48,16 @@ export interface Metadata {
   readonly configuration: ReadonlyMap<string, string | null>;
 }
 
+/** Delta Live Tables creates a table without a schema, and sets the schema in a later commit. */
+export interface MetadataAction extends Omit<Metadata, 'schemaString'> {
+  readonly schemaString?: Optional<string>;
+}
+
 /** One line of a commit, or one row of a checkpoint. */
 export interface Action {
   readonly add?: Optional<AddAction>;
   readonly remove?: Optional<FileAction>;
-  readonly metaData?: Optional<Metadata>;
+  readonly metaData?: Optional<MetadataAction>;
   readonly protocol?: Optional<Protocol>;
   readonly txn?: Optional<{ readonly appId: string }>;
   /** Names a file with more actions of a checkpoint. */
@@ -84,7 +90,7 @@ const ActionSchema: Schema<Action> = v.object({
     v.object({
       id: v.string(),
       format: v.object({ provider: v.string() }),
-      schemaString: v.string(),
+      schemaString: v.nullish(v.string()),
       partitionColumns: v.nullish(Names, []),
       configuration: Texts,
     }),
@@ -106,7 +112,11 @@ const ActionSchema: Schema<Action> = v.object({
 const CHECKPOINT_COLUMNS = ['add', 'metaData', 'protocol', 'txn', 'sidecar'];
 
 /** Reads a commit, or a file of a checkpoint. @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_INPUT_MISSING`. */
-export async function readActions(files: ReadableFiles, location: string): Promise<Action[]> {
+export async function readActions(
+  files: ReadableFiles,
+  location: string,
+  budget: MetadataBudget = new MetadataBudget(),
+): Promise<Action[]> {
   if (location.endsWith('.json')) {
     const lines = (await readBytes(files, location)).toString().split('\n');
     return lines
@@ -114,7 +124,7 @@ export async function readActions(files: ReadableFiles, location: string): Promi
       .map((line) => parseJsonAs(ActionSchema, line, location));
   }
   const format = parquet({ columns: CHECKPOINT_COLUMNS, optional: CHECKPOINT_COLUMNS });
-  return (await readRecords(files, location, format)).map((row) =>
+  return (await readRecords(files, location, format, budget)).map((row) =>
     validate(ActionSchema, row, location),
   );
 }

@@ -15,17 +15,26 @@ export async function readDeletedRows(
   files: ReadableFiles,
   root: string,
   vector: VectorDescriptor,
-): Promise<number[]> {
-  const { storageType, pathOrInlineDv: text, offset, sizeInBytes, cardinality } = vector;
-  if (storageType === 'i')
+): Promise<string> {
+  const { pathOrInlineDv: text, offset, sizeInBytes, cardinality } = vector;
+  const location = locateVector(root, vector);
+  if (location === null)
     return decodeDeletionVector(decodeZ85(text, root), cardinality, logDirectoryOf(root));
-  const location = storageType === 'p' ? resolvePath(root, text) : locateByUuid(root, text);
   const range = { start: offset ?? FIRST_OFFSET, length: sizeInBytes + FRAME_BYTES };
   return decodeDeletionVector(
     unframe(await readBytes(files, location, range), location),
     cardinality,
     location,
   );
+}
+
+/** Returns the location of the file that holds a vector, or null if the vector is inline. */
+export function locateVector(
+  root: string,
+  { storageType, pathOrInlineDv: text }: VectorDescriptor,
+): string | null {
+  if (storageType === 'i') return null;
+  return storageType === 'p' ? resolvePath(root, text) : locateByUuid(root, text);
 }
 
 /** `text` is an optional subdirectory, and then a UUID in Z85. */

@@ -1,7 +1,8 @@
 // Replays the log of a Delta Lake table: its newest complete checkpoint, and the commits after that.
-import { compareStrings } from '@lisping/core';
+import { compareStrings, LispingError } from '@lisping/core';
 import { requestAll } from '@lisping/io';
 import { corruptError, missingFileError, missingVersionError } from '../errors.ts';
+import { MetadataBudget } from '../metadata/budget.ts';
 import { isAbsolute, toLocation, type ReadableFiles } from '../metadata/files.ts';
 import {
   readActions,
@@ -9,6 +10,7 @@ import {
   type AddAction,
   type FileAction,
   type Metadata,
+  type MetadataAction,
   type Protocol,
 } from './actions.ts';
 
@@ -31,6 +33,8 @@ export interface Snapshot {
   readonly applications: ReadonlySet<string>;
   /** The number of commits that were read, since no checkpoint covers them. */
   readonly commitsRead: number;
+  /** The locations of the files to which the checkpoint refers for more actions. */
+  readonly sidecars: readonly string[];
 }
 
 interface Checkpoint {
@@ -85,21 +89,28 @@ export async function readSnapshot(
   const first = (checkpoint?.version ?? NO_VERSION) + 1;
   const count = version + 1 - first;
   if (wanted !== undefined && first === 0 && (await files.status(commitLocation(root, 0))) === null)
-    throw missingVersionError(root, wanted);
+    throw missingVersionError(root, wanted, `The version has expired. ${describeVersions(newest)}`);
   // A listing can miss a commit that is made meanwhile, so commits are read by their numbers.
   if (count > 2 * names.length)
     throw missingFileError(firstUnlisted(root, first, names), 'missing');
   const commits = Array.from({ length: count }, (_, at) => commitLocation(root, first + at));
   const replay = new Replay(root);
-  replay.apply(await readCheckpoint(files, directory, checkpoint?.names ?? []));
+  const start = await readCheckpoint(files, directory, checkpoint?.names ?? []);
+  replay.apply(start.actions);
   for (const actions of await requestAll(commits, (location) => readActions(files, location)))
     replay.apply(actions);
-  return { ...replay.finish(), root, version, commitsRead: count };
+  return { ...replay.finish(version), root, version, commitsRead: count, sidecars: start.sidecars };
 }
 
 function parseVersion(root: string, wanted: string, newest: number): number {
-  if (!/^\d+$/.test(wanted) || Number(wanted) > newest) throw missingVersionError(root, wanted);
+  if (!/^\d+$/.test(wanted) || Number(wanted) > newest)
+    throw missingVersionError(root, wanted, describeVersions(newest));
   return Number(wanted);
+}
+
+function describeVersions(newest: number): string {
+  const range = newest === NO_VERSION ? 'The table has none yet' : `The newest is ${newest}`;
+  return `After @, write the number of a version. ${range}.`;
 }
 
 function firstUnlisted(root: string, first: number, names: readonly string[]): string {
@@ -131,14 +142,15 @@ async function readCheckpoint(
   files: ReadableFiles,
   directory: string,
   names: readonly string[],
-): Promise<Action[]> {
+): Promise<{ actions: Action[]; sidecars: string[] }> {
+  const budget = new MetadataBudget();
   const readAll = async (locations: readonly string[]): Promise<Action[]> =>
-    (await requestAll(locations, (location) => readActions(files, location))).flat();
+    (await requestAll(locations, (location) => readActions(files, location, budget))).flat();
   const actions = await readAll(names.map((name) => `${directory}/${name}`));
   const sidecars = actions.flatMap(({ sidecar }) =>
     sidecar ? resolvePath(`${directory}/_sidecars`, sidecar.path) : [],
   );
-  return actions.concat(await readAll(sidecars));
+  return { actions: actions.concat(await readAll([...new Set(sidecars)])), sidecars };
 }
 
 class Replay {
@@ -146,7 +158,7 @@ class Replay {
   readonly #files = new Map<string, AddAction>();
   readonly #applications = new Set<string>();
   #protocol: Protocol | undefined;
-  #metadata: Metadata | undefined;
+  #metadata: MetadataAction | undefined;
 
   constructor(root: string) {
     this.#root = root;
@@ -163,14 +175,24 @@ class Replay {
     }
   }
 
-  finish(): Pick<Snapshot, 'protocol' | 'metadata' | 'files' | 'applications'> {
+  finish(version: number): Pick<Snapshot, 'protocol' | 'metadata' | 'files' | 'applications'> {
     const protocol = this.#protocol;
     const metadata = this.#metadata;
     if (protocol === undefined || metadata === undefined)
       throw corruptError(logDirectoryOf(this.#root), 'it has no protocol or no schema');
+    const { schemaString } = metadata;
+    if (!schemaString) {
+      throw new LispingError(
+        'LISPING_E_TABLE_FORMAT',
+        `The table ${this.#root} has no schema at version ${version}`,
+        {
+          hint: "Use a later version, or wait until the table's writer has set the schema.",
+        },
+      );
+    }
     return {
       protocol,
-      metadata,
+      metadata: { ...metadata, schemaString },
       files: [...this.#files.values()],
       applications: this.#applications,
     };

@@ -70,6 +70,7 @@ function emptySnapshot(root: string, { columns, partitionBy }: TableDefinition):
     files: [],
     applications: new Set(),
     commitsRead: 0,
+    sidecars: [],
   };
 }
 

@@ -2,10 +2,11 @@
 import { createWarning, formatCount, type TableColumn, type Warning } from '@lisping/core';
 import { corruptError, unsupportedError } from '../errors.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
+import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
 import { canonicalText } from '../metadata/values.ts';
 import type { DataFile, Table } from '../table.ts';
 import type { AddAction, FileAction } from './actions.ts';
-import { readDeletedRows } from './deleted-rows.ts';
+import { locateVector, readDeletedRows } from './deleted-rows.ts';
 import { logDirectoryOf, NO_VERSION, resolvePath, vectorIdOf, type Snapshot } from './log.ts';
 import { parseSchema } from './schema.ts';
 import { parseRanges } from './statistics.ts';
@@ -47,15 +48,22 @@ export function deltaTable(files: ReadableFiles, snapshot: Snapshot): Table {
         : undefined,
     };
   });
-  if (new Set(dataFiles.map(({ location }) => location)).size < dataFiles.length)
+  const locations = dataFiles.map(({ location }) => location);
+  if (new Set(locations).size < dataFiles.length)
     throw corruptError(logDirectoryOf(root), 'it lists a file twice');
+  const vectors = snapshot.files.flatMap(
+    ({ deletionVector }) => (deletionVector && locateVector(root, deletionVector)) ?? [],
+  );
   return {
     kind: 'Delta Lake',
     root,
     version: version === NO_VERSION ? null : String(version),
     columns,
     files: dataFiles,
-    warnings: checkpointWarnings(snapshot),
+    warnings: [
+      ...warnOfOutsideFiles(root, [...locations, ...vectors, ...snapshot.sidecars]),
+      ...checkpointWarnings(snapshot),
+    ],
   };
 }
 

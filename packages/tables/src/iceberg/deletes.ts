@@ -1,9 +1,11 @@
 // Finds the delete files that apply to each data file of an Iceberg snapshot, by the rules under "Scan Planning" in the
 // specification, and reads their positions.
 import { parquet } from '@lisping/formats';
+import { DeletedRowsEncoder, encodeDeletedRows, mergeDeletedRows } from '@lisping/formats/tables';
 import { corruptError, unsupportedError } from '../errors.ts';
+import { MetadataBudget } from '../metadata/budget.ts';
 import { decodeDeletionVector, unframe } from '../metadata/deletion-vector.ts';
-import { readBytes, readRecords, type ReadableFiles } from '../metadata/files.ts';
+import { forEachRecord, readBytes, type ReadableFiles } from '../metadata/files.ts';
 import { CONTENT, statisticOf, type ContentFile, type ManifestEntry } from './manifests.ts';
 
 /** The reserved field id of the column `file_path` in a file of position deletes. */
@@ -16,8 +18,8 @@ export interface PartitionedEntry {
   readonly isUnpartitioned: boolean;
 }
 
-/** The deleted positions, by the path of their data file. */
-type Positions = ReadonlyMap<string, readonly number[]>;
+/** The deleted positions as the text of `DeletedRowsEncoder`, by the path of their data file. */
+type Positions = ReadonlyMap<string, string>;
 
 export class DeleteIndex {
   readonly #files: ReadableFiles;
@@ -27,6 +29,7 @@ export class DeleteIndex {
   readonly #byPartition = new Map<string, ManifestEntry[]>();
   readonly #global: ManifestEntry[] = [];
   readonly #positions = new Map<ContentFile, Promise<Positions>>();
+  readonly #budget = new MetadataBudget();
 
   constructor(files: ReadableFiles, table: string, locate: (url: string) => string) {
     this.#files = files;
@@ -60,12 +63,12 @@ export class DeleteIndex {
   }
 
   /** Reads the positions that the result of `deletesOf` has for a data file. */
-  async readPositions(deletes: readonly ContentFile[], dataFile: string): Promise<number[]> {
-    let all: number[] = [];
+  async readPositions(deletes: readonly ContentFile[], dataFile: string): Promise<string> {
+    let all = '';
     for (const file of deletes) {
       const positions = this.#positions.get(file) ?? this.#read(file);
       this.#positions.set(file, positions);
-      all = all.concat((await positions).get(dataFile) ?? []);
+      all = mergeDeletedRows(all, (await positions).get(dataFile) ?? '');
     }
     return all;
   }
@@ -81,13 +84,20 @@ export class DeleteIndex {
     if (format === 'PUFFIN') return await this.#readVector(file, location);
     if (format !== 'PARQUET')
       throw unsupportedError(this.#table, 'read', `deletes in ${format} files`);
-    const positions = new Map<string, number[]>();
+    const positions = new Map<string, PositionSet>();
     const rows = parquet({ schema: { file_path: 'string', pos: 'int' } });
-    for (const { file_path: path, pos } of await readRecords(this.#files, location, rows)) {
+    await forEachRecord(this.#files, location, rows, ({ file_path: path, pos }) => {
       if (pos < 0) throw corruptError(location, 'it has a negative position');
-      addTo(positions, path, pos);
-    }
-    return positions;
+      let set = positions.get(path);
+      if (set === undefined) {
+        set = new PositionSet();
+        positions.set(path, set);
+        this.#budget.charge([path, set], location);
+      }
+      this.#budget.charge(pos, location);
+      set.add(pos);
+    });
+    return new Map([...positions].map(([path, set]) => [path, set.finish()]));
   }
 
   async #readVector(file: ContentFile, location: string): Promise<Positions> {
@@ -102,7 +112,26 @@ export class DeleteIndex {
         'its manifest does not say where a deletion vector is, or which file it is for',
       );
     const vector = unframe(await readBytes(this.#files, location, { start, length }), location);
-    return new Map([[dataFile, decodeDeletionVector(vector, file.record_count, location)]]);
+    const deletedRows = decodeDeletionVector(vector, file.record_count, location);
+    this.#budget.charge(deletedRows, location);
+    return new Map([[dataFile, deletedRows]]);
+  }
+}
+
+/** Encodes positions as they arrive. The specification sorts them, but a position that is out of order counts too. */
+class PositionSet {
+  readonly #ascending = new DeletedRowsEncoder();
+  readonly #outOfOrder: number[] = [];
+  #largest = 0;
+
+  add(position: number): void {
+    if (position < this.#largest) this.#outOfOrder.push(position);
+    else this.#ascending.add(position, position + 1);
+    this.#largest = Math.max(this.#largest, position);
+  }
+
+  finish(): string {
+    return mergeDeletedRows(this.#ascending.finish(), encodeDeletedRows(this.#outOfOrder));
   }
 }
 

@@ -2,6 +2,7 @@
 import { avro } from '@lisping/formats';
 import { requestAll } from '@lisping/io';
 import * as v from 'valibot';
+import { MetadataBudget } from '../metadata/budget.ts';
 import { readRecords, type ReadableFiles } from '../metadata/files.ts';
 import { Count, Long, validate, type Schema } from '../metadata/json.ts';
 
@@ -98,22 +99,30 @@ export class ManifestReader {
 
   /** Reads all manifests in a manifest list. `locate` gives the location of a URL. */
   async readAll(list: string, locate: (url: string) => string): Promise<Manifest[]> {
-    const records = await readRecords(this.#files, list, avro());
+    const budget = new MetadataBudget();
+    const records = await readRecords(this.#files, list, avro(), budget);
     return await requestAll(records, async (record) => {
       const listed = validate(Listed, record, list);
       const location = locate(listed.manifest_path);
-      const manifest = this.#known.get(location) ?? {
+      const known = this.#known.get(location);
+      // A list may repeat a manifest, and the table then has its entries that many times.
+      if (known !== undefined) budget.charge(known.entries, location);
+      const manifest = known ?? {
         location,
         listed,
-        entries: await this.#readEntries(location, listed),
+        entries: await this.#readEntries(location, listed, budget),
       };
       this.#known.set(location, manifest);
       return manifest;
     });
   }
 
-  async #readEntries(location: string, listed: ListedManifest): Promise<ManifestEntry[]> {
-    const records = await readRecords(this.#files, location, avro());
+  async #readEntries(
+    location: string,
+    listed: ListedManifest,
+    budget: MetadataBudget,
+  ): Promise<ManifestEntry[]> {
+    const records = await readRecords(this.#files, location, avro(), budget);
     return records
       .map((record) => validate(Entry, record, location))
       .filter(({ status }) => status !== STATUS.deleted)

@@ -1,8 +1,9 @@
 // The metadata file of an Iceberg table, in the format versions 1 to 3 of https://iceberg.apache.org/spec.
 import { gunzipSync } from 'node:zlib';
-import { errorMessage } from '@lisping/core';
+import { errorCode, errorMessage } from '@lisping/core';
 import * as v from 'valibot';
 import { corruptError, unsupportedError } from '../errors.ts';
+import { JSON_BYTES_MAX, tooLargeError } from '../metadata/budget.ts';
 import { readBytes, type ReadableFiles } from '../metadata/files.ts';
 import { Count, Long, mapOf, parseJsonAs, validate } from '../metadata/json.ts';
 import { SchemaJson, type IcebergSchema } from './schema.ts';
@@ -122,8 +123,9 @@ export async function readMetadata(
 ): Promise<Metadata> {
   let bytes = await readBytes(files, location);
   try {
-    if (bytes[0] === GZIP_START) bytes = gunzipSync(bytes);
+    if (bytes[0] === GZIP_START) bytes = gunzipSync(bytes, { maxOutputLength: JSON_BYTES_MAX });
   } catch (error) {
+    if (errorCode(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLargeError(location, JSON_BYTES_MAX);
     throw corruptError(location, errorMessage(error), error);
   }
   return parseMetadata(parseJsonAs(v.unknown(), bytes.toString(), location), location);

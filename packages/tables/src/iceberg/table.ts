@@ -1,7 +1,8 @@
 // Presents a snapshot of an Iceberg table as a `Table`.
-import { compareStrings, type ColumnRange, type TableColumn } from '@lisping/core';
+import { compareStrings, shorten, type ColumnRange, type TableColumn } from '@lisping/core';
 import { corruptError, missingVersionError, unsupportedError } from '../errors.ts';
 import { toLocation, type ReadableFiles } from '../metadata/files.ts';
+import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
 import { hasRanges, integerText, isTime } from '../metadata/values.ts';
 import type { DataFile, PartitionValues, Table } from '../table.ts';
 import { DeleteIndex, type PartitionedEntry } from './deletes.ts';
@@ -60,13 +61,18 @@ export async function icebergTable(
   const isData = ({ entry }: PartitionedEntry): boolean => entry.data_file.content === CONTENT.data;
   const deletes = new DeleteIndex(files, root, locate);
   for (const entry of entries) if (!isData(entry)) deletes.add(entry);
+  const locations = [
+    ...(list ? [locate(list)] : []),
+    ...manifests.map(({ location }) => location),
+    ...entries.map(({ entry }) => locate(entry.data_file.file_path)),
+  ];
   return {
     kind: 'Iceberg',
     root,
     version: snapshot && String(snapshot['snapshot-id']),
     columns,
     files: entries.filter(isData).map((entry) => toDataFile(entry, { root, locate, deletes })),
-    warnings: [],
+    warnings: warnOfOutsideFiles(root, locations),
     metadata,
     manifests,
   };
@@ -91,8 +97,15 @@ function findSnapshot(metadata: Metadata, version: string | undefined): Snapshot
   if (id === null) return null;
   const snapshot = metadata.snapshots.find((each) => String(each['snapshot-id']) === String(id));
   if (snapshot !== undefined) return snapshot;
-  if (version !== undefined) throw missingVersionError(metadata.source, version);
+  if (version !== undefined)
+    throw missingVersionError(metadata.source, version, describeVersions(metadata));
   throw corruptError(metadata.source, `it lacks its current snapshot ${id}`);
+}
+
+function describeVersions({ refs, currentSnapshotId }: Metadata): string {
+  const examples = [...(currentSnapshotId === null ? [] : [currentSnapshotId]), ...refs.keys()];
+  const choices = examples.length === 0 ? '' : `, such as ${shorten(examples.join(', '), 200)}`;
+  return `After @, write the id of a snapshot that the table still has, a tag or a branch${choices}.`;
 }
 
 interface ListedEntry extends PartitionedEntry {

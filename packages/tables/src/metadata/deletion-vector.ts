@@ -2,7 +2,7 @@
 // portable format of RoaringBitmap/RoaringFormatSpec, after a magic number.
 import { crc32 } from 'node:zlib';
 import { errorMessage } from '@lisping/core';
-import { Cursor } from '@lisping/formats/tables';
+import { Cursor, DeletedRowsEncoder } from '@lisping/formats/tables';
 import { corruptError } from '../errors.ts';
 
 const MAGIC = 1_681_511_377;
@@ -29,8 +29,8 @@ export function unframe(framed: Buffer, file: string): Buffer {
   return vector;
 }
 
-/** Returns the `count` positions in a vector. @throws `LISPING_E_TABLE_FORMAT` if it has others. */
-export function decodeDeletionVector(vector: Buffer, count: number, file: string): number[] {
+/** Returns the `count` positions in a vector, as the text of `DeletedRowsEncoder`. @throws `LISPING_E_TABLE_FORMAT` if it has others. */
+export function decodeDeletionVector(vector: Buffer, count: number, file: string): string {
   try {
     return new VectorReader(vector, count).read();
   } catch (error) {
@@ -41,20 +41,21 @@ export function decodeDeletionVector(vector: Buffer, count: number, file: string
 class VectorReader {
   readonly #cursor: Cursor;
   readonly #count: number;
-  readonly #positions: number[] = [];
+  readonly #encoder = new DeletedRowsEncoder();
+  #rowsRead = 0;
+  #previousEnd = 0;
 
   constructor(vector: Buffer, count: number) {
     this.#cursor = new Cursor(vector);
     this.#count = count;
   }
 
-  read(): number[] {
+  read(): string {
     if (this.#uint32() !== MAGIC) throw new Error('it has an unknown magic number');
     const bitmaps = this.#cursor.take(8).readBigUInt64LE();
     for (let read = 0n; read < bitmaps; read++) this.#readBitmap(this.#uint32() * 2 ** 32);
-    if (this.#positions.length < this.#count)
-      throw new Error(`it has fewer than ${this.#count} rows`);
-    return this.#positions;
+    if (this.#rowsRead < this.#count) throw new Error(`it has fewer than ${this.#count} rows`);
+    return this.#encoder.finish();
   }
 
   /** Reads a bitmap of 32 bits, whose positions count from `base`. */
@@ -79,8 +80,7 @@ class VectorReader {
   #readRuns(start: number): void {
     for (let left = this.#uint16(); left > 0; left--) {
       const first = start + this.#uint16();
-      const last = first + this.#uint16();
-      for (let position = first; position <= last; position++) this.#add(position);
+      this.#add(first, this.#uint16() + 1);
     }
   }
 
@@ -93,9 +93,14 @@ class VectorReader {
     for (let at = 0; at < CONTAINER_POSITIONS; at++) if (isSet(bits, at)) this.#add(start + at);
   }
 
-  #add(position: number): void {
-    if (this.#positions.push(position) > this.#count)
-      throw new Error(`it has more than ${this.#count} rows`);
+  #add(first: number, length = 1): void {
+    const end = first + length;
+    if (first < this.#previousEnd) throw new Error('its positions do not ascend');
+    if (!Number.isSafeInteger(end)) throw new Error('a position is too large');
+    this.#encoder.add(first, end);
+    this.#previousEnd = end;
+    this.#rowsRead += length;
+    if (this.#rowsRead > this.#count) throw new Error(`it has more than ${this.#count} rows`);
   }
 
   #uint16(): number {

@@ -1,6 +1,6 @@
 // Reads the files that a table's metadata names.
 import type { ByteRange, InputFormat } from '@lisping/core';
-import { firstRecords } from '@lisping/formats/first-records';
+import { visitRecords } from '@lisping/formats/first-records';
 import {
   fileAt,
   readAll,
@@ -10,9 +10,11 @@ import {
   type FileSystem,
 } from '@lisping/io';
 import { missingFileError, unsupportedError } from '../errors.ts';
+import type { MetadataBudget } from './budget.ts';
 
 export type ReadableFiles = Pick<FileSystem, 'status' | 'list' | 'read'>;
 
+const CHUNK_BYTES = 256 * 1024;
 const SCHEME = /^([a-z][a-z\d+.-]*):(?=\/)/i;
 const HDFS_SCHEMES = ['hdfs', 'webhdfs', 'swebhdfs'];
 const S3_SCHEMES = ['s3', 's3a', 's3n'];
@@ -32,9 +34,11 @@ export function toLocation(url: string, table = ''): string {
   const [origin] = splitOrigin(table);
   const path = url.replace(/(?<=[^/])\/+$/, '');
   const scheme = SCHEME.exec(path)?.[1]?.toLowerCase();
-  if (scheme === undefined) return origin + path;
+  // Without a slash between them, a relative path would extend the name of the host or the bucket.
+  if (scheme === undefined)
+    return origin === '' || path.startsWith('/') ? origin + path : `${origin}/${path}`;
   const rest = path.slice(scheme.length + 1);
-  if (S3_SCHEMES.includes(scheme)) return `s3:${rest}`;
+  if (S3_SCHEMES.includes(scheme) && rest.startsWith('//')) return `s3:${rest}`;
   if (HDFS_SCHEMES.includes(scheme)) return `${scheme}:${rest.startsWith('//') ? '' : '//'}${rest}`;
   if (scheme === 'file' && origin === '') return rest.replace(/^\/\/(localhost)?(?=\/)/, '');
   throw unsupportedError(table || url, 'read', `a file in another file system, ${url}`);
@@ -64,16 +68,35 @@ export async function readBytes(
   return Buffer.from(buffer, byteOffset, length);
 }
 
+/** Reads all records of a file into memory. @throws `LISPING_E_TABLE_FORMAT` if they exceed the budget. */
 export async function readRecords<R>(
   files: ReadableFiles,
   location: string,
   format: InputFormat<R>,
+  budget: MetadataBudget,
 ): Promise<R[]> {
+  const records: R[] = [];
+  await forEachRecord(files, location, format, (record) => {
+    budget.charge(record, location);
+    records.push(record);
+  });
+  return records;
+}
+
+export async function forEachRecord<R>(
+  files: ReadableFiles,
+  location: string,
+  format: InputFormat<R>,
+  visit: (record: R) => void,
+): Promise<void> {
   const file = await findFile(files, location);
-  const all = { min: Infinity, max: Infinity };
-  return await runReading(
+  const onRecord = (record: R): boolean => {
+    visit(record);
+    return true;
+  };
+  await runReading(
     files,
     file,
-    firstRecords(format, file, all, () => {}),
+    visitRecords(format, file, { chunkBytes: CHUNK_BYTES, warn() {}, onRecord }),
   );
 }

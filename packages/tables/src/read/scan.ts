@@ -1,7 +1,7 @@
 // Turns a table into the ordinary files that a run reads. Each file carries all that a task needs to know of the table.
 import { compareStrings, type InputDirectory, type TableFile } from '@lisping/core';
-import { encodeDeletedRows } from '@lisping/formats/tables';
 import { requestAll, splitOrigin, type FileRef } from '@lisping/io';
+import { MetadataBudget } from '../metadata/budget.ts';
 import { findFile, type ReadableFiles } from '../metadata/files.ts';
 import type { DataFile, Table } from '../table.ts';
 
@@ -26,13 +26,15 @@ export async function scanTable(
 ): Promise<FileRef[]> {
   const kept = filter === undefined ? table.files : await selectFiles(table, filter);
   const sorted = kept.toSorted((a, b) => compareStrings(a.location, b.location));
+  const budget = new MetadataBudget();
   return await requestAll(sorted, async ({ location, constants, readDeletedRows }) => {
-    const deleted = (await readDeletedRows?.()) ?? [];
+    const deletedRows = (await readDeletedRows?.()) ?? '';
+    budget.charge(deletedRows, location);
     const place: TableFile = {
       root: rootPathOf(table),
       columns: table.columns,
       constants,
-      ...(deleted.length > 0 && { deletedRows: encodeDeletedRows(deleted) }),
+      ...(deletedRows !== '' && { deletedRows }),
     };
     return { ...(await findFile(files, location)), place };
   });
