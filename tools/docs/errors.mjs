@@ -51,5 +51,6 @@ export const errorsPage = `${INTRODUCTION}${[...EXIT_CODES].map(formatSection).j
 ## Warnings
 
 A warning does not stop a job, but says that its output may be wrong or that it is slow. With \`--json\`, \`warnings\` lists the
-\`code\`, \`count\`, first \`message\` and \`hint\` of each. \`--strict\` turns a warning of the first kind into an error.
+\`code\`, \`count\`, first \`message\` and \`hint\` of each. \`--strict\` turns a warning of the first kind into an error,
+unless \`--allow CODE\` names it.
 ${warnings.join('')}`;

@@ -63,7 +63,8 @@ export async function runPasses(
     ...(request.inputs.warnings ?? []),
     ...program.facts.warnings,
   ];
-  if (request.settings.strict) rejectWarnings(before);
+  const { strict, allow } = request.settings;
+  if (strict) rejectWarnings(before, allow);
   assertPartsApply(program, request.settings);
   assertSideFilesBound(program, request);
   const run = new Run(program, request, engine);
@@ -74,7 +75,7 @@ export async function runPasses(
     joins,
     warnings: [...before, ...planWarnings],
   });
-  if (isComplete && request.settings.strict) rejectWarnings(summary.warnings);
+  if (isComplete && strict) rejectWarnings(summary.warnings, allow);
   return { summary, outputs: isComplete ? run.outputs : null };
 }
 

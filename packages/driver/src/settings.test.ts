@@ -17,11 +17,14 @@ const ALL: Required<SettingOptions> = {
   env: { TZ: 'Asia/Tokyo' },
   optimize: false,
   strict: true,
+  allow: ['LISPING_W_EMPTY_OUTPUT', 'LISPING_W_BLANK_ROW'],
 };
 
 test('the changed settings are the options that were given, without defaults', () => {
   expect(changedSettings(resolveSettings(ALL))).toEqual(ALL);
-  expect(changedSettings(resolveSettings({ env: { TZ: 'UTC' }, optimize: true }))).toEqual({});
+  expect(
+    changedSettings(resolveSettings({ env: { TZ: 'UTC' }, optimize: true, allow: [] })),
+  ).toEqual({});
 });
 
 test('every setting is printed as a flag', () => {
@@ -38,6 +41,8 @@ test('every setting is printed as a flag', () => {
     'env TZ Asia/Tokyo',
     'no-optimize',
     'strict',
+    'allow LISPING_W_EMPTY_OUTPUT',
+    'allow LISPING_W_BLANK_ROW',
   ]);
 });
 
@@ -47,7 +52,7 @@ test('every setting that can change the output changes the identity of a run', (
   const same = Object.entries(ALL).filter(
     ([name, value]) => identity({ [name]: value }) === identity({}),
   );
-  expect(same.map(([name]) => name)).toEqual(['recursive', 'files', 'strict']);
+  expect(same.map(([name]) => name)).toEqual(['recursive', 'files', 'strict', 'allow']);
   expect(identity({ parameters: { a: '1', b: '' } })).toBe(
     identity({ parameters: ALL.parameters }),
   );
@@ -56,5 +61,15 @@ test('every setting that can change the output changes the identity of a run', (
 test('a parameter cannot pose as an instruction of the driver', () => {
   expect(() => resolveSettings({ parameters: { 'lisping.sample': 'x' } })).toThrow(
     'The parameter "lisping.sample" uses the reserved prefix "lisping."',
+  );
+});
+
+test('only the code of a warning can be allowed', () => {
+  // @ts-expect-error The code is misspelled.
+  expect(() => resolveSettings({ allow: ['LISPING_W_EMPTY_OUTPT'] })).toThrow(
+    expect.objectContaining({
+      code: 'LISPING_E_USAGE',
+      hint: 'Did you mean "LISPING_W_EMPTY_OUTPUT"?',
+    }),
   );
 });

@@ -1,6 +1,14 @@
 // The settings that every command gives to the driver. They are resolved once, and then passed around as one object.
 // The identity of a run, its replay record and the printed commands are all derived from the `SETTINGS` table.
-import { compareStrings, isReservedName, LispingError, RESERVED_PREFIX } from '@lisping/core';
+import {
+  compareStrings,
+  isReservedName,
+  LispingError,
+  RESERVED_PREFIX,
+  suggestName,
+  WARNINGS,
+  type WarningCode,
+} from '@lisping/core';
 import {
   jobEnvironment,
   newLoadConditions,
@@ -42,6 +50,11 @@ export interface SettingOptions {
    * [default: false]
    */
   readonly strict?: boolean | undefined;
+  /**
+   * The codes of the warnings that do not fail `strict`, such as `['LISPING_W_EMPTY_OUTPUT']`. The result still has these
+   * warnings. An unknown code fails with `LISPING_E_USAGE`. [default: none]
+   */
+  readonly allow?: readonly WarningCode[] | undefined;
 }
 
 /** The `SettingOptions` with their defaults applied. For a number that is null, the driver chooses the value. */
@@ -56,6 +69,7 @@ export interface RunSettings {
   readonly env: Named;
   readonly optimize: boolean;
   readonly strict: boolean;
+  readonly allow: readonly WarningCode[];
   /** The start of the run, and its seed. It is no option. A run that continues an earlier one takes it over. */
   readonly loading: LoadConditions;
 }
@@ -79,15 +93,16 @@ const SETTINGS: { readonly [Name in SettingName]: Setting<RunSettings[Name]> } =
   env: { flag: 'env', default: { TZ: 'UTC' } },
   optimize: { flag: 'no-optimize', default: true },
   strict: { flag: 'strict', default: false },
+  allow: { flag: 'allow', default: [] },
 };
 
 const NAMES = Object.keys(SETTINGS) as SettingName[]; // the keys of a literal
 
 /**
  * The settings that are not part of a run's identity. `recursive` and `files` only select files, and the identity
- * includes the files themselves. `strict` does not change the output.
+ * includes the files themselves. `strict` and `allow` do not change the output.
  */
-const NOT_IDENTIFYING = ['recursive', 'files', 'strict'] as const;
+const NOT_IDENTIFYING = ['recursive', 'files', 'strict', 'allow'] as const;
 
 export type IdentifyingSettings = Pick<
   RunSettings,
@@ -100,7 +115,7 @@ export type WithSettings<Options> = Omit<Options, SettingName> & { readonly sett
 /**
  * Returns the settings in `options`, with the defaults applied. Other members of `options` are ignored.
  *
- * @throws `LISPING_E_USAGE` for a reserved parameter, or an invalid variable or time zone.
+ * @throws `LISPING_E_USAGE` for a reserved parameter, an unknown warning code, or an invalid variable or time zone.
  */
 export function resolveSettings(options: SettingOptions | Partial<RunSettings> = {}): RunSettings {
   const entries = NAMES.map((name) => [name, options[name] ?? SETTINGS[name].default]);
@@ -110,8 +125,17 @@ export function resolveSettings(options: SettingOptions | Partial<RunSettings> =
     const message = `The parameter "${reserved}" uses the reserved prefix "${RESERVED_PREFIX}"`;
     throw new LispingError('LISPING_E_USAGE', message, { hint: 'Choose another name.' });
   }
+  for (const code of settings.allow) assertWarningCode(code);
   const loading = ('loading' in options ? options.loading : undefined) ?? newLoadConditions();
   return { ...settings, env: jobEnvironment(settings.env, {}).passed, loading };
+}
+
+function assertWarningCode(code: string): void {
+  if (Object.hasOwn(WARNINGS, code)) return;
+  const message = `Cannot allow "${code}", which is not the code of a warning`;
+  throw new LispingError('LISPING_E_USAGE', message, {
+    hint: suggestName(code, Object.keys(WARNINGS)),
+  });
 }
 
 /** Returns the environment of a run's tasks. `local` has the variables of the user's machine. */
@@ -131,9 +155,10 @@ export function withSettings<const Options extends object>(
 
 /** Returns the settings that differ from their defaults, as options. */
 export function changedSettings(settings: RunSettings): SettingOptions {
-  const changes = NAMES.flatMap((name) => {
+  const changes = NAMES.flatMap((name): [SettingName, unknown][] => {
     const value = settings[name];
     const usual = SETTINGS[name].default;
+    if (isList(value)) return value.length === 0 ? [] : [[name, value]];
     if (!isNamed(value) || !isNamed(usual)) return value === usual ? [] : [[name, value]];
     const changed = Object.entries(value).filter(([key, text]) => text !== usual[key]);
     return changed.length === 0 ? [] : [[name, Object.fromEntries(changed)]];
@@ -178,14 +203,19 @@ export function settingsAsFlags(settings: RunSettings): SettingFlag[] {
     const { flag } = SETTINGS[setting];
     const given = changed[setting];
     if (given === undefined) return [];
+    if (isList(given)) return given.map((value) => ({ flag, value }));
     if (isNamed(given))
       return Object.entries(given).map(([name, value]) => ({ flag, name, value }));
     return [typeof given === 'boolean' ? { flag } : { flag, value: String(given) }];
   });
 }
 
+function isList(value: unknown): value is readonly string[] {
+  return Array.isArray(value);
+}
+
 function isNamed(value: unknown): value is Named {
-  return typeof value === 'object' && value !== null;
+  return typeof value === 'object' && value !== null && !isList(value);
 }
 
 function isIdentifying(name: string): boolean {

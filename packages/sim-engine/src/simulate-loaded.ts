@@ -124,7 +124,7 @@ async function runSimulation(
     writeTest(asTest, regressionTest(request, loaded, run, !isDeterministic));
   }
   if (request.settings.strict && reply.verdict === 'passed' && run.outputs !== null)
-    rejectWarnings(reply.warnings);
+    rejectWarnings(reply.warnings, request.settings.allow);
 
   const finished = (last: SimReply): SimReply =>
     recorder.withRecording(last, run, loaded.program.passes);

@@ -44,6 +44,11 @@ export const settingFlags = {
   strict: Flags.boolean({
     summary: 'Fail, and write no output, if a warning says that the output may be wrong',
   }),
+  allow: Flags.string({
+    ...REPEATABLE,
+    helpValue: 'CODE',
+    summary: 'Keep the warning with this code from failing --strict',
+  }),
 };
 
 /** Converts those of the flags that a command has. The compiler requires a member for each setting. */
@@ -60,6 +65,7 @@ export function toSettingOptions(
     env: toRecord('env', flags.env),
     optimize: !flags['no-optimize'],
     strict: flags.strict,
+    allow: flags.allow,
   } satisfies Record<keyof SettingOptions, unknown>;
   // `check()` would reject the name of an option that it lacks.
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));

@@ -547,7 +547,7 @@ export const ERRORS = {
   LISPING_E_STRICT: {
     exit: 1,
     title: 'The job has warnings, and --strict is set',
-    hint: 'Fix the cause of each warning, or remove --strict.',
+    hint: 'Fix the cause of each warning, or accept it with `--allow CODE`.',
   },
   LISPING_E_INTERRUPTED: {
     exit: 130,

@@ -55,6 +55,13 @@ test('--strict gives the hint of several warnings once', () => {
   const warnings = ['a', 'b'].map((pass) =>
     createWarning('LISPING_W_EMPTY_OUTPUT', pass, 'Fix it.'),
   );
-  const hint = 'Fix it. Without --strict, this is only a warning.';
-  expect(() => rejectWarnings(warnings)).toThrow(expect.objectContaining({ hint }));
+  const hint = 'Fix it. If this is expected, pass `--allow LISPING_W_EMPTY_OUTPUT`.';
+  expect(() => rejectWarnings(warnings, [])).toThrow(expect.objectContaining({ hint }));
+});
+
+test('--allow exempts only its own code', () => {
+  const empty = createWarning('LISPING_W_EMPTY_OUTPUT', 'Empty');
+  const blank = createWarning('LISPING_W_BLANK_ROW', 'Blank');
+  expect(() => rejectWarnings([empty], [empty.code])).not.toThrow();
+  expect(() => rejectWarnings([empty, blank], [empty.code])).toThrow(/^Blank \(\w+\)$/);
 });

@@ -56,19 +56,20 @@ export function nodeVersionWarnings(tasks: number, client: number): Warning[] {
 }
 
 /**
- * Implements `--strict`.
+ * Implements `--strict`. `allowed` has the codes that `--allow` exempts.
  *
  * @throws `LISPING_E_STRICT` if a warning says that the output may be wrong.
  */
-export function rejectWarnings(all: readonly Warning[]): void {
-  const warnings = all.filter(({ code }) => !isAdvisory(code));
+export function rejectWarnings(all: readonly Warning[], allowed: readonly string[]): void {
+  const warnings = all.filter(({ code }) => !isAdvisory(code) && !allowed.includes(code));
   if (warnings.length === 0) return;
   const messages = warnings.map(
     ({ code, message, count, pass }) =>
       `${message} (${code}${pass ? ` in pass ${describePass(pass)}` : ''}${count > 1 ? `, ${count} times` : ''})`,
   );
   const hints = new Set(warnings.map(({ hint }) => hint));
+  const flags = new Set(warnings.map(({ code }) => `--allow ${code}`));
   throw new LispingError('LISPING_E_STRICT', messages.join('; '), {
-    hint: `${[...hints].join(' ')} Without --strict, this is only a warning.`,
+    hint: `${[...hints].join(' ')} If this is expected, pass \`${[...flags].join(' ')}\`.`,
   });
 }

@@ -62,7 +62,8 @@ export async function checkJob(
           ),
     ),
   );
-  if (options.settings.strict && result.verdict === 'passed') rejectWarnings(result.warnings);
+  if (options.settings.strict && result.verdict === 'passed')
+    rejectWarnings(result.warnings, options.settings.allow);
   return { ...result, properties: [...ofTypes, ...result.properties] };
 }
 
