@@ -128,3 +128,58 @@ test('maxRejected limits tryRead and tryMap, and changes neither rows nor counte
     '"maxRejected of tryMap()" failed for 2 of 5 rows',
   );
 });
+
+test.each(['\n', '\r\n'])('a rejected CSV record counts with all its lines (%j)', async (end) => {
+  const feed = ['id,item,n', '1,a,1', '2,"b,2', '3,c,3', '4,d,4"', '5,e,5', ''].join(end);
+  const run = (maxRejected: number) =>
+    runInMemory(tryRead('sales', format, { maxRejected }).rows, { sales: [feed] });
+  await expect(run(0.59)).rejects.toThrow('3 of 5 rows, which is more than 59%:');
+  await expect(run(0.6)).resolves.toBeDefined();
+});
+
+test('the summary has the failures that each maxFailed has tolerated', async () => {
+  const limits = Array.from({ length: 20 }, (_, limit) => limit);
+  const checked = limits.reduce(
+    (rows, limit) => rows.expect(`above ${limit}`, ({ id }) => id > limit, { maxFailed: 1 }),
+    sales.expectCount({ min: 1 }).expect('always', () => true),
+  );
+  const { summary } = await runInMemory(checked.union(checked), INPUTS);
+  expect(summary.operators.slice(1)).toEqual(
+    limits.map((limit) => ({
+      kind: 'expect',
+      name: `expect "above ${limit}"`,
+      rowsIn: 5,
+      rowsOut: 5,
+      failed: Math.min(limit, 5),
+    })),
+  );
+});
+
+describe('expectCount', () => {
+  test('includes its bounds, and counts the rows that a later filter drops', async () => {
+    const checked = sales.expectCount({ min: 5, max: 5 });
+    await expect(rowsOf(checked.filter(({ id }) => id === 1))).resolves.toHaveLength(1);
+  });
+
+  test.each([
+    [{ min: 6 }, '"at least 6 rows" failed: the dataset has 5 rows'],
+    [{ max: 4 }, '"at most 4 rows" failed'],
+    [{ min: 1, max: 4 }, '"1 to 4 rows" failed'],
+  ])('fails outside %j', async (bounds, message) => {
+    await expect(rowsOf(sales.expectCount(bounds))).rejects.toThrow(message);
+  });
+
+  test.each([[['id,item,n\n']], [['']], [[]]])('gives a verdict on the files %j', async (files) => {
+    const run = (min: number) =>
+      runInMemory(sales.expect('never', () => false).expectCount({ min }), { sales: files });
+    await expect(run(1)).rejects.toThrow('the dataset has 0 rows');
+    await expect(run(0)).resolves.toBeDefined();
+  });
+
+  test.each([{}, { min: -1 }, { min: NaN }, { max: 0.5 }, { min: 2, max: 1 }])(
+    'refuses %j',
+    (bounds) => {
+      expect(() => sales.expectCount(bounds)).toThrow('expectCount() expects');
+    },
+  );
+});

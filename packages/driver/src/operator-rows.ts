@@ -1,8 +1,10 @@
 // Adds up the rows that the tasks have counted for each operator of a dataset (ADR 88).
 import {
   createWarning,
+  failedRowsCounterOf,
   plural,
   rowCountsIn,
+  statisticsOf,
   type CountedOperator,
   type RowCounts,
   type SourceRef,
@@ -20,6 +22,8 @@ export interface OperatorSummary {
   /** For a read, the records of the files that were not skipped. For a join, the rows of its first dataset. */
   readonly rowsIn: number;
   readonly rowsOut: number;
+  /** For an `expect()` with a `maxFailed`, the rows that have failed its test. They are among `rowsOut`. */
+  readonly failed?: number;
   /**
    * For a join, the rows without a match: those of its first dataset, and for an inner or full join also those of its second.
    * `rows` is null if it is unknown: with `droppedEarly`, or if several tasks have loaded that dataset for a broadcast.
@@ -43,9 +47,28 @@ export function summarizeOperators(
   passes: readonly CountedPass[],
 ): OperatorSummary[] {
   return operators.flatMap((operator, index) => {
+    if (operator.kind === 'expect') return summarizeExpectation(operator, index, passes) ?? [];
     const counts = countsOf(index, passes);
     return counts === null ? [] : summarize(operator, counts);
   });
+}
+
+/** Returns null if no verdict has tested a row, as in a run on a part of the input. */
+function summarizeExpectation(
+  { kind, name, where }: CountedOperator,
+  index: number,
+  passes: readonly CountedPass[],
+): OperatorSummary | null {
+  let rows = 0;
+  let failed = 0;
+  for (const { plan, result } of passes) {
+    const position = plan.operators?.counted.indexOf(index) ?? -1;
+    if (position < 0) continue;
+    rows += statisticsOf(result.counters).testedRows ?? 0;
+    failed += result.counters[failedRowsCounterOf(position)] ?? 0;
+  }
+  if (rows === 0) return null;
+  return { kind, name, ...(where && { where }), rowsIn: rows, rowsOut: rows, failed };
 }
 
 /** Warns of each `tryRead` or `tryMap` without a limit that has rejected all its rows. */

@@ -50,7 +50,7 @@ export interface RunSummary {
   readonly passes: readonly PassSummary[];
   /** How each join of a dataset has run. */
   readonly joins: readonly JoinSummary[];
-  /** The rows into and out of each read, filter, join and grouping of a dataset, each after those that it reads. */
+  /** The rows into and out of each read, filter, join, grouping and `expect()` with a `maxFailed` of a dataset, each after those that it reads. */
   readonly operators: readonly OperatorSummary[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;

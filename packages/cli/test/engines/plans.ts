@@ -208,6 +208,7 @@ export default ({ parameter }) => parameter('throws', 'yes') && read('trips', fo
   'lookup.mjs': `${ORDERS_AND_USERS}
 export default ({ parameter }) => parameter('throws', 'yes') && orders
   .expect('small amounts', ({ amount }) => amount < 100, { maxFailed: 0.5 })
+  .expectCount({ min: 12 })
   .lookup(users, 'user', 'next', { after: 'id' })
   .drop('amount');`,
 };

@@ -10,11 +10,11 @@ export interface Declarations {
   readonly inputs: Set<string>;
   /** The names that were given to `sideFile()`. */
   readonly sideFiles: Set<string>;
-  /** The calls of `expect()` and `expectUnique()` whose results no output has used so far, by their call sites. */
+  /** The calls of `expect()`, `expectUnique()` and `expectCount()` whose results no output has used so far, by their call sites. */
   readonly unusedExpectations: Map<string, DeclaredExpectation>;
 }
 
-/** A call of `expect()` or `expectUnique()`. */
+/** A call of `expect()`, `expectUnique()` or `expectCount()`. */
 interface DeclaredExpectation {
   /** Its name in messages, in quotes. */
   readonly name: string;

@@ -127,6 +127,8 @@ const PRIVATE_COUNTERS = {
   stoppedTasks: 'lisping.stopped_tasks',
   /** The tasks of a trial that have given up before their quota, because they collected rows too fast. */
   earlyTasks: 'lisping.early_tasks',
+  /** The rows that a verdict has tested, if it has a rule with a `maxFailed`. */
+  testedRows: 'lisping.tested_rows',
   /** The map tasks that have read `context.input` on CSV files whose header defines the columns. */
   tasksReadingFileName: 'lisping.reads_file_name',
 } as const;
@@ -153,6 +155,16 @@ export function statisticsOf(counters: Counters): PassStatistics {
 export function recordsWritten(counters: Counters): number {
   const { reduceOutputRecords, mapOutputRecords } = statisticsOf(counters);
   return reduceOutputRecords ?? mapOutputRecords ?? 0;
+}
+
+const FAILED_ROWS_PREFIX = 'lisping.failed_rows.';
+
+/**
+ * Returns the name of the counter for the failures that an `expect()` has tolerated, given its position among the counted
+ * operators of its pass. It is not one of the row counters, because Hadoop has room for those of only a few operators.
+ */
+export function failedRowsCounterOf(position: number): string {
+  return `${FAILED_ROWS_PREFIX}${position}`;
 }
 
 // From a task to the driver: the parameters and side files that the task has read
@@ -269,6 +281,7 @@ function isPrivate(name: string): boolean {
   return (
     Object.values(PRIVATE_COUNTERS).some((own) => name === own) ||
     isRowCounter(name) ||
+    name.startsWith(FAILED_ROWS_PREFIX) ||
     Object.values(MASK_PREFIXES).some((prefix) => name.startsWith(prefix)) ||
     warningKindOf(name) !== null
   );

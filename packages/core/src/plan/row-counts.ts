@@ -4,7 +4,7 @@ import type { SourceRef } from '../errors/lisping-error.ts';
 
 /** An operator whose rows a run counts. */
 export interface CountedOperator {
-  readonly kind: 'read' | 'tryMap' | 'filter' | 'join' | 'grouping';
+  readonly kind: 'read' | 'tryMap' | 'filter' | 'join' | 'grouping' | 'expect';
   /** The display name, such as `join sales with shops on shop`. */
   readonly name: string;
   /** The stack trace of the call that defined the operator. */

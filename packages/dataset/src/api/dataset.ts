@@ -106,8 +106,11 @@ function rejectionLimitOf(call: MethodCall, options: unknown): number | undefine
 /** Returns the two results of a `tryMap` or a `tryRead`, given its outcomes and its `maxRejected`. */
 function separate(outcomes: Node, limit: number | undefined): Record<'rows' | 'rejected', Node> {
   const { call } = outcomes;
+  const countsLines = outcomes.kind === 'read' && outcomes.format.csv !== undefined;
   const parent =
-    limit === undefined ? outcomes : expecting(outcomes, { kind: 'accepted', call, limit });
+    limit === undefined
+      ? outcomes
+      : expecting(outcomes, { kind: 'accepted', call, limit, countsLines });
   return {
     rows: { kind: 'outcome', call, parent, keeps: 'rows' },
     rejected: { kind: 'outcome', call, parent, keeps: 'rejected' },
@@ -284,6 +287,17 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     );
     const key = asGroupKey(call, [by].flat());
     return this.#expecting({ kind: 'unique', call, key, limit: 0 });
+  }
+
+  expectCount(bounds: unknown): Dataset {
+    const call = currentCall('expectCount');
+    const given = asOptions(call, bounds, ['min', 'max']);
+    const hasBound = given.min !== undefined || given.max !== undefined;
+    expectArgument(call, hasBound, 'a min, a max or both', bounds);
+    const min = given.min === undefined ? 0 : asCount(call, given.min, 'an integer min');
+    const max = given.max === undefined ? Infinity : asCount(call, given.max, 'an integer max');
+    expectArgument(call, min <= max, `a max of at least the min, ${min}`, max);
+    return this.#expecting({ kind: 'count', call, min, max });
   }
 
   #expecting(expectation: Expectation): Dataset {

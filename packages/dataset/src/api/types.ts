@@ -61,7 +61,7 @@ export interface JoinOptions {
 export interface RejectionOptions {
   /**
    * The largest fraction of the rows, from 0 to 1, that may be rejected. With more, the run fails with
-   * `LISPING_E_EXPECTATION`. [default: no limit]
+   * `LISPING_E_EXPECTATION`. Each line of a rejected CSV record counts as a row. [default: no limit]
    */
   maxRejected?: number;
 }
@@ -181,6 +181,15 @@ export interface Dataset<out T> {
    * sales.expectUnique(['shop', 'id']);
    */
   expectUnique<const K extends JoinKey<T>>(key: K): Dataset<T>;
+  /**
+   * Returns the same rows, and fails the run with `LISPING_E_EXPECTATION` if there are fewer than `min` or more than `max`.
+   * Nothing is then committed, so an empty or short delivery cannot replace a table. It throws `LISPING_E_JOB_SHAPE` if
+   * neither bound is given, if one is not an integer of at least 0, or if `min` exceeds `max`.
+   *
+   * @example
+   * sales.expectCount({ min: 1000 });
+   */
+  expectCount(options: { min?: number; max?: number }): Dataset<T>;
   /**
    * Keeps the rows of about this `fraction` of the keys, which are chosen by their hashes. Rows with equal keys stay
    * together, also in two datasets with the same `seed`, so a join of two samples finds all its matches. A smaller

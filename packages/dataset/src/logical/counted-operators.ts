@@ -1,7 +1,8 @@
 // Lists the operators whose rows a run counts (ADR 88). Rules copy and replace nodes, so an operator is identified by its call.
 import type { CountedOperator } from '@lisping/core';
 import type { MethodCall } from './call.ts';
-import { describeNode, nameOfJoin, nameOfRows } from './describe.ts';
+import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';
+import type { Expectation } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
 import { nodesOf } from './traverse.ts';
 
@@ -27,6 +28,10 @@ function describeOperator(node: Node): Pick<CountedOperator, 'kind' | 'name' | '
     const sides = (isSymmetric ? [node.left, node.other] : [node.left]).map(nameOfRows);
     return { kind: 'join', name: nameOfJoin(node), sides };
   }
+  if (node.kind === 'expect') {
+    const tolerant = node.expectations.find(toleratesFailures);
+    return tolerant ? { kind: 'expect', name: `expect ${describeExpectation(tolerant)}` } : null;
+  }
   const name = describeNode(node);
   if (node.kind === 'read' || node.kind === 'tryMap' || node.kind === 'filter')
     return { kind: node.kind, name };
@@ -37,4 +42,9 @@ function describeOperator(node: Node): Pick<CountedOperator, 'kind' | 'name' | '
 export function isGrouping(node: Node): boolean {
   if (node.kind === 'flatMapGroups') return node.body.kind !== 'duplicates';
   return node.kind === 'aggregate' || node.kind === 'distinct';
+}
+
+/** Returns true for an `expect()` with a `maxFailed`. A run that succeeds reports how many rows have failed it. */
+export function toleratesFailures(expectation: Expectation): boolean {
+  return expectation.kind === 'test' && expectation.limit > 0;
 }

@@ -1,5 +1,6 @@
 // Describes nodes in human-readable text, for `lisping explain`, progress and errors. No code parses this text.
-import type { Expectation, GroupKey, JoinKey, Order } from './expressions.ts';
+import { formatCount, plural } from '@lisping/core';
+import type { CountExpectation, Expectation, GroupKey, JoinKey, Order } from './expressions.ts';
 import type { Join, Node } from './nodes.ts';
 import { parentsOf } from './traverse.ts';
 
@@ -91,7 +92,16 @@ export function describeExpectation(expectation: Expectation): string {
       return `"unique ${describeGroupKey(expectation.key)}"`;
     case 'accepted':
       return `"maxRejected of ${expectation.call.method}()"`;
+    case 'count':
+      return `"${describeBounds(expectation)}"`;
   }
+}
+
+function describeBounds({ min, max }: CountExpectation): string {
+  if (max === Infinity) return `at least ${plural(min, 'row')}`;
+  if (min === max) return `exactly ${plural(max, 'row')}`;
+  if (min === 0) return `at most ${plural(max, 'row')}`;
+  return `${formatCount(min)} to ${plural(max, 'row')}`;
 }
 
 export function describeOrder({ columns }: Order): string {

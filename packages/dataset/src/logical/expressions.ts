@@ -79,16 +79,29 @@ interface TestExpectation extends BaseExpectation<'test'> {
 }
 
 /** The rule of a `maxRejected`: an outcome of `tryRead` or `tryMap` is not a rejection. */
-type AcceptedExpectation = BaseExpectation<'accepted'>;
+interface AcceptedExpectation extends BaseExpectation<'accepted'> {
+  /** True for CSV, where each line of a rejected record counts as a row: two stray quotes merge all rows between them. */
+  readonly countsLines: boolean;
+}
 
 /** The rule of an `expectUnique()`: no other row has the row's key. */
 interface UniqueExpectation extends BaseExpectation<'unique'> {
   readonly key: GroupKey;
 }
 
+/** The rule of an `expectCount()`: the number of rows is from `min` to `max`, which may be infinite. */
+export interface CountExpectation {
+  readonly kind: 'count';
+  readonly call: MethodCall;
+  readonly min: number;
+  readonly max: number;
+}
+
 /** A rule that one row can be tested against by itself. */
 export type RowExpectation = TestExpectation | AcceptedExpectation;
-export type Expectation = RowExpectation | UniqueExpectation;
+/** A rule that limits the fraction of the rows that break it. */
+export type FractionExpectation = RowExpectation | UniqueExpectation;
+export type Expectation = FractionExpectation | CountExpectation;
 
 /** A column that a `lookup` adds: its new name, and its name in the other dataset. */
 export interface LookupColumn {

@@ -104,6 +104,9 @@ export class Projections {
         return [this.#ofPair(node, result)];
       case 'expect':
         return [result, NOTHING];
+      case 'findings':
+        // An error shows whole rows, but an `expectCount()` alone only counts them.
+        return [node.expectations.length === 0 ? NOTHING : WHOLE];
       case 'union':
         return node.parents.map(() => result);
       case 'aggregate': {
@@ -120,7 +123,6 @@ export class Projections {
         return node.changes === null ? [WHOLE, WHOLE] : [WHOLE, WHOLE, NOTHING];
       // These operators need whole rows: they write them, show them, compare them, or break ties by their bytes.
       case 'write':
-      case 'findings':
       case 'verdict':
       case 'tryMap':
       case 'outcome':

@@ -95,6 +95,12 @@ export function isGlobalAggregate(node: Node): boolean {
   return node.kind === 'aggregate' && node.key === null;
 }
 
+/** Returns true if the reduce side of a shuffle must run even without rows: to give its one row, or to find too few. */
+export function reducesEmptyInput(node: ShuffleNode): boolean {
+  if (node.kind === 'verdict') return node.expectations.some(({ kind }) => kind === 'count');
+  return isGlobalAggregate(node);
+}
+
 /** Whether a shuffle must have a single reduce task. */
 export function hasOneReduce(node: ShuffleNode): boolean {
   if (node.kind === 'byteOrder') return node.isInOnePart;

@@ -1,9 +1,15 @@
 // The operators of an expectation (ADR 87). Each row gets a finding, and one reduce task adds up the findings.
 import { formatCount, plural, type RowCodec } from '@lisping/core';
 import { callError } from '../logical/call.ts';
+import { toleratesFailures } from '../logical/counted-operators.ts';
 import { describeExpectation } from '../logical/describe.ts';
-import type { Expectation, RowExpectation } from '../logical/expressions.ts';
+import type {
+  CountExpectation,
+  FractionExpectation,
+  RowExpectation,
+} from '../logical/expressions.ts';
 import type { FindingsNode, VerdictNode } from '../logical/nodes.ts';
+import type { RejectedRecord } from '../logical/rejected.ts';
 import type { Aggregate } from './aggregate.ts';
 import { count, first } from './aggregators.ts';
 import { folded } from './folds.ts';
@@ -11,7 +17,7 @@ import { ONE_GROUP } from './grouping.ts';
 import { hasNull } from './joins/matching.ts';
 import { showRow, type Call, type CreateOperator, type Operator, type Push } from './operator.ts';
 import { NO_SORT_KEY } from './sort-keys.ts';
-import type { Shuffle, Step } from './task.ts';
+import type { Shuffle, Step, Task } from './task.ts';
 import { isAccepted } from './try-map.ts';
 
 /**
@@ -65,36 +71,81 @@ export function findDuplicates(key: unknown, rows: Iterable<unknown>, push: Push
 
 /** The result of a rule. `examples` are the first of the rows that break it, in the order of their bytes. */
 interface Tally {
-  readonly total: number;
+  readonly rule: FractionExpectation;
   readonly failed: number;
+  /** The lines of rejected CSV records after their first. Each counts as one more row that has failed. */
+  readonly extraLines: number;
   readonly examples: readonly unknown[];
 }
+
+/** The sum of all findings. */
+interface Totals {
+  readonly rows: number;
+  readonly tallies: readonly Tally[];
+}
+
+/** The aggregates for `failed`, `extraLines` and `examples`. */
+const AGGREGATES_PER_RULE = 3;
 
 export function verdict(
   operator: Operator,
   codec: RowCodec,
   { expectations }: VerdictNode,
 ): Shuffle {
-  const ofRules = expectations.flatMap((_, index) => {
+  const bounds = expectations.filter((each) => each.kind === 'count');
+  // No single row breaks an `expectCount()`, so the indexes in a finding refer only to the other rules.
+  const rules = expectations.filter((each) => each.kind !== 'count');
+  const ofRules = rules.flatMap((rule, index) => {
     const breaks = (finding: unknown): boolean =>
       (finding as Finding)?.[1].includes(index) ?? false;
-    return [count(breaks), examplesOf(codec, breaks)];
+    return [count(breaks), extraLinesOf(rule), examplesOf(codec, breaks)];
   });
   const shuffle = folded(operator, {
     grouping: ONE_GROUP,
     aggregates: [count(null), ...ofRules],
-    finish(_, [total, ...results]) {
-      for (const [index, expectation] of expectations.entries()) {
-        const [failed, examples] = results.slice(2 * index);
-        assertWithinLimit(expectation, { total, failed, examples } as Tally);
-      }
+    finish(_, [rows, ...results], push) {
+      const tallies = rules.map((rule, index) => {
+        const [failed, extraLines, examples] = results.slice(AGGREGATES_PER_RULE * index);
+        return { rule, failed, extraLines, examples };
+      });
+      push({ rows, tallies });
     },
   });
-  // A test on a part of the input gives no verdict.
   return {
     ...shuffle,
-    openReduce: (push, task) =>
-      task.instructions.lacksRows === true ? () => {} : shuffle.openReduce(push, task),
+    openReduce(_, task) {
+      // A test on a part of the input gives no verdict.
+      if (task.instructions.lacksRows === true) return () => {};
+      return shuffle.openReduce((pushed) => {
+        const totals = pushed as Totals; // from `finish`
+        for (const each of bounds) assertWithinBounds(each, totals.rows);
+        for (const tally of totals.tallies) assertWithinLimit(tally, totals.rows);
+        reportTolerated(totals, task);
+      }, task);
+    },
+  };
+}
+
+function reportTolerated({ rows, tallies }: Totals, task: Task): void {
+  const tolerant = tallies.filter(({ rule }) => toleratesFailures(rule));
+  if (tolerant.length > 0) task.report('testedRows', rows);
+  for (const { rule, failed } of tolerant) task.reportFailed(rule.call, failed);
+}
+
+/** Returns the aggregate for `Tally.extraLines`. */
+function extraLinesOf(rule: FractionExpectation): Aggregate {
+  const countsLines = rule.kind === 'accepted' && rule.countsLines;
+  const add = (left: number, right: number): number => left + right;
+  return {
+    select(finding) {
+      if (!countsLines || finding === null) return 0;
+      const [{ text }] = finding as [RejectedRecord]; // a `maxRejected` is the only rule of its verdict
+      return text.match(/\r\n?|\n/g)?.length ?? 0;
+    },
+    start: () => 0,
+    add,
+    merge: add,
+    result: (lines) => lines,
   };
 }
 
@@ -107,7 +158,7 @@ function examplesOf(codec: RowCodec, breaks: (finding: unknown) => boolean): Agg
   };
 }
 
-const HINTS: Readonly<Record<Expectation['kind'], string>> = {
+const HINTS: Readonly<Record<FractionExpectation['kind'], string>> = {
   test: 'Correct the input. To drop such rows, filter() them first. To keep a share of them, pass or raise `maxFailed`.',
   unique:
     'Correct the input. To keep one row for each key, and drop the others, write `groupBy(…).sortBy(…).limit(1)` first.',
@@ -115,19 +166,36 @@ const HINTS: Readonly<Record<Expectation['kind'], string>> = {
     'Correct the input, or the schema or the function that rejects it. To go on without these rows, raise `maxRejected`.',
 };
 
-/** @throws `LISPING_E_EXPECTATION` if too many rows break the rule. */
-function assertWithinLimit(expectation: Expectation, { total, failed, examples }: Tally): void {
-  const { kind, call, limit } = expectation;
-  if (failed / total <= limit) return;
+const EXTRA_LINES_HINT =
+  'Each line of a rejected record counts as a row, since stray quotes merge the rows between them. If quotes are part of the data, set `quote: false`. If no field contains a line break, set `quotedNewlines: false`.';
+
+/** @throws `LISPING_E_EXPECTATION` if there are too few or too many rows. */
+function assertWithinBounds(rule: CountExpectation, rows: number): void {
+  if (rows >= rule.min && rows <= rule.max) return;
+  const message = `The expectation ${describeExpectation(rule)} failed: the dataset has ${plural(rows, 'row')}`;
+  const hint =
+    rows < rule.min
+      ? 'Check that the input is complete, and the filters and joins before this call. To accept so few rows, lower `min`.'
+      : 'Check that neither the input nor a join before this call repeats rows. To accept so many rows, raise `max`.';
+  throw callError(rule.call, 'LISPING_E_EXPECTATION', message, { hint });
+}
+
+/** @throws `LISPING_E_EXPECTATION` if too many of the `tested` rows break the rule. */
+function assertWithinLimit({ rule, failed, extraLines, examples }: Tally, tested: number): void {
+  const { kind, call, limit } = rule;
+  const lost = failed + extraLines;
+  const total = tested + extraLines;
+  if (lost === 0 || lost / total <= limit) return;
   const allowed =
     limit === 0 ? '' : `, which is more than ${Number((limit * 100).toPrecision(12))}%`;
-  const counted = `${formatCount(failed)} of ${plural(total, 'row')}${allowed}`;
+  const counted = `${formatCount(lost)} of ${plural(total, 'row')}${allowed}`;
   const rows =
     kind === 'unique' ? examples.map((pair) => (pair as [unknown, unknown])[1]) : examples;
   const lines = showExamples(rows);
   const shown = [failed > lines.length ? ', such as:' : ':', ...lines].join('\n');
-  const message = `The expectation ${describeExpectation(expectation)} failed for ${counted}${shown}`;
-  throw callError(call, 'LISPING_E_EXPECTATION', message, { hint: HINTS[kind] });
+  const message = `The expectation ${describeExpectation(rule)} failed for ${counted}${shown}`;
+  const hint = extraLines > 0 ? `${EXTRA_LINES_HINT} ${HINTS[kind]}` : HINTS[kind];
+  throw callError(call, 'LISPING_E_EXPECTATION', message, { hint });
 }
 
 /** Formats as many rows as fit. Rows are dropped rather than truncated, since any column may be the one that breaks the rule. */

@@ -2,13 +2,14 @@
 import {
   adaptParsers,
   counterOf,
+  failedRowsCounterOf,
   rowCountersOf,
   RowCounts,
   type Context,
   type InputFormat,
 } from '@lisping/core';
 import type { MethodCall } from '../logical/call.ts';
-import { isGrouping } from '../logical/counted-operators.ts';
+import { isGrouping, toleratesFailures } from '../logical/counted-operators.ts';
 import type { Node, ShuffleNode, StepNode } from '../logical/nodes.ts';
 import { branchesOf, type FusedStep, type Pass, type Source } from '../planner/pass.ts';
 import { loadedSideOf } from './joins/matching.ts';
@@ -40,7 +41,11 @@ export class RowCounter {
       pass.kind === 'map-only'
         ? []
         : [...[pass.shuffle].filter(isCountedShuffle), ...ofSteps(pass.steps)];
-    this.calls = [...new Set([...inMap, ...inReduce].map(({ call }) => call))];
+    const rules =
+      pass.kind === 'shuffle' && pass.shuffle.kind === 'verdict'
+        ? pass.shuffle.expectations.filter(toleratesFailures)
+        : [];
+    this.calls = [...new Set([...inMap, ...inReduce, ...rules].map(({ call }) => call))];
     this.#counts = new Map(this.calls.map((call) => [call, new RowCounts()]));
   }
 
@@ -51,6 +56,11 @@ export class RowCounter {
   endTask(context: Context): void {
     for (const [position, counts] of [...this.#counts.values()].entries())
       for (const [name, n] of rowCountersOf(position, counts)) context.count?.(name, n);
+  }
+
+  /** Implements `Task.reportFailed`. */
+  reportFailed(context: Context, rule: MethodCall, rows: number): void {
+    if (rows > 0) context.count?.(failedRowsCounterOf(this.calls.indexOf(rule)), rows);
   }
 
   /** Returns the counts of an operator. If the pass does not count it, nothing reports them. */

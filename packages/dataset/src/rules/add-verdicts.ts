@@ -1,11 +1,15 @@
 // expect(rows)  →  the same rows, which wait for a pass that tests them all and gives the verdict
 //
 // The verdict is a second consumer of the rows, and needs all of them. So no later filter or join can remove a row
-// before it (ADR 87). Consecutive calls of `expect()` share one verdict, and so one pass.
+// before it (ADR 87). Consecutive calls of `expect()` and `expectCount()` share one verdict, and so one pass.
+import { toleratesFailures } from '../logical/counted-operators.ts';
 import type { Expectation, RowExpectation } from '../logical/expressions.ts';
 import type { ExpectNode, Node, Plan } from '../logical/nodes.ts';
 import { countUses, parentsOf, transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
+
+/** Each rule with a `maxFailed` reports its failures in a counter, and Hadoop limits the counters of a pass. */
+const TOLERANT_RULES_MAX = 16;
 
 export function addVerdicts(plan: Plan, { isPreview }: RuleContext): Plan {
   // A preview shows the first rows without reading the rest.
@@ -20,15 +24,20 @@ export function addVerdicts(plan: Plan, { isPreview }: RuleContext): Plan {
 function mergeTests(plan: Plan): Plan {
   const uses = countUses(plan);
   return transformUp(plan, (node, original) => {
-    if (!hasOnlyTests(node) || !hasOnlyTests(node.parent)) return node;
+    if (!canShareVerdict(node) || !canShareVerdict(node.parent)) return node;
     if (parentsOf(original).some((parent) => uses.get(parent) !== 1)) return node;
-    return { ...node.parent, expectations: [...node.parent.expectations, ...node.expectations] };
+    const expectations = [...node.parent.expectations, ...node.expectations];
+    if (expectations.filter(toleratesFailures).length > TOLERANT_RULES_MAX) return node;
+    return { ...node.parent, expectations };
   });
 }
 
-/** Returns true for calls of `expect()`, unlike those of `expectUnique()` and the limits on rejected rows. */
-function hasOnlyTests(node: Node): node is ExpectNode {
-  return node.kind === 'expect' && node.expectations.every(({ kind }) => kind === 'test');
+/** Returns true for calls of `expect()` and `expectCount()`, unlike those of `expectUnique()` and the limits on rejected rows. */
+function canShareVerdict(node: Node): node is ExpectNode {
+  return (
+    node.kind === 'expect' &&
+    node.expectations.every(({ kind }) => kind === 'test' || kind === 'count')
+  );
 }
 
 /** Returns a node that has one finding for each row. A `unique` rule is the only rule of its node. */
@@ -47,5 +56,5 @@ function findingsOf({ call, parent, expectations }: ExpectNode): Node {
 }
 
 function judgesSingleRows(expectation: Expectation): expectation is RowExpectation {
-  return expectation.kind !== 'unique';
+  return expectation.kind === 'test' || expectation.kind === 'accepted';
 }

@@ -12,9 +12,11 @@ export function describeRows({
   kind,
   rowsIn,
   rowsOut,
+  failed,
   unmatched = [],
   droppedEarly,
 }: OperatorSummary): string[] {
+  if (failed !== undefined) return [`${formatCount(failed)} of ${plural(rowsIn, 'row')} failed`];
   const isUnchanged = kind === 'read' && rowsIn === rowsOut;
   const lost = unmatched.flatMap(({ dataset, rows }) =>
     rows === null || rows === 0 ? [] : [`${formatCount(rows)} of ${dataset} unmatched`],
