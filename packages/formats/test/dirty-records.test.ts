@@ -105,6 +105,21 @@ describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => 
     ]);
   });
 
+  test('gives a hint that reads rows with a trailing delimiter', () => {
+    const text = 'id\n1,\n2,\n';
+    const hint = expect.stringMatching(
+      /`header: false` and `skipLines: 1`.*'string\?', in the schema/,
+    );
+    expect(() => read(csv({ header: true, schema: { id: 'int' }, quotedNewlines }), text)).toThrow(
+      expect.objectContaining({ hint }),
+    );
+    const schema = { id: 'int', end: 'string?' } as const;
+    expect(read(csv({ header: false, skipLines: 1, schema, quotedNewlines }), text)).toMatchObject({
+      records: [{ id: 1 }, { id: 2 }],
+      warnings: [],
+    });
+  });
+
   test('skips comment lines, also before the header', () => {
     const text = '\uFEFF# say "hi\r\n\n#\nurl,n\n# x\r\n/a#top,1\n#\n\n/b,#2\n# end';
     const { records, offsets } = read(csv({ header: true, comment: '#', quotedNewlines }), text);

@@ -33,7 +33,7 @@ export function formatHead(head: Head, output: Output): string {
   const sections = [
     formatTable(head, output),
     call,
-    notes.map((note) => wrap(note, 0, output.width)).join('\n'),
+    notes.map((note) => wrap(escapeLine(note), 0, output.width)).join('\n'),
   ];
   return formatPage([file, format], sections, warnings, output);
 }
@@ -86,9 +86,11 @@ export function toJson(value: unknown): unknown {
 }
 
 /** Returns the source code that reads the input `name`. */
-export function formatCall(name: string, { format, options }: Preview): string {
+export function formatCall(name: string, { format, options, maxRejected }: Preview): string {
   const source = Object.keys(options).length === 0 ? '' : sourceOf(options, '');
-  return `read('${name}', ${format}(${source}))`;
+  const input = `'${name}', ${format}(${source})`;
+  if (maxRejected === undefined) return `read(${input})`;
+  return `tryRead(${input}, { maxRejected: ${maxRejected} }).rows`;
 }
 
 /** A column's name comes from the file, and must affect neither the program nor the terminal. */

@@ -17,6 +17,13 @@ const testdata = (name: string): Buffer =>
   readFileSync(new URL(`../../../formats/testdata/${name}`, import.meta.url));
 
 const sandbox = createSandbox({
+  'dirty.jsonl': `{"n":"unknown"}\n{"n":\n${'{"n":1}\n'.repeat(20)}`,
+  'nested.jsonl': `{"a":{"n":[true]}}\n${'{"a":{"n":[1]}}\n'.repeat(20)}`,
+  'report.csv': '# ----\n# Visits; May\n# ----\n\ncolor;n\n#f00;35\n',
+  'comments.csv': '# May\nid,n\n# Monday\n1,35\n',
+  'hash.csv': '# of items,name\n1,axe\n',
+  'trailing.csv': 'id,name\n1,axe,\n2,saw,\n',
+  'title.csv': '----\nVisits\n----\nid,n\n1,35\n',
   'array.json': '[\n{"a":1},\n{"a":2}\n]\n',
   'csv/year=2026/a.csv.gz': gzipSync(
     `zip;it's\\;__proto__;n;day\n007;1.5;true;;2026-03-02\n8;2;false;9007199254740993;2026-03-03\n`,
@@ -97,13 +104,24 @@ test.for([
     /^A copy has the same values, but other types, in: seats \([^)]*\)\. It fails at a value that does not fit\.$/,
     '{"id":7,"fare":1.25,"note":null,"stops":[1],"seats":2}',
   ],
+  ['dirty.jsonl', { n: 'int' }, /rejects 2 of the first 22 records/, '{"n":1}'],
+  ['nested.jsonl', { a: { n: ['int'] } }, /rejects 1 of/, '{"a":{"n":[1]}}'],
+  ['report.csv', { color: 'string', n: 'int' }, /skipLines/, '{"color":"#f00","n":35}'],
+  ['comments.csv', { id: 'int', n: 'int' }, /a guess/, '{"id":1,"n":35}'],
+  ['hash.csv', { '# of items': 'int', name: 'string' }, /a guess/, '{"# of items":1,"name":"axe"}'],
+  [
+    'trailing.csv',
+    { id: 'int', name: 'string', column3: 'string?' },
+    /by position/,
+    '{"id":1,"name":"axe","column3":null}',
+  ],
   ['words.seq', undefined, /\[key, value\]/, String.raw`["é\n0",9007199254740992]`],
   ['server.log', undefined, /shown as lines/, '"started"'],
 ] as const)('the call for %s reads it', async ([path, schema, notes, firstRow]) => {
   const shown = (await show(path)).fields;
   expect((shown['options'] as { schema?: unknown }).schema).toEqual(schema);
   expect((shown['notes'] as string[]).join(' ')).toMatch(notes);
-  const source = `({ nullable, read, ${String(shown['format'])} }) => ${String(shown['call'])}`;
+  const source = `({ nullable, read, tryRead, ${String(shown['format'])} }) => ${String(shown['call'])}`;
   const rows: Lisping.Dataset<unknown> = runInThisContext(source)(lisping);
   const output = `${path.replace(/\W/g, '')}-out`;
   await lisping.run(rows, {
@@ -137,7 +155,8 @@ test('reads only the start of a file', { tags: 'long' }, async () => {
 test('gives a schema for JSON Lines of which a few are cut', async () => {
   expect((await show('cut.jsonl')).fields).toMatchObject({
     format: 'jsonLines',
-    options: { malformed: 'skip', schema: { id: 'int' } },
+    options: { schema: { id: 'int' } },
+    call: expect.stringMatching(/^tryRead/),
   });
 });
 
@@ -145,6 +164,14 @@ test('shows a datetime without a zone, as a program reads it', async () => {
   await duckdb(`COPY (SELECT TIMESTAMP '2001-01-01 00:01' AS t) TO '${sandbox.file('t.parquet')}'`);
   const { rows } = (await show('t.parquet')).fields;
   expect(rows).toEqual([{ t: '2001-01-01T00:01:00.000000' }]);
+});
+
+test('names skipLines for a title, and has no warnings about CSV for lines', async () => {
+  expect((await show('title.csv')).fields).toMatchObject({
+    format: 'lines',
+    notes: [expect.stringContaining('`skipLines`')],
+    warnings: [],
+  });
 });
 
 test('says how to read a JSON array', async () => {

@@ -146,7 +146,7 @@ export const WARNINGS = {
   },
   LISPING_W_SURPLUS_FIELDS: {
     summary: 'CSV fields beyond the last column were dropped',
-    hint: 'Check for an unquoted delimiter in a field. To keep all fields, name more `columns`, or read rows as arrays with csv() without `header` and `columns`.',
+    hint: 'Check for an unquoted delimiter in a field. To set such rows aside, remove `relaxColumnCount`, and use tryRead().',
   },
   LISPING_W_TIME_SPELLING: {
     summary: 'A day, timestamp or datetime is compared with a string of another spelling',

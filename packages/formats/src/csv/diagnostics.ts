@@ -59,7 +59,7 @@ export class CsvDiagnostics {
     if (line.split(guess).length !== this.#firstLine.split(guess).length) return;
     this.#context.warn('LISPING_W_DELIMITER', () => ({
       message: `${this.#input} was read as one column, but has ${JSON.stringify(guess)} in its rows, as at byte ${offset}`,
-      hint: `${hint} If it has one column, name that in \`columns\`${header ? ', and replace `header` with `skipLines: 1`' : ''}.`,
+      hint: `${hint} If it has one column, ${byPositionAdvice(this.#options, 'that column')}.`,
     }));
   }
 
@@ -72,10 +72,12 @@ export class CsvDiagnostics {
     }));
   }
 
-  warnOfSurplusFields(expected: number, actual: number, offset: number): void {
+  warnOfSurplusFields(expected: number, fields: readonly string[], offset: number): void {
     this.#context.warn('LISPING_W_SURPLUS_FIELDS', () => {
-      const message = `${describeWidth(expected, actual)} in ${this.#input} at byte ${offset}. The surplus fields were dropped`;
+      const message = `${describeWidth(expected, fields.length)} in ${this.#input} at byte ${offset}. The surplus fields were dropped`;
       const { header, table } = this.#options;
+      const trailing = trailingDelimiterHint(expected, fields, this.#options);
+      if (trailing !== null) return { message, hint: trailing };
       if (header || table === null) return { message };
       if (expected === table.all.length) return { message, hint: SURPLUS_HINT };
       const inPath = [...partitionsOf(this.#input).keys()].join(', ');
@@ -93,15 +95,17 @@ export class CsvDiagnostics {
   /** Reports a row with the wrong number of fields. Returns only if the row is to be skipped. */
   reportWidth(expected: number, row: CsvFields, { number, offset }: RowPosition): void {
     const { header } = this.#options;
+    const wouldWarn = header && row.fields.length > expected;
     const hints = [
       ...(header && number <= TITLE_ROWS_MAX ? [TITLE_HINT] : []),
       delimiterHint(this.#firstLine, this.#options) ?? 'Check `delimiter`.',
       'To accept rows of any length, and drop their surplus fields, set `relaxColumnCount: true`.',
+      ...(wouldWarn ? ['With --strict, that needs `--allow LISPING_W_SURPLUS_FIELDS`.'] : []),
     ];
     this.#onMalformed({
       problem: describeWidth(expected, row.fields.length),
       record: { input: this.#input, offset, text: textOfRow(row, this.#options) },
-      hint: hints.join(' '),
+      hint: trailingDelimiterHint(expected, row.fields, this.#options) ?? hints.join(' '),
     });
   }
 
@@ -154,6 +158,37 @@ export class CsvDiagnostics {
 
 function describeWidth(expected: number, actual: number): string {
   return `Expected ${expected} ${expected === 1 ? 'column' : 'columns'}, got ${actual}`;
+}
+
+/**
+ * Returns the hint for a row that has one empty field more than its header, or null for any other row. The field cannot
+ * just be dropped: a row looks the same if an unquoted delimiter has shifted its fields, and its last column is empty.
+ */
+function trailingDelimiterHint(
+  expected: number,
+  fields: readonly string[],
+  options: CheckedCsvOptions,
+): string | null {
+  if (!options.header || fields.length !== expected + 1 || fields.at(-1) !== '') return null;
+  const type = options.table === null ? '' : " of the type 'string?'";
+  const advice = byPositionAdvice(options, `all columns in the file's order, and one more${type},`);
+  const removal = options.relaxColumnCount ? 'remove `relaxColumnCount`, ' : '';
+  return `If every row ends with a delimiter, ${removal}${advice}. Otherwise check for an unquoted delimiter in a field.`;
+}
+
+/** Says how to read `columns` by position. The option `columns` can be combined with neither a schema nor a header. */
+function byPositionAdvice(
+  { header, table, skipLines, comment }: CheckedCsvOptions,
+  columns: string,
+): string {
+  const naming = `name ${columns} in ${table === null ? '`columns`' : 'the schema'}`;
+  if (!header) return naming;
+  // The number of comment lines above the header is unknown here.
+  const skipping =
+    comment === null
+      ? `\`skipLines: ${skipLines + 1}\``
+      : '`skipLines` to the line number of the header';
+  return `set \`header: false\` and ${skipping}, and ${naming}`;
 }
 
 /** Lists the remedies for a syntax error that the job does not use yet. */

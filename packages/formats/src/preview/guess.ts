@@ -17,6 +17,16 @@ const ZONE = /:\d\d(?:\.\d+)?(?:Z|[+-][\d:]+)$/;
 /** The largest that Spark, Hive and DuckDB read. */
 const PRECISION = 38;
 const TIMES = [DAY, DATETIME, TIMESTAMP];
+/** If this share of the values of a JSON field is of one kind, the other values are taken for dirty data. */
+const USUAL_KIND_SHARE = 0.9;
+const JSON_KINDS: readonly ((value: unknown) => boolean)[] = [
+  (value) => typeof value === 'boolean',
+  (value) => typeof value === 'string',
+  (value) => value instanceof Numeral,
+  isRow,
+  Array.isArray,
+];
+const COMMENT = '#';
 
 type Guess = ScalarName | `${ScalarName}?`;
 
@@ -80,11 +90,21 @@ function guessPresent(values: readonly unknown[]): Describe {
     return name === undefined ? unsupported('its numbers are too large') : () => name;
   }
   if (values.every(isRow)) return structOf(guessFields(values));
-  if (!values.every(Array.isArray)) return unsupported('its values are of several kinds');
+  if (!values.every(Array.isArray)) return guessMixed(values);
   return (path, notes) => {
     const item = guessFromJson(values.flat())(`${path}[]`, notes);
     return item && [item];
   };
+}
+
+/** Guesses the type of values of several kinds from the kind that nearly all of them have. */
+function guessMixed(values: readonly unknown[]): Describe {
+  const byKind = JSON_KINDS.map((isOfKind) => values.filter(isOfKind));
+  const usual = byKind.find(({ length }) => length >= USUAL_KIND_SHARE * values.length);
+  if (usual !== undefined) return guessPresent(usual);
+  return unsupported(
+    'its values are of several kinds; if you declare one, tryRead() rejects the others',
+  );
 }
 
 /** Guesses the type of each property that one of the objects has. */
@@ -105,10 +125,44 @@ export function guessNulls(rows: readonly (readonly string[])[]): string[] {
   return NULLS.filter((text) => typed.some((fields) => fields.includes(text)));
 }
 
+/** The options of `csv()` that find the rows and the fields of a file. */
+interface Dialect {
+  readonly delimiter: string;
+  readonly skipLines?: number;
+  readonly comment?: string;
+}
+
+/**
+ * Guesses the delimiter of a file, and how to skip the comments with which it starts. A header or a row may start with `#`
+ * too, as in `#ff0000,red`, so a file has comments only if such a line has another number of fields than the rows.
+ */
+export function guessDialect(lines: readonly string[]): Dialect {
+  const isFilled = (line: string): boolean => line.trim() !== '';
+  const isMarked = (line: string): boolean => line.startsWith(COMMENT);
+  const plain = { delimiter: guessDelimiter(lines.find(isFilled) ?? '') };
+  const row = lines.find((line) => isFilled(line) && !isMarked(line));
+  if (row === undefined) return plain;
+  const delimiter = guessDelimiter(row);
+  const hasOtherWidth = (line: string): boolean =>
+    countFields(line, delimiter) !== countFields(row, delimiter);
+  if (!lines.slice(0, lines.indexOf(row)).filter(isMarked).some(hasOtherWidth)) return plain;
+
+  const isComment = (line: string): boolean =>
+    isMarked(line) && (hasOtherWidth(line) || line.startsWith(`${COMMENT} `));
+  const skipLines = lines.findIndex((line) => isFilled(line) && !isComment(line));
+  // Prefer `skipLines`, because `comment` would also drop a row beyond the sample that starts with `#`.
+  const later = lines.slice(skipLines).filter(isMarked);
+  const hasLaterComments = later.length > 0 && later.every(isComment);
+  return hasLaterComments ? { delimiter, comment: COMMENT } : { delimiter, skipLines };
+}
+
+function countFields(line: string, delimiter: string): number {
+  return line.replace(/"[^"]*"/g, '').split(delimiter).length;
+}
+
 /** Returns the delimiter that is most frequent in a line, outside quotes. */
 export function guessDelimiter(line: string): string {
-  const unquoted = line.replace(/"[^"]*"/g, '');
-  const countOf = (delimiter: string): number => unquoted.split(delimiter).length;
+  const countOf = (delimiter: string): number => countFields(line, delimiter);
   return DELIMITERS.reduce((best, each) => (countOf(each) > countOf(best) ? each : best));
 }
 

@@ -2,7 +2,6 @@
 import {
   isLispingError,
   replaceBigIntegers,
-  shorten,
   type FormatContext,
   type InputFile,
   type InputFormat,
@@ -27,17 +26,14 @@ import { isRow } from '../types/convert.ts';
 import type { Declaration } from '../types/declaration.ts';
 import { DATETIME } from '../types/times.ts';
 import { firstRecords } from './first-records.ts';
-import {
-  guessDelimiter,
-  guessFields,
-  guessFromText,
-  guessNulls,
-  looksLikeHeader,
-} from './guess.ts';
+import { guessDialect, guessFields, guessFromText, guessNulls, looksLikeHeader } from './guess.ts';
 import { refine } from './refine.ts';
+import { findRejections } from './rejections.ts';
 
 /** The number of rows from which types are guessed, unless more are shown. */
 const SAMPLE_ROWS = 1000;
+const DIRTY_CSV_HINT =
+  'If it is CSV, `skipLines` skips a title, `comment` skips comments, and tryRead() sets bad rows aside.';
 
 type Row = Readonly<Record<string, unknown>>;
 /** The type of each column, or null if no type holds it. */
@@ -48,6 +44,8 @@ export interface Preview {
   readonly format: string;
   /** The options with which it reads the file. */
   readonly options: Readonly<Record<string, unknown>> & { readonly schema?: Schema };
+  /** Present if some of the first records do not fit, so that the file needs `tryRead()` with this limit. */
+  readonly maxRejected?: number;
   readonly columns: readonly string[];
   readonly rows: readonly Row[];
   /** What is a guess, and what the schema leaves out or widens. */
@@ -59,7 +57,8 @@ interface Content extends Omit<Preview, 'columns'> {
   readonly columns?: Columns;
 }
 
-type Read = <R>(format: InputFormat<R>) => Reading<R[]>;
+/** Reads the first records. `warn` receives the warnings in place of the caller of `preview`. */
+type Read = <R>(format: InputFormat<R>, warn?: FormatContext['warn']) => Reading<R[]>;
 
 /** `paths` are those of all the files of the table, whose directories show the types of partition columns. */
 export function* preview(
@@ -69,8 +68,8 @@ export function* preview(
   warn: FormatContext['warn'],
 ): Reading<Preview> {
   const wanted = { min: count + 1, max: Math.max(count + 1, SAMPLE_ROWS) }; // one may be a header
-  const read: Read = (format) => firstRecords(format, file, wanted, warn);
-  const content = yield* readContent(file, read, paths.length === 1);
+  const read: Read = (format, to = warn) => firstRecords(format, file, wanted, to);
+  const content = yield* readContent(file, read, warn, paths.length === 1);
   const { format, options, columns } = content;
   const rows = content.rows.slice(0, count);
   const notes = [...content.notes];
@@ -86,15 +85,27 @@ export function* preview(
     columns.set(name, guessFromText(partitions.map((each) => each.get(name)?.text ?? null)));
   if (inPath.length > 0) notes.push(`From the path, with guessed types: ${inPath.join(', ')}.`);
   const typed = [...columns].flatMap(([name, type]) => (type ? [[name, type] as const] : []));
-  if (typed.length === 0) return { format, options, columns: [...columns.keys()], rows, notes };
-
   const schema = Object.fromEntries(typed);
+  const rejections =
+    format === 'jsonLines'
+      ? yield* findRejections(
+          typed.length === 0 ? jsonLines() : jsonLines({ schema }),
+          file,
+          wanted,
+        )
+      : null;
+  if (rejections !== null) notes.push(rejections.note);
+  const limit = rejections && { maxRejected: rejections.maxRejected };
+  if (typed.length === 0)
+    return { format, options, ...limit, columns: [...columns.keys()], rows, notes };
+
   const constants = columnsOf(format, { schema })!
     .filter(({ name }) => inPath.includes(name))
     .map((column) => [column.name, partitionValue(column, file.path, file.place)] as const);
   return {
     format,
     options: { ...options, schema },
+    ...limit,
     columns: [...columns.keys()],
     rows: rows.map((row) => ({ ...row, ...Object.fromEntries(constants) })),
     notes,
@@ -104,6 +115,7 @@ export function* preview(
 function* readContent(
   { path, size }: InputFile,
   read: Read,
+  warn: FormatContext['warn'],
   isWholeTable: boolean,
 ): Reading<Content> {
   const head = Buffer.from(yield { start: 0, length: Math.min(size, HEAD_BYTES) }).toString(
@@ -123,15 +135,16 @@ function* readContent(
   }
   const texts = yield* read(lines());
   const filled = texts.filter((text) => text.trim() !== '');
-  let problem = 'It has no rows';
+  const isJson = looksLikeJson(filled);
+  let problem = 'It has no rows.';
   try {
-    if (looksLikeJson(filled)) return yield* jsonContent(filled, read);
-    if (filled.length > 0) return yield* csvContent(filled[0]!, read);
+    if (isJson) return yield* jsonContent(filled, read);
+    if (filled.length > 0) return yield* csvContent(texts, read, warn);
   } catch (error) {
     if (!isLispingError(error) || error.code !== 'LISPING_E_RECORD') throw error;
-    problem = error.message;
+    problem = isJson ? `${error.message}.` : `${error.message}. ${DIRTY_CSV_HINT}`;
   }
-  const reason = /^\s*\[\s*(\{|$)/.test(filled[0] ?? '') ? JSON_ARRAY_HINT : `${problem}.`;
+  const reason = /^\s*\[\s*(\{|$)/.test(filled[0] ?? '') ? JSON_ARRAY_HINT : problem;
   const notes = [`The file is shown as lines, not as CSV or JSON Lines. ${reason}`];
   return { format: 'lines', options: {}, rows: texts.map((line) => ({ line })), notes };
 }
@@ -212,20 +225,27 @@ function* jsonContent(texts: readonly string[], read: Read): Reading<Content> {
     .filter((_, at) => isRow(values[at]))
     .map((text) => JSON.parse(replaceBigIntegers(text, (digits) => `"${digits}"`)) as Row);
   const notes = [guessed('The types are', objects), ...sentencesOf('jsonLines', typeNotes)];
-  const broken = texts.filter((_, at) => !isRow(values[at]));
-  if (broken[0] === undefined) return { ...content, columns, rows, notes };
-  notes.push(
-    `Of these ${texts.length} lines, ${broken.length} cannot be read as a JSON object, such as ${JSON.stringify(shorten(broken[0], 60))}. With \`malformed: 'skip'\`, a job drops such lines and counts them.`,
-  );
-  return { ...content, options: { malformed: 'skip' }, columns, rows, notes };
+  return { ...content, columns, rows, notes };
 }
 
-function* csvContent(firstLine: string, read: Read): Reading<Content> {
-  const delimiter = guessDelimiter(firstLine);
-  const [first = [], ...others] = yield* read(csv({ delimiter }));
-  const header = looksLikeHeader(first);
-  const names = header ? first : first.map((_, at) => `column${at + 1}`);
-  const sample = header ? others : [first, ...others];
+function* csvContent(
+  texts: readonly string[],
+  read: Read,
+  warn: FormatContext['warn'],
+): Reading<Content> {
+  // Hold the warnings back, since they do not apply if the file turns out not to be CSV.
+  const warnings: Parameters<typeof warn>[] = [];
+  const holdBack: typeof warn = (...warning) => {
+    warnings.push(warning);
+  };
+  const { delimiter, ...comments } = guessDialect(texts);
+  const [first = [], ...others] = yield* read(csv({ delimiter, ...comments }), holdBack);
+  const {
+    names,
+    sample,
+    options: layout,
+    notes: layoutNotes,
+  } = guessLayout(first, others, comments);
   const nulls = ['', ...guessNulls(sample)];
   const orNull = (field = ''): string | null => (nulls.includes(field) ? null : field);
   const typeAt = (at: number): Declaration => {
@@ -235,16 +255,63 @@ function* csvContent(firstLine: string, read: Read): Reading<Content> {
   };
   const columns: Columns = new Map(names.map((name, at) => [name, typeAt(at)]));
   const options = {
-    header,
+    ...layout,
     ...(delimiter !== ',' && { delimiter }),
     ...(nulls.length > 1 && { nulls }),
   };
   // The names are distinct, so this reports any row of another length.
+  const { header, ...dialect } = { ...layout, delimiter };
   const rows = yield* read(
-    header ? csv({ delimiter, header }) : csv({ delimiter, columns: names }),
+    header ? csv({ ...dialect, header }) : csv({ ...dialect, columns: names }),
+    holdBack,
   );
-  const notes = [guessed('The header, the delimiter and the types are', sample)];
+  for (const warning of warnings) warn(...warning);
+  const notes = [guessed('The header, the delimiter and the types are', sample), ...layoutNotes];
   return { format: 'csv', options, columns, rows, notes };
+}
+
+/** Where the rows of a CSV file start, and the names of their fields. */
+interface CsvLayout {
+  readonly names: string[];
+  readonly sample: readonly string[][];
+  readonly options: {
+    readonly header: boolean;
+    readonly skipLines?: number;
+    readonly comment?: string;
+  };
+  readonly notes: readonly string[];
+}
+
+/** `first` and `others` are the records that remain with the options `comments`. */
+function guessLayout(
+  first: string[],
+  others: readonly string[][],
+  comments: Omit<CsvLayout['options'], 'header'>,
+): CsvLayout {
+  const nameAt = (at: number): string => `column${at + 1}`;
+  const { skipLines = 0, comment } = comments;
+  const notes =
+    skipLines === 0
+      ? []
+      : ["`skipLines` skips the comments. If their number varies, use `comment: '#'` instead."];
+  if (!looksLikeHeader(first)) {
+    const names = first.map((_, at) => nameAt(at));
+    return { names, sample: [first, ...others], options: { header: false, ...comments }, notes };
+  }
+  const extra = nameAt(first.length);
+  const endInDelimiter =
+    others.length > 0 &&
+    others.every((fields) => fields.length === first.length + 1 && fields.at(-1) === '');
+  if (!endInDelimiter || comment !== undefined || first.includes(extra))
+    return { names: first, sample: others, options: { header: true, ...comments }, notes };
+  return {
+    names: [...first, extra],
+    sample: others,
+    options: { header: false, skipLines: skipLines + 1 },
+    notes: [
+      `The rows end with a delimiter, and the header does not. So the call skips the header, and reads the columns by position. ${extra} is the empty field.`,
+    ],
+  };
 }
 
 function guessed(subject: string, { length }: readonly unknown[]): string {
