@@ -428,7 +428,10 @@ describe('with a limit', () => {
   );
 
   test('says that it has enforced no expectation', { tags: 'long' }, async () => {
-    const program = () => table().expect('never', () => false);
+    const program = () =>
+      table()
+        .expect('never', () => false)
+        .expectCount({ min: 1e9 });
     const { verdict, warnings } = await audit(program, { rows: 8000 });
     expect(verdict).toBe('passed');
     expect(warnings.map(({ code }) => code)).toContain('LISPING_W_EXPECTATION_SKIPPED');

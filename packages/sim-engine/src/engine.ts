@@ -76,7 +76,7 @@ export interface PassesResult {
   readonly last: ReportedPass;
   /** The index of the reported schedule: the first that failed, or else the last to reach the last pass. */
   readonly schedule: number;
-  readonly summary: Pick<RunSummary, 'passes' | 'counters' | 'warnings'>;
+  readonly summary: Pick<RunSummary, 'passes' | 'operators' | 'counters' | 'warnings'>;
   /** Null unless every pass has passed and produced output. */
   readonly outputs: readonly PassOutput[] | null;
 }

@@ -1,6 +1,12 @@
 // The messages between the main thread and the simulation worker.
 import type { CheckResult, PropertyResult } from '@lisping/check';
-import type { InputArgument, PassOutput, PassSummary, RunSettings } from '@lisping/driver';
+import type {
+  InputArgument,
+  OperatorSummary,
+  PassOutput,
+  PassSummary,
+  RunSettings,
+} from '@lisping/driver';
 import type { RunningCopy } from '@lisping/bundle';
 import type {
   ErrorReport,
@@ -106,6 +112,8 @@ export interface SimReply extends Omit<
   readonly title: SimHeader;
   /** In the order in which they ran. A loop repeats its passes. */
   readonly passes: readonly (PassSummary & Readonly<Record<'maps' | 'reduces', number>>)[];
+  /** The rows into and out of each operator of a dataset, as in a run. Empty unless the schedules have passed. */
+  readonly operators: readonly OperatorSummary[];
   /** Wall-clock time of the simulation, excluding start-up, loading and bundling. */
   readonly simulationMilliseconds: number;
   /** The number of output records, and the SHA-256 of the concatenated parts in hexadecimal. */

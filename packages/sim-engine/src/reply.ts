@@ -69,6 +69,7 @@ export function replyOf(
     verdict: isInconclusive ? 'inconclusive' : figures.verdict,
     title: titleOf(request, loaded, faults),
     counters: summary.counters,
+    operators: figures.verdict === 'passed' ? summary.operators : [],
     passes: passes.map(({ plan }, step) => ({
       ...summary.passes[step]!,
       maps: plan.splits.length,

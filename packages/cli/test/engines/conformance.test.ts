@@ -60,11 +60,17 @@ async function outcomeOf(
   const args = [...argumentsOf(plan, flags, inputs), output, '--json'];
   const result = await sandbox.lispingWithEnv(environment, ...args);
   expect(result, result.stdout).toMatchObject({ code: 0 });
-  const json = parseJson(result) as { parts: unknown; passes: Pass[]; warnings: Warning[] };
+  const json = parseJson(result) as {
+    parts: unknown;
+    passes: Pass[];
+    operators: { failed?: number }[];
+    warnings: Warning[];
+  };
   checkPasses?.(json.passes);
   return {
     files: sandbox.readDirectory(output),
     parts: json.parts,
+    tolerated: json.operators.flatMap(({ failed }) => failed ?? []),
     passes: json.passes.map(({ name, counters, trial }) => ({ name, counters, trial })),
     warnings: json.warnings.map(({ code, count, pass }) => ({ code, count, pass })),
   };
@@ -262,6 +268,10 @@ test('the local engine keeps each row of a lookup once', () => {
   expect(lines).toHaveLength(12 + 1);
   expect(lines.filter((line) => line === '{"user":"ann","after":null}')).toHaveLength(2);
   expect(lines.filter((line) => line === '{"user":"bob","after":"ann"}')).toHaveLength(2);
+});
+
+test('the local engine reports the failures that an expectation tolerates', () => {
+  expect(local.get('lookup.mjs')?.tolerated).toEqual([6]);
 });
 
 test.each(['run', 'sim'])('%s fails an expectation', async (command) => {

@@ -78,6 +78,7 @@ export interface SimulateResult extends Pick<
   | 'output'
   | 'memo'
   | 'counters'
+  | 'operators'
 > {
   /** The passes that ran. Their counters are those of the last schedule that succeeded. */
   readonly passes: readonly PassSummary[];

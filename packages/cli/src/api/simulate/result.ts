@@ -73,6 +73,7 @@ export function simResult(
     checked: reply.checked,
     passes: reply.passes.map(({ maps: _, reduces: __, ...pass }) => pass),
     counters: reply.counters,
+    operators: reply.operators,
     warnings: reply.warnings,
     output: reply.output,
     memo: reply.memo,

@@ -48,6 +48,7 @@ const PASSED: SimReply = {
   failedJobs: 0,
   output: { records: 10, sha256: '' },
   counters: {},
+  operators: [],
   written: [],
   memo: { hits: 0, misses: 0 },
   error: null,

@@ -4,6 +4,7 @@ import type { FaultKind } from '@lisping/sim';
 import type { SimHeader, SimReply } from '@lisping/sim-engine';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
+import { describeRows, labelOf } from '../run/operators.ts';
 import { escapeLine } from '../terminal/escape.ts';
 import { unwrappedRow, header, row, wrapItems } from '../terminal/layout.ts';
 import { formatDuration } from '../terminal/numbers.ts';
@@ -113,6 +114,8 @@ function statisticsRows(reply: SimReply, options: SummaryOptions, output: Output
   add('Faults', faultCounts(reply));
   add('Maps', taskCounts(tasks.map));
   if (tasks.reduce.total > 0) add('Reduces', taskCounts(tasks.reduce));
+  for (const each of reply.operators.filter(({ kind }) => kind === 'expect'))
+    add('Rows', [labelOf(each), ...describeRows(each)].map(escapeLine));
   add('Trace', [plural(reply.events, 'event'), `hash ${reply.traceHash}`]);
   const simulated = reply.simulatedMicroseconds / 1000;
   const speedup = formatCount(Math.max(1, simulated / Math.max(1, simulationMilliseconds)));
