@@ -85,6 +85,14 @@ describe('a wrong program fails', () => {
       () => count(table()).filter(() => Math.random() > 1e-6),
     ],
     [
+      'a random choice in a merge',
+      /^retry: .*merge\(\) depends on Math.random/,
+      () =>
+        table().merge(table().filter(isLate), 'id', 'id', (row) =>
+          Math.random() > 1e-6 ? row : null,
+        ),
+    ],
+    [
       'a time that was read at the top level',
       /^retry: .*the clock.*4993/,
       () => {

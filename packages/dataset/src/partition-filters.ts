@@ -38,7 +38,10 @@ export function createPartitionFilters(
   for (const name of new Set(reads.map((read) => read.name))) {
     // A directory is skipped only if every read of the input rejects it. All reads must get the same files, because
     // only one of them reports the warnings.
-    const ofInput = [...new Set(reads)].filter((read) => read.name === name);
+    // The search of an update has no say: a file that the rewrite would skip is removed unread.
+    const ofInput = [...new Set(reads)].filter(
+      (read) => read.name === name && read.update !== 'search',
+    );
     if (!ofInput.every(isAlwaysFiltered)) continue;
     const steps = ofInput.flatMap(({ uses = [] }) => uses.flat());
     filters.set(name, {

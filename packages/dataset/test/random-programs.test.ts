@@ -165,6 +165,19 @@ const OPERATORS = {
         ]),
       );
   },
+  merge: ({ rows, other, pick }) => {
+    const valid = other
+      .filter(({ k }) => k !== null)
+      .groupBy('k')
+      .sortBy('s')
+      .limit(1);
+    const resolve = pick<((row: Row | null, change: Row) => Row | null) | undefined>([
+      undefined,
+      (row, change) => fromPair([row, change]),
+      (row, change) => (isOdd(change) ? null : (row ?? change)),
+    ]);
+    return rows.merge(pick([valid, valid, valid, other]), 'k', 'k', resolve);
+  },
   union: ({ rows, other }) => rows.union(other),
   distinct: ({ rows }) => rows.distinct(),
   sortBy: ({ rows, pick }) => rows.sortBy(...pick(ORDERS)),
@@ -512,6 +525,7 @@ async function check(given: Case): Promise<void> {
       'LISPING_E_SUM',
       'LISPING_E_EXPECTATION',
       'LISPING_E_LOOKUP',
+      'LISPING_E_MERGE',
     ]);
     for (const run of runsOf(given)) await expect(run()).rejects.toMatchObject({ code });
     return;

@@ -5,6 +5,7 @@ export {
   type IdentifyingSettings,
   environmentOf,
   identityOfSettings,
+  ReloadRequest,
   resolveSettings,
   type RunSettings,
   type SettingFlag,

@@ -2,6 +2,7 @@
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import {
+  assert,
   checkSideFileName,
   compareStrings,
   errorCode,
@@ -27,7 +28,7 @@ import { otherTimeZone } from '@lisping/host';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { mixedInputWarnings, outputWarnings, withoutLinkedCopies } from './input-warnings.ts';
-import { NewTables } from './new-tables.ts';
+import { NewTables, type NewTable } from './new-tables.ts';
 import type { Program } from './program.ts';
 import type { RunSettings } from './settings.ts';
 import { findUnskipped, type SkippedPartitions } from './skipped-partitions.ts';
@@ -45,8 +46,7 @@ export interface ResolvedInputs {
   readonly obstacles?: ReadonlyMap<string, SkipObstacle>;
   /** What each input reads of Delta Lake and Iceberg tables. */
   readonly tables?: readonly TableScan[];
-  /** The locations of the inputs that are empty, since they name a table that the run would create. */
-  readonly newTables?: readonly string[];
+  readonly newTables?: readonly NewTable[];
   readonly warnings?: readonly Warning[];
   /** The inputs in the form that the committer needs to protect a table that the run reads. */
   readonly asRunInput?: RunInput;
@@ -113,7 +113,7 @@ export async function resolveInputs(
     ],
     asRunInput: {
       paths,
-      newTables,
+      newTables: newTables.map(({ location }) => location),
       files: allFilesOf({ bound, files, sideFiles }),
       skipped: skipped.flatMap(({ locations }) => locations),
       parsed: new Set(
@@ -176,7 +176,7 @@ class InputSearch {
     const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
       withoutLinkedCopies(found, this.#fileSystems, warnings);
     for (const [name, all] of given) {
-      const sources = await withoutNewTables(all, newTables);
+      const sources = await withoutNewTables(name, all, newTables);
       bound.set(name, sources);
       const readers = passes.flatMap(({ inputs }) =>
         inputs.filter(({ origin }) => origin?.input === name),
@@ -258,12 +258,13 @@ async function findInList(
 }
 
 async function withoutNewTables(
+  input: string,
   sources: readonly InputSource[],
   newTables: NewTables,
 ): Promise<InputSource[]> {
   const existing: InputSource[] = [];
   for (const source of sources) {
-    const left = typeof source === 'string' ? await newTables.removeFrom(source) : source;
+    const left = typeof source === 'string' ? await newTables.removeFrom(input, source) : source;
     if (left !== null) existing.push(left);
   }
   return existing;
@@ -272,6 +273,24 @@ async function withoutNewTables(
 /** Returns true if the program's filters have kept a run from reading some files. */
 export function hasSkipped({ skipped = [], tables = [] }: ResolvedInputs): boolean {
   return skipped.length > 0 || tables.some(({ table, files }) => files.length < table.files.length);
+}
+
+/** Returns the files that a pass reads of an input of the run. */
+export function inputFilesOf(
+  { input, onlyChanged }: { readonly input: string; readonly onlyChanged?: boolean },
+  { inputs, output }: ReadRequest,
+): readonly FileRef[] {
+  const files = inputs.files.get(input) ?? [];
+  if (onlyChanged !== true) return files;
+  assert(output?.changedFiles !== undefined, 'only an update searches its table');
+  return files.filter(output.changedFiles.includes);
+}
+
+/** What decides the files that the passes of a run read. */
+export interface ReadRequest {
+  readonly inputs: Pick<ResolvedInputs, 'files'>;
+  readonly output?:
+    { readonly changedFiles?: { readonly includes: (file: FileRef) => boolean } } | undefined;
 }
 
 /** Returns the input files, and then the side files. */

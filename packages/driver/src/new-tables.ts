@@ -13,10 +13,16 @@ import {
 import type { InputRequest } from './input-request.ts';
 import { outputLayouts } from './output-layouts.ts';
 
+/** A path of an input that has no rows, since it names a table which the run would create. */
+export interface NewTable {
+  readonly input: string;
+  readonly location: string;
+}
+
 /** Recognizes the input paths that name a table which the run writes, and which has no files yet. */
 export class NewTables {
-  /** The locations that `removeFrom` has removed. */
-  readonly removed: string[] = [];
+  /** What `removeFrom` has removed. */
+  readonly removed: NewTable[] = [];
   readonly #finder: InputFinder;
   readonly #locate: (path: string) => string;
   /** The locations of the tables that the run writes. Empty unless the run may read its own output. */
@@ -50,12 +56,12 @@ export class NewTables {
     return false;
   }
 
-  /** Removes the paths of new tables from a comma-separated list. Returns null if no path is left. */
-  async removeFrom(list: string): Promise<string | null> {
+  /** Removes the paths of new tables from a comma-separated list of an input. Returns null if no path is left. */
+  async removeFrom(input: string, list: string): Promise<string | null> {
     if (this.#tables.length === 0 && this.#newTable === undefined) return list;
     const others: string[] = [];
     for (const path of splitPathList(list)) {
-      if (await this.includes(path)) this.removed.push(this.#locate(path));
+      if (await this.includes(path)) this.removed.push({ input, location: this.#locate(path) });
       else others.push(path);
     }
     return others.length === 0 ? null : others.join();

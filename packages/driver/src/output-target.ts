@@ -9,6 +9,7 @@ import {
 } from '@lisping/core';
 import {
   childOf,
+  createRelativizer,
   createReplacementTest,
   isTableName,
   locateTable,
@@ -22,15 +23,18 @@ import {
   type OverwriteRules,
   type TableCommit,
 } from '@lisping/io';
-import type { TableOutputOptions } from '@lisping/tables';
+import type { TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from './input-request.ts';
 import type { ResolvedInputs } from './inputs.ts';
 import { outputLayouts } from './output-layouts.ts';
+import type { RunSettings } from './settings.ts';
+import { assertUpdatable, ChangedFiles, chooseSearch, type UpdateSummary } from './update.ts';
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
 export interface OutputTarget extends OutputKind {
   /** The result of the run, if a lake table already has its append. The run then need not start. */
   readonly duplicate: TableCommit | null;
+  /** @throws `ReloadRequest`, or an error if the program does not fit the output. */
   plan(program: ProgramOutline, inputs: ResolvedInputs): Promise<OutputPlan>;
 }
 
@@ -43,6 +47,9 @@ export interface OutputPlan {
   readonly warnings: readonly Warning[];
   /** The names of the inputs with a file that the commit may replace. */
   readonly rewrittenInputs: readonly string[];
+  readonly update?: UpdateSummary;
+  /** Present if an update keeps the other files. */
+  readonly changedFiles?: ChangedFiles;
   /** A resumed run passes the `runId` of the first. */
   createCommitter(runId?: string): Committer;
 }
@@ -52,6 +59,7 @@ interface OpenOptions
     OverwriteOptions,
     Omit<CommitterOptions, keyof OverwriteRules>,
     Pick<TableOutputOptions, 'environment'> {
+  readonly settings: RunSettings;
   /** Throws a host's own form of an error about a plain directory. */
   readonly onDirectoryError?: ((error: unknown) => never) | undefined;
 }
@@ -76,11 +84,15 @@ export async function openOutput(
       kind: table.isNew ? 'new lake table' : 'lake table',
       rules,
       duplicate: table.duplicate,
-      async plan({ passes }, inputs) {
-        const { tables = [], newTables = [] } = inputs;
-        const plan = await table.plan(outputLayouts(passes), tables, newTables.length > 0);
-        return { ...plan, rewrittenInputs: inputsWith(inputs, plan.mayReplace) };
-      },
+      plan: (program, inputs) =>
+        planLakeTable(table, {
+          files,
+          location,
+          rules,
+          settings: options.settings,
+          program,
+          inputs,
+        }),
     };
   }
   if (rules.append !== undefined) {
@@ -99,16 +111,63 @@ export async function openOutput(
     kind: 'directory',
     rules,
     duplicate: null,
-    plan: async ({ passes }, inputs) => ({
-      root: location,
-      warnings: [],
-      rewrittenInputs: inputsWith(
-        inputs,
-        createReplacementTest(location, rules, outputLayouts(passes)),
-      ),
-      createCommitter: () => committer,
-    }),
+    plan: async (program, inputs) => planDirectory(committer, { rules, program, inputs }),
   };
+}
+
+interface PlanContext {
+  readonly files: FileSystem;
+  readonly location: string;
+  readonly rules: OverwriteRules;
+  readonly settings: RunSettings;
+  readonly program: ProgramOutline;
+  readonly inputs: ResolvedInputs;
+}
+
+async function planLakeTable(table: TableOutput, context: PlanContext): Promise<OutputPlan> {
+  const { files, location, rules, settings, program, inputs } = context;
+  const { tables = [], newTables = [] } = inputs;
+  const scans = tables.filter((scan) => scan.isCurrent && table.isSameAs(scan));
+  const tableInputs = [...scans, ...newTables].map(({ input }) => input);
+  if (rules.isUpdate === true) assertUpdatable(program, tableInputs, location);
+  const ofTable = await table.plan(outputLayouts(program.passes), tables, newTables.length > 0);
+  const plan = { ...ofTable, rewrittenInputs: inputsWith(inputs, ofTable.mayReplace) };
+  if (rules.isUpdate !== true) return plan;
+
+  const { input, obstacle } = chooseSearch(program, tableInputs, inputs, settings);
+  if (obstacle !== null) return { ...plan, update: { rewritesAll: true, reason: obstacle } };
+  const changedFiles = new ChangedFiles(
+    files,
+    scans.find((scan) => scan.input === input),
+    ofTable,
+  );
+  return { ...plan, update: { rewritesAll: false, reason: null }, changedFiles };
+}
+
+function planDirectory(
+  committer: Committer,
+  { rules, program, inputs }: Pick<PlanContext, 'rules' | 'program' | 'inputs'>,
+): OutputPlan {
+  const root = committer.location;
+  const rewrittenInputs = inputsWith(
+    inputs,
+    createReplacementTest(root, rules, outputLayouts(program.passes)),
+  );
+  const plan = { root, warnings: [], rewrittenInputs, createCommitter: () => committer };
+  if (rules.isUpdate !== true) return plan;
+
+  // An input also reads the directory if it finds no file there. The committer checks that the inputs cover all of it.
+  const { skipped = [], newTables = [] } = inputs;
+  const relativize = createRelativizer(root);
+  const skipping = skipped.filter(({ locations }) =>
+    locations.some((each) => relativize(each) !== null),
+  );
+  assertUpdatable(
+    program,
+    [...rewrittenInputs, ...[...skipping, ...newTables].map(({ input }) => input)],
+    root,
+  );
+  return { ...plan, update: { rewritesAll: true, reason: 'the table is a plain directory' } };
 }
 
 function inputsWith({ files }: ResolvedInputs, test: (file: FileRef) => boolean): string[] {

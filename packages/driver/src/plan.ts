@@ -10,7 +10,7 @@ import {
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { Engine, PassPlan } from './engine.ts';
-import type { ResolvedInputs } from './inputs.ts';
+import { inputFilesOf, type ReadRequest, type ResolvedInputs } from './inputs.ts';
 import type { OutputPlan } from './output-target.ts';
 import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
@@ -74,10 +74,10 @@ function reducesOfPass(
 export function filesOf(
   { origin }: InputOutline,
   cursor: PassCursor,
-  inputs: ResolvedInputs,
+  request: ReadRequest,
 ): readonly FileRef[] {
   if (origin === null) return [SOURCE];
-  if (origin.input !== undefined) return inputs.files.get(origin.input) ?? [];
+  if (origin.input !== undefined) return inputFilesOf(origin, request);
   const output = cursor.outputOf(origin);
   assert(output !== undefined, 'the origin of an active input has run');
   return output.files;
@@ -101,7 +101,7 @@ export async function planPass(
 ): Promise<PassPlan> {
   const { settings, inputs, environment } = request;
   const allFiles = outline.inputs.flatMap((each, input) =>
-    cursor.isActive(each) ? filesOf(each, cursor, inputs).map((file) => ({ ...file, input })) : [],
+    cursor.isActive(each) ? filesOf(each, cursor, request).map((file) => ({ ...file, input })) : [],
   );
   const isOutput = outline.directory !== null;
   const limit = isOutput ? request.limit : undefined;

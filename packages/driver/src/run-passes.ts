@@ -140,7 +140,9 @@ class Run {
       for (const outline of outlines) {
         const result = await this.#runPass(outline);
         if (result.parts === null) return false;
-        stored = this.#keep(outline, { ...result, parts: result.parts });
+        // The output of a search is not stored, and so never discarded: a resumed run reads it again.
+        if (outline.isSearch) await this.#request.output?.changedFiles?.readSearch(result.parts);
+        else stored = this.#keep(outline, { ...result, parts: result.parts });
       }
       await cursor.advance(stored, this.#request.endsLoop);
     }

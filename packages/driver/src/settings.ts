@@ -138,6 +138,19 @@ function assertWarningCode(code: string): void {
   });
 }
 
+/**
+ * Thrown before the first pass if the program must be loaded with other settings. The caller applies `changes`, and
+ * starts the run again.
+ */
+export class ReloadRequest extends Error {
+  readonly changes: Partial<RunSettings>;
+
+  constructor(changes: Partial<RunSettings>) {
+    super('The program must be loaded with other settings');
+    this.changes = changes;
+  }
+}
+
 /** Returns the environment of a run's tasks. `local` has the variables of the user's machine. */
 export function environmentOf(
   { env, loading }: RunSettings,

@@ -9,12 +9,11 @@ import {
   type SampleSize,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
-import type { ResolvedInputs } from './inputs.ts';
+import { inputFilesOf, type ReadRequest } from './inputs.ts';
 import type { RunSettings } from './settings.ts';
 
 /** What the user asked for. */
-interface SizeRequest {
-  readonly inputs: Pick<ResolvedInputs, 'files'>;
+interface SizeRequest extends ReadRequest {
   readonly settings: RunSettings;
 }
 
@@ -138,7 +137,7 @@ export class OutputSizer {
     const estimates = outline.inputs.filter(isDefaultInput).map((input): Estimate => {
       const { origin } = input;
       if (origin?.pass !== undefined) return this.#stored.get(origin.pass) ?? { bytes: 0, rows: 0 };
-      const files = origin === null ? [] : (this.#request.inputs.files.get(origin.input) ?? []);
+      const files = origin === null ? [] : inputFilesOf(origin, this.#request);
       const bytes = files.reduce((sum, file) => sum + shuffledBytes(outline, input, file), 0);
       return { bytes, rows: bytes / ROW_BYTES.typical };
     });

@@ -21,6 +21,7 @@ import { allRejectedWarnings, summarizeOperators, type OperatorSummary } from '.
 import type { PlanRequest } from './plan.ts';
 import type { Header } from './program.ts';
 import { summarizeScan, type TableSummary } from './table-inputs.ts';
+import type { UpdateSummary } from './update.ts';
 
 /** One pass of a finished run. */
 export interface PassSummary extends PassRef {
@@ -44,6 +45,8 @@ export interface RunSummary {
   readonly skippedPartitions: number;
   /** The Delta Lake and Iceberg tables that were read. Absent if there are none. */
   readonly tables?: readonly TableSummary[];
+  /** Present if the option `update` is set. */
+  readonly update?: UpdateSummary;
   /** The number of records that were read from the input. An input that is read twice counts once. */
   readonly inputRecords: number;
   /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
@@ -92,6 +95,7 @@ export function summarize(
     inputFiles: [...files.values()].flat().length,
     skippedPartitions: skipped.reduce((sum, { locations }) => sum + locations.length, 0),
     ...(tables.length > 0 && { tables: tables.map(summarizeScan) }),
+    ...(request.output?.update && { update: request.output.update }),
     inputRecords: finished.reduce((sum, pass) => sum + countInputRecords(pass), 0),
     passes,
     joins: [...forcedJoins, ...history.joins].sort((a, b) => a.pass - b.pass),
@@ -149,11 +153,12 @@ function collectWarnings(
   // Only a complete run shows that an option is unused, or that the output is empty.
   const isComplete = finished.every(({ result }) => result.parts !== null && !result.isPartial);
   if (!isComplete) return warnings;
+  const keptFiles = request.output?.changedFiles?.kept ?? [];
   return [
     ...warnings,
     ...unusedOptionWarnings(program, request, finished),
     ...allRejectedWarnings(program.facts.operators, finished),
-    ...emptyOutputWarnings(program, finished),
+    ...(keptFiles.length > 0 ? [] : emptyOutputWarnings(program, finished)),
   ];
 }
 

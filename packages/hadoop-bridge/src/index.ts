@@ -1,6 +1,5 @@
 // The exports of @lisping/hadoop-bridge.
 export { Submission } from './submit/submission.ts';
-export { ReloadRequest } from './submit/resume/open-run.ts';
 export { interruptedEarly } from './submit/interruption.ts';
 export type { LocalPasses, SubmitEvent } from './submit/options.ts';
 export type { SubmitResult, SubmittedPass } from './submit/result.ts';

@@ -6,6 +6,7 @@ import { getHeapStatistics } from 'node:v8';
 import {
   compileProgram,
   DECLARATION_SCOPE,
+  instructionsIn,
   isProgram,
   readParameter,
   type CompiledPass,
@@ -51,6 +52,7 @@ export function compileExport(
     name,
     parametersRead,
     parameter,
+    searchedInput: instructionsIn(parameters).searchedInput,
     onTask: (context) => void (task = context),
     readBlocks,
     readBytes: (path) => readFileSync(path),

@@ -33,6 +33,8 @@ export interface DataFile {
   readonly partition: PartitionValues | null;
   /** Returns the ranges that the metadata has for some top-level columns, by name. */
   rangesOf(columns: readonly TableColumn[]): Map<string, ColumnRange>;
+  /** Returns the number of rows that are not deleted, or null if the metadata does not say. */
+  countRows(): Promise<number | null>;
   /** Reads the positions of the deleted rows, as the text of `DeletedRowsEncoder`. Absent if there are none. */
   readonly readDeletedRows?: (() => Promise<string>) | undefined;
 }

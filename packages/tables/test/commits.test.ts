@@ -24,9 +24,12 @@ import { readRows, stageRows, type Row } from './support/rows.ts';
 const ROOT = '/lake/rows';
 const FORMATS = ['Delta Lake', 'Iceberg'] as const;
 
-/** Each writer writes one row with its own id. `merge` also reads its day, and writes those rows back. */
+/**
+ * Each writer writes one row with its own id. `merge` also reads its day, and writes those rows back. `update` reads the
+ * table, deletes the rows of its day, and keeps the other files.
+ */
 interface Writer {
-  readonly kind: 'append' | 'written' | 'named' | 'all' | 'merge';
+  readonly kind: 'append' | 'written' | 'named' | 'all' | 'merge' | 'update';
   readonly day: string;
   readonly appendName: string;
   /** The number of the request before which the writer dies, if it gets that far. */
@@ -36,7 +39,17 @@ interface Writer {
 }
 
 const writer = fc.record<Writer>({
-  kind: fc.constantFrom('append', 'append', 'written', 'named', 'all', 'merge', 'merge'),
+  kind: fc.constantFrom(
+    'append',
+    'append',
+    'written',
+    'named',
+    'all',
+    'merge',
+    'merge',
+    'update',
+    'update',
+  ),
   day: fc.constantFrom('mon', 'tue'),
   appendName: fc.constantFrom('a', 'b'),
   crashesAt: fc.option(fc.nat(60), { freq: 2 }),
@@ -45,6 +58,7 @@ const writer = fc.record<Writer>({
 
 function rulesOf({ kind, day, appendName }: Writer): OverwriteRules {
   if (kind === 'append') return { mode: 'nothing', append: appendName };
+  if (kind === 'update') return { mode: 'all', isUpdate: true };
   if (kind === 'named') return { mode: 'named', namedPartitions: [`day=${day}`] };
   return { mode: kind === 'all' ? 'all' : 'written' };
 }
@@ -156,11 +170,17 @@ async function runWriter(
       backOff: async () => {},
     });
     if (output.duplicate !== null) return output.duplicate;
-    const table = given.kind === 'merge' && !output.isNew ? await store.load() : null;
-    const old =
-      table === null ? [] : (await readRows(files, table)).filter(({ day }) => day === given.day);
+    const { kind, day } = given;
+    const table =
+      (kind === 'merge' || kind === 'update') && !output.isNew ? await store.load() : null;
+    const old = table !== null && kind === 'merge' ? await readRows(files, table) : [];
+    const rows = [...old.filter((row) => row.day === day), { day, id }];
     const sources = table === null ? [] : [{ table, isCurrent: true }];
-    const committer = await stageRows(output, [...old, { day: given.day, id }], sources);
+    const kept =
+      kind === 'update'
+        ? table?.files.filter(({ constants }) => constants['day'] !== day)
+        : undefined;
+    const committer = await stageRows(output, rows, sources, kept);
     await committer.commitJob();
     return committer.commit ?? expect.unreachable();
   } catch (error) {

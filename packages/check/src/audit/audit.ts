@@ -193,7 +193,7 @@ function unreachedWarning(unreached: CheckedFunction): Warning {
 function skippedExpectationWarnings({ hasExpectations }: ProgramFacts): Warning[] {
   if (!hasExpectations) return [];
   const message =
-    'Expectations and lookups were not enforced, since only a part of the rows was tested';
+    'Expectations, lookups and merges were not enforced, since only a part of the rows was tested';
   return [createWarning('LISPING_W_EXPECTATION_SKIPPED', message)];
 }
 

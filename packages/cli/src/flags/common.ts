@@ -57,6 +57,10 @@ export const overwriteFlags = {
     summary:
       'Add the rows to a Delta Lake or Iceberg table, unless it already has a change with this name',
   }),
+  update: Flags.boolean({
+    summary:
+      'Give a table that the program reads its new rows. Delta Lake and Iceberg keep the files without a change',
+  }),
   delta: Flags.boolean({
     summary: 'Create the output as a Delta Lake table, if it does not exist',
   }),
@@ -78,6 +82,7 @@ export function toOverwriteOptions(
     overwritePartitions: keyword ?? given,
     overwriteSchema: flags['overwrite-schema'],
     append: flags.append,
+    update: flags.update,
     delta: flags.delta,
   };
 }

@@ -1,6 +1,7 @@
 // A dataset program, and hand-built graphs for what neither it nor `pipeline()` can express.
 import { createRequire } from 'node:module';
-import { crc32, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
+import { deletionVectorFile } from '../support/delta-log.ts';
 
 const core = JSON.stringify(createRequire(import.meta.url).resolve('@lisping/core'));
 
@@ -250,13 +251,7 @@ export const DELETED_TRIPS = [0, 2047, 2048, 2999];
 
 /** Returns the files of a Delta Lake table that holds `TRIPS` in a file of `size` bytes, apart from that file. */
 export function tripsTable(size: number): Record<string, string | Buffer> {
-  const uint32s = (...values: number[]): Buffer => Buffer.from(Uint32Array.from(values).buffer);
-  // A Roaring bitmap with one array of positions.
-  const bitmap = [
-    uint32s(12_346, 1, (DELETED_TRIPS.length - 1) << 16, 16),
-    Buffer.from(Uint16Array.from(DELETED_TRIPS).buffer),
-  ];
-  const vector = Buffer.concat([uint32s(1_681_511_377, 1, 0, 0), ...bitmap]);
+  const vector = deletionVectorFile(DELETED_TRIPS);
   const column = (name: string, type: string, stored: string) => ({
     name,
     type,
@@ -273,7 +268,7 @@ export function tripsTable(size: number): Record<string, string | Buffer> {
     storageType: 'u',
     pathOrInlineDv: '0'.repeat(20),
     offset: 1,
-    sizeInBytes: vector.length,
+    sizeInBytes: vector.sizeInBytes,
     cardinality: DELETED_TRIPS.length,
   };
   const actions = [
@@ -307,12 +302,7 @@ export function tripsTable(size: number): Record<string, string | Buffer> {
     [`_delta_log/${'0'.repeat(20)}.json`]: actions
       .map((action) => JSON.stringify(action))
       .join('\n'),
-    'deletion_vector_00000000-0000-0000-0000-000000000000.bin': Buffer.concat([
-      Buffer.of(1),
-      uint32s(vector.length).swap32(),
-      vector,
-      uint32s(crc32(vector)).swap32(),
-    ]),
+    'deletion_vector_00000000-0000-0000-0000-000000000000.bin': vector.bytes,
   };
 }
 

@@ -9,6 +9,7 @@ const sales = read('sales', parquet({ schema }));
 export const TABLE_JOBS = {
   'load.mjs': `${HEADER}export default feed.write(parquet({ schema }), { partitionBy: ['day'] });`,
   'upsert.mjs': `${HEADER}export default sales.antiJoin(feed, 'id', 'id').union(feed).write(parquet({ schema }), { partitionBy: ['day'] });`,
+  'merge.mjs': `${HEADER}export default sales.merge(feed, 'id', 'id').write(parquet({ schema }));`,
   'list.mjs': `${HEADER}export default sales.sortBy('id').write(csv({ schema }));`,
   'shops.mjs': `import { csv, parquet, read } from 'lisping';
 const schema = { id: 'int', shop: 'string' };

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Of } from '@lisping/bundle';
 import {
   assert,
+  instructionsIn,
   isLispingError,
   LispingError,
   nodeVersionWarnings,
@@ -154,7 +155,7 @@ class Session implements ClusterSession {
         const transfer = { ...context, connection, jobFile, onProgress };
         checkJobLimits(plan);
         checkTaskCounts(plan.splits.length, plan.reduces);
-        if (plan.step === 0) await this.#begin(transfer, { code, inputs, passes, target });
+        if (plan.step === 0) await this.#begin(transfer, { code, inputs, passes, target }, plan);
         try {
           return await this.#runPass(transfer, code, plan);
         } catch (error) {
@@ -205,6 +206,7 @@ class Session implements ClusterSession {
   async #begin(
     context: TransferContext,
     { code, inputs, passes, target }: ClusterRun & { readonly code: Uint8Array },
+    first: PassPlan,
   ): Promise<void> {
     const { attach, settings } = this.#options;
     this.#sources = await uploadInput(context, allFilesOf(inputs), attach !== undefined);
@@ -235,6 +237,7 @@ class Session implements ClusterSession {
       context.returnsPairs,
       packer.tables,
       target,
+      instructionsIn(first.parameters).searchedInput,
     ];
     this.#ids = passIds(identity, this.#start, passes, attach);
   }
@@ -282,9 +285,9 @@ class Session implements ClusterSession {
     try {
       const parts = await connection.retry((abort) => connection.api.listParts(job, abort), signal);
       verifyParts(job, parts, connection.statuses.get(job)!);
-      // Only the parts that become output leave the primary.
+      // Only the parts that become output, or that the driver reads, leave the primary.
       const directory = passDirectory(context, step);
-      const withParts = plan.directory !== null;
+      const withParts = plan.directory !== null || plan.isSearch === true;
       await downloadOutput(context, { job, parts, withParts, directory });
       return {
         parts: parts.map(({ part }) => {

@@ -89,6 +89,11 @@ export const ERRORS = {
     title: 'The rows break a rule of the program',
     hint: 'Correct the input. If the rule is too strict, change it.',
   },
+  LISPING_E_MERGE: {
+    exit: 1,
+    title: 'A change of a merge cannot be applied',
+    hint: 'Give merge() one change for each key, without a null in it. Its function must return a row or null.',
+  },
   LISPING_E_LOOKUP: {
     exit: 1,
     title: 'A row of a lookup has several matches, or lacks a required one',

@@ -31,6 +31,8 @@ export function isReservedName(name: string): boolean {
 export interface TaskInstructions {
   /** The `ProgramFacts.analysis` that was computed when the run was planned. Absent if the optimizer is off. */
   readonly analysis?: string | undefined;
+  /** For an update that keeps files: the input that is its table. This changes the passes of the program. */
+  readonly searchedInput?: string | undefined;
   /** For a trial: when a task stops. */
   readonly quota?: TrialQuota | undefined;
   /** For the pass that samples the keys of a sort: the size of the sample. */
@@ -52,6 +54,7 @@ export interface TrialQuota {
 }
 
 const ANALYSIS = 'lisping.analysis';
+const SEARCHED = 'lisping.searched';
 const QUOTA = 'lisping.quota';
 const SAMPLE = 'lisping.sample';
 const TARGET = 'lisping.target';
@@ -61,11 +64,20 @@ const LACKS_ROWS = 'lisping.lacks_rows';
 /** Adds instructions to the parameters of a pass. */
 export function withInstructions(
   parameters: Parameters,
-  { analysis, quota, sampleSize, target, rewrittenInputs = [], lacksRows }: TaskInstructions,
+  {
+    analysis,
+    searchedInput,
+    quota,
+    sampleSize,
+    target,
+    rewrittenInputs = [],
+    lacksRows,
+  }: TaskInstructions,
 ): Parameters {
   return {
     ...parameters,
     ...(analysis !== undefined && { [ANALYSIS]: analysis }),
+    ...(searchedInput !== undefined && { [SEARCHED]: searchedInput }),
     ...(sampleSize !== undefined && { [SAMPLE]: JSON.stringify(sampleSize) }),
     ...(quota !== undefined && { [QUOTA]: JSON.stringify(quota) }),
     ...(target !== undefined && { [TARGET]: JSON.stringify(target) }),
@@ -89,6 +101,7 @@ export function instructionsOf(context: {
   };
   return {
     analysis: decode(ANALYSIS, String),
+    searchedInput: decode(SEARCHED, String),
     // `withInstructions` has written these values.
     quota: decode(QUOTA, (text) => JSON.parse(text) as TrialQuota),
     sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize),

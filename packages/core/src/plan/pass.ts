@@ -48,6 +48,8 @@ export interface PassLinks {
   readonly directory: string | null;
   /** The columns whose `column=value` directories divide `directory`, outermost first. */
   readonly partitionBy?: readonly PartitionColumn[] | undefined;
+  /** In an update: the rows of the pass are the paths of the changed files within their table, and the driver reads them. */
+  readonly isSearch?: true;
   /** The loops that end with this pass, innermost first. */
   readonly loops?: readonly PassLoop[] | undefined;
   /** The dataset operators that the pass was compiled from. Absent for a hand-written job. */
@@ -56,7 +58,12 @@ export interface PassLinks {
 
 /** Where a pass gets one of its inputs: from the run's input with this name, or from an earlier pass. */
 export type Origin =
-  | { readonly input: string; readonly pass?: undefined }
+  | {
+      readonly input: string;
+      /** In an update: the pass reads only the files that the search has listed. */
+      readonly onlyChanged?: boolean;
+      readonly pass?: undefined;
+    }
   | {
       readonly pass: number;
       /**

@@ -29,6 +29,8 @@ export interface ProgramHost {
   readonly isRebundled?: boolean | undefined;
   /** True if only the first rows of each output are needed, as in `lisping head`. */
   readonly isPreview?: boolean | undefined;
+  /** See `TaskInstructions.searchedInput`. */
+  readonly searchedInput?: string | undefined;
   /** The name of the only member of `outputs()` to compile. Ignored if the program has no such member. */
   readonly member?: string | undefined;
   /**

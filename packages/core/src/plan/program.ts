@@ -65,11 +65,23 @@ export interface ProgramFacts {
   readonly analysis: string | null;
   /** True if the program has an expectation or a lookup, which only a run on the whole input can fail. */
   readonly hasExpectations: boolean;
+  /** For a dataset with one output: what `--update` can do with each input. */
+  readonly updates: readonly UpdateFacts[];
   readonly joins: readonly JoinRef[];
   /** The operators whose rows a run counts, each after those that it reads. */
   readonly operators: readonly CountedOperator[];
   /** True if the job file has read the clock or drawn a random number while it was loaded. */
   readonly usesLoadConditions?: boolean;
+}
+
+/** What `--update` can do if an input of the program is the table that it writes. */
+export interface UpdateFacts {
+  readonly input: string;
+  /** Why every file must be rewritten, or null if a search can find the changed ones. */
+  readonly obstacle: string | null;
+  /** A call that drops rows of the table before the method `before` adds some. `site` is its stack trace. */
+  readonly selection?:
+    { readonly method: string; readonly site: string; readonly before: string } | undefined;
 }
 
 /** A join of a program. */
@@ -159,6 +171,7 @@ export function factsOfJobs(jobs: readonly AnyJob[]): ProgramFacts {
     declaredSideFiles: [],
     analysis: null,
     hasExpectations: false,
+    updates: [],
     joins: [],
     operators: [],
   };

@@ -30,6 +30,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   expect: "'prices are positive', (row) => row.price > 0, { maxFailed: 0.01 }",
   expectCount: '{ min: 1000, max: 50_000 }',
   expectUnique: "['shop', 'id']",
+  merge: "changes, 'id', 'id'",
   lookup: "products, 'product', 'id', ['department'], { required: true }",
   sample: "0.01, { by: 'customer' }",
   cache: '',

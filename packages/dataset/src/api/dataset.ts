@@ -390,6 +390,18 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'attach', call, parent, columns: asLookupColumns(call, added) });
   }
 
+  merge(changes: unknown, key: unknown, changesKey: unknown, resolve?: unknown): Dataset {
+    const call = currentCall('merge');
+    return new Dataset({
+      ...this.#joinNode(call, 'full', [changes, key, changesKey]),
+      type: 'merge',
+      resolve:
+        resolve === undefined
+          ? undefined
+          : asFunction(call, resolve, 'a function of a row and its change'),
+    });
+  }
+
   crossJoin(small: unknown): Dataset {
     const call = currentCall('crossJoin');
     return new Dataset({

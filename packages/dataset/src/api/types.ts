@@ -335,6 +335,25 @@ export interface Dataset<out T> {
     options?: JoinOptions & { required?: Required },
   ): Dataset<WithLookup<T, U, C, Required>>;
   /**
+   * Applies changes by key, as SQL's MERGE does. A change replaces each row with its key, or is added if there is none. All
+   * other rows stay. Keys are given as for `join`.
+   *
+   * With `resolve`, that function decides. It is called for each row with the change's key, or once with null if there is
+   * none. It returns the new row, or null for none.
+   *
+   * The run fails with `LISPING_E_MERGE` if two changes have one key, if a change's key has a null, or if `resolve` returns undefined.
+   *
+   * @example
+   * orders.merge(changes, 'id', 'id');
+   * orders.merge(payments, 'id', 'order', (order, { paidAt }) => order && { ...order, paidAt });
+   */
+  merge<U, const K extends JoinKey<T>, R extends {} = U & {}>(
+    changes: Dataset<U>,
+    key: K,
+    changesKey: OtherKey<U, T, K>,
+    resolve?: (row: T | null, change: U) => R | null,
+  ): Dataset<T | R>;
+  /**
    * Pairs each row with each row of `small`, which is broadcast. This is how a total reaches every row.
    *
    * @example

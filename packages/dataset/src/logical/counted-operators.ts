@@ -24,7 +24,7 @@ export function countedOperatorsOf(plan: Plan): Map<MethodCall, CountedOperator>
 
 function describeOperator(node: Node): Pick<CountedOperator, 'kind' | 'name' | 'sides'> | null {
   if (node.kind === 'join') {
-    const isSymmetric = node.keys !== null && (node.type === 'inner' || node.type === 'full');
+    const isSymmetric = node.keys !== null && ['inner', 'full', 'merge'].includes(node.type);
     const sides = (isSymmetric ? [node.left, node.other] : [node.left]).map(nameOfRows);
     return { kind: 'join', name: nameOfJoin(node), sides };
   }

@@ -58,6 +58,8 @@ function describeArguments(node: Node): string {
       return describeOrder(node.order);
     case 'keyFilter':
       return `${node.fraction} by ${describeKey(node.key)}`;
+    case 'search':
+      return '(search)';
     case 'outcome':
       return `(${node.keeps})`;
     case 'limit':

@@ -32,6 +32,9 @@ export interface GroupKey {
 /** Selects the join key of a row. A list of selectors produces an array key. */
 export type JoinKey = Selector | readonly Selector[];
 
+/** The function of a `merge`. It returns the row that a change leaves, or null for none. */
+export type Resolve = (row: unknown, change: unknown) => unknown;
+
 /** The user's functions in `a.fold()`. */
 export interface CustomFold {
   readonly start: () => unknown;

@@ -15,6 +15,7 @@ import type {
   JoinNode,
   Node,
   Plan,
+  SearchNode,
   TotalSortNode,
 } from './nodes.ts';
 import { isAdaptiveJoin, isStep, streamedParent, isSemiOrAntiJoin } from './properties.ts';
@@ -102,6 +103,8 @@ export class Projections {
         return [unionOf(result, presenceOf(node.columns))];
       case 'attach':
         return [this.#ofPair(node, result)];
+      case 'search':
+        return [this.#ofSearched(node, result)];
       case 'expect':
         return [result, NOTHING];
       case 'findings':
@@ -152,7 +155,21 @@ export class Projections {
     return unionOf(projectionOnto(0, ofRow), projectionOnto(1, ofMatch));
   }
 
+  #ofSearched({ action, parent }: SearchNode, result: Projection): Projection {
+    switch (action.kind) {
+      case 'locate':
+        return projectionAt(result, 'row');
+      case 'test':
+        return unionOf(result, projectionOnto('row', this.#projectionOf(action.f, NOTHING)));
+      case 'key':
+        return unionOf(result, projectionOnto('row', this.#ofKey(action.key, parent)));
+      case 'report':
+        return projectionOnto('file');
+    }
+  }
+
   #ofSides(join: JoinNode | BroadcastJoinNode, result: Projection): Projection[] {
+    if (join.type === 'merge') return [WHOLE, WHOLE];
     const leftKey = this.#ofKey(join.keys?.left ?? [], join.left);
     const otherKey = this.#ofKey(join.keys?.other ?? [], join.other);
     // A join sorts each shuffled or broadcast side by the bytes of its rows. If an output shows that order, the side

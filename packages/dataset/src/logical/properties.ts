@@ -21,6 +21,7 @@ const STEPS: Readonly<Record<StepNode['kind'], StepProperties>> = {
   attach: { keepsOrder: false, isOneToOne: true },
   expect: { keepsOrder: true, isOneToOne: true },
   findings: { keepsOrder: false, isOneToOne: true },
+  search: { keepsOrder: false, isOneToOne: false },
   copy: { keepsOrder: true, isOneToOne: true },
   broadcastJoin: { keepsOrder: false, isOneToOne: false },
   runtimeFilter: { keepsOrder: false, isOneToOne: false },
@@ -82,7 +83,9 @@ export function isSemiOrAntiJoin({ type }: Join): boolean {
 
 /** Returns true if a join outputs the rows of `side` that have no match. */
 export function keepsUnmatched({ type }: Join, side: JoinSide): boolean {
-  return side === 'left' ? type !== 'inner' && type !== 'semi' : type === 'full';
+  return side === 'left'
+    ? type !== 'inner' && type !== 'semi'
+    : type === 'full' || type === 'merge';
 }
 
 /** Returns the node that determines the row order of `node`: itself, or the ancestor before its order-keeping steps. */

@@ -26,7 +26,7 @@ function mapParents(node: Node, replace: (parent: Node) => Node): Node {
     case 'flatMapGroups':
     case 'sort':
     case 'limit':
-    case 'write':
+    case 'search':
     case 'top':
     case 'totalSort':
     case 'sample':
@@ -38,6 +38,12 @@ function mapParents(node: Node, replace: (parent: Node) => Node): Node {
         ...node,
         parent: replace(node.parent),
         ...(node.verdict && { verdict: replace(node.verdict) }),
+      };
+    case 'write':
+      return {
+        ...node,
+        parent: replace(node.parent),
+        ...(node.search && { search: replace(node.search) }),
       };
     case 'union':
       return { ...node, parents: node.parents.map(replace) };

@@ -20,6 +20,8 @@ export type Pass = MapOnlyPass | ShufflePass;
 interface BasePass {
   /** The output that the pass writes, or null if the pass is intermediate. */
   readonly output: WriteNode | null;
+  /** The pass lists the files that an update changes. */
+  readonly isSearch?: true;
   /**
    * The auxiliary passes that the driver can run instead, to repartition an output whose number of parts would
    * otherwise be determined by the input.

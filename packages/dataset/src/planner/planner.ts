@@ -85,6 +85,8 @@ class Planner {
   }
 
   addOutput(output: WriteNode): void {
+    if (output.search !== undefined)
+      this.program.push({ ...this.#storingPass(output.search), isSearch: true });
     const joins = this.#joinsLeadingTo(output.parent);
     // One task may hold the broadcast tables of all these joins, so they share the memory limit equally.
     for (const { join } of joins) this.#fixedShares.set(join, 1 / joins.length);
@@ -306,6 +308,7 @@ class Planner {
 
   /** Records that a branch runs `node`. Returns true if an earlier branch already runs it and reports its counters. */
   #markCounted(node: SourceNode | StepNode): boolean {
+    if (node.kind === 'read' && node.update === 'search') return true; // a search counts nothing
     const isKnown = this.#counted.some((counted) => countsAlike(counted, node));
     if (!isKnown) this.#counted.push(node);
     return isKnown;

@@ -6,6 +6,8 @@ export interface RuleContext {
   readonly analyzer?: SourceAnalyzer | undefined;
   /** The analyzer's answers, which are the same in every task. Absent if the optimizer is off. */
   readonly analysis?: FunctionAnalyzer | undefined;
+  /** The input in which an update searches for the changed files. */
+  readonly searchedInput?: string | undefined;
   /** Only the first rows of each output are needed, as in `lisping head`. */
   readonly isPreview?: boolean | undefined;
 }

@@ -22,6 +22,7 @@ import {
   type PassOutline,
 } from '@lisping/core';
 import { TABLE_SHARE } from '../engine.ts';
+import { inputFilesOf } from '../inputs.ts';
 import type { PassCursor, Stored } from '../pass-cursor.ts';
 import { filesOf, type PlanRequest } from '../plan.ts';
 import { bytesOf } from '../splits.ts';
@@ -161,7 +162,7 @@ export class JoinChooser {
   #hasHostDependentSplits(input: InputOutline): boolean {
     if (input.splitting !== 'scan') return false;
     const splitBytes = this.#request.settings.splitBytes ?? BLOCK_BYTES_DEFAULT;
-    const files = filesOf(input, this.#cursor, this.#request.inputs);
+    const files = filesOf(input, this.#cursor, this.#request);
     return files.some(({ size }) => size > splitBytes);
   }
 
@@ -332,8 +333,7 @@ export class JoinChooser {
       );
     const bytesOfInput = ({ origin }: InputOutline): number => {
       if (origin === null) return 0;
-      if (origin.input !== undefined)
-        return bytesOf(this.#request.inputs.files.get(origin.input) ?? []);
+      if (origin.input !== undefined) return bytesOf(inputFilesOf(origin, this.#request));
       return (
         this.#unstoredBytes.get(origin.pass) ?? bytesOf(this.#cursor.outputOf(origin)?.files ?? [])
       );

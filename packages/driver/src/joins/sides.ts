@@ -33,7 +33,7 @@ export function describeSide(
 ): Side {
   const inputs = trial.inputs.filter((input) => cursor.isActive(input, name));
   const files = inputs.flatMap((each, input) =>
-    filesOf(each, cursor, request.inputs).map((file) => ({ ...file, input })),
+    filesOf(each, cursor, request).map((file) => ({ ...file, input })),
   );
   const [{ origin, alternative } = {}, another] = inputs;
   const isCopy = another === undefined && alternative?.steps === 'none';

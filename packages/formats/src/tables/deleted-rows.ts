@@ -126,3 +126,9 @@ export class DeletedRows {
     return mask;
   }
 }
+
+export function countDeletedRows(encoded: string): number {
+  let count = 0;
+  for (const { start, end } of decodeRuns(encoded)) count += end - start;
+  return count;
+}

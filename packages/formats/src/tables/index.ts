@@ -5,6 +5,11 @@ export { convertValue } from '../schema/typed-values.ts';
 export { parseScalar } from '../types/declaration.ts';
 export { dayAt } from '../types/times.ts';
 export { toDeclaration, toTableColumn } from './columns.ts';
-export { DeletedRowsEncoder, encodeDeletedRows, mergeDeletedRows } from './deleted-rows.ts';
+export {
+  countDeletedRows,
+  DeletedRowsEncoder,
+  encodeDeletedRows,
+  mergeDeletedRows,
+} from './deleted-rows.ts';
 export { readStatistics, type ColumnStatistics } from './statistics.ts';
 export { periodOf } from './target.ts';

@@ -118,6 +118,7 @@ function describeRun(
   const flags = {
     '--compress': compress,
     '--overwrite-partitions': replacesSome && String(options.overwritePartitions),
+    '--update': target.rules.isUpdate,
     '--append': options.append,
   };
   return {

@@ -23,6 +23,8 @@ export interface OverwriteRules {
   readonly overwriteSchema?: boolean | undefined;
   /** The name of the change, if the run only adds rows to a lake table. */
   readonly append?: string | undefined;
+  /** In the mode `all`: the run reads its table, and the commit may keep the files that the run does not change. */
+  readonly isUpdate?: boolean | undefined;
 }
 
 /** The options of `run()` and `submit()` for an output that exists. */
@@ -52,12 +54,19 @@ export interface OverwriteOptions {
    * repeated safely. Name the change after its input, such as `sales-2026-03-02`.
    */
   readonly append?: string | undefined;
+  /**
+   * Changes a table that the program reads. The table gets the program's rows, exactly as with
+   * `overwritePartitions: 'all'`, so a `filter` deletes. Delta Lake and Iceberg keep the files in which no row is
+   * dropped or matched. [default: false]
+   */
+  readonly update?: boolean | undefined;
   /** Creates the output as a Delta Lake table, if it does not exist. [default: false] */
   readonly delta?: boolean | undefined;
 }
 
 export function overwriteRulesOf(options: OverwriteOptions): OverwriteRules {
   const { overwrite, overwritePartitions, overwriteSchema, append } = options;
+  if (options.update === true) return { mode: 'all', isUpdate: true };
   if (typeof overwritePartitions === 'object')
     return { mode: 'named', namedPartitions: overwritePartitions };
   return {

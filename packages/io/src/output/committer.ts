@@ -27,6 +27,10 @@ export interface TableCommit {
   readonly addedFiles: number;
   /** The number of data files that the commit has removed. They stay in storage, for older versions. */
   readonly removedFiles: number;
+  /** The number of rows in the added files. */
+  readonly addedRows: number;
+  /** The number of rows that the table had in the removed files. Null if its metadata does not say. */
+  readonly removedRows: number | null;
   /** True if the table already had a change with the name of `append`, so that the run has committed nothing. */
   readonly isDuplicate: boolean;
 }

@@ -30,6 +30,12 @@ export function parseRanges(
   return ranges;
 }
 
+/** Returns the number of rows in a file, including the deleted ones, or null if its statistics lack that. */
+export function parseRowCount(json: string): number | null {
+  const count = memberOf(parseOrNull(json), 'numRecords');
+  return typeof count === 'number' ? count : null;
+}
+
 function parseOrNull(json: string): unknown {
   try {
     return parseExactJson(json);

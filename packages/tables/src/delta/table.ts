@@ -9,7 +9,7 @@ import type { AddAction, FileAction } from './actions.ts';
 import { locateVector, readDeletedRows } from './deleted-rows.ts';
 import { logDirectoryOf, NO_VERSION, resolvePath, vectorIdOf, type Snapshot } from './log.ts';
 import { parseSchema } from './schema.ts';
-import { parseRanges } from './statistics.ts';
+import { parseRanges, parseRowCount } from './statistics.ts';
 
 const READER_VERSION_MAX = 3;
 /** A column of the type `variant` cannot be read, but the others can. */
@@ -43,6 +43,10 @@ export function deltaTable(files: ReadableFiles, snapshot: Snapshot): Table {
       ),
       partition,
       rangesOf: (wanted) => parseRanges(stats ?? '{}', wanted),
+      async countRows() {
+        const stored = parseRowCount(stats ?? '{}');
+        return stored === null ? null : stored - (deletionVector?.cardinality ?? 0);
+      },
       readDeletedRows: deletionVector
         ? () => readDeletedRows(files, root, deletionVector)
         : undefined,

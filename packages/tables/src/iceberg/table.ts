@@ -1,5 +1,6 @@
 // Presents a snapshot of an Iceberg table as a `Table`.
 import { compareStrings, shorten, type ColumnRange, type TableColumn } from '@lisping/core';
+import { countDeletedRows } from '@lisping/formats/tables';
 import { corruptError, missingVersionError, unsupportedError } from '../errors.ts';
 import { toLocation, type ReadableFiles } from '../metadata/files.ts';
 import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
@@ -175,6 +176,11 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
     constants: Object.fromEntries(constants),
     partition: hasDefaultSpec ? values : null,
     rangesOf: (columns) => rangesOf(file, columns),
+    async countRows() {
+      // A commit can remove a file whose deletes Lisping cannot read, such as equality deletes.
+      const deleted = await deletes.readPositions(applying, url).catch(() => null);
+      return deleted === null ? null : file.record_count - countDeletedRows(deleted);
+    },
     readDeletedRows: applying.length > 0 ? () => deletes.readPositions(applying, url) : undefined,
   };
 }

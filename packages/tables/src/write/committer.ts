@@ -69,13 +69,25 @@ interface Job {
   readonly replacement: Replacement;
   /** True if the run reads the table and replaces rows of it. */
   readonly isRewrite: boolean;
-  /** True if the run reads a table that it appends to or creates. Any change may then affect its rows, as in an insert of new keys. */
+  /** True if the run reads a table that it updates, appends to or creates. Any change may then affect its rows, as in an insert of new keys. */
   readonly dependsOnAllFiles: boolean;
 }
 
 /** Returns what the tasks that write for a writer need to know. */
 export function targetOf({ storedColumns, partitions }: TableWriter): TableTarget {
   return { columns: storedColumns, partitions };
+}
+
+/** Returns the result of a run that leaves its table as it is. */
+export function noCommit({ version }: Table): TableCommit {
+  return {
+    version,
+    addedFiles: 0,
+    removedFiles: 0,
+    addedRows: 0,
+    removedRows: 0,
+    isDuplicate: false,
+  };
 }
 
 export class TableCommitter implements Committer {
@@ -174,13 +186,44 @@ export class TableCommitter implements Committer {
     const { runId, replacement, options } = this.#job;
     const { append: appendName, signal } = options;
     const table = await this.#loadCurrent();
-    const writer = table.writer({
-      removesFiles: appendName === undefined && table.version !== null,
-    });
+    const removed = replacement.filesReplaced(table, added);
+    const writer = table.writer({ removesFiles: removed.length > 0 });
     if (appendName !== undefined && writer.hasAppend(appendName)) {
-      this.commit = { version: table.version, addedFiles: 0, removedFiles: 0, isDuplicate: true };
+      this.commit = { ...noCommit(table), isDuplicate: true };
       return null;
     }
+    this.#assertNoConflict(table, writer, added);
+    const isIdle = added.length === 0 && removed.length === 0 && table.version !== null;
+    if (options.isUpdate === true && isIdle) {
+      this.commit = noCommit(table);
+      return null;
+    }
+    const addedRows = added.reduce((sum, { rows }) => sum + rows, 0);
+    const removedRows = await countRows(removed);
+    // A load may run before its input has arrived. Its name must stay free for the run that has the rows.
+    const prepared = await writer.prepare({
+      runId,
+      appendName: addedRows > 0 ? appendName : undefined,
+      added,
+      removed,
+    });
+    signal?.throwIfAborted();
+    const version = await this.#send(prepared);
+    if (version === null) return 'lost-race';
+    this.commit = {
+      version,
+      addedFiles: added.length,
+      removedFiles: removed.length,
+      addedRows,
+      removedRows,
+      isDuplicate: false,
+    };
+    return replacement.summarize(table, added, removed);
+  }
+
+  /** @throws `LISPING_E_OUTPUT_TAKEN` if the current version differs from those of the run in a way that matters to it. */
+  #assertNoConflict(table: Table, writer: TableWriter, added: readonly NewFile[]): void {
+    const { replacement } = this.#job;
     if (
       table.root !== this.#job.table.root ||
       !isDeepStrictEqual(targetOf(writer), targetOf(this.#writer))
@@ -201,24 +244,6 @@ export class TableCommitter implements Committer {
       throw conflictError(
         `Another commit has changed the table ${this.#job.name}, which this run has read`,
       );
-    // A load may run before its input has arrived. Its name must stay free for the run that has the rows.
-    const hasRows = added.some(({ rows }) => rows > 0);
-    const prepared = await writer.prepare({
-      runId,
-      appendName: hasRows ? appendName : undefined,
-      added,
-      removed,
-    });
-    signal?.throwIfAborted();
-    const version = await this.#send(prepared);
-    if (version === null) return 'lost-race';
-    this.commit = {
-      version,
-      addedFiles: added.length,
-      removedFiles: removed.length,
-      isDuplicate: false,
-    };
-    return replacement.summarize(table, added, removed);
   }
 
   async #loadCurrent(): Promise<WritableTable> {
@@ -258,6 +283,13 @@ export class TableCommitter implements Committer {
     assert(this.#staging !== undefined, 'the job is set up');
     return this.#staging;
   }
+}
+
+async function countRows(files: readonly DataFile[]): Promise<number | null> {
+  const counts = await requestAll(files, (file) => file.countRows());
+  return counts.every((count) => count !== null)
+    ? counts.reduce((sum, count) => sum + count, 0)
+    : null;
 }
 
 function areSame(a: readonly DataFile[], b: readonly DataFile[]): boolean {

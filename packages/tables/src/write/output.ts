@@ -17,8 +17,8 @@ import { RestClient } from '../catalog/rest-client.ts';
 import { deltaStore } from '../delta/store.ts';
 import { icebergStore } from '../iceberg/store.ts';
 import type { TableSource } from '../read/open.ts';
-import type { Table, TableStore, WritableTable } from '../table.ts';
-import { TableCommitter, targetOf, type CommitOptions } from './committer.ts';
+import type { DataFile, Table, TableStore, WritableTable } from '../table.ts';
+import { noCommit, TableCommitter, targetOf, type CommitOptions } from './committer.ts';
 import { assertCreatable, assertFits, definitionOf } from './fit.ts';
 import { Replacement } from './replacement.ts';
 
@@ -36,6 +36,8 @@ export interface TablePlan {
   readonly warnings: readonly Warning[];
   /** Returns true if the commit may replace the rows of this input file. */
   readonly mayReplace: (file: FileRef) => boolean;
+  /** Makes the commit of an update keep these files. */
+  readonly keep: (files: readonly DataFile[]) => void;
   /** Returns the committer of a run. A resumed run passes the `runId` of the first. */
   createCommitter(runId?: string): TableCommitter;
 }
@@ -118,13 +120,18 @@ export class TableOutput {
     return this.#opened === null;
   }
 
+  /** Returns true if a table that the run reads is this one, in any version. */
+  isSameAs(source: TableSource): boolean {
+    return this.#opened !== null && sourcesOf(this.#opened, [source]).length > 0;
+  }
+
   /** The result of the run, if the table already has its append. The run then need not start. */
   get duplicate(): TableCommit | null {
     const { append } = this.#options;
     const table = this.#opened;
     if (append === undefined || !table?.writer({ removesFiles: false }).hasAppend(append))
       return null;
-    return { version: table.version, addedFiles: 0, removedFiles: 0, isDuplicate: true };
+    return { ...noCommit(table), isDuplicate: true };
   }
 
   /**
@@ -169,7 +176,8 @@ export class TableOutput {
       layouts,
       replacement,
       isRewrite,
-      dependsOnAllFiles: readsNewTable || (read.length > 0 && !isRewrite),
+      dependsOnAllFiles:
+        this.#options.isUpdate === true || readsNewTable || (read.length > 0 && !isRewrite),
     };
     const atStake = new Set(
       own
@@ -182,6 +190,7 @@ export class TableOutput {
       // A run that reads the table has its warnings already.
       warnings: own.length > 0 ? [] : table.warnings,
       mayReplace: ({ location }) => atStake.has(location),
+      keep: (files) => replacement.keep(files),
       createCommitter: (runId = randomUUID()) => new TableCommitter({ ...job, runId }),
     };
   }
@@ -194,7 +203,9 @@ export class TableOutput {
       table.writer({ removesFiles: false }).partitions,
     );
     replacement.assertAllowed(table);
-    if (this.#options.append === undefined && table.version !== null)
+    // An update may only add rows, so its commit checks this.
+    const { append, isUpdate = false } = this.#options;
+    if (append === undefined && !isUpdate && table.version !== null)
       table.writer({ removesFiles: true });
     return replacement;
   }

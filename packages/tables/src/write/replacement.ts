@@ -29,6 +29,8 @@ export class Replacement {
   readonly named: NamedPartitions | null;
   readonly #name: string;
   readonly #rules: OverwriteRules;
+  /** The identities of the files that an update keeps. Null unless it has searched the table. */
+  #kept: ReadonlySet<string> | null = null;
 
   /** `name` is the output as the user has named it. @throws `LISPING_E_USAGE` if a named partition is invalid. */
   constructor(name: string, rules: OverwriteRules, fields: readonly TypedPartitionField[]) {
@@ -57,6 +59,11 @@ export class Replacement {
     );
   }
 
+  /** Spares the files that an update does not change. */
+  keep(files: readonly DataFile[]): void {
+    this.#kept = new Set(files.map(({ identity }) => identity));
+  }
+
   /** Returns the files of a version that a commit may remove, depending on the rows that the run writes. */
   filesAtStake({ files }: Table): readonly DataFile[] {
     const { named } = this;
@@ -68,20 +75,20 @@ export class Replacement {
 
   /** Returns the files of a version that a commit of `added` removes. */
   filesReplaced(table: Table, added: readonly NewFile[]): readonly DataFile[] {
-    const files = this.filesAtStake(table);
+    const files = this.filesAtStake(table).filter(({ identity }) => !this.#kept?.has(identity));
     if (this.#rules.mode !== 'written' || this.partitioning.levels.length === 0) return files;
     const written = new Set(added.map(keyOf));
     return files.filter((file) => written.has(keyOf(file)));
   }
 
-  /** Describes a commit to a version of the table. Returns null for an append, and for a table without partitions. */
+  /** Describes a commit to a version of the table. Returns null unless it replaces whole partitions. */
   summarize(
     { files }: Table,
     added: readonly NewFile[],
     removed: readonly DataFile[],
   ): PartitionChanges | null {
     const { levels } = this.partitioning;
-    if (this.#rules.append !== undefined || levels.length === 0) return null;
+    if (this.#rules.append !== undefined || this.#kept !== null || levels.length === 0) return null;
     const describe = (file: DataFile | NewFile): PartitionFile => {
       const names = levels.map(
         ({ name }, at) => `${name}=${file.partition?.[at] ?? '__HIVE_DEFAULT_PARTITION__'}`,

@@ -41,8 +41,10 @@ export async function stageRows(
   output: TableOutput,
   rows: readonly Row[],
   sources: readonly TableSource[] = [],
+  kept?: Table['files'],
 ): Promise<TableCommitter> {
   const plan = await output.plan([LAYOUT], sources);
+  if (kept !== undefined) plan.keep(kept);
   const committer = plan.createCommitter();
   await committer.setupJob();
   for (const [at, row] of rows.entries()) {

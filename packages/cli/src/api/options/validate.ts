@@ -54,6 +54,7 @@ export function validateRun(job: unknown, options: RunOptions): void {
 
 function validateOutputRules(options: OverwriteOptions & { readonly output: string }): void {
   const { output, append, delta, overwrite, overwriteSchema, overwritePartitions } = options;
+  if (options.update === true) validateUpdate(options);
   if (append !== undefined && (overwrite === true || overwritePartitions !== undefined)) {
     throw usageError(
       `Cannot use --append with ${overwrite === true ? '--overwrite' : '--overwrite-partitions'}`,
@@ -75,6 +76,18 @@ function validateOutputRules(options: OverwriteOptions & { readonly output: stri
     '--overwrite-schema requires --overwrite-partitions all',
     'All files of a table must have the same columns. To drop or retype one, read the whole table, and pass `--overwrite-partitions all`, which deletes every old file.',
   );
+}
+
+function validateUpdate(options: OverwriteOptions & { readonly output: string }): void {
+  if (options.output === '-')
+    throw usageError('--update requires an output table', 'Pass the table with `--output TABLE`.');
+  for (const name of ['append', 'overwrite', 'overwritePartitions', 'overwriteSchema'] as const) {
+    if (options[name] === undefined || options[name] === false) continue;
+    throw usageError(
+      `Cannot use --update with ${flagOf(name)}`,
+      'Keep one of them. With `--update`, the program gives all rows of the table, and those that it leaves out are deleted.',
+    );
+  }
 }
 
 function validateClusterRun(job: unknown, options: RunOptions): void {

@@ -3,13 +3,14 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { isLispingError, type LispingError } from '@lisping/core';
-import { CallerWatch, withSettings, type InputArgument, type WithSettings } from '@lisping/driver';
 import {
-  interruptedEarly,
+  CallerWatch,
   ReloadRequest,
-  Submission,
-  type SubmitResult,
-} from '@lisping/hadoop-bridge';
+  withSettings,
+  type InputArgument,
+  type WithSettings,
+} from '@lisping/driver';
+import { interruptedEarly, Submission, type SubmitResult } from '@lisping/hadoop-bridge';
 import { Planner } from '@lisping/runtime';
 import { validateSubmit } from '../options/validate.ts';
 import type { SubmitOptions } from './options.ts';
@@ -81,6 +82,7 @@ export class JobSubmission {
       overwritePartitions: options.overwritePartitions,
       overwriteSchema: options.overwriteSchema,
       append: options.append,
+      update: options.update,
       delta: options.delta,
       compress: options.compress,
       fetch: options.fetch ?? null,
@@ -93,7 +95,7 @@ export class JobSubmission {
         await this.#planner.close();
         watch.stopped.throwIfAborted();
         this.#planner = new Planner();
-        const settings = { ...options.settings, loading: error.loading };
+        const settings = { ...options.settings, ...error.changes };
         return await this.#submit({ ...options, settings }, watch, jobOutput);
       }
       throw isLispingError(error)

@@ -44,6 +44,9 @@ export function formatJobSummary(
     row('Input', inputTotals(result), output),
     ...(result.tables ?? []).map((table) => tableRow(table, output)),
     row('Output', outputTotals(parts), output),
+    ...(result.update?.rewritesAll
+      ? [row('Update', [`All files were rewritten, since ${result.update.reason}`], output)]
+      : []),
     ...(result.commit === undefined ? [] : commitRows(result.commit, output)),
     ...(result.partitions === undefined ? [] : partitionRows(result.partitions, output)),
   ];

@@ -21,6 +21,7 @@ export function commandOf(jobFile: string, options: ResolvedRunOptions): string 
     ...flag('output', options.output),
     ...flag('overwrite', options.overwrite),
     ...[options.overwritePartitions].flat().flatMap((value) => flag('overwrite-partitions', value)),
+    ...flag('update', options.update),
     ...flag('overwrite-schema', options.overwriteSchema),
     ...flag('append', options.append),
     ...flag('delta', options.delta),

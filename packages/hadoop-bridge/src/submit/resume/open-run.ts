@@ -1,6 +1,7 @@
 // Finds the directory that an earlier run into the same output has left, and decides whether a
 // submission resumes that run, is refused, or starts its own (ADR 70).
 import { errorCode, LispingError, plural, shellQuote } from '@lisping/core';
+import { ReloadRequest } from '@lisping/driver';
 import { parentOf } from '@lisping/hdfs';
 import type { LoadConditions } from '@lisping/host';
 import { childOf, isTableName, splitOrigin, workspaceTag, type FileSystem } from '@lisping/io';
@@ -27,19 +28,6 @@ export interface OpenRequest extends RunStart, ResumeCommands {
   readonly onNote: (text: string) => void;
 }
 
-/**
- * Thrown if the run to resume has loaded its program at another time. The program, and so its input, may depend on
- * that. The caller must load it again under `loading`, and repeat the submission, which has changed nothing.
- */
-export class ReloadRequest extends Error {
-  readonly loading: LoadConditions;
-
-  constructor(loading: LoadConditions) {
-    super('The program must be loaded as in the run that it resumes');
-    this.loading = loading;
-  }
-}
-
 /** The values from which hints build their command lines. */
 export interface ResumeCommands {
   /** The command line of this submission with `--resume`, if it has one. */
@@ -59,9 +47,10 @@ export async function findRun(request: OpenRequest): Promise<RunLog | null> {
   if (request.resume) {
     const loadedAlike = runs.find(({ log }) => log.start.loading?.seed === request.loading?.seed);
     const closest = request.loading === undefined ? runs[0] : (loadedAlike ?? runs[0]);
+    // The job file has read the clock or drawn a random number, so it must be loaded as in the run that it resumes.
     const earlier = closest?.log.start.loading;
     if (earlier !== undefined && closest !== loadedAlike && request.loading !== undefined)
-      throw new ReloadRequest(earlier);
+      throw new ReloadRequest({ loading: earlier });
     return await resumeClosest(closest, request);
   }
   for (const run of runs) assertNotInTheWay(run, request);

@@ -1,0 +1,99 @@
+// Finds out whether `--update` can keep files of its table (ADR 91).
+//
+// In `orders.filter(isValid).write(format)`, an old row either reaches the output unchanged, or is dropped. So a file
+// whose rows all pass the filter would be written again as it is. The operators that lead from the read to the write in
+// this way are the *path*. A `map` ends it, since that may change any row.
+import { isOutputFormat, type DeclaredColumns, type UpdateFacts } from '@lisping/core';
+import type { Node, Plan, ReadNode, WriteNode } from './nodes.ts';
+import { nodesOf } from './traverse.ts';
+
+export interface UpdatePath {
+  readonly read: ReadNode;
+  /** The operators after `read`, in the order in which rows pass them. */
+  readonly steps: readonly Node[];
+}
+
+/** Returns the first path from a read of `input` to `node`, or null if there is none. */
+export function findPath(node: Node, input: string): UpdatePath | null {
+  if (node.kind === 'read') return node.name === input ? { read: node, steps: [] } : null;
+  for (const parent of passedParents(node)) {
+    const path = findPath(parent, input);
+    if (path !== null) return { ...path, steps: [...path.steps, node] };
+  }
+  return null;
+}
+
+/** Returns the parents of which a node passes each row on unchanged, unless it drops the row or has a change for it. */
+function passedParents(node: Node): readonly Node[] {
+  if (node.kind === 'filter' || node.kind === 'expect') return [node.parent];
+  if (node.kind === 'union') return node.parents;
+  return node.kind === 'join' && ['semi', 'anti', 'merge'].includes(node.type) ? [node.left] : [];
+}
+
+/** Says for each input of a program with one output what `--update` could do, if that input were its table. */
+export function updateFactsOf(plan: Plan): UpdateFacts[] {
+  const [write, other] = plan;
+  if (write === undefined || other !== undefined) return [];
+  return [...inputsOf(write)].map((input) => {
+    const path = findPath(write.parent, input);
+    if (path === null) return { input, obstacle: describeEnd(write.parent, input) };
+    return {
+      input,
+      obstacle: findSchemaObstacle(path.read, write),
+      selection: findSelection(path),
+    };
+  });
+}
+
+function inputsOf(node: Node): Set<string> {
+  return new Set(nodesOf([node]).flatMap((each) => (each.kind === 'read' ? each.name : [])));
+}
+
+/** Names the operator at which the way back from `node` to the input ends. */
+function describeEnd(node: Node, input: string): string {
+  const parents = passedParents(node);
+  const next = parents.find((parent) => inputsOf(parent).has(input));
+  if (next !== undefined) return describeEnd(next, input);
+  const role = parents.length > 0 ? 'are only the argument of' : 'pass through';
+  return `the table's rows ${role} ${node.call.method}()`;
+}
+
+/** Says why reading and writing a row might change or drop it, or returns null. */
+function findSchemaObstacle({ format, keeps }: ReadNode, write: WriteNode): string | null {
+  if (keeps !== undefined || format.table?.prunable === undefined)
+    return "the table's read may skip or change rows";
+  const read = isOutputFormat(format) ? format.fileSchema : undefined;
+  const written = write.format.fileSchema;
+  if (
+    read?.format !== 'parquet' ||
+    written?.format !== 'parquet' ||
+    !haveSameColumns(read.columns, written.columns)
+  )
+    return 'the read and the written schema differ';
+  return read.columns.some(([, type]) => hasDate(type))
+    ? 'the schema has the type date, which rounds'
+    : null;
+}
+
+function haveSameColumns(a: DeclaredColumns, b: DeclaredColumns): boolean {
+  const declared = new Set(a.map((column) => JSON.stringify(column)));
+  return a.length === b.length && b.every((column) => declared.has(JSON.stringify(column)));
+}
+
+function hasDate(declaration: unknown): boolean {
+  if (typeof declaration === 'object' && declaration !== null)
+    return Object.values(declaration).some(hasDate);
+  return declaration === 'date' || declaration === 'date?';
+}
+
+/** Finds a `filter` or a `semiJoin` that comes before a `merge` or a `union`. */
+function findSelection({ steps }: UpdatePath): UpdateFacts['selection'] {
+  const at = steps.findIndex(
+    (node) => node.kind === 'filter' || (node.kind === 'join' && node.type === 'semi'),
+  );
+  const selecting = steps[at];
+  const adding = steps
+    .slice(at + 1)
+    .find((node) => node.kind === 'union' || (node.kind === 'join' && node.type === 'merge'));
+  return selecting && adding && { ...selecting.call, before: adding.call.method };
+}

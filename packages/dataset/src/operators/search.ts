@@ -1,0 +1,52 @@
+// The steps with which `--update` finds the files that a program changes. See `rules/search-changed-files.ts`.
+import { withOverrides } from '@lisping/core';
+import type { SearchAction } from '../logical/nodes.ts';
+import { keyGetterOf } from './keys.ts';
+import type { Operator } from './operator.ts';
+import type { Step } from './task.ts';
+
+/** An old row of the table, with the path of its file within the table. */
+interface Located {
+  readonly row: unknown;
+  readonly file: string;
+}
+
+export function search(operator: Operator, action: SearchAction): Step {
+  // The casts are safe, since a search starts with `locate`.
+  switch (action.kind) {
+    case 'locate':
+      return locate;
+    case 'test': {
+      const test = operator.bind(action.f);
+      return (push, task) => {
+        // The filter counts when it runs again, on the changed files.
+        const context = withOverrides(task.context, { counter() {} });
+        return (located) => {
+          if (Boolean(test((located as Located).row, context)) === action.keeps) push(located);
+        };
+      };
+    }
+    case 'key': {
+      const keyOf = keyGetterOf(operator, action.key);
+      return (push) => (located) => {
+        const { row, file } = located as Located;
+        push({ row, file, key: keyOf(row) });
+      };
+    }
+    case 'report':
+      return (push) => (located) => push((located as Located).file);
+  }
+}
+
+/** Computes the path within the table once for each file. */
+const locate: Step = (push, task) => {
+  let path: string | undefined;
+  let file: string | null = null;
+  return (row) => {
+    if (task.context.input.file !== path) {
+      path = task.context.input.file;
+      file = task.place().file;
+    }
+    push({ row, file });
+  };
+};

@@ -1,0 +1,100 @@
+// write(path(read))  →  write(path(read of the changed files)), after a search for those files
+//
+// This is how `--update` keeps the other files of its table (ADR 91). For `orders.merge(changes, 'id', 'id')`, the
+// search is, in effect:
+//
+//   orders.semiJoin(changes, 'id', 'id').map(fileOfRow).distinct()
+//
+// The rule copies the path, so every other use of the table, or of a dataset on the path, still sees all rows.
+import { assert } from '@lisping/core';
+import type { JoinNode, Node, Plan, SearchAction } from '../logical/nodes.ts';
+import { findPath, type UpdatePath } from '../logical/update-path.ts';
+import type { RuleContext } from './context.ts';
+
+export function searchChangedFiles(plan: Plan, { searchedInput }: RuleContext): Plan {
+  if (searchedInput === undefined) return plan;
+  return plan.map((write) => {
+    const found = findPath(write.parent, searchedInput);
+    assert(found !== null, 'the driver searches only an input that has a path');
+    const path = copyOntoChangedFiles(found);
+    return { ...write, parent: path.steps.at(-1) ?? path.read, search: planSearch(path) };
+  });
+}
+
+function copyOntoChangedFiles(original: UpdatePath): UpdatePath {
+  const read = { ...original.read, update: 'rewrite' } as const;
+  const steps: Node[] = [];
+  let originalParent: Node = original.read;
+  for (const step of original.steps) {
+    steps.push(copyStep(step, originalParent, steps.at(-1) ?? read));
+    originalParent = step;
+  }
+  return { read, steps };
+}
+
+function copyStep(step: Node, originalParent: Node, parent: Node): Node {
+  if (step.kind === 'union')
+    return { ...step, parents: step.parents.with(step.parents.indexOf(originalParent), parent) };
+  // The search and the rewrite must see the same changes, so these are computed once.
+  if (step.kind === 'join')
+    return { ...step, left: parent, other: { kind: 'cache', call: step.call, parent: step.other } };
+  // An expectation keeps its verdict, which tests all rows.
+  assert(step.kind === 'filter' || step.kind === 'expect', 'a path has no other operator');
+  return { ...step, parent };
+}
+
+/**
+ * Returns a node whose rows name the changed files, or undefined if the path only adds rows.
+ *
+ * The old rows follow the path, each with its file. Each operator divides them into those that it touches, and those that
+ * go on. So a function of the user gets only rows that it would also get without the search.
+ */
+function planSearch({ read, steps }: UpdatePath): Node | undefined {
+  let untouched = searchStep({ ...read, update: 'search' }, read, { kind: 'locate' });
+  const files: Node[] = [];
+  for (const step of steps) {
+    const divided = divide(untouched, step);
+    if (divided === null) continue;
+    files.push(searchStep(divided.touched, step, { kind: 'report' }));
+    untouched = divided.untouched;
+  }
+  if (files.length === 0) return undefined;
+  const call = { method: 'list the changed files', site: read.call.site };
+  return { kind: 'distinct', call, parent: { kind: 'union', call, parents: files } };
+}
+
+function divide(rows: Node, step: Node): Record<'touched' | 'untouched', Node> | null {
+  if (step.kind === 'filter') {
+    return {
+      touched: searchStep(rows, step, { kind: 'test', f: step.f, keeps: false }),
+      untouched: searchStep(rows, step, { kind: 'test', f: step.f, keeps: true }),
+    };
+  }
+  if (step.kind !== 'join') return null;
+  const matched = searchJoin(rows, step, 'semi');
+  const unmatched = searchJoin(rows, step, 'anti');
+  // A merge touches a matched row even if `resolve` keeps it. In a kept file, the rewrite would not see that row, and
+  // would insert its change.
+  return step.type === 'semi'
+    ? { touched: unmatched, untouched: matched }
+    : { touched: matched, untouched: unmatched };
+}
+
+function searchJoin(rows: Node, join: JoinNode, type: 'semi' | 'anti'): Node {
+  const { call, other, keys } = join;
+  assert(keys !== null, 'a cross join is on no path');
+  return {
+    kind: 'join',
+    // Operators are counted by their calls, so with a call of its own, this one is not counted.
+    call: { method: `search for ${call.method}`, site: call.site },
+    type,
+    left: searchStep(rows, join, { kind: 'key', key: keys.left }),
+    other,
+    keys: { left: 'key', other: keys.other },
+    strategy: 'auto',
+  };
+}
+
+function searchStep(parent: Node, { call }: Node, action: SearchAction): Node {
+  return { kind: 'search', call, parent, action };
+}

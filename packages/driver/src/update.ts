@@ -1,0 +1,160 @@
+// The driver's part of `--update` (ADR 91): it checks that the program reads its table, decides whether files can be
+// kept, and hands the result of the search to the later passes and to the commit.
+import {
+  assert,
+  instructionsIn,
+  LispingError,
+  relativePathOf,
+  RowCodec,
+  withInstructions,
+  withSite,
+  type ProgramOutline,
+  type UpdateFacts,
+} from '@lisping/core';
+import { readAll, type FileRef, type FileSystem } from '@lisping/io';
+import type { TablePlan } from '@lisping/tables';
+import type { TaskPart } from './engine.ts';
+import type { ResolvedInputs } from './inputs.ts';
+import { ReloadRequest, type RunSettings } from './settings.ts';
+import type { TableScan } from './table-inputs.ts';
+
+/** How a run with `update` has treated the files of its table. */
+export interface UpdateSummary {
+  /** True if the run could not keep the files that it does not change. */
+  readonly rewritesAll: boolean;
+  /** Why it could not, such as "the table's rows pass through map()". Otherwise null. */
+  readonly reason: string | null;
+}
+
+/**
+ * Checks that a program can update its output. `tableInputs` are the names of the inputs that read its current rows.
+ *
+ * @throws `LISPING_E_USAGE`
+ */
+export function assertUpdatable(
+  { passes, facts }: ProgramOutline,
+  tableInputs: readonly string[],
+  output: string,
+): void {
+  if (passes.some(({ directory }) => directory !== null && directory !== '')) {
+    throw new LispingError('LISPING_E_USAGE', 'Cannot use --update with outputs()', {
+      hint: 'Export one dataset, and update each table in a run of its own.',
+    });
+  }
+  if (tableInputs.length === 0) {
+    const message = `Cannot use --update: the program does not read the current rows of ${output}, so it would delete them all`;
+    throw new LispingError('LISPING_E_USAGE', message, {
+      hint: "Start from the table, as in `read('orders', format).merge(changes, 'id', 'id')`, and bind that input to the output, without a version. To delete all old rows on purpose, pass `--overwrite-partitions all` instead.",
+    });
+  }
+  for (const { input, selection } of facts.updates)
+    if (tableInputs.includes(input) && selection !== undefined)
+      throw selectionError(selection, output);
+}
+
+/** A user who writes `orders.filter(isToday).merge(changes)` means to narrow the merge, and not to delete all other days. */
+function selectionError(
+  { method, site, before }: NonNullable<UpdateFacts['selection']>,
+  output: string,
+): LispingError {
+  const message = `Cannot use --update: ${method}() comes before ${before}(), and would delete every row of ${output} that it does not keep`;
+  const hint = `If it only selects the rows to change, remove the ${method}(), since --update finds them by itself. If it is meant to delete the other rows, pass \`--overwrite-partitions all\` instead.`;
+  return withSite(new LispingError('LISPING_E_USAGE', message, { hint }), site);
+}
+
+/**
+ * Chooses the input of a lake table to search, or says why all files must be rewritten.
+ *
+ * @throws `ReloadRequest` if the program was compiled without that search. Only the bound inputs show which of them is
+ * the table, and binding them needs a compiled program.
+ */
+export function chooseSearch(
+  { facts }: ProgramOutline,
+  tableInputs: readonly string[],
+  inputs: ResolvedInputs,
+  { parameters }: RunSettings,
+): UpdateFacts {
+  const candidates = facts.updates
+    .filter(({ input }) => tableInputs.includes(input))
+    .map(({ input, obstacle }) => ({ input, obstacle: obstacle ?? findOtherFiles(input, inputs) }));
+  const chosen = candidates.find(({ obstacle }) => obstacle === null) ?? candidates[0];
+  assert(chosen !== undefined, 'only a dataset writes a lake table');
+  const compiledFor = instructionsIn(parameters).searchedInput;
+  const searchedInput = chosen.obstacle === null ? chosen.input : undefined;
+  if (searchedInput === compiledFor) return chosen;
+  if (compiledFor === undefined)
+    throw new ReloadRequest({ parameters: withInstructions(parameters, { searchedInput }) });
+  throw new LispingError(
+    'LISPING_E_INPUT_CHANGED',
+    `The input "${compiledFor}" changed while the run was planned`,
+  );
+}
+
+/** A search keeps each file that it does not find, which would lose the rows of a file that the table lacks. */
+function findOtherFiles(
+  input: string,
+  { files, tables = [], newTables = [] }: ResolvedInputs,
+): string | null {
+  const isOfInput = (each: { readonly input: string }): boolean => each.input === input;
+  const scans = tables.filter(isOfInput);
+  const isOneTable = scans.length + newTables.filter(isOfInput).length === 1;
+  const hasOnlyItsFiles = files.get(input)?.length === (scans[0]?.files.length ?? 0);
+  return isOneTable && hasOnlyItsFiles ? null : `the input "${input}" is not only the table`;
+}
+
+/**
+ * The files of a table that an update rewrites. There are none until `readSearch` finds some. All others are kept,
+ * except those that the program's filters have skipped: no row of these would remain.
+ */
+export class ChangedFiles {
+  readonly #files: Pick<FileSystem, 'read'>;
+  /** Absent if the run creates the table. */
+  readonly #scan: TableScan | undefined;
+  readonly #plan: Pick<TablePlan, 'keep'>;
+  readonly #paths = new Set<unknown>();
+
+  constructor(
+    files: Pick<FileSystem, 'read'>,
+    scan: TableScan | undefined,
+    plan: Pick<TablePlan, 'keep'>,
+  ) {
+    this.#files = files;
+    this.#scan = scan;
+    this.#plan = plan;
+    this.#keepOthers();
+  }
+
+  readonly includes = (file: FileRef): boolean => this.#paths.has(pathInTable(file));
+
+  get kept(): FileRef[] {
+    return this.#scan?.files.filter((file) => !this.includes(file)) ?? [];
+  }
+
+  /** Reads the output of the search, which has a row for each changed file. */
+  async readSearch(parts: readonly TaskPart[]): Promise<void> {
+    const codec = new RowCodec();
+    for (const { file } of parts) {
+      const lines = Buffer.from(await readAll(this.#files, file))
+        .toString()
+        .split('\n');
+      for (const line of lines.slice(0, -1)) this.#paths.add(codec.fromText(line));
+    }
+    const known = new Set<unknown>(this.#scan?.files.map(pathInTable));
+    assert(
+      [...this.#paths].every((path) => known.has(path)),
+      'a task names a file as the driver does',
+    );
+    this.#keepOthers();
+  }
+
+  #keepOthers(): void {
+    const locations = new Set(this.kept.map(({ location }) => location));
+    this.#plan.keep(
+      this.#scan?.table.files.filter(({ location }) => locations.has(location)) ?? [],
+    );
+  }
+}
+
+function pathInTable({ path, place }: FileRef): string {
+  return relativePathOf(path, place);
+}
