@@ -1,5 +1,5 @@
-// Ends .ci/run: prints the time of each stage, the slowest test files, and `N passed, N failed, N skipped`. It exits
-// with 1 on any failure.
+// Ends .ci/run: prints the time of each stage, the slowest test files, the failed tests, and
+// `N passed, N failed, N skipped`. It exits with 1 on any failure.
 // Arguments: the seconds of the whole run, the file of the checks, and vitest's JSON report if the tests ran.
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -46,6 +46,16 @@ function addTests() {
   }));
   files.sort((a, b) => b.seconds - a.seconds);
   printTimes('the slowest test files', files.slice(0, SLOWEST_FILES));
+  printFailures(tests.testResults);
+}
+
+/** Repeats the failures at the end, since a CI service may show only the last part of a long log. */
+function printFailures(files) {
+  for (const file of files.filter(({ status }) => status === 'failed')) {
+    console.log(`── FAILED: ${relative('.', file.name)}`);
+    for (const { status, fullName } of file.assertionResults)
+      if (status === 'failed') console.log(`   ${fullName}`);
+  }
 }
 
 addChecks();

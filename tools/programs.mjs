@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 
 const VITEST = ['vitest', 'run', '--mode=built'];
+const NEW_SEED = String(randomInt(2 ** 31));
 
 const benchmark = (path, ...nodeFlags) => ({
   project: 'benchmarks',
@@ -40,14 +41,23 @@ const PROGRAMS = {
       {
         project: 'packages/test-support',
         command: VITEST,
-        environment: { CI: 'true', LISPING_ALL_CASES: 'true', FC_SEED: randomInt(2 ** 31) },
+        environment: {
+          CI: 'true',
+          LISPING_ALL_CASES: 'true',
+          FC_SEED: NEW_SEED,
+          LISPING_CHAOS_SEED: NEW_SEED,
+          LISPING_LONG: 'true',
+        },
       },
       {
         project: 'packages/test-support',
         command: 'npm run -s mutants -- --schedules 3000'.split(' '),
       },
     ],
-    swarm: { project: 'packages/test-support', command: ['node', 'tools/swarm.mjs', '100000'] },
+    swarm: {
+      project: 'packages/test-support',
+      command: ['node', 'tools/swarm.mjs', '100000', '--seed', NEW_SEED],
+    },
     exhaustive: {
       // A reference to test-support would keep the search from compiling its own copy of sim.
       project: ['packages/test-support', 'tools/exhaustive'],

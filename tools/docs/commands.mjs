@@ -6,6 +6,7 @@ import { escapeMarkdown } from './escape.mjs';
 
 const ENVIRONMENT = {
   LISPING_DEBUG: 'Set it to 1 to add a stack trace to errors',
+  LISPING_SEED: 'The default of --seed, so that all tests of a CI job are repeatable',
   LISPING_NAMENODE: 'The default of --namenode',
   LISPING_HDFS_HOSTS: 'NAME=ADDRESS,... for DataNodes whose host names do not resolve',
   LISPING_HDFS_TOKEN: 'A delegation token for WebHDFS',

@@ -42,9 +42,9 @@ export function withFileSystems<T>(
   });
 }
 
-/** Ten digits make collisions unlikely and are still easy to copy. */
-export function randomSeed(): string {
-  return String(randomInt(1_000_000_000, 10_000_000_000));
+/** Returns LISPING_SEED, or else a random seed. Ten digits make collisions unlikely and are still easy to copy. */
+export function defaultSeed(): string {
+  return process.env['LISPING_SEED'] || String(randomInt(1_000_000_000, 10_000_000_000));
 }
 
 /**

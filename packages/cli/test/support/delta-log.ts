@@ -48,7 +48,7 @@ export function deleteFirstRows(table: string): void {
     },
   ];
   for (const line of readFileSync(commitOf(0), 'utf8').trim().split('\n')) {
-    const { add }: { add?: { path: string } } = JSON.parse(line);
+    const { add } = JSON.parse(line) as { add?: { path: string } };
     if (add !== undefined)
       actions.push({ remove: { path: add.path } }, { add: { ...add, deletionVector } });
   }

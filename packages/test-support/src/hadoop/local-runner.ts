@@ -2,13 +2,18 @@
 //
 // The job still reads and writes the cluster's HDFS, and goes through Streaming, Hadoop's sort and its committer. But
 // it needs one JVM, where YARN starts one for the application master and one for each task. It gets no second attempt.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LOG4J } from './configuration.ts';
+import { javaHome } from './library.ts';
+import { inputFormatSource } from './paths.ts';
 import type { HadoopCluster } from './state.ts';
 
 /** Writes `bin/hadoop` in the directory `home`. With that as HADOOP_HOME, `lisping submit --via cli` uses it. */
-export function installLocalRunner({ command }: HadoopCluster, home: string): void {
+export function installLocalRunner({ command, library }: HadoopCluster, home: string): void {
+  if (existsSync(join(home, 'bin/hadoop'))) return;
+  const jar = buildInputFormat(library, home);
   const script = `#!/usr/bin/env bash
 # The local runner links a job's files into the working directory, so each job gets its own.
 cd "$(mktemp -d -p "${home}")" || exit
@@ -18,8 +23,16 @@ for word in "$@"; do
     words+=(mapreduce.framework.name=local -D "hadoop.tmp.dir=$PWD/tmp")
     words+=(-D "mapreduce.jobtracker.staging.root.dir=$PWD/staging")
     words+=(-D mapreduce.client.progressmonitor.pollinterval=50 -D mapreduce.task.io.sort.mb=4)
+    words+=(-libjars "${jar}")
     # Lisping reports a pass as Hadoop's only if it has an application, which YARN's client announces like this.
     echo "Submitted application application_0_$$" >&2
+  elif [[ "$word" = mapreduce.job.maps=* ]]; then
+    words+=("requested.$word")
+  elif [[ "$word" = /*,hdfs://* ]]; then
+    # The local runner cannot stage a file of HDFS under another name, so such -files go straight to the cache.
+    words+=("\${word%%,hdfs://*}" -D "mapreduce.job.cache.files=hdfs://\${word#*,hdfs://}")
+  elif [[ "$word" = -output && " $* " != *" -inputformat "* ]]; then
+    words+=(-inputformat RequestedSplitsInputFormat "$word")
   else
     words+=("$word")
   fi
@@ -34,4 +47,20 @@ exec "${command}" "\${words[@]}"
     join(home, 'log4j.properties'),
     `${LOG4J}log4j.logger.org.apache.hadoop.mapred=WARN\n`,
   );
+}
+
+/** Compiles the input format into a jar in `home`, and returns the jar's path. */
+function buildInputFormat(library: string, home: string): string {
+  const classes = join(home, 'classes');
+  const jar = join(home, 'input-format.jar');
+  execFileSync(`${javaHome()}/bin/javac`, [
+    '-proc:none',
+    '-cp',
+    `${library}/*`,
+    '-d',
+    classes,
+    inputFormatSource,
+  ]);
+  execFileSync(`${javaHome()}/bin/jar`, ['cf', jar, '-C', classes, '.']);
+  return jar;
 }

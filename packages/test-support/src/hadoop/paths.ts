@@ -16,6 +16,11 @@ export const secureIoSource: string = fileURLToPath(
   new URL('../../hadoop/SecureIOUtils.java', import.meta.url),
 );
 
+/** The input format with which the local runner plans the same splits as YARN. */
+export const inputFormatSource: string = fileURLToPath(
+  new URL('../../hadoop/RequestedSplitsInputFormat.java', import.meta.url),
+);
+
 /** The library that keeps every process of the cluster on the loopback interface. */
 export const bindLoopbackSource: string = fileURLToPath(
   new URL('../../hadoop/bind-loopback.c', import.meta.url),

@@ -17,7 +17,7 @@ import { processWarnings } from '@lisping/runtime';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';
-import { randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { CheckOptions } from './options.ts';
 
 const TIME_LIMIT_DEFAULT = 30;
@@ -32,7 +32,7 @@ export async function checkJob(
   const job = toJobPath(given);
   validateCheck(job, unresolved);
   const options = withSettings(unresolved);
-  const { seed = randomSeed(), timeLimit = TIME_LIMIT_DEFAULT } = options;
+  const { seed = defaultSeed(), timeLimit = TIME_LIMIT_DEFAULT } = options;
   const types = await typesOf(job, { ...options, timeLimit });
   if (types?.status === 'failed' && typeof job === 'string') return typesFailure(job, seed, types);
   const ofTypes = types === null ? [] : [types];

@@ -24,7 +24,7 @@ import {
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';
-import { randomSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 import { simError, simResult } from './result.ts';
 
@@ -153,7 +153,7 @@ function requestOf(
     failRate: options.failRate ?? 0,
     faults: faultsOf(options),
     knobs: options.knobs,
-    seed: options.seed ?? randomSeed(),
+    seed: options.seed ?? defaultSeed(),
     schedules: options.schedules ?? 1,
     workers: options.workers ?? availableParallelism(),
     keepGoing: options.keepGoing ?? false,

@@ -14,7 +14,7 @@ import {
   type SimSubject,
 } from '@lisping/sim-engine';
 import type { SubjectOptions } from '../../api/simulate/simulation.ts';
-import { randomSeed } from '../../api/test-options.ts';
+import { defaultSeed } from '../../api/test-options.ts';
 import { checkFlags } from '../../flags/check.ts';
 import { toSettingOptions } from '../../flags/settings.ts';
 import type { ReplayFlags, SimFlags } from '../../flags/sim.ts';
@@ -34,7 +34,7 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   if (flags.compress !== undefined && flags.output === undefined) {
     throw usageError('--compress requires an output directory', 'Pass `--output DIR`.');
   }
-  const { faults = 'none', schedules, seed = randomSeed() } = flags;
+  const { faults = 'none', schedules, seed = defaultSeed() } = flags;
   const subject = programAt(job);
   const settings = resolveSettings(toSettingOptions(flags));
   const { trace, report } = validateTraceFiles(flags);

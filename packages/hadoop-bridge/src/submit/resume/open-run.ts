@@ -3,7 +3,6 @@
 import { errorCode, LispingError, plural, shellQuote } from '@lisping/core';
 import { ReloadRequest } from '@lisping/driver';
 import { parentOf } from '@lisping/hdfs';
-import type { LoadConditions } from '@lisping/host';
 import { childOf, isTableName, splitOrigin, workspaceTag, type FileSystem } from '@lisping/io';
 import { changesBetween, describeChanges, digestOf } from './identity.ts';
 import { RunLog, type RunStart } from './run-log.ts';
