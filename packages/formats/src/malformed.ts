@@ -3,6 +3,10 @@ import { counterOf, type FormatContext, LispingError, type RecordRef } from '@li
 import { assertChoice } from './options.ts';
 
 const SAMPLE_LENGTH = 100;
+const SKIPPING =
+  "To skip and count such records, set `malformed: 'skip'`. To keep them, use tryRead().";
+const SKIPPING_DELETES =
+  "The run replaces this file, so `malformed: 'skip'` or tryRead() would delete such records from the table.";
 
 /** The option of formats whose records can fail to parse. */
 export interface MalformedOption {
@@ -44,8 +48,7 @@ export function createMalformedHandler(skips: boolean, context: FormatContext): 
   return (malformed) => {
     const { record, hint } = malformed;
     if (!skips) {
-      const remedy =
-        "To skip and count such records, set `malformed: 'skip'`. To keep them, use tryRead().";
+      const remedy = context.isRewrite === true ? SKIPPING_DELETES : SKIPPING;
       throw malformedError({ ...malformed, hint: `${hint} ${remedy}` });
     }
     context.count(counterOf('malformedRecords'), 1);

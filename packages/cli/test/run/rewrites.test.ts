@@ -123,3 +123,14 @@ test("a column of the null type does not hide the table's type", async () => {
   await expect(load(3, 'number?')).rejects.toThrow(/day=1.* has the type int in the column "n"/);
   await load(3, 'int?');
 });
+
+test('no hint leads to deleting or changing a row without saying so', async () => {
+  const { rewrite } = tableWith({ 't/part-00000': '{"v":9007199254740993}\n' });
+  const typed = jsonLines({ schema: { v: 'int' } });
+  await expect(run(read('t', typed).write(typed), rewrite)).rejects.toMatchObject({
+    hint: expect.stringContaining('would delete such records'),
+  });
+  await expect(run(read('t', jsonLines()).write(jsonLines()), rewrite)).rejects.toMatchObject({
+    hint: expect.stringContaining("as 'bigint'"),
+  });
+});
