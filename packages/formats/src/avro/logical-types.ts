@@ -1,7 +1,7 @@
 // Gives Avro values the meaning of their logical types, with the same results as for Parquet.
 import { decimalOf, exactly, nanoseconds, widened, type Describe } from '../binary/description.ts';
 import { dateOf, decimalText, timestampText } from '../binary/exact-values.ts';
-import { DAY_MS } from '../types/times.ts';
+import { DAY_MS } from '../types/time-text.ts';
 import type { AvroType } from './types.ts';
 
 const SCALE_MAX = 1000;

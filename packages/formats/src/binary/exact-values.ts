@@ -1,5 +1,6 @@
 // The values of the types that JavaScript lacks, without rounding.
 import { LispingError } from '@lisping/core';
+import { printDate, printMicroseconds } from '../types/time-text.ts';
 
 /** A longer integer, as in a corrupt file, is read in halves, since shifting would take quadratic time. */
 const SHIFTED_BYTES_MAX = 64;
@@ -47,8 +48,10 @@ export function millisecondOf(time: bigint, perMillisecond: bigint): bigint {
 
 /** Returns ISO 8601 for a time since 1970 in microseconds (6 digits) or nanoseconds (9 digits). */
 export function timestampText(time: bigint, digits: 6 | 9): string {
+  const nearest = Number(time);
+  if (digits === 6 && Number.isSafeInteger(nearest)) return printMicroseconds(nearest);
   const unit = digits === 6 ? 1000n : 1_000_000n;
   const milliseconds = millisecondOf(time, unit);
   const rest = String(time - milliseconds * unit).padStart(digits - 3, '0');
-  return `${dateOf(Number(milliseconds)).toISOString().slice(0, -1)}${rest}Z`;
+  return `${printDate(dateOf(Number(milliseconds))).slice(0, -1)}${rest}Z`;
 }

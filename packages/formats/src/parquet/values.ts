@@ -14,7 +14,8 @@ import { hyparquetConvert } from '../libraries.ts';
 import type { ColumnType, Field } from '../types/column-type.ts';
 import { NUMBER } from '../types/numbers.ts';
 import { STRING } from '../types/strings.ts';
-import { DATE, DAY_MS } from '../types/times.ts';
+import { DAY_MS } from '../types/time-text.ts';
+import { DATE } from '../types/times.ts';
 
 const DAY_NS = 86_400_000_000_000n;
 const JULIAN_DAY_OF_1970 = 2_440_588n;

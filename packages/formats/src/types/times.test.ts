@@ -2,7 +2,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { DATETIME, DAY, DAY_MS, TIMESTAMP } from './times.ts';
+import { DAY_MS } from './time-text.ts';
+import { DATETIME, DAY, TIMESTAMP } from './times.ts';
 
 const numRuns = caseCount(2000);
 
