@@ -1,7 +1,7 @@
 // Compares an output's columns with the properties in a file of JSON Lines.
 import { parseJson, shorten, type InputFile, type Reading } from '@lisping/core';
 import { mapValuesOf } from '../lines/json-fields.ts';
-import { isWrittenAsObject } from '../lines/json-rows.ts';
+import { isWrittenAsObject } from '../lines/json-output.ts';
 import { lines } from '../lines/lines.ts';
 import { visitRecords } from '../preview/first-records.ts';
 import type { ColumnType, Field } from '../types/column-type.ts';

@@ -1,83 +1,110 @@
-// Encodes the values of a scalar column as they arrive, and writes them as the pages of a chunk (ADR 78).
+// Encodes the values of a leaf as they arrive, and writes them as the pages of a chunk (ADR 78). A leaf is a scalar
+// column, or a scalar within a nested one. `nested/levels.ts` explains its entries and their levels.
 import { ByteWriter } from '@lisping/core';
 import type { ByteWriter as FileWriter, ParquetWriter } from 'hyparquet-writer';
 import { hyparquetWriterPages } from '../libraries.ts';
-import type { Field, PhysicalValue, ScalarType } from '../types/column-type.ts';
+import type { PhysicalValue, ScalarType } from '../types/column-type.ts';
 import { buildDictionary, type Dictionary } from './dictionary.ts';
+import type { Levels } from './nested/levels.ts';
 import { layoutOf, locateValues, writePlain, type Layout, type PlainValues } from './plain.ts';
 import { writePacked, writeRuns } from './runs.ts';
 import { boundsForFooter, findBounds, type Bounds } from './statistics.ts';
 
-/** A page of plain values ends with the value that reaches this size. */
+/** A page of plain values ends with the row that reaches this size. */
 const PAGE_BYTES = 1024 * 1024;
-/** An element of an array, and its share of the spare capacity. */
-const NULL_BYTES = 12;
 const NO_BYTES = new Uint8Array(0);
 
 // The writer has its own version of hyparquet, whose types it does not export.
-export type ColumnChunk = ParquetWriter['row_groups'][number]['columns'][number];
+type ColumnChunk = ParquetWriter['row_groups'][number]['columns'][number];
 type PageHeader = Parameters<ReturnType<typeof hyparquetWriterPages>['writePageHeader']>[1];
 
 type Compress = (bytes: Uint8Array) => Uint8Array;
+
+/** A leaf in the schema of a file. */
+export interface LeafColumn {
+  readonly type: ScalarType;
+  /** The names from the top-level column down to the leaf. */
+  readonly path: readonly string[];
+  readonly levels: Levels;
+}
 
 /**
  * A chunk that has been written. A task keeps these for all its open files, and they take a fifth of the
  * memory of the library's form.
  */
-export interface FlatChunk {
-  readonly field: Field<ScalarType>;
+export interface WrittenChunk {
+  readonly leaf: LeafColumn;
   /** Offsets in the file. A dictionary lies between `start` and `dataStart`. */
   readonly start: number;
   readonly dataStart: number;
   readonly end: number;
   readonly uncompressedBytes: number;
-  readonly rows: number;
+  readonly entries: number;
+  /** The entries without a value, which include empty lists. */
   readonly nulls: number;
   readonly bounds: Bounds | null;
 }
 
-/** The rows of a data page, as ranges of the column's values and of its nulls. */
+/** The rows of a data page, as a range of the leaf's values and a range of its entries. */
 interface PageRange {
   readonly start: number;
   readonly end: number;
-  readonly nullsStart: number;
-  readonly nullsEnd: number;
+  readonly entriesStart: number;
+  readonly entriesEnd: number;
+  readonly rows: number;
 }
 
-/** The values of one column in one row group. */
-export class FlatColumn {
-  readonly #field: Field<ScalarType>;
+interface EncodedLevels {
+  readonly repetitions: Uint8Array;
+  readonly definitions: Uint8Array;
+}
+
+/** The entries of one leaf in one row group. */
+export class LeafWriter {
+  readonly #leaf: LeafColumn;
   readonly #layout: Layout;
   readonly #plain = new ByteWriter();
   /** The number of values that are not null. */
   #count = 0;
-  /** For each null, the number of other values before it. */
-  readonly #nulls: number[] = [];
+  /** A byte for each entry, or null if the level can only be 0. `parseColumn` limits the depth, so a byte is enough. */
+  readonly #definitions: ByteWriter | null;
+  readonly #repetitions: ByteWriter | null;
 
-  constructor(field: Field<ScalarType>) {
-    this.#field = field;
-    this.#layout = layoutOf(field.type.parquet.element);
+  constructor(leaf: LeafColumn) {
+    this.#leaf = leaf;
+    this.#layout = layoutOf(leaf.type.parquet.element);
+    this.#definitions = leaf.levels.definition > 0 ? new ByteWriter() : null;
+    this.#repetitions = leaf.levels.repetition > 0 ? new ByteWriter() : null;
   }
 
   /**
-   * The bytes of its buffers, which depend only on the values. The buffer counts twice, since those that it
+   * The bytes of its buffers, which depend only on the values. A buffer counts twice, since those that it
    * has outgrown take as much until the next garbage collection.
    */
   get memory(): number {
-    return 2 * this.#plain.bytes.length + NULL_BYTES * this.#nulls.length;
+    const levels = (this.#definitions?.bytes.length ?? 0) + (this.#repetitions?.bytes.length ?? 0);
+    return 2 * (this.#plain.bytes.length + levels);
   }
 
-  push(value: PhysicalValue | null): void {
-    if (value === null) {
-      this.#nulls.push(this.#count);
-      return;
-    }
+  pushValue(value: PhysicalValue, repetition: number): void {
+    this.#definitions?.writeByte(this.#leaf.levels.definition);
+    this.#repetitions?.writeByte(repetition);
     writePlain(this.#plain, this.#layout, value);
     this.#count++;
   }
 
+  /** Adds the entry of a null or of an empty list, at the leaf or above it. */
+  pushMissing(definition: number, repetition: number): void {
+    this.#definitions?.writeByte(definition);
+    this.#repetitions?.writeByte(repetition);
+  }
+
+  get #entries(): number {
+    return this.#definitions?.length ?? this.#count;
+  }
+
   /** Writes the pages, and returns what the footer needs to know. */
-  write(out: FileWriter, compress: Compress): FlatChunk {
+  write(out: FileWriter, compress: Compress): WrittenChunk {
     const values = locateValues(this.#plain, this.#layout, this.#count);
     const dictionary = buildDictionary(values);
     const pages = new PageWriter(out, compress);
@@ -86,67 +113,72 @@ export class FlatColumn {
     const dataStart = out.offset;
     const encoding = dictionary === null ? 'PLAIN' : 'RLE_DICTIONARY';
     for (const range of this.#splitIntoPages(values, dictionary === null ? PAGE_BYTES : Infinity)) {
-      const levels = this.#field.isNullable ? this.#encodeLevels(range) : NO_BYTES;
+      const levels = {
+        repetitions: encodeLevels(this.#repetitions, this.#leaf.levels.repetition, range),
+        definitions: encodeLevels(this.#definitions, this.#leaf.levels.definition, range),
+      };
       pages.writeData(range, encoding, levels, encodeValues(values, dictionary, range));
     }
 
     return {
-      field: this.#field,
+      leaf: this.#leaf,
       start,
       dataStart,
       end: out.offset,
       uncompressedBytes: pages.uncompressedBytes,
-      rows: this.#count + this.#nulls.length,
-      nulls: this.#nulls.length,
+      entries: this.#entries,
+      nulls: this.#entries - this.#count,
       bounds: findBounds(dictionary?.entries ?? values),
     };
   }
 
-  /** A null belongs to the page of the next value, or to the last page. */
+  /** Divides the entries between rows, as pages of version 2 require. Nulls after the last value stay in its page. */
   #splitIntoPages({ count, starts }: PlainValues, pageBytes: number): PageRange[] {
-    const nulls = this.#nulls;
-    const ranges: PageRange[] = [];
-    let start = 0;
-    let nullsStart = 0;
-    while (starts[count]! - starts[start]! > pageBytes) {
-      let end = start + 1;
-      while (starts[end]! - starts[start]! < pageBytes) end++;
-      if (end === count) break;
-      let nullsEnd = nullsStart;
-      while (nullsEnd < nulls.length && nulls[nullsEnd]! < end) nullsEnd++;
-      ranges.push({ start, end, nullsStart, nullsEnd });
-      start = end;
-      nullsStart = nullsEnd;
-    }
-    return [...ranges, { start, end: count, nullsStart, nullsEnd: nulls.length }];
-  }
+    const definitions = this.#definitions?.bytes;
+    const repetitions = this.#repetitions?.bytes;
+    const entries = this.#entries;
+    if (repetitions === undefined && starts[count]! <= pageBytes)
+      return [{ start: 0, end: count, entriesStart: 0, entriesEnd: entries, rows: entries }];
 
-  /** Returns the definition levels of a page: 0 for a null, and 1 for any other value. */
-  #encodeLevels({ start, end, nullsStart, nullsEnd }: PageRange): Uint8Array {
-    const nulls = this.#nulls.slice(nullsStart, nullsEnd);
-    const levels = new Uint16Array(end - start + nulls.length).fill(1);
-    nulls.forEach((valuesBefore, nullsBefore) => {
-      levels[valuesBefore - start + nullsBefore] = 0;
-    });
-    const out = new ByteWriter();
-    writeRuns(out, levels, 1);
-    return out.take();
+    const { definition } = this.#leaf.levels;
+    let page = { start: 0, end: 0, entriesStart: 0, entriesEnd: 0, rows: 0 };
+    const pages = [page];
+    for (let entry = 0; entry < entries; entry++) {
+      const { start, end } = page;
+      const startsRow = repetitions === undefined || repetitions[entry] === 0;
+      if (startsRow && end < count && starts[end]! - starts[start]! >= pageBytes) {
+        page = { start: end, end, entriesStart: entry, entriesEnd: entry, rows: 0 };
+        pages.push(page);
+      }
+      if (startsRow) page.rows++;
+      if (definitions === undefined || definitions[entry] === definition) page.end++;
+      page.entriesEnd++;
+    }
+    return pages;
   }
 }
 
+function encodeLevels(levels: ByteWriter | null, max: number, range: PageRange): Uint8Array {
+  if (levels === null) return NO_BYTES;
+  const out = new ByteWriter();
+  const inPage = levels.bytes.subarray(range.entriesStart, range.entriesEnd);
+  writeRuns(out, new Uint16Array(inPage), 32 - Math.clz32(max));
+  return out.take();
+}
+
 /** Returns the entry of a chunk in the footer. */
-export function describeChunk(chunk: FlatChunk): ColumnChunk {
-  const { field, start, dataStart, end, bounds } = chunk;
-  const { element } = field.type.parquet;
+export function describeChunk(chunk: WrittenChunk): ColumnChunk {
+  const { leaf, start, dataStart, end, bounds } = chunk;
+  const { element } = leaf.type.parquet;
   const hasDictionary = dataStart > start;
   return {
     file_offset: BigInt(start),
     meta_data: {
       type: layoutOf(element).type,
       encodings: hasDictionary ? ['PLAIN', 'RLE_DICTIONARY'] : ['PLAIN'],
-      path_in_schema: [field.name],
+      path_in_schema: [...leaf.path],
       codec: 'SNAPPY',
-      num_values: BigInt(chunk.rows),
+      num_values: BigInt(chunk.entries),
       total_compressed_size: BigInt(end - start),
       total_uncompressed_size: BigInt(chunk.uncompressedBytes),
       data_page_offset: BigInt(dataStart),
@@ -197,20 +229,20 @@ class PageWriter {
   writeData(
     range: PageRange,
     encoding: 'PLAIN' | 'RLE_DICTIONARY',
-    levels: Uint8Array,
+    { repetitions, definitions }: EncodedLevels,
     values: Uint8Array,
   ): void {
-    const nulls = range.nullsEnd - range.nullsStart;
-    const rows = range.end - range.start + nulls;
+    const entries = range.entriesEnd - range.entriesStart;
     const header = {
-      num_values: rows,
-      num_nulls: nulls,
-      num_rows: rows,
+      num_values: entries,
+      num_nulls: entries - (range.end - range.start),
+      num_rows: range.rows,
       encoding,
-      definition_levels_byte_length: levels.length,
-      repetition_levels_byte_length: 0,
+      definition_levels_byte_length: definitions.length,
+      repetition_levels_byte_length: repetitions.length,
       is_compressed: true,
     };
+    const levels = Buffer.concat([repetitions, definitions]);
     this.#write({ type: 'DATA_PAGE_V2', data_page_header_v2: header }, levels, values);
   }
 
