@@ -1,5 +1,5 @@
-// The fast path of JSON Lines. Most files repeat one shape, and a regular expression with a compiled
-// object literal reads it faster than JSON.parse, which interns every key and every short string.
+// The fast path of JSON Lines without a schema. Most files repeat one shape, and a regular expression with a
+// compiled object literal reads it faster than JSON.parse, which interns every key and every short string.
 // The expression matches only lines for which both give the same value.
 import { detach } from '@lisping/core';
 import { compile, escapeAll, objectLiteral } from '../compile.ts';
