@@ -1,7 +1,7 @@
 // Compares the conversion of whole Parquet pages with that of single values, and the decoder of runs
 // with hyparquet's. `FC_RUNS=100000` runs more cases.
 import fc from 'fast-check';
-import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
+import type { DecodedArray, SchemaElement } from 'hyparquet';
 import { ByteWriter } from 'hyparquet-writer';
 import { writeRleBitPackedHybrid } from 'hyparquet-writer/src/encoding.js';
 import { expect, test } from 'vitest';
@@ -72,9 +72,9 @@ const types = fc
   .map((name) => parseScalar(name, 'x')!.type);
 
 /** Converts one value through its exact form, which needs no schema. Undefined if it does not fit. */
-function plainValue(node: SchemaTree, type: ScalarType, physical: unknown): unknown {
+function plainValue(leaf: SchemaElement, type: ScalarType, physical: unknown): unknown {
   try {
-    return convertValue(type, converterOf(node)(physical as never));
+    return convertValue(type, converterOf(leaf)(physical as never));
   } catch {
     return undefined;
   }
@@ -82,20 +82,15 @@ function plainValue(node: SchemaTree, type: ScalarType, physical: unknown): unkn
 
 test('a page gives the rows of its single values, or declines if one does not fit', () => {
   const property = fc.property(pages, types, ({ element, values }, type) => {
-    const node: SchemaTree = {
-      element: { name: 'x', ...element },
-      children: [],
-      count: 1,
-      path: [],
-    };
-    const expected = Array.from(values, (physical) => plainValue(node, type, physical));
-    const typed = vectorValues(node, type, values);
+    const leaf = { name: 'x', ...element };
+    const expected = Array.from(values, (physical) => plainValue(leaf, type, physical));
+    const typed = vectorValues(leaf, type, values);
     expect(typed === null).toBe(expected.includes(undefined));
     if (typed === null) return;
     const column = { name: 'x', path: 'x', type, isNullable: true, optional: [] };
     const indexes = Int32Array.of(...expected.keys(), -1);
     const toRows = createToRows([{ column, index: 0, constant: null }]);
-    const rowAt = toRows([{ values: typed, indexes, hasNulls: true }]);
+    const rowAt = toRows([{ kind: 'flat', values: typed, indexes, hasNulls: true }]);
     const rows = Array.from(indexes, (_, row) => rowAt?.(row));
     expect(rows).toEqual([...expected, null].map((x) => ({ x })));
   });

@@ -2,7 +2,8 @@
 // test judges each entry of a dictionary once, however many rows have it.
 import type { ColumnTest, ColumnTests } from '@lisping/core';
 import type { FileColumns } from '../binary/table-input.ts';
-import type { ColumnCursor, Rows } from './column-cursor.ts';
+import type { FlatVector, Vector } from '../schema/vectors.ts';
+import type { ColumnCursor } from './column-cursor.ts';
 import { ReusedArray } from './pages.ts';
 
 /**
@@ -43,7 +44,7 @@ export class RowSelector {
     this.#onDropped = tests?.onDropped;
     this.#tests = (tests?.list() ?? []).flatMap((test) => {
       const at = columns.findIndex(({ name }) => name === test.column);
-      const { type, isNullable = false } = columns[at] ?? {};
+      const { type, isNullable = false } = columns[at]?.declared?.field ?? {};
       if (type?.kind !== 'scalar') return [];
       return [new ColumnFilter(test, { at, isNullable, thaw: type.frozen?.thaw })];
     });
@@ -69,8 +70,8 @@ export class RowSelector {
     let selected = this.#liveRows(first, end);
     const liveCount = selected?.length ?? end - first;
     for (const test of tests) {
-      const rows = cursorAt(test.column.at).read(first);
-      selected = test.narrow(rows, { first, end, selected }, this.#selected.take(end - first));
+      const { vector } = cursorAt(test.column.at).read(first, null);
+      selected = test.narrow(vector, { first, end, selected }, this.#selected.take(end - first));
       if (selected?.length === 0) break;
     }
     if (selected === null || selected.length === end - first) return { first, end, selected: null };
@@ -101,7 +102,7 @@ class ColumnFilter {
   readonly column: TestedColumn;
   readonly #judge: ColumnTest['judge'];
   #credit: number = CREDIT.initial;
-  #judged: Rows['typed'] = null;
+  #judged: FlatVector['values'] | null = null;
   /** The verdict on null, and then one for each of `#judged`. */
   #verdicts = new Uint8Array(0);
 
@@ -119,10 +120,11 @@ class ColumnFilter {
   }
 
   /** Returns the rows of a batch that may pass. They are written to `out`, which may hold the batch's own list. */
-  narrow({ typed, indexes }: Rows, batch: Batch, out: Int32Array): Int32Array | null {
+  narrow(vector: Vector | null, batch: Batch, out: Int32Array): Int32Array | null {
     const { first, end, selected } = batch;
     // Some value does not fit the schema, and its row must report that.
-    if (typed === null) return selected;
+    if (vector?.kind !== 'flat') return selected;
+    const { values: typed, indexes } = vector;
     if (typed !== this.#judged) {
       this.#judged = typed;
       this.#verdicts = new Uint8Array(typed.length + 1);

@@ -11,7 +11,7 @@ import {
   timestampText,
 } from '../binary/exact-values.ts';
 import { hyparquetConvert } from '../libraries.ts';
-import type { ColumnType, Field } from '../types/column-type.ts';
+import type { ColumnType } from '../types/column-type.ts';
 import { NUMBER } from '../types/numbers.ts';
 import { STRING } from '../types/strings.ts';
 import { DAY_MS } from '../types/time-text.ts';
@@ -54,31 +54,6 @@ export function isText(element: SchemaElement, wanted?: ColumnType): boolean {
   return /BYTE_ARRAY/.test(element.type ?? '') && /^(STRING|UTF8|ENUM|JSON)$/.test(kind);
 }
 
-/**
- * Converts the values of a column. The fields of its groups are named by their positions. `wanted`
- * is its type in a schema, which can save a detour through text.
- */
-export function converterOf(node: SchemaTree, wanted?: ColumnType): Convert {
-  const isRepeated = node.element.repetition_type === 'REPEATED';
-  const type = isRepeated ? wantedItem(wanted) : wanted;
-  const convert =
-    node.children.length === 0 ? leafConverter(node.element, type) : groupConverter(node, type);
-  if (isRepeated) return (values: never[]) => values.map((value) => convert(value));
-  return convert === identity ? identity : (value) => (value === null ? null : convert(value));
-}
-
-/** Of the scalars in a nested column, only decimals are converted by their type in the schema. */
-function wantedPart(part: Field | undefined): ColumnType | undefined {
-  const type = part?.type;
-  return type?.kind === 'scalar' && type.json !== 'decimal' ? undefined : type;
-}
-
-function wantedItem(list: ColumnType | undefined): ColumnType | undefined {
-  return list?.kind === 'list' ? wantedPart(list.item) : undefined;
-}
-
-type Fields = Readonly<Record<number, never>>;
-
 /** What a group stands for. In old files, the repeated field of a list is the item itself. */
 export type GroupShape =
   | { readonly kind: 'map'; readonly key: SchemaTree; readonly value: SchemaTree | undefined }
@@ -103,46 +78,8 @@ export function shapeOf({ element, children }: SchemaTree): GroupShape {
   return isOld ? { kind: 'old list', repeated: inner } : { kind: 'list', item: first };
 }
 
-function groupConverter(node: ColumnNode, wanted: ColumnType | undefined): Convert {
-  const shape = shapeOf(node);
-  switch (shape.kind) {
-    case 'map': {
-      const parts = wanted?.kind === 'map' ? wanted : undefined;
-      const key = converterOf(shape.key, wantedPart(parts?.key));
-      const value = shape.value && converterOf(shape.value, wantedPart(parts?.value));
-      return (map: { 0: Fields[] }) =>
-        map[0].map((entry) => [key(entry[0]!), value ? value(entry[1]!) : null]);
-    }
-    case 'list': {
-      const convert = converterOf(shape.item, wantedItem(wanted));
-      return (list: { 0: Fields[] }) => list[0].map((item) => convert(item[0]!));
-    }
-    case 'old list': {
-      const convert = converterOf(shape.repeated, wanted);
-      return (list: Fields) => convert(list[0]!);
-    }
-    case 'struct': {
-      const parts = wanted?.kind === 'struct' ? wanted.fields : [];
-      const fields = node.children.flatMap((child: ColumnNode, at) => {
-        const { name } = child.element;
-        const part = parts.find((each) => each.name === name);
-        return child.isDropped ? [] : [{ name, at, convert: converterOf(child, wantedPart(part)) }];
-      });
-      const defaults = (node.defaults ?? []).map(({ name, text }) => {
-        const type = parts.find((each) => each.name === name)?.type;
-        // Text that does not fit stays text, so that the schema reports it.
-        const convert = (): unknown =>
-          type?.kind === 'scalar' ? (type.fromText(text) ?? text) : text;
-        return { name, at: -1, convert };
-      });
-      const all = [...fields, ...defaults];
-      return (struct: Fields) =>
-        Object.fromEntries(all.map(({ name, at, convert }) => [name, convert(struct[at]!)]));
-    }
-  }
-}
-
-function leafConverter(element: SchemaElement, wanted: ColumnType | undefined): Convert {
+/** Converts the values of a leaf. `wanted` is its type in a schema, which can save a detour through text. */
+export function converterOf(element: SchemaElement, wanted?: ColumnType): Convert {
   const timestamp = (digits: 6 | 9): ((time: bigint) => unknown) => {
     const unit = 10n ** BigInt(digits - 3);
     return wanted === DATE

@@ -62,22 +62,28 @@ export interface FileColumns {
  * @throws `LISPING_E_RECORD` unless the column allows null.
  */
 export function reportMissing(
-  { path: name, isNullable, optional }: Column,
+  column: Column,
   file: string,
   found: readonly string[],
   context: FormatContext,
 ): void {
+  const { path: name, isNullable } = column;
   if (!isNullable) {
     const remedy =
       "Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type.";
     throw missingColumnError(name, file, found, remedy);
   }
-  if (optional.includes(name) || isInTable(name, context.place)) return;
+  if (mayBeAbsent(column, context.place)) return;
   context.warn('LISPING_W_MISSING_COLUMN.schema', () => {
     const remedy = `If that is expected, add \`optional: ['${name}']\` to the format.`;
     const { message, hint } = missingColumnError(name, file, found, remedy);
     return { message: `${message}, so it is null there`, hint };
   });
+}
+
+/** Returns true if a file may lack a nullable column or field without a warning. */
+export function mayBeAbsent({ path, optional }: Column, place: FilePlace | undefined): boolean {
+  return optional.includes(path) || isInTable(path, place);
 }
 
 /** Returns true if the file's table has the field at `path`. The file is then from before that field was added. */

@@ -1,0 +1,134 @@
+// Decodes the leaves of a nested column in one row group. It also checks that their levels describe the same rows,
+// since the assembly would otherwise mix the values of different rows.
+import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
+import { wrongRowsError, type ColumnInGroup } from '../column-cursor.ts';
+import { pagesOf } from '../pages.ts';
+import { isText } from '../values.ts';
+import { ROW_LEVELS, withinList, withinOptional, type Levels } from './levels.ts';
+
+/** Up to this depth, a level fits in one byte. */
+const DEPTH_MAX = 255;
+
+export interface LeafEntries {
+  readonly element: SchemaElement;
+  /** The greatest levels. Only an entry with that definition level has a value. */
+  readonly levels: Levels;
+  /** One for each entry. */
+  readonly definitions: Uint8Array;
+  readonly repetitions: Uint8Array;
+  readonly pages: readonly LeafPage[];
+}
+
+/** The values of a page are `values[indexes[0]]`, `values[indexes[1]]` and so on. Pages may share a dictionary. */
+export interface LeafPage<Values = DecodedArray> {
+  readonly values: Values;
+  readonly indexes: Int32Array;
+}
+
+/** Returns the levels within a node of a file's schema, given those around it. */
+export function levelsWithin({ element }: SchemaTree, outer: Levels): Levels {
+  if (element.repetition_type === 'REPEATED') return withinList(outer);
+  return element.repetition_type === 'OPTIONAL' ? withinOptional(outer) : outer;
+}
+
+/**
+ * Returns a map from each node of a column to the first leaf within it.
+ *
+ * @throws An `Error` if the column is corrupt.
+ */
+export function decodeLeaves(column: ColumnInGroup): Map<SchemaTree, LeafEntries> {
+  const firstLeaves = new Map<SchemaTree, LeafEntries>();
+  let chunk = 0;
+  // `lists` has the definition level of an item in each list around the node, from the outermost.
+  const visit = (node: SchemaTree, outer: Levels, outerLists: readonly number[]): LeafEntries => {
+    if (node.path.length > DEPTH_MAX) throw new Error('a column is nested too deeply');
+    const levels = levelsWithin(node, outer);
+    const lists =
+      levels.repetition > outer.repetition ? [...outerLists, levels.definition] : outerLists;
+    const [inner, ...others] = node.children.map((child) => visit(child, levels, lists));
+    const leaf = inner ?? decodeLeaf(column, chunk++, node.element, levels);
+    const isValid =
+      inner === undefined
+        ? countRows(leaf, lists) === column.rows
+        : others.every((other) => agreeDownTo(levels, inner, other));
+    if (!isValid) throw wrongRowsError(column);
+    firstLeaves.set(node, leaf);
+    return leaf;
+  };
+  visit(column.node, ROW_LEVELS, []);
+  return firstLeaves;
+}
+
+function decodeLeaf(
+  column: ColumnInGroup,
+  chunk: number,
+  element: SchemaElement,
+  levels: Levels,
+): LeafEntries {
+  const { bytes, meta } = column.chunks[chunk]!;
+  const decode = isText(element) ? column.decodeText : null;
+  const pages: LeafPage[] = [];
+  const definitions: Uint8Array[] = [];
+  const repetitions: Uint8Array[] = [];
+  for (const { count, read } of pagesOf(bytes, { meta, element, levels, decode })) {
+    // The next page reuses these arrays, so they are copied.
+    const page = read();
+    pages.push({ values: page.values.all(), indexes: page.indexes.slice() });
+    definitions.push(copyLevels(page.definitions, count));
+    repetitions.push(copyLevels(page.repetitions, count));
+  }
+  return {
+    element,
+    levels,
+    pages,
+    definitions: Buffer.concat(definitions),
+    repetitions: Buffer.concat(repetitions),
+  };
+}
+
+/** A page leaves out levels that can only be 0, and the copy then has zeros. */
+function copyLevels(levels: Int32Array, count: number): Uint8Array {
+  const copy = new Uint8Array(count);
+  copy.set(levels);
+  return copy;
+}
+
+/** Returns NaN if an entry continues a list that is null or empty, or that has not begun. */
+function countRows({ definitions, repetitions }: LeafEntries, lists: readonly number[]): number {
+  let rows = 0;
+  let previous = 0;
+  for (let entry = 0; entry < repetitions.length; entry++) {
+    const repetition = repetitions[entry]!;
+    const definition = definitions[entry]!;
+    if (repetition === 0) rows++;
+    else if (Math.min(previous, definition) < lists[repetition - 1]!) return Number.NaN;
+    previous = definition;
+  }
+  return rows;
+}
+
+/** Returns true if two leaves have the same nulls and items, down to their common ancestor with these levels. */
+function agreeDownTo({ definition, repetition }: Levels, a: LeafEntries, b: LeafEntries): boolean {
+  if (
+    Buffer.compare(a.definitions, b.definitions) === 0 &&
+    Buffer.compare(a.repetitions, b.repetitions) === 0
+  )
+    return true;
+  let inA = 0;
+  let inB = 0;
+  while (inA < a.repetitions.length && inB < b.repetitions.length) {
+    if (a.repetitions[inA] !== b.repetitions[inB]) return false;
+    if (Math.min(a.definitions[inA]!, definition) !== Math.min(b.definitions[inB]!, definition))
+      return false;
+    inA = entryAfter(a.repetitions, inA, repetition);
+    inB = entryAfter(b.repetitions, inB, repetition);
+  }
+  return inA === a.repetitions.length && inB === b.repetitions.length;
+}
+
+/** Returns the entry after the value that starts at `start`, and that lies within `depth` lists. */
+export function entryAfter(repetitions: Uint8Array, start: number, depth: number): number {
+  let end = start + 1;
+  while (end < repetitions.length && repetitions[end]! > depth) end++;
+  return end;
+}
