@@ -38,7 +38,8 @@ export function createPartitionFilters(
   for (const name of new Set(reads.map((read) => read.name))) {
     // A directory is skipped only if every read of the input rejects it. All reads must get the same files, because
     // only one of them reports the warnings.
-    // The search of an update has no say: a file that the rewrite would skip is removed unread.
+    // The read of an update's search is ignored, since it has no filters and would prevent all skipping. It need not see a
+    // skipped file, which the commit removes whole.
     const ofInput = [...new Set(reads)].filter(
       (read) => read.name === name && read.update !== 'search',
     );

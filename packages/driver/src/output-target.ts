@@ -48,7 +48,7 @@ export interface OutputPlan {
   /** The names of the inputs with a file that the commit may replace. */
   readonly rewrittenInputs: readonly string[];
   readonly update?: UpdateSummary;
-  /** Present if an update keeps the other files. */
+  /** Present if an update rewrites only these files, and keeps the table's others. */
   readonly changedFiles?: ChangedFiles;
   /** A resumed run passes the `runId` of the first. */
   createCommitter(runId?: string): Committer;
@@ -156,7 +156,8 @@ function planDirectory(
   const plan = { root, warnings: [], rewrittenInputs, createCommitter: () => committer };
   if (rules.isUpdate !== true) return plan;
 
-  // An input also reads the directory if it finds no file there. The committer checks that the inputs cover all of it.
+  // An input counts as reading the directory also if that is new, or if the filters skip all its files.
+  // The committer checks that the inputs cover all of it.
   const { skipped = [], newTables = [] } = inputs;
   const relativize = createRelativizer(root);
   const skipping = skipped.filter(({ locations }) =>

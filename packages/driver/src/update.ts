@@ -76,7 +76,10 @@ export function chooseSearch(
 ): UpdateFacts {
   const candidates = facts.updates
     .filter(({ input }) => tableInputs.includes(input))
-    .map(({ input, obstacle }) => ({ input, obstacle: obstacle ?? findOtherFiles(input, inputs) }));
+    .map(({ input, obstacle }) => ({
+      input,
+      obstacle: obstacle ?? findInputObstacle(input, inputs),
+    }));
   const chosen = candidates.find(({ obstacle }) => obstacle === null) ?? candidates[0];
   assert(chosen !== undefined, 'only a dataset writes a lake table');
   const compiledFor = instructionsIn(parameters).searchedInput;
@@ -90,8 +93,11 @@ export function chooseSearch(
   );
 }
 
-/** A search keeps each file that it does not find, which would lose the rows of a file that the table lacks. */
-function findOtherFiles(
+/**
+ * Returns a reason if the input has files besides the table's. An update does not copy a file without changes, since
+ * that file is in the table already. The rows of a file from elsewhere would thus never arrive.
+ */
+function findInputObstacle(
   input: string,
   { files, tables = [], newTables = [] }: ResolvedInputs,
 ): string | null {
@@ -103,8 +109,9 @@ function findOtherFiles(
 }
 
 /**
- * The files of a table that an update rewrites. There are none until `readSearch` finds some. All others are kept,
- * except those that the program's filters have skipped: no row of these would remain.
+ * The files of a table that an update rewrites. There are none until `readSearch` finds some. The other files of
+ * the scan are kept. A file that the program's filters have skipped is not in the scan, so the commit removes it. That is
+ * right, since the filters would drop all its rows.
  */
 export class ChangedFiles {
   readonly #files: Pick<FileSystem, 'read'>;

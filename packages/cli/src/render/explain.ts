@@ -105,7 +105,7 @@ export function formatExplanation(
     const title =
       output.style('bold', `Pass ${describePass(pass)}`) +
       place((reduce[0] ?? first!.operators.at(-1))?.where);
-    const body = edgesOf(pass, passes).map(([edge, items]) =>
+    const body = edgesOf(pass, passes, loops).map(([edge, items]) =>
       `  ${edge} ${wrapItems(items.map(escapeControls), ' → ', 6, output.width - margin.length)}`.replaceAll(
         '\n      ',
         '\n  │   → ',
@@ -191,6 +191,7 @@ function partitionRows({ read, skipped, firstSkipped }: InputPartitions, output:
 function edgesOf(
   { index, inputs, reduce, mayBroadcast, maySample, output }: ExplainedPass,
   passes: readonly ExplainedPass[],
+  loops: Explanation['loops'],
 ): [edge: string, items: string[]][] {
   const describe = ({ text, side }: Operator): string =>
     side === undefined ? text : `${text} with pass ${side + 1}`;
@@ -210,11 +211,13 @@ function edgesOf(
       other.sideInputs.includes(index) ||
       other.inputs.some(({ pass, carried }) => pass === index || carried === index),
   );
+  const testsLoop = loops.some(({ changes }) => changes === index);
+  const unreadTarget = testsLoop ? 'the test of the loop' : 'the check of the expectations';
   const target =
     output === null
       ? [
           readers.length === 0
-            ? 'the test of the loop'
+            ? unreadTarget
             : `${readers.length > 1 ? 'passes' : 'pass'} ${readers.map((other) => other.index + 1).join(', ')}`,
         ]
       : [

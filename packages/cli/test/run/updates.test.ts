@@ -102,6 +102,11 @@ test.each([true, false])(
     await expect(update(path, today.merge(CHANGE, 'id', 'id').expectUnique('id'))).rejects.toThrow(
       'filter() comes before merge()',
     );
+    const sorted = today
+      .map((row) => row)
+      .merge(CHANGE, 'id', 'id')
+      .sortBy('id');
+    await expect(update(path, sorted)).rejects.toThrow('filter() comes before merge()');
     await expect(update(path, CHANGE, { input: undefined })).rejects.toThrow(
       'does not read the current rows',
     );

@@ -14,10 +14,14 @@ export interface UpdatePath {
 }
 
 /** Returns the first path from a read of `input` to `node`, or null if there is none. */
-export function findPath(node: Node, input: string): UpdatePath | null {
+export function findPath(
+  node: Node,
+  input: string,
+  parentsOf: (child: Node) => readonly Node[] = passedParents,
+): UpdatePath | null {
   if (node.kind === 'read') return node.name === input ? { read: node, steps: [] } : null;
-  for (const parent of passedParents(node)) {
-    const path = findPath(parent, input);
+  for (const parent of parentsOf(node)) {
+    const path = findPath(parent, input, parentsOf);
     if (path !== null) return { ...path, steps: [...path.steps, node] };
   }
   return null;
@@ -30,18 +34,27 @@ function passedParents(node: Node): readonly Node[] {
   return node.kind === 'join' && ['semi', 'anti', 'merge'].includes(node.type) ? [node.left] : [];
 }
 
+/** Like `passedParents`, but also for the operators that end a path, such as `map` and `sortBy`. */
+function receiversOf(node: Node): readonly Node[] {
+  if (node.kind === 'join') return [node.left];
+  return 'parent' in node ? [node.parent] : passedParents(node);
+}
+
 /** Says for each input of a program with one output what `--update` could do, if that input were its table. */
 export function updateFactsOf(plan: Plan): UpdateFacts[] {
   const [write, other] = plan;
   if (write === undefined || other !== undefined) return [];
   return [...inputsOf(write)].map((input) => {
     const path = findPath(write.parent, input);
-    if (path === null) return { input, obstacle: describeEnd(write.parent, input) };
-    return {
-      input,
-      obstacle: findSchemaObstacle(path.read, write),
-      selection: findSelection(path),
-    };
+    if (path !== null) {
+      const selection = findSelection(path, (node) => isMerge(node) || node.kind === 'union');
+      return { input, obstacle: findSchemaObstacle(path.read, write), selection };
+    }
+    // `orders.filter(isToday).merge(…).sortBy('id')` has no path, but makes the same mistake. A union is allowed here,
+    // since its sides may divide the table between them, as in `old.map(f).union(recent.map(g))`.
+    const chain = findPath(write.parent, input, receiversOf);
+    const selection = chain === null ? undefined : findSelection(chain, isMerge);
+    return { input, obstacle: describeEnd(write.parent, input), selection };
   });
 }
 
@@ -60,6 +73,7 @@ function describeEnd(node: Node, input: string): string {
 
 /** Says why reading and writing a row might change or drop it, or returns null. */
 function findSchemaObstacle({ format, keeps }: ReadNode, write: WriteNode): string | null {
+  // `keeps` marks a `tryRead()`. A format is not prunable if it skips malformed records, or is the user's own.
   if (keeps !== undefined || format.table?.prunable === undefined)
     return "the table's read may skip or change rows";
   const read = isOutputFormat(format) ? format.fileSchema : undefined;
@@ -86,14 +100,22 @@ function hasDate(declaration: unknown): boolean {
   return declaration === 'date' || declaration === 'date?';
 }
 
-/** Finds a `filter` or a `semiJoin` that comes before a `merge` or a `union`. */
-function findSelection({ steps }: UpdatePath): UpdateFacts['selection'] {
-  const at = steps.findIndex(
+function isMerge(node: Node): boolean {
+  return node.kind === 'join' && node.type === 'merge';
+}
+
+/**
+ * Finds a `filter` or a `semiJoin` before a step that adds rows. Its author probably means to select the rows to change,
+ * but it would delete all others, so the driver refuses it.
+ */
+function findSelection(
+  { steps }: UpdatePath,
+  addsRows: (node: Node) => boolean,
+): UpdateFacts['selection'] {
+  const selecting = steps.find(
     (node) => node.kind === 'filter' || (node.kind === 'join' && node.type === 'semi'),
   );
-  const selecting = steps[at];
-  const adding = steps
-    .slice(at + 1)
-    .find((node) => node.kind === 'union' || (node.kind === 'join' && node.type === 'merge'));
-  return selecting && adding && { ...selecting.call, before: adding.call.method };
+  if (selecting === undefined) return undefined;
+  const adding = steps.slice(steps.indexOf(selecting)).find(addsRows);
+  return adding && { ...selecting.call, before: adding.call.method };
 }

@@ -19,7 +19,7 @@ export function search(operator: Operator, action: SearchAction): Step {
     case 'test': {
       const test = operator.bind(action.f);
       return (push, task) => {
-        // The filter counts when it runs again, on the changed files.
+        // The filter runs again on the changed files, and must increment the user's counters only then.
         const context = withOverrides(task.context, { counter() {} });
         return (located) => {
           if (Boolean(test((located as Located).row, context)) === action.keeps) push(located);

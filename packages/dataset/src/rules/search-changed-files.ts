@@ -38,7 +38,7 @@ function copyStep(step: Node, originalParent: Node, parent: Node): Node {
   // The search and the rewrite must see the same changes, so these are computed once.
   if (step.kind === 'join')
     return { ...step, left: parent, other: { kind: 'cache', call: step.call, parent: step.other } };
-  // An expectation keeps its verdict, which tests all rows.
+  // The copy of an expectation still waits for the original's `verdict`, the pass that tests all rows of the table.
   assert(step.kind === 'filter' || step.kind === 'expect', 'a path has no other operator');
   return { ...step, parent };
 }
@@ -85,7 +85,7 @@ function searchJoin(rows: Node, join: JoinNode, type: 'semi' | 'anti'): Node {
   assert(keys !== null, 'a cross join is on no path');
   return {
     kind: 'join',
-    // Operators are counted by their calls, so with a call of its own, this one is not counted.
+    // The summary counts rows for each call in the program. With the user's call, this join would add to those counts.
     call: { method: `search for ${call.method}`, site: call.site },
     type,
     left: searchStep(rows, join, { kind: 'key', key: keys.left }),

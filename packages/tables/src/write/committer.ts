@@ -69,7 +69,10 @@ interface Job {
   readonly replacement: Replacement;
   /** True if the run reads the table and replaces rows of it. */
   readonly isRewrite: boolean;
-  /** True if the run reads a table that it updates, appends to or creates. Any change may then affect its rows, as in an insert of new keys. */
+  /**
+   * True if the run reads a table that it updates, appends to or creates. Any commit of another writer then conflicts
+   * with the run's. For example, that commit may add a key that the run has found missing, and is about to insert.
+   */
   readonly dependsOnAllFiles: boolean;
 }
 

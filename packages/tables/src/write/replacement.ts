@@ -29,7 +29,7 @@ export class Replacement {
   readonly named: NamedPartitions | null;
   readonly #name: string;
   readonly #rules: OverwriteRules;
-  /** The identities of the files that an update keeps. Null unless it has searched the table. */
+  /** The identities of the files that an update keeps. Null unless the run is an update that can keep files. */
   #kept: ReadonlySet<string> | null = null;
 
   /** `name` is the output as the user has named it. @throws `LISPING_E_USAGE` if a named partition is invalid. */
@@ -46,7 +46,8 @@ export class Replacement {
     const { mode, append } = this.#rules;
     if (version === null || append !== undefined) return;
     const subject = `The ${kind} table ${this.#name}`;
-    const advice = 'To add the rows, pass `--append NAME` with a name for this change.';
+    const advice =
+      'If the program reads the table and changes its rows, as with merge(), pass `--update`. If it gives only new rows, pass `--append NAME` with a name for this change.';
     assertMayChange(mode, { subject, partitionForm: partitionForm(this.partitioning), advice });
     if (!keepsPartitions(mode) || files.every(({ partition }) => partition !== null)) return;
     const remedy =

@@ -38,7 +38,8 @@ export function mergerOf(operator: Operator, join: Join): (push: Push, task: Tas
           current = { change, isMatched: false };
           return;
         }
-        // In a test on a part of the input, this may be a change that an earlier join would have removed or completed.
+        // `check` runs on a sample of each input, in which an earlier join may find no match. With all rows, that join
+        // might have dropped this change or given it a key, so it is no error here.
         if (instructions.lacksRows === true) return;
         throw hasNullKey
           ? mergeError(
