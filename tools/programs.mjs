@@ -33,6 +33,7 @@ const PROGRAMS = {
     },
     sim: benchmark('simulator'),
     streaming: benchmark('streaming'),
+    types: benchmark('types', YOUNG_SPACE),
     webhdfs: benchmark('webhdfs'),
   },
   soak: {

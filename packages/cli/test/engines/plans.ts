@@ -162,7 +162,7 @@ const keys = {
   half: 'int', small: 'int32', large: 'bigint', ratio: 'float32', price: 'decimal(20,3)', flag: 'boolean', text: 'string',
   day: 'day', instant: 'timestamp', wall: 'datetime', moment: 'date',
 };
-const schema = { ...keys, odd: 'number', raw: 'bytes', stops: nullable([{ fare: 'decimal(4,2)?' }]), votes: mapOf('string', ['day']) };
+const schema = { ...keys, odd: 'number', raw: 'bytes', stops: nullable([{ fare: 'decimal(4,2)?', at: 'timestamp?' }]), votes: mapOf('string', ['day']) };
 export default ({ parameter }) => parameter('throws', 'yes') && read('trips', parquet({ schema }))
   .groupBy(...Object.keys(keys))
   .aggregate((a) => ({ rows: a.first(1), total: a.sum('price') }))
@@ -237,7 +237,8 @@ export const TYPED_COLUMNS = {
   moment: "TIMESTAMPTZ '2026-03-02 08:30:00.001+00'",
   odd: "if(half = 0, 'nan', '-inf')::DOUBLE",
   raw: "unhex('ff00')",
-  stops: "if(half = 0, NULL, [{'fare': 1.10::DECIMAL(4, 2)}, {'fare': NULL}])",
+  stops:
+    "if(half = 0, NULL, [{'fare': 1.10::DECIMAL(4, 2), 'at': NULL}, {'fare': NULL, 'at': TIMESTAMPTZ '1968-02-29 23:59:59.999999+01'}])",
   votes: "MAP {'b': [DATE '2026-03-02'], 'a': []}",
 };
 const typed = Object.entries(TYPED_COLUMNS).map(([name, sql]) => `${sql} AS "${name}"`);
