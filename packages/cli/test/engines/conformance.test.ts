@@ -331,15 +331,20 @@ function runOf(plan: Plan, route: HadoopRun['route']): HadoopRun {
   return { plan, route, passes: isLong ? 'the first pass' : 'every pass' };
 }
 
+/** These plans need the error of a failed task, which only YARN reports. Both are joins of several passes. */
+const WITH_FAILED_TASKS: readonly Plan[] = ['filtered.mjs', 'lookup.mjs'];
+
 // Lisping's planning, mappers, reducers and commit are the same on the local runner, which is several times cheaper.
 // YARN adds the submission over HTTP, Lisping's own split files, second attempts, Kerberos and resuming.
 const ON_HADOOP: readonly HadoopRun[] = [
-  ...ALL.map((plan) => runOf(plan, 'the local runner')),
+  ...ALL.filter((plan) => !WITH_FAILED_TASKS.includes(plan)).map((plan) =>
+    runOf(plan, 'the local runner'),
+  ),
   { plan: 'dataset.mjs', route: 'YARN via http', passes: 'every pass, resumed' },
   runOf('one-pass.mjs', 'YARN with Kerberos'),
   ...(RUNS_ALL_CASES
     ? [...ALL.map((plan) => runOf(plan, 'YARN via http')), runOf('one-pass.mjs', 'YARN via cli')]
-    : [runOf('small-join.mjs', 'YARN via http')]),
+    : WITH_FAILED_TASKS.map((plan) => runOf(plan, 'YARN via http'))),
 ];
 
 describe.each(ON_HADOOP)('$plan on $route, $passes', (run) => {
