@@ -4,6 +4,7 @@ import { InvalidValueError } from '../errors/invalid-value.ts';
 import { ByteWriter } from './byte-writer.ts';
 
 const NATIVE_MIN = 24; // for shorter strings, a call into native code costs more than it saves
+const LONE_SURROGATE = /\p{Surrogate}/u;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const ONES = 0x0101_0101;
@@ -37,10 +38,18 @@ export function encodeUtf8(text: string): Uint8Array {
   return out.take();
 }
 
-/** Appends a string as UTF-8. */
-export function writeUtf8(out: ByteWriter, text: string): void {
+/** Appends a string as UTF-8. `encode` only makes that faster. */
+export function writeUtf8(out: ByteWriter, text: string, encode?: Encoder): void {
   out.reserve(text.length * 3);
   const { bytes } = out;
+  if (encode !== undefined && text.length >= NATIVE_MIN) {
+    const length = encode(text, bytes, out.length);
+    // `encode` would replace a lone surrogate, which the loop below reports. ASCII has none.
+    if (length === text.length || !LONE_SURROGATE.test(text)) {
+      out.length += length;
+      return;
+    }
+  }
   let at = out.length;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);

@@ -6,7 +6,13 @@ import { ESCAPES } from '../codec/escape.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { decodeUtf8, isValidUtf8 } from './utf8-decode.ts';
-import { encodeUtf8, writeEscapedUtf8, writePlain, type Encoder } from './utf8-encode.ts';
+import {
+  encodeUtf8,
+  writeEscapedUtf8,
+  writePlain,
+  writeUtf8,
+  type Encoder,
+} from './utf8-encode.ts';
 
 const reference = new TextDecoder('utf-8', { ignoreBOM: true });
 const strict = new TextDecoder('utf-8', { ignoreBOM: true, fatal: true });
@@ -81,4 +87,14 @@ test('finds each special character at each position of a string that it encodes 
       expect(writePlain(out, text, encode)).toBe(code < 0x80 && JSON.stringify(char).length === 3);
     }
   }
+});
+
+test('a native encoder changes neither the bytes nor the error for a lone surrogate', () => {
+  const encode: Encoder = (text, target, at) =>
+    new TextEncoder().encodeInto(text, target.subarray(at)).written;
+  const text = 'é😀'.repeat(20);
+  const out = new ByteWriter();
+  writeUtf8(out, text, encode);
+  expect(out.take()).toEqual(encodeUtf8(text));
+  expect(() => writeUtf8(out, `${text}\ud800`, encode)).toThrow(/lone surrogate/);
 });

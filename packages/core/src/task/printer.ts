@@ -56,7 +56,7 @@ export function createPrinter(
     const { target } = instructionsIn(config.parameters);
     const format = target === undefined ? job.output : job.output.into?.(target);
     assert(format !== undefined, 'only a format that can fit a table writes to one');
-    return printWith(format.openOutput(), failures, onResult);
+    return printWith(format.openOutput(), failures, config);
   }
   const warn: OnEscape = (item, role) =>
     counters.warn('LISPING_W_OUTPUT_ESCAPED', () => ({
@@ -107,7 +107,7 @@ function startsWithBom(key: unknown): boolean {
 function printWith(
   formatter: PartFormatter,
   failures: FailureTracker,
-  onResult: TaskConfig['onResult'],
+  { encode, onResult }: TaskConfig,
 ): Printer {
   let isEmpty = true;
   const print: Printer = (out, key, value) => {
@@ -115,7 +115,7 @@ function printWith(
     try {
       const record = formatter.format(key, value);
       if (isEmpty) writeUtf8(out, formatter.header);
-      write(out, record);
+      write(out, record, encode);
     } catch (cause) {
       throw failures.encodingFailed('value', cause);
     }
@@ -126,9 +126,9 @@ function printWith(
   return Object.assign(print, { end });
 }
 
-function write(out: ByteWriter, piece: string | Uint8Array): void {
+function write(out: ByteWriter, piece: string | Uint8Array, encode?: Encoder): void {
   if (piece instanceof Uint8Array) out.writeBytes(piece);
-  else writeUtf8(out, String(piece));
+  else writeUtf8(out, String(piece), encode);
 }
 
 type Put = (out: ByteWriter, item: unknown, escapes: Uint8Array, role: Role) => void;

@@ -15,7 +15,6 @@ export function decimalText(unscaled: number | bigint | Uint8Array, scale: numbe
 
 /** Reads a big-endian integer in two's complement. */
 export function bigintOf(bytes: Uint8Array): bigint {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (bytes.length > SHIFTED_BYTES_MAX) {
     const half = bytes.length >> 1;
     const lowBits = 8 * (bytes.length - half);
@@ -23,9 +22,14 @@ export function bigintOf(bytes: Uint8Array): bigint {
     return (bigintOf(bytes.subarray(0, half)) << BigInt(lowBits)) | low;
   }
   let value = 0n;
-  let at = 0;
-  for (; at + 8 <= bytes.length; at += 8) value = (value << 64n) | view.getBigUint64(at);
-  for (; at < bytes.length; at++) value = (value << 8n) | BigInt(view.getUint8(at));
+  let group = 0;
+  for (let at = 0; at < bytes.length; at++) {
+    // Arithmetic on bigints is slow, so a number first collects six bytes. The first group may have fewer.
+    group = 256 * group + bytes[at]!;
+    if ((bytes.length - 1 - at) % 6 > 0) continue;
+    value = (value << 48n) | BigInt(group);
+    group = 0;
+  }
   return BigInt.asIntN(8 * bytes.length, value);
 }
 

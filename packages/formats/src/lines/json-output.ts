@@ -12,6 +12,7 @@ import type { Field, MapType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { declareColumns } from '../types/declaration.ts';
 import { STRING } from '../types/strings.ts';
+import { printDate } from '../types/time-text.ts';
 
 /** Without a schema, a line is the key, or `[key, value]` if there is a value. */
 export function jsonOutput(output: OutputColumns | null): OutputFormat {
@@ -111,8 +112,8 @@ function createListPrinter(open: string, printItem: Print, close: string): Print
 function createStructPrinter(fields: readonly Field[]): Print {
   // A row has no fields if the directories hold all its columns.
   if (fields.length === 0) return () => '{}';
-  const labels = fields.map(({ name }, at) => `${at > 0 ? ',' : '{'}${quote(name)}:`);
-  return createTuplePrinter(fields, labels, '}');
+  const prefixes = fields.map(({ name }, at) => (at > 0 ? ',' : '{') + labelOf(name));
+  return createTuplePrinter(fields, prefixes, '}');
 }
 
 /** Prints the value of each field after its prefix, and then `close`. */
@@ -130,23 +131,36 @@ function createTuplePrinter(
   };
 }
 
-/** Returns undefined unless `value` is an array or an object. */
-function containerJson(value: unknown): string | undefined {
-  if (Array.isArray(value)) return `[${value.map(jsonOf).join(',')}]`;
-  if (!isRow(value)) return undefined;
-  const members = Object.entries(value).map(
-    ([name, each]) => `${JSON.stringify(name)}:${jsonOf(each)}`,
-  );
-  return `{${members.join(',')}}`;
+const LABELS_MAX = 1024;
+/** The text `"name":` for the names that rows have had. Most rows repeat the same few. */
+const labels = new Map<string, string>();
+
+function labelOf(name: string): string {
+  let label = labels.get(name);
+  if (label === undefined) {
+    label = `${JSON.stringify(name)}:`;
+    if (labels.size < LABELS_MAX) labels.set(name, label);
+  }
+  return label;
 }
 
+function objectJson(object: Record<string, unknown>): string {
+  let members = '';
+  for (const name of Object.keys(object))
+    members += (members === '' ? '' : ',') + labelOf(name) + jsonOf(object[name]);
+  return `{${members}}`;
+}
+
+const arrayJson = createListPrinter('[', jsonOf, ']');
+
 function jsonOf(value: unknown): string {
+  if (typeof value === 'string') return quote(value);
+  if (value === null || typeof value === 'boolean') return String(value);
+  if (typeof value === 'number' && Number.isFinite(value)) return String(value);
   if (typeof value === 'bigint' || isDecimal(value)) return value.toString();
-  const container = containerJson(value);
-  if (container !== undefined) return container;
-  const number = isDate(value) ? value.getTime() : value;
-  if (typeof number === 'number' ? Number.isFinite(number) : !(value instanceof Uint8Array))
-    return JSON.stringify(value);
+  if (Array.isArray(value)) return arrayJson(value);
+  if (isRow(value)) return objectJson(value);
+  if (isDate(value) && !Number.isNaN(value.getTime())) return `"${printDate(value)}"`;
   const what = isDate(value) ? 'an invalid Date' : describeValue(value);
   const hint =
     value instanceof Uint8Array
