@@ -117,7 +117,7 @@ test('leaves that disagree about their lists are an error, not mixed rows', () =
   const levelsOfA = bytes.findIndex((byte, at) => byte !== other[at]);
   other.copy(bytes, levelsOfA, levelsOfA, levelsOfA + 1);
   expect(read(parquet({ schema }), bytes)).toEqual([
-    expect.stringContaining('column "items" does not have the rows'),
+    expect.stringContaining('column "items" disagree'),
   ]);
 });
 

@@ -1,5 +1,5 @@
 // Reads the tokens of a line of JSON (RFC 8259), for `json-scanner.ts`.
-import { parseJson } from '@lisping/core';
+import { detach, parseJson } from '@lisping/core';
 import { Numeral } from './json-numerals.ts';
 
 const TAB = 0x09;
@@ -27,6 +27,11 @@ const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?/iy;
 
 /** A double holds every integer with up to this many digits. */
 export const SHORT_DIGITS_MAX = 15;
+/**
+ * A substring keeps its parent in memory, and a job may keep a string. So a line of up to this length is copied out of its
+ * block of input, and its strings share that copy. In a longer line, each string is copied.
+ */
+const SHARED_LENGTH_MAX = 512;
 /** Keeps a hostile line from overflowing the stack. */
 const SKIPPED_DEPTH_MAX = 64;
 
@@ -36,7 +41,8 @@ export function codeUnitsOf(text: string): Uint16Array {
 
 /**
  * A position in a line. A `take…` method moves past its token if that comes next, and returns whether it did. A
- * `read…` method returns undefined if its value does not come next, or is invalid. All of them skip white space first.
+ * `read…` method returns undefined if its value does not come next, or is invalid, and may then have moved the cursor.
+ * All of them skip spaces and tabs first. A line has no other white space.
  */
 export class JsonCursor {
   #text = '';
@@ -51,9 +57,9 @@ export class JsonCursor {
       this.#units = new Uint16Array(Math.max(line.length + 1, 2 * this.#units.length));
       this.#buffer = Buffer.from(this.#units.buffer);
     }
-    this.#buffer.write(line, 'ucs2');
+    this.#buffer.write(line, 'utf16le'); // like the Parquet reader, this assumes a little-endian machine
     this.#units[line.length] = 0;
-    this.#text = line;
+    this.#text = line.length <= SHARED_LENGTH_MAX ? detach(line) : line;
     this.#at = 0;
   }
 
@@ -183,7 +189,10 @@ export class JsonCursor {
       if (unit < SPACE) return undefined;
     }
     this.#at = end + 1;
-    if (!hasEscape) return this.#text.slice(start + 1, end);
+    if (!hasEscape) {
+      const text = this.#text.slice(start + 1, end);
+      return this.#text.length <= SHARED_LENGTH_MAX ? text : detach(text);
+    }
     const unescaped = parseJson(this.#text.slice(start, end + 1));
     return typeof unescaped === 'string' ? unescaped : undefined;
   }

@@ -47,7 +47,7 @@ const TO_JSON: Encoder = ({ type }) => {
   return type.json === 'quoted' ? (value, path) => `"${toText(value, path)}"` : toText;
 };
 
-/** Matches a control character, a quote, a backslash or half of a surrogate pair. */
+/** Matches a control character, a quote, a backslash or any surrogate. Only a lone one needs an escape. */
 const MAY_NEED_ESCAPE = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
 
 /** Returns the same as `JSON.stringify`, which takes several times as long for a short string. */

@@ -13,3 +13,4 @@ export {
 } from './deleted-rows.ts';
 export { readStatistics, type ColumnStatistics } from './statistics.ts';
 export { periodOf } from './target.ts';
+export { parseTime } from '../types/time-text.ts';

@@ -15,7 +15,7 @@ export interface ScalarPart {
   readonly leaf: LeafEntries;
   /** The leaf's pages, whose values may have been converted in bulk. */
   readonly pages: readonly LeafPage<ArrayLike<unknown>>[];
-  /** Turns one of those values into the value for a row, unless they are the same. */
+  /** Turns one of those values into the value for a row. Undefined if no conversion is needed. */
   readonly convert: Convert | undefined;
 }
 
@@ -80,7 +80,7 @@ function createReader(part: Part, cursors: LeafCursor[]): Read {
       const cursor = new LeafCursor(part.leaf, part.pages);
       cursors.push(cursor);
       if (convert === undefined) return () => cursor.takeValue();
-      return () => convert(cursor.takeValue() as never); // see `Convert`
+      return () => convert(cursor.takeValue() as never); // `convert` was chosen for these values
     }
     case 'optional':
       return optionalReader(part, cursors);
@@ -141,6 +141,7 @@ function structReader({ fields, levels, firstLeaf }: StructPart, cursors: LeafCu
     parts.map((part) => createReader(part, cursors)),
   );
   if (parts.some(({ kind }) => kind !== 'absent')) return read;
+  // No field moves a cursor, but the parts around the struct need one for their nulls and items. It reads no values.
   const cursor = new LeafCursor(firstLeaf, []);
   cursors.push(cursor);
   return () => {

@@ -6,7 +6,7 @@ import { pagesOf } from '../pages.ts';
 import { isText } from '../values.ts';
 import { ROW_LEVELS, withinList, withinOptional, type Levels } from './levels.ts';
 
-/** Up to this depth, a level fits in one byte. */
+/** With up to this many nodes from a column to its leaf, a level fits in one byte. */
 const DEPTH_MAX = 255;
 
 export interface LeafEntries {
@@ -47,11 +47,11 @@ export function decodeLeaves(column: ColumnInGroup): Map<SchemaTree, LeafEntries
       levels.repetition > outer.repetition ? [...outerLists, levels.definition] : outerLists;
     const [inner, ...others] = node.children.map((child) => visit(child, levels, lists));
     const leaf = inner ?? decodeLeaf(column, chunk++, node.element, levels);
-    const isValid =
-      inner === undefined
-        ? countRows(leaf, lists) === column.rows
-        : others.every((other) => agreeDownTo(levels, inner, other));
-    if (!isValid) throw wrongRowsError(column);
+    if (inner === undefined && countRows(leaf, lists) !== column.rows) throw wrongRowsError(column);
+    if (!others.every((other) => agreeDownTo(levels, leaf, other)))
+      throw new Error(
+        `the fields of column "${column.node.element.name}" disagree about its nulls or lists`,
+      );
     firstLeaves.set(node, leaf);
     return leaf;
   };

@@ -1,5 +1,5 @@
 // Describes a nested column as its file has it: with all its fields, and with the values of their logical types. A job
-// without a schema gets these values, and an error shows them. The old forms of lists and maps end here.
+// without a schema gets these values, and an error shows them. An old form of a list gets the same parts as the standard one.
 import { assert } from '@lisping/core';
 import type { SchemaTree } from 'hyparquet';
 import type { ColumnType } from '../../types/column-type.ts';
@@ -35,7 +35,8 @@ class Describer {
     if (repetition === 'REPEATED')
       return { kind: 'list', levels, item: this.#describePresent(node, levels, itemOf(wanted)) };
     const present = this.#describePresent(node, levels, wanted);
-    // Many writers make every field optional. A null has an entry that is defined just down to the outer level.
+    // Many writers make every field optional. If such a field has no nulls, it also fits a type that allows none.
+    // A null has an entry that is defined just down to the outer level.
     const hasNulls =
       repetition === 'OPTIONAL' && this.#firstLeafOf(node).definitions.includes(outer.definition);
     return hasNulls ? { kind: 'optional', levels, present } : present;

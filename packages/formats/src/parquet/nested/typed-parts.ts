@@ -61,7 +61,7 @@ function fitItem(item: Part, { type }: Field, column: DeclaredColumn): Part | nu
 }
 
 function fitStruct(struct: StructPart, type: StructType, column: DeclaredColumn): Part | null {
-  // A warning lists the names in the order of an object's keys.
+  // The warning must be that of the row-by-row conversion, which lists an object's keys. There, "0" comes before "a".
   const found = Object.keys(Object.fromEntries(struct.fields));
   const absent = (field: Field): Part | null =>
     field.isNullable ? { kind: 'absent', read: column.absentField(field, found) } : null;
