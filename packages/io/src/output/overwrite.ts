@@ -96,10 +96,8 @@ export async function listReplaceable(
 ): Promise<StoredFile[]> {
   const found: (readonly StoredFile[])[] = [];
   let isTable = isRewritten || isPartition(nameOf(top));
-  await walkTree(files, location, [top], async (directory) => {
-    await assertNotNested(files, location, directory);
-    assertNoLinks(location, directory);
-    found.push(directory.files);
+  /** Checks that a directory may be replaced, and returns the subdirectories that are replaced with it. */
+  const check = (directory: Directory): readonly string[] => {
     const names = directory.path.split('/');
     isTable ||= directory.path === top && directory.names.includes(SUCCESS);
     if (names.some((name) => HADOOP_DIRECTORY.test(name))) return directory.subdirectories;
@@ -117,6 +115,14 @@ export async function listReplaceable(
     assertJobOutput(location, { ...directory, files: unread }, directory.path === top);
     const skips = partitions === 'skip' && isTable;
     return directory.subdirectories.filter((path) => !(skips && isPartition(nameOf(path))));
+  };
+  await walkTree(files, location, [top], async (directory) => {
+    await assertNotNested(files, location, directory);
+    // This comes first, so that a mistyped path such as `/` never gets the advice to remove its links.
+    const replaced = check(directory);
+    assertNoLinks(location, directory);
+    found.push(directory.files);
+    return replaced;
   });
   return found.flat();
 }
