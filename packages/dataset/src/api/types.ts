@@ -344,8 +344,9 @@ export interface Dataset<out T> {
    * The run fails with `LISPING_E_MERGE` if two changes have one key, if a change's key has a null, or if `resolve` returns undefined.
    *
    * @example
-   * orders.merge(changes, 'id', 'id');
-   * orders.merge(payments, 'id', 'order', (order, { paidAt }) => order && { ...order, paidAt });
+   * shops.merge(fromRows([{ id: 'north', town: 'Oslo' }]), 'id', 'id');
+   * const refunds = fromRows([{ sale: 7, amount: 3 }]);
+   * sales.merge(refunds, 'id', 'sale', (sale, refund) => sale && { ...sale, amount: sale.amount - refund.amount });
    */
   merge<U, const K extends JoinKey<T>, R extends {} = U & {}>(
     changes: Dataset<U>,
