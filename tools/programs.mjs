@@ -70,6 +70,7 @@ const PROGRAMS = {
     webhdfs: tests('packages/hdfs/test/', {
       LISPING_ALL_CASES: 'true',
       LISPING_FAULTED_OPERATIONS: '10000',
+      LISPING_FAULT_SEED: NEW_SEED,
     }),
     engines: tests('packages/cli/test/engines/', { LISPING_ALL_CASES: 'true' }),
     failures: tests('packages/cli/test/submit/failures.test.ts', { LISPING_FAILURES: 'all' }),

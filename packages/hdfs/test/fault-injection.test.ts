@@ -1,6 +1,5 @@
 // Runs random operations on a real HDFS with one to three injected faults each. An operation may
 // fail, but one that reports success must have produced exactly the right bytes.
-import { SEED } from '@lisping/test-support/cases';
 import { beforeAll, describe, expect, test } from 'vitest';
 import {
   hadoopCluster,
@@ -15,6 +14,8 @@ import { webHdfs } from '../src/client/webhdfs.ts';
 const LANES = 8;
 // `npm run soak -- webhdfs` runs 10,000 operations.
 const COUNT = Number(process.env['LISPING_FAULTED_OPERATIONS'] ?? 400);
+/** With some seeds, every one of 400 operations recovers, and the test then covers no failure. */
+const SEED = Number(process.env['LISPING_FAULT_SEED'] ?? 4242);
 
 describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
   let cluster: HadoopCluster;
