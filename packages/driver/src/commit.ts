@@ -3,16 +3,26 @@
 import { createHash } from 'node:crypto';
 import { pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { assert, compareStrings, listArchive, partName, type ByteRange } from '@lisping/core';
+import {
+  assert,
+  compareStrings,
+  listArchive,
+  partName,
+  type ByteRange,
+  type Warning,
+} from '@lisping/core';
 import {
   inParallel,
+  isWithin,
   respell,
   runReading,
   type FileRef,
   type FileSystem,
   type Committer,
   type Part,
+  type PartitionChanges,
   type PartNaming,
+  type TableCommits,
 } from '@lisping/io';
 import { asOutputFile } from './empty-file.ts';
 import type { TaskPart } from './engine.ts';
@@ -28,6 +38,30 @@ export interface CommitOptions {
   readonly committer: Pick<Committer, 'commitTask' | 'namingOf'>;
   /** Aborts the commit, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
+}
+
+/** What the commit of a run adds to its result. */
+export interface CommitResult<P> extends TableCommits {
+  readonly parts: readonly P[];
+  readonly partitions?: PartitionChanges;
+  readonly warnings: readonly Warning[];
+}
+
+/** Commits the staged `parts`. The result leaves out those of a table that already had the run's append. */
+export async function commitJob<P extends { readonly name: string }>(
+  committer: Committer,
+  parts: readonly P[],
+): Promise<CommitResult<P>> {
+  const partitions = await committer.commitJob();
+  const { commit, commits, warnings = [] } = committer;
+  const skipped = Object.entries(commits ?? { '': commit }).filter(([, each]) => each?.isDuplicate);
+  return {
+    parts: parts.filter(({ name }) => !skipped.some(([member]) => isWithin(name, member))),
+    ...(partitions && { partitions }),
+    ...(commit && { commit }),
+    ...(commits && { commits }),
+    warnings,
+  };
 }
 
 /** Commits the files of every task, and returns their descriptions, sorted by path. */

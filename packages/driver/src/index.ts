@@ -56,7 +56,7 @@ export {
 export { type PassOutput, runPasses, type RunRequest } from './run-passes.ts';
 export type { PassSummary, RunSummary } from './summary.ts';
 export { asOutputFile, emptyFileOf, type EmptyFile } from './empty-file.ts';
-export { commitOutputs, commitPart } from './commit.ts';
+export { commitJob, commitOutputs, type CommitResult, commitPart } from './commit.ts';
 export { outputLayouts } from './output-layouts.ts';
 export {
   inputsOf,

@@ -40,7 +40,9 @@ export function chooseReading(
 
 /** What the search for the inputs must know about the output. */
 export interface OutputKind {
-  readonly kind: 'directory' | 'lake table' | 'new lake table';
+  readonly kind: 'directory' | 'lake table';
+  /** The locations of the lake tables that the run will create. */
+  readonly newLakeTables: readonly string[];
   readonly rules: OverwriteRules;
 }
 

@@ -25,29 +25,28 @@ export class NewTables {
   readonly removed: NewTable[] = [];
   readonly #finder: InputFinder;
   readonly #locate: (path: string) => string;
-  /** The locations of the tables that the run writes. Empty unless the run may read its own output. */
-  readonly #tables: readonly string[] = [];
-  /** The location of the output, if that is a Delta Lake or Iceberg table which the run creates. */
-  readonly #newTable: string | undefined;
+  /** The locations of the plain directories that the run writes. Empty unless the run may read its own output. */
+  readonly #directories: readonly string[] = [];
+  readonly #newLakeTables: readonly string[];
 
   constructor(passes: readonly PassOutline[], request: InputRequest, finder: InputFinder) {
     const { output, outputLocation = output, outputTarget, locate = (path) => path } = request;
     this.#finder = finder;
     this.#locate = locate;
-    if (outputTarget?.kind === 'new lake table') this.#newTable = outputLocation;
+    this.#newLakeTables = outputTarget?.newLakeTables ?? [];
     const loadsDirectory = outputTarget?.kind === 'directory' && isLoad(outputTarget.rules.mode);
     if (!loadsDirectory || outputLocation === undefined) return;
     const members = outputLayouts(passes).map(({ directory }) =>
       childOf(outputLocation, directory),
     );
-    this.#tables = [...new Set([...members, tableOf(outputLocation).table])];
+    this.#directories = [...new Set([...members, tableOf(outputLocation).table])];
   }
 
   /** Returns true if `path` is a new table, or a partition or a pattern within one. */
   async includes(path: string): Promise<boolean> {
     const location = this.#locate(path);
-    if (this.#newTable !== undefined) return isSameTable(location, this.#newTable);
-    for (const table of this.#tables) {
+    if (this.#newLakeTables.some((table) => isSameTable(location, table))) return true;
+    for (const table of this.#directories) {
       if (splitOrigin(table)[0] !== splitOrigin(location)[0]) continue;
       const inner = createRelativizer(table)(location);
       const isOfTable = inner !== null && (inner === '' || inner.includes('=') || isPattern(inner));
@@ -58,7 +57,7 @@ export class NewTables {
 
   /** Removes the paths of new tables from a comma-separated list of an input. Returns null if no path is left. */
   async removeFrom(input: string, list: string): Promise<string | null> {
-    if (this.#tables.length === 0 && this.#newTable === undefined) return list;
+    if (this.#directories.length === 0 && this.#newLakeTables.length === 0) return list;
     const others: string[] = [];
     for (const path of splitPathList(list)) {
       if (await this.includes(path)) this.removed.push({ input, location: this.#locate(path) });

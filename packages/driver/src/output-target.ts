@@ -1,5 +1,5 @@
-// Opens the output of a run, for every host. An output is a plain directory or a lake table: Delta Lake or Iceberg.
-// The two commit differently, and this is the only place that tells them apart.
+// Opens the output of a run, for every host. An output is a plain directory, a lake table (Delta Lake or Iceberg), or a
+// lake table for each member of `outputs()`. They commit differently, and this is the only place that tells them apart.
 import {
   LispingError,
   shellQuote,
@@ -21,29 +21,37 @@ import {
   type FileSystem,
   type OverwriteOptions,
   type OverwriteRules,
-  type TableCommit,
+  type TableCommits,
 } from '@lisping/io';
 import type { TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from './input-request.ts';
 import type { ResolvedInputs } from './inputs.ts';
 import { outputLayouts } from './output-layouts.ts';
 import type { RunSettings } from './settings.ts';
-import { assertUpdatable, ChangedFiles, chooseSearch, type UpdateSummary } from './update.ts';
+import {
+  assertUpdatable,
+  ChangedFiles,
+  chooseSearch,
+  updateOfMembersError,
+  type UpdateSummary,
+} from './update.ts';
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
 export interface OutputTarget extends OutputKind {
-  /** The result of the run, if a lake table already has its append. The run then need not start. */
-  readonly duplicate: TableCommit | null;
+  /** The result of the run, if all its lake tables already have its append. The run then need not start. */
+  readonly duplicate: TableCommits | null;
   /** @throws `ReloadRequest`, or an error if the program does not fit the output. */
-  plan(program: ProgramOutline, inputs: ResolvedInputs): Promise<OutputPlan>;
+  plan(inputs: ResolvedInputs): Promise<OutputPlan>;
 }
 
 /** How one program, with its inputs, will write an output. */
 export interface OutputPlan {
   /** The location of the output's directory. */
   readonly root: string;
-  /** For a lake table: what the writing tasks need to know. */
-  readonly target?: TableTarget | undefined;
+  /** For lake tables: what the writing tasks need to know, by the name of the member, or by '' for a single table. */
+  readonly targets?: Readonly<Record<string, TableTarget>>;
+  /** The locations of the directories of those tables. */
+  readonly tableRoots?: readonly string[];
   readonly warnings: readonly Warning[];
   /** The names of the inputs with a file that the commit may replace. */
   readonly rewrittenInputs: readonly string[];
@@ -73,26 +81,23 @@ interface OpenOptions
 export async function openOutput(
   files: FileSystem,
   location: string,
+  program: ProgramOutline,
   options: OpenOptions,
 ): Promise<OutputTarget> {
   const rules = overwriteRulesOf(options);
   await assertNoVersion(files, location);
-  if (options.delta === true || (await isLakeTable(files, location))) {
+  const context = { files, location, rules, settings: options.settings, program };
+  const tableOptions = { ...options, ...rules, program: program.facts.name };
+  if (await hasMemberTables(context, options)) return await openMemberTables(context, tableOptions);
+  if (options.delta === true || isTableName(location) || (await isDeltaTable(files, location))) {
     const { TableOutput } = await import('@lisping/tables');
-    const table = await TableOutput.open(files, location, { ...options, ...rules });
+    const table = await TableOutput.open(files, location, tableOptions);
     return {
-      kind: table.isNew ? 'new lake table' : 'lake table',
+      kind: 'lake table',
+      newLakeTables: table.isNew ? [location] : [],
       rules,
-      duplicate: table.duplicate,
-      plan: (program, inputs) =>
-        planLakeTable(table, {
-          files,
-          location,
-          rules,
-          settings: options.settings,
-          program,
-          inputs,
-        }),
+      duplicate: table.duplicate && { commit: table.duplicate },
+      plan: (inputs) => planLakeTable(table, { ...context, inputs }),
     };
   }
   if (rules.append !== undefined) {
@@ -109,19 +114,61 @@ export async function openOutput(
   );
   return {
     kind: 'directory',
+    newLakeTables: [],
     rules,
     duplicate: null,
-    plan: async (program, inputs) => planDirectory(committer, { rules, program, inputs }),
+    plan: async (inputs) => planDirectory(committer, { rules, program, inputs }),
   };
 }
 
-interface PlanContext {
+interface OutputContext {
   readonly files: FileSystem;
   readonly location: string;
   readonly rules: OverwriteRules;
   readonly settings: RunSettings;
   readonly program: ProgramOutline;
+}
+
+interface PlanContext extends OutputContext {
   readonly inputs: ResolvedInputs;
+}
+
+/** Returns true if the program has `outputs()`, and each member is to be a lake table. */
+async function hasMemberTables(
+  { files, location, program }: OutputContext,
+  { delta }: OverwriteOptions,
+): Promise<boolean> {
+  const members = outputLayouts(program.passes).map(({ directory }) => directory);
+  if (members.includes('')) return false;
+  if (isTableName(location)) return true;
+  if (await isDeltaTable(files, location)) return false;
+  if (delta === true) return true;
+  const areTables = await Promise.all(
+    members.map((name) => isDeltaTable(files, childOf(location, name))),
+  );
+  return areTables.includes(true);
+}
+
+async function openMemberTables(
+  { files, location, rules, program }: OutputContext,
+  options: TableOutputOptions,
+): Promise<OutputTarget> {
+  if (rules.isUpdate === true) throw updateOfMembersError();
+  const { MemberTables } = await import('@lisping/tables');
+  const members = await MemberTables.open(files, location, outputLayouts(program.passes), options);
+  return {
+    kind: 'lake table',
+    newLakeTables: members.newTables,
+    rules,
+    duplicate: members.duplicates && { commits: members.duplicates },
+    async plan({ tables = [], newTables = [] }) {
+      const plan = await members.plan(
+        tables,
+        newTables.map((table) => table.location),
+      );
+      return { ...plan, root: location, rewrittenInputs: [] };
+    },
+  };
 }
 
 async function planLakeTable(table: TableOutput, context: PlanContext): Promise<OutputPlan> {
@@ -131,7 +178,12 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
   const tableInputs = [...scans, ...newTables].map(({ input }) => input);
   if (rules.isUpdate === true) assertUpdatable(program, tableInputs, location);
   const ofTable = await table.plan(outputLayouts(program.passes), tables, newTables.length > 0);
-  const plan = { ...ofTable, rewrittenInputs: inputsWith(inputs, ofTable.mayReplace) };
+  const plan = {
+    ...ofTable,
+    targets: { '': ofTable.target },
+    tableRoots: [ofTable.root],
+    rewrittenInputs: inputsWith(inputs, ofTable.mayReplace),
+  };
   if (rules.isUpdate !== true) return plan;
 
   const { input, obstacle } = chooseSearch(program, tableInputs, inputs, settings);
@@ -193,7 +245,6 @@ async function assertNoVersion(files: FileSystem, location: string): Promise<voi
 }
 
 /** A path that cannot be examined is left to the committer of directories, which reports the error. */
-async function isLakeTable(files: FileSystem, location: string): Promise<boolean> {
-  if (isTableName(location)) return true;
+async function isDeltaTable(files: FileSystem, location: string): Promise<boolean> {
   return (await files.status(childOf(location, '_delta_log')).catch(() => null)) !== null;
 }

@@ -105,7 +105,7 @@ export async function planPass(
   );
   const isOutput = outline.directory !== null;
   const limit = isOutput ? request.limit : undefined;
-  const target = isOutput ? request.output?.target : undefined;
+  const target = isOutput ? request.output?.targets?.[outline.directory] : undefined;
   const isRewritten = ({ origin }: InputOutline): boolean =>
     request.output?.rewrittenInputs.some((name) => name === origin?.input) ?? false;
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;

@@ -155,7 +155,7 @@ class Run {
     const step = this.#cursor.step - 1;
     if (directory !== null) {
       const emptyFile = emptyFileOf(
-        { ...outline, target: this.#request.output?.target },
+        { ...outline, target: this.#request.output?.targets?.[directory] },
         directory,
       );
       this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });

@@ -12,18 +12,22 @@ export interface TableSummary {
   readonly kind: TableKind;
   /** Delta Lake's version, or the id of Iceberg's snapshot. Null if the table has no commit. */
   readonly version: string | null;
+  /** Present if the run has read only the rows that were appended after this version. */
+  readonly since?: string;
   /** The number of data files that were read. */
   readonly files: number;
   /** The number of data files that were not read, since the filters reject all their rows. */
   readonly skippedFiles: number;
 }
 
-/** The version of each table, by the location in its `TableSummary`. */
+/** The version or the range of versions that each input path has selected. For example, `sales@3..` may give `3..7`. */
 export type TableVersions = Readonly<Record<string, string>>;
 
 /** What one input of a program reads of a table. */
 export interface TableScan extends TableSource {
   readonly input: string;
+  /** The path of the input, with any text after `@`. */
+  readonly given: string;
   readonly location: string;
   readonly files: readonly FileRef[];
   /** The parameters that the filters have read. */
@@ -58,9 +62,7 @@ export class TableInputs {
     if (found === null) return null;
     const { version } = found;
     const location = version === undefined ? given : given.slice(0, -`@${version}`.length);
-    const opened =
-      this.#tables.get(given) ??
-      this.#open(found, version === undefined ? this.#pinned[location] : undefined);
+    const opened = this.#tables.get(given) ?? this.#open(found, this.#pinned[given]);
     this.#tables.set(given, opened);
     const table = await opened;
     const judge = filter && new InputJudge(filter);
@@ -69,6 +71,7 @@ export class TableInputs {
     const { parametersRead = [], obstacle } = judge ?? {};
     const scan = {
       input,
+      given,
       location,
       table,
       isCurrent: version === undefined,
@@ -84,17 +87,18 @@ export class TableInputs {
     const { openTable } = await import('@lisping/tables');
     const table = await openTable(this.#files, found);
     // The current snapshot of an Iceberg table may have a newer schema than it has as a past one.
-    const isAsPinned = pinned === undefined || table.version === pinned;
+    const isAsPinned = pinned === undefined || selectorOf(table) === pinned;
     return isAsPinned ? table : await openTable(this.#files, { ...found, version: pinned });
   }
 }
 
 export function summarizeScan({ location, table, files }: TableScan): TableSummary {
-  const { kind, version } = table;
+  const { kind, version, since } = table;
   return {
     location,
     kind,
     version,
+    ...(since !== undefined && { since }),
     files: files.length,
     skippedFiles: table.files.length - files.length,
   };
@@ -102,8 +106,14 @@ export function summarizeScan({ location, table, files }: TableScan): TableSumma
 
 /** Returns the versions with which another client finds the same inputs. */
 export function versionsOf(scans: readonly TableScan[] = []): TableVersions {
-  const entries = scans.flatMap(({ location, isCurrent, table: { version } }) =>
-    isCurrent && version !== null ? [[location, version] as const] : [],
-  );
+  const entries = scans.flatMap(({ given, table }) => {
+    const selector = selectorOf(table);
+    return selector === null ? [] : [[given, selector] as const];
+  });
   return Object.fromEntries(entries);
+}
+
+/** Returns the text after `@` that always selects these rows. */
+function selectorOf({ since, version }: Table): string | null {
+  return since === undefined ? version : `${since}..${version}`;
 }

@@ -36,11 +36,8 @@ export function assertUpdatable(
   tableInputs: readonly string[],
   output: string,
 ): void {
-  if (passes.some(({ directory }) => directory !== null && directory !== '')) {
-    throw new LispingError('LISPING_E_USAGE', 'Cannot use --update with outputs()', {
-      hint: 'Export one dataset, and update each table in a run of its own.',
-    });
-  }
+  if (passes.some(({ directory }) => directory !== null && directory !== ''))
+    throw updateOfMembersError();
   if (tableInputs.length === 0) {
     const message = `Cannot use --update: the program does not read the current rows of ${output}, so it would delete them all`;
     throw new LispingError('LISPING_E_USAGE', message, {
@@ -50,6 +47,12 @@ export function assertUpdatable(
   for (const { input, selection } of facts.updates)
     if (tableInputs.includes(input) && selection !== undefined)
       throw selectionError(selection, output);
+}
+
+export function updateOfMembersError(): LispingError {
+  return new LispingError('LISPING_E_USAGE', 'Cannot use --update with outputs()', {
+    hint: 'Export one dataset, and update each table in a run of its own.',
+  });
 }
 
 /** A user who writes `orders.filter(isToday).merge(changes)` means to narrow the merge, and not to delete all other days. */

@@ -83,8 +83,7 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
 
 function toStatus({ kind, length, blockSize, fileId, modificationTimeMs }: HdfsStatus): FileStatus {
   const version = `${fileId} ${length} ${modificationTimeMs}`;
-  const status = { size: length, version, blockSize };
-  if (kind === 'directory') return { kind, modifiedMs: modificationTimeMs, ...status };
+  const status = { size: length, version, blockSize, modifiedMs: modificationTimeMs };
   return { kind: kind === 'symlink' ? 'other' : kind, ...status };
 }
 

@@ -14,7 +14,7 @@ export interface FileStatus {
   readonly blockSize?: number;
   /** Identifies a directory, if symbolic links can lead to it by several paths. */
   readonly id?: string;
-  /** For a directory, if it is known: when its entries last changed, in milliseconds since 1970. */
+  /** If it is known: when a file was written, or when the entries of a directory last changed, in milliseconds since 1970. */
   readonly modifiedMs?: number;
 }
 

@@ -69,6 +69,7 @@ export {
   childOf,
   isS3,
   isTableName,
+  isSymbolicLink,
   isWithin,
   splitOrigin,
   TABLE_SCHEME,
@@ -103,6 +104,7 @@ export {
   type Committer,
   type CommitterOptions,
   type TableCommit,
+  type TableCommits,
 } from './output/committer.ts';
 export {
   directoryStaging,

@@ -10,6 +10,8 @@ export interface StoredObject {
   readonly size: number;
   /** Without quotes. */
   readonly etag: string;
+  /** In milliseconds since 1970, or NaN if the server does not say. */
+  readonly modifiedMs: number;
 }
 
 export interface UploadId {
@@ -44,7 +46,12 @@ const unquote = (etag = ''): string => etag.replace(/^(W\/)?"|"$/g, '');
 const listOf = <T extends v.ObjectEntries>(entries: T) =>
   v.optional(v.array(v.object(entries)), []);
 const ObjectPage = v.object({
-  Contents: listOf({ Key: v.string(), Size: v.string(), ETag: v.optional(v.string()) }),
+  Contents: listOf({
+    Key: v.string(),
+    Size: v.string(),
+    ETag: v.optional(v.string()),
+    LastModified: v.optional(v.string(), ''),
+  }),
   CommonPrefixes: listOf({ Prefix: v.string() }),
   IsTruncated: v.string(),
   NextContinuationToken: v.optional(v.string(), ''),
@@ -68,7 +75,8 @@ export class Bucket {
     const { status, headers } = await this.client.send({ method: 'HEAD', key, accept: [404] });
     if (status === 404 || headers.etag === undefined) return null;
     const size = Number(headers['content-length']);
-    return { key, size, etag: unquote(headers.etag), token: headers[TOKEN_HEADER] };
+    const modifiedMs = Date.parse(headers['last-modified'] ?? '');
+    return { key, size, etag: unquote(headers.etag), modifiedMs, token: headers[TOKEN_HEADER] };
   }
 
   /**
@@ -86,8 +94,13 @@ export class Bucket {
       const query = { 'list-type': '2', prefix, ...options, ...next };
       const request = { method: 'GET', key: '', query } as const;
       const page = await this.#parse(request, 'ListBucketResult', ObjectPage);
-      for (const { Key, Size, ETag } of page.Contents)
-        objects.push({ key: Key, size: Number(Size), etag: unquote(ETag) });
+      for (const { Key, Size, ETag, LastModified } of page.Contents)
+        objects.push({
+          key: Key,
+          size: Number(Size),
+          etag: unquote(ETag),
+          modifiedMs: Date.parse(LastModified),
+        });
       prefixes.push(...page.CommonPrefixes.map(({ Prefix }) => Prefix));
       if (page.IsTruncated !== 'true' || (depth === 'first' && objects.length > 0))
         return { objects, prefixes };

@@ -142,6 +142,6 @@ function prefixOf(key: string): string {
   return key === '' ? '' : `${key}/`;
 }
 
-function statusOf({ size, etag }: StoredObject): FileStatus {
-  return { kind: 'file', size, version: etag };
+function statusOf({ size, etag, modifiedMs }: StoredObject): FileStatus {
+  return { kind: 'file', size, version: etag, ...(!Number.isNaN(modifiedMs) && { modifiedMs }) };
 }

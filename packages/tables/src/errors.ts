@@ -44,5 +44,22 @@ export function missingVersionError(table: string, version: string, choices: str
   );
 }
 
+/** `problem` says why the range is more than appends, and names the version. */
+export function notAppendedError(table: string, since: string, problem: string): LispingError {
+  const message = `Cannot read the rows that were appended to ${table} since version ${since}: ${problem}`;
+  return new LispingError('LISPING_E_NOT_APPENDED', message);
+}
+
+export function restoreMismatchError(
+  table: string,
+  version: string,
+  problem: string,
+): LispingError {
+  const message = `Cannot restore version ${version} of ${table}: its files no longer fit, since ${problem}`;
+  return new LispingError('LISPING_E_TABLE_MISMATCH', message, {
+    hint: `A restore keeps the current schema. Read ${table}@${version} in a program that converts its rows, and write them with \`--overwrite-partitions all\`, which replaces all current rows.`,
+  });
+}
+
 /** A catalog has rejected a commit for good, so the commit has not happened. */
 export class CommitRefusedError extends LispingError {}

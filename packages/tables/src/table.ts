@@ -14,10 +14,48 @@ export interface Table {
   readonly root: string;
   /** Delta Lake's version or Iceberg's snapshot id. Null if nothing has been committed. */
   readonly version: string | null;
+  /** Present if `files` are only those that were appended after this earlier version. */
+  readonly since?: string;
   readonly columns: readonly TableColumn[];
   /** In no particular order. */
   readonly files: readonly DataFile[];
+  /** The locations of all that is needed to read the rows: data files, files of deleted rows, and manifests. */
+  readonly locations: readonly string[];
   readonly warnings: readonly Warning[];
+}
+
+/** The versions of a table. Its methods throw `LISPING_E_INPUT_MISSING` for a version that the table does not have. */
+export interface TableHistory {
+  /** Stands for the table in errors. */
+  readonly name: string;
+  /** Returns a version, by default the current one. */
+  open(version?: string): Promise<Table>;
+  /** Returns the files that were added after `since`, up to `until`. @throws `LISPING_E_NOT_APPENDED` */
+  openAppended(since: string, until?: string): Promise<Table>;
+  /** Returns the version that was current at a time in milliseconds since 1970, or null if the table has none. */
+  versionAt(time: number): Promise<string | null>;
+  /** Newest first. */
+  list(): Promise<TableVersion[]>;
+}
+
+export const COMMIT_MODES = ['append', 'overwrite', 'update', 'restore'] as const;
+export type CommitMode = (typeof COMMIT_MODES)[number];
+
+/** One entry in the history of a table. A count is null if the table's metadata does not give it. */
+export interface TableVersion {
+  /** Delta Lake's number, or the id of Iceberg's snapshot. After a restore, an Iceberg table lists a snapshot again. */
+  readonly version: string;
+  /** When the version became current, such as `2026-03-01T12:00:00.000Z`. */
+  readonly time: string;
+  /** The name of the job file. Null for a restore, and if another tool has made the commit. */
+  readonly program: string | null;
+  /** Null if another tool has made the commit. */
+  readonly mode: CommitMode | null;
+  readonly addedFiles: number | null;
+  readonly removedFiles: number | null;
+  /** The rows of the added files, which include those that were only copied from a removed file. */
+  readonly addedRows: number | null;
+  readonly removedRows: number | null;
 }
 
 /** A Parquet file with rows of a table. */
@@ -59,6 +97,45 @@ export interface WritableTable extends Table {
    * @throws `LISPING_E_TABLE_FORMAT` if the table has a feature that Lisping cannot write.
    */
   writer(options: { readonly removesFiles: boolean }): TableWriter;
+  /**
+   * Returns the table with the columns and struct fields that only `written` has. Its writer commits those along with
+   * the files. Returns null if the table has them all.
+   */
+  withColumnsOf(written: readonly TableColumn[]): WritableTable | null;
+  readonly history: TableHistory;
+  /** Prepares the commit that gives the table the files and the append names of another version. */
+  prepareRestore(version: string): Promise<PreparedCommit>;
+  /** @throws `LISPING_E_TABLE_FORMAT` if Lisping may not delete files of this table. */
+  retention(): Retention;
+}
+
+/** Decides which versions a vacuum keeps. */
+export interface Retention {
+  /** The table's own setting in milliseconds, or else 7 days. */
+  readonly defaultMs: number;
+  /** Retains the versions that were created or current since `cutoff`. Both are milliseconds since 1970. */
+  planExpiry(times: { readonly cutoff: number; readonly now: number }): Promise<Expiry>;
+}
+
+export interface Expiry {
+  /** Newest first. */
+  readonly retained: readonly RetainedVersion[];
+  /** The locations of the files of the retained versions. */
+  readonly needed: ReadonlySet<string>;
+  /** The locations of the files of all versions. */
+  readonly listed: ReadonlySet<string>;
+  /**
+   * Removes the other versions from the metadata, if the format has such a step. Returns the locations that the table
+   * then needs, or null if another commit has come first.
+   */
+  commit(): Promise<ReadonlySet<string> | null>;
+}
+
+/** A version that stays readable after a vacuum. */
+export interface RetainedVersion {
+  readonly version: string;
+  /** Such as `current`, `within the retention`, or `tag audit`. */
+  readonly reason: string;
 }
 
 /** A level of partitions, with the type of its column. */
@@ -87,11 +164,17 @@ export interface PreparedCommit {
    * or may still happen.
    */
   send(): Promise<string | null>;
+  /** Does the optional work after a successful `send`, such as a checkpoint. A failure is only a warning. */
+  finish?(): Promise<Warning[]>;
 }
 
 export interface Change {
   /** Identifies the run, so that the writer can recognize its own commit. */
   readonly runId: string;
+  /** For the table's history. */
+  readonly program: string | undefined;
+  readonly mode: CommitMode;
+  readonly removedRows: number | null;
   readonly appendName: string | undefined;
   readonly added: readonly NewFile[];
   /** Files of the writer's version. */

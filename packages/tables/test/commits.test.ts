@@ -15,7 +15,7 @@ import type { CatalogTable } from '../src/catalog/catalog.ts';
 import { deltaStore } from '../src/delta/store.ts';
 import { parseMetadata } from '../src/iceberg/metadata.ts';
 import { icebergStore } from '../src/iceberg/store.ts';
-import { icebergTable } from '../src/iceberg/table.ts';
+import { SnapshotReader } from '../src/iceberg/table.ts';
 import { openTable, TableOutput, type Table, type TableSource } from '../src/index.ts';
 import type { TableStore } from '../src/table.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
@@ -89,7 +89,7 @@ class Lake {
     if (this.#format === 'Iceberg') {
       const json = await this.catalog.load();
       const at = (version: string): Promise<Table> =>
-        icebergTable(this.files, parseMetadata(json, 'catalog'), { version });
+        new SnapshotReader(this.files, parseMetadata(json, 'catalog')).open(version);
       return await Promise.all(
         this.catalog.snapshots.map((snapshot) => at(snapshot['snapshot-id'])),
       );

@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { previewTable } from '../src/index.ts';
 import { ManifestReader, type Manifest } from '../src/iceberg/manifests.ts';
 import { parseMetadata } from '../src/iceberg/metadata.ts';
-import { icebergTable } from '../src/iceberg/table.ts';
+import { SnapshotReader } from '../src/iceberg/table.ts';
 
 /** Opens a table with one file, which has the rows of `query` and no field ids. `mapping` names its columns. */
 async function tableOf(query: string, fields: object[], mapping: object[], statistics = {}) {
@@ -55,9 +55,9 @@ async function tableOf(query: string, fields: object[], mapping: object[], stati
     'current-snapshot-id': 1,
     snapshots: [{ 'snapshot-id': 1, 'manifest-list': '/t/list.avro' }],
   };
-  const table = await icebergTable(files, parseMetadata(json, '/t/v1.metadata.json'), {
+  const table = await new SnapshotReader(files, parseMetadata(json, '/t/v1.metadata.json'), {
     manifestReader,
-  });
+  }).open();
   return { table, preview: await previewTable(files, table, 10) };
 }
 

@@ -72,13 +72,13 @@ test('only the version that is read needs a schema', async () => {
   await expect(scanDelta([first])).rejects.toThrow('has no schema at version 0');
 });
 
-test.each(['2026-03-01T12:00:00Z', '2026/03/01', 'latest', '', '2'])(
+test.each(['2026-03-01', '2026/03/01', 'latest', '', '2'])(
   'the error for "@%s" says what may follow the @',
   async (version) => {
     const files = await createDelta([START, [add()]]);
     const location = (await locateTable(files, `/t@${version}`)) ?? expect.unreachable();
     await expect(openTable(files, location)).rejects.toMatchObject({
-      hint: expect.stringContaining('the number of a version. The newest is 1.'),
+      hint: expect.stringMatching(/the number of a version, or a time .* The newest is 1\./),
     });
   },
 );

@@ -13,3 +13,6 @@ export { submit } from './submit/submit.ts';
 export type { SubmitOptions, SubmitProgress } from './submit/options.ts';
 export { simulate } from './simulate/simulate.ts';
 export type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate/options.ts';
+export { restoreTable, tableHistory, vacuumTable } from './tables/tables.ts';
+export type { TableOptions, VacuumOptions } from './tables/options.ts';
+export type { RestoreResult, TableVersion, VacuumResult } from '@lisping/tables';

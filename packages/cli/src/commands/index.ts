@@ -20,6 +20,9 @@ import { RunCommand } from './run.ts';
 import { SimCommand } from './sim.ts';
 import { StatusCommand } from './status.ts';
 import { SubmitCommand } from './submit.ts';
+import { HistoryCommand } from './table/history.ts';
+import { RestoreCommand } from './table/restore.ts';
+import { VacuumCommand } from './table/vacuum.ts';
 import { VersionCommand } from './version.ts';
 
 export const COMMANDS = {
@@ -30,6 +33,9 @@ export const COMMANDS = {
   sim: SimCommand,
   replay: ReplayCommand,
   run: RunCommand,
+  'table:history': HistoryCommand,
+  'table:restore': RestoreCommand,
+  'table:vacuum': VacuumCommand,
   repair: RepairCommand,
   primary: PrimaryCommand,
   replica: ReplicaCommand,

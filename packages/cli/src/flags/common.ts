@@ -61,6 +61,9 @@ export const overwriteFlags = {
     summary:
       'Give a table that the program reads its new rows. Delta Lake and Iceberg keep the files without a change',
   }),
+  'add-columns': Flags.boolean({
+    summary: "Add the output's new nullable columns and fields to a Delta Lake or Iceberg table",
+  }),
   delta: Flags.boolean({
     summary: 'Create the output as a Delta Lake table, if it does not exist',
   }),
@@ -83,9 +86,15 @@ export function toOverwriteOptions(
     overwriteSchema: flags['overwrite-schema'],
     append: flags.append,
     update: flags.update,
+    addColumns: flags['add-columns'],
     delta: flags.delta,
   };
 }
+
+export const tableArg = stringArg({
+  required: true,
+  description: 'Delta Lake directory (local, hdfs:// or s3://), or table://NAMESPACE.NAME',
+});
 
 export const sampleFlag = Flags.option({
   options: ['all'] as const,

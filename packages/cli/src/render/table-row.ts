@@ -1,18 +1,35 @@
 // Formats the line about a Delta Lake or Iceberg table that a program reads.
 import { formatCount, plural } from '@lisping/core';
 import type { TableSummary } from '@lisping/driver';
+import type { TableCommit } from '@lisping/io';
 import { escapeControls } from './terminal/escape.ts';
 import { row } from './terminal/layout.ts';
 import type { Output } from './terminal/output.ts';
 
 export function tableRow(
-  { location, kind, version, files, skippedFiles }: TableSummary,
+  { location, kind, version, since, files, skippedFiles }: TableSummary,
   output: Output,
 ): string {
-  const name = escapeControls(version === null ? location : `${location}@${version}`);
+  const range = since === undefined ? '' : `${since}..`;
+  const name = escapeControls(version === null ? location : `${location}@${range}${version}`);
   return row(
     'Table',
     [name, kind, `${plural(files, 'file')} read`, `${formatCount(skippedFiles)} skipped`],
     output,
   );
+}
+
+/** Returns the items of the row about a commit. */
+export function describeCommit({
+  version,
+  addedFiles,
+  removedFiles,
+  isDuplicate,
+}: TableCommit): string[] {
+  if (isDuplicate) return ['none, since the table already has a change with this name'];
+  return [
+    `version ${version}`,
+    `${plural(addedFiles, 'file')} added`,
+    `${formatCount(removedFiles)} removed`,
+  ];
 }

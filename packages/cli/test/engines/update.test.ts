@@ -61,4 +61,12 @@ test.skipIf(skipReason() !== null)('on Hadoop', async () => {
   for (const path of ['original', 'second.csv']) await lisping(`hdfs put ${path} ${home}`, env);
   const line = `submit ${merging(`${home}/original`, `${home}/second.csv`)} --via cli --local-bytes 0`;
   expect(await lisping(line, env)).toMatchObject(expected);
+
+  // Hadoop also reads the version of a time, and loads two tables, one of which gets a new column.
+  await lisping(`hdfs put local ${home}`, env);
+  const input = `sales=${home}/local@${new Date().toISOString()}`;
+  const split = `submit split.mjs --input ${input} --output ${home} --append a --add-columns --via cli`;
+  expect(await lisping(split, env)).toMatchObject({
+    commits: { copy: { version: '0', addedRows: 3 }, original: { version: '2', addedRows: 3 } },
+  });
 });

@@ -10,6 +10,11 @@ export const TABLE_JOBS = {
   'load.mjs': `${HEADER}export default feed.write(parquet({ schema }), { partitionBy: ['day'] });`,
   'upsert.mjs': `${HEADER}export default sales.antiJoin(feed, 'id', 'id').union(feed).write(parquet({ schema }), { partitionBy: ['day'] });`,
   'merge.mjs': `${HEADER}export default sales.merge(feed, 'id', 'id').write(parquet({ schema }));`,
+  'split.mjs': `import { outputs } from 'lisping';
+${HEADER}export default outputs({
+  copy: sales.write(parquet({ schema })),
+  original: sales.map((row) => ({ ...row, note: 'new' })).write(parquet({ schema: { ...schema, note: 'string?' } })),
+});`,
   'list.mjs': `${HEADER}export default sales.sortBy('id').write(csv({ schema }));`,
   'shops.mjs': `import { csv, parquet, read } from 'lisping';
 const schema = { id: 'int', shop: 'string' };

@@ -147,7 +147,7 @@ class Session implements ClusterSession {
     bundle.catch(() => undefined); // an unreachable primary is reported first
     const connection = await this.#open(signal, onNotice);
     const { code } = await bundle;
-    return ({ inputs, passes, target }) => ({
+    return ({ inputs, passes, targets }) => ({
       parallelism: PARALLELISM,
       taskMemoryBytes: TASK_MEMORY_BYTES,
       runsTentativePasses: true,
@@ -155,7 +155,7 @@ class Session implements ClusterSession {
         const transfer = { ...context, connection, jobFile, onProgress };
         checkJobLimits(plan);
         checkTaskCounts(plan.splits.length, plan.reduces);
-        if (plan.step === 0) await this.#begin(transfer, { code, inputs, passes, target }, plan);
+        if (plan.step === 0) await this.#begin(transfer, { code, inputs, passes, targets }, plan);
         try {
           return await this.#runPass(transfer, code, plan);
         } catch (error) {
@@ -205,7 +205,7 @@ class Session implements ClusterSession {
   /** Uploads the files of all passes, and chooses the ids of their jobs. */
   async #begin(
     context: TransferContext,
-    { code, inputs, passes, target }: ClusterRun & { readonly code: Uint8Array },
+    { code, inputs, passes, targets }: ClusterRun & { readonly code: Uint8Array },
     first: PassPlan,
   ): Promise<void> {
     const { attach, settings } = this.#options;
@@ -236,7 +236,7 @@ class Session implements ClusterSession {
       identityOfSettings(settings),
       context.returnsPairs,
       packer.tables,
-      target,
+      targets,
       instructionsIn(first.parameters).searchedInput,
     ];
     this.#ids = passIds(identity, this.#start, passes, attach);

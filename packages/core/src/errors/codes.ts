@@ -278,6 +278,11 @@ export const ERRORS = {
     title: 'The output does not fit the table',
     hint: 'Give the output the format and the schema that `lisping head TABLE` prints.',
   },
+  LISPING_E_NOT_APPENDED: {
+    exit: 2,
+    title: 'A range of versions has changes other than appends',
+    hint: 'The new rows alone would not show that change. Compute the result again from the whole table, and continue from its current version. `lisping table history TABLE` lists the versions.',
+  },
   LISPING_E_OTHER_PARTITION: {
     exit: 1,
     title: 'A row belongs to a partition that --overwrite-partitions does not name',

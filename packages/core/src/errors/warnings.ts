@@ -121,8 +121,8 @@ export const WARNINGS = {
     hint: 'A shallow clone or a table with imported files does this. If you expect it, `--allow LISPING_W_OUTSIDE_TABLE` lets `--strict` pass. Otherwise, check who has written the table, since it can list any file that you may read.',
   },
   LISPING_W_NO_CHECKPOINT: {
-    summary: 'A Delta Lake table has many commits since its last checkpoint',
-    hint: "Lisping writes no checkpoints. Write one with another tool, such as `DeltaTable(path).create_checkpoint()` in Python's deltalake.",
+    summary: 'A Delta Lake table lacks a recent checkpoint',
+    hint: 'The rows are complete, but each reader must replay the commits since the last checkpoint. The next run that writes to the table tries to add one.',
   },
   LISPING_W_SMALL_SAMPLE: {
     summary: 'The time limit of a check left a function only a small part of its rows',

@@ -21,8 +21,7 @@ interface ClientOptions {
   /** Creates the target directory of a pass, which must exist even if the pass writes no file. */
   readonly createDirectory: (location: string) => Promise<void>;
   readonly namingOf: JobOutput['namingOf'];
-  /** The output of the run, if it is in S3. */
-  readonly s3: PartDestination['s3'];
+  readonly s3Of: JobOutput['s3Of'];
   readonly stop: AbortSignal;
 }
 
@@ -73,13 +72,13 @@ export class ClientPasses implements ClientRunner {
   }
 
   #destinationOf({ directory, writesArchives }: PassPlan, target: string): PartDestination {
-    const { files, namingOf, s3, stop } = this.#options;
+    const { files, namingOf, s3Of, stop } = this.#options;
     const isOutput = directory !== null;
     return {
       writesArchives,
       naming: isOutput ? namingOf(directory) : DEFAULT_NAMING,
       create: (name, content) => files.create(childOf(target, name), content),
-      s3: isOutput && s3 !== null ? { ...s3, directory: childOf(s3.directory, directory) } : null,
+      s3: isOutput ? s3Of(directory) : null,
       signal: stop,
     };
   }

@@ -58,7 +58,7 @@ function createYarnRunner(context: Context, setup: EngineSetup): HadoopEngine {
     hdfs,
     fileSystems,
     patterns: clusterPatterns(inputs, home),
-    s3Output: output.bucket && output.location,
+    s3Of: output.s3Of,
     marksSuccess: output.isInPlace,
     work: output.work,
     namingOf: output.namingOf,
@@ -82,7 +82,7 @@ function createYarnRunner(context: Context, setup: EngineSetup): HadoopEngine {
 /** Creates the runner for small passes on the client. Returns null if every pass must run on YARN. */
 function createClientRunner(
   { options, fileSystems, createDirectory, stop, onNote }: Context,
-  { output: { location, bucket, isInPlace, namingOf }, memory }: EngineSetup,
+  { output: { s3Of, isInPlace, namingOf }, memory }: EngineSetup,
 ): SubmissionEngineOptions['client'] {
   const { local } = options;
   if (local === undefined || isInPlace) return null;
@@ -91,7 +91,7 @@ function createClientRunner(
     files: fileSystems,
     createDirectory,
     namingOf,
-    s3: bucket === undefined ? null : { bucket, directory: location },
+    s3Of,
     stop,
   });
   return { runner, localBytes: local.bytes };

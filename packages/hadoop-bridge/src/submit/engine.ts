@@ -61,11 +61,7 @@ export interface EngineOptions {
   /** The absolute paths and patterns of each input of the program. */
   readonly patterns: ReadonlyMap<string, readonly string[]>;
   readonly settings: RunSettings;
-  /**
-   * The output directory, if it is in S3. Tasks then upload their files, and write to the pass's target only a
-   * receipt for each pending upload.
-   */
-  readonly s3Output: string | undefined;
+  readonly s3Of: JobOutput['s3Of'];
   /** Whether Hadoop writes `_SUCCESS` in the output. */
   readonly marksSuccess: boolean;
   /** A hidden directory for temporary files, which need not exist. */
@@ -184,8 +180,7 @@ export class HadoopEngine implements YarnRunner {
       node === null ? 'node' : SHIPPED_NODE,
       `--max-old-space-size=${heapMb}`,
     ];
-    const s3Root = directory === null ? undefined : this.#options.s3Output;
-    const s3Output = s3Root && [s3Root, directory].filter(Boolean).join('/');
+    const s3Output = directory === null ? undefined : this.#options.s3Of(directory)?.directory;
     const inS3 = [s3Output ?? '', ...plan.files.map(({ location }) => location)].filter(isS3);
     const naming = directory === null ? DEFAULT_NAMING : this.#options.namingOf(directory);
     // Tasks write their own files where Hadoop's output format cannot: it writes one file per task to HDFS,

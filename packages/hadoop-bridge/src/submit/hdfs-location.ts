@@ -30,6 +30,9 @@ export interface PathContext {
  */
 export function toClusterPath(given: string, home: PathContext): string {
   assertNoToken(given);
+  // HDFS allows no colon in a name, but the time in `sales@2026-03-01T12:00Z` is no part of a name.
+  const [, table, version] = /^(.+)(@[^/@]*\d:\d[^/@]*)$/s.exec(given) ?? [];
+  if (table !== undefined) return toClusterPath(table, home) + version;
   const parts = /^([a-z][a-z0-9+.-]*):\/\/([^/]*)(\/.*)?$/is.exec(given);
   if (parts === null) return normalizePath(resolveInHome(given, home.user));
   const [, scheme = '', authority = '', path = '/'] = parts;

@@ -1,7 +1,7 @@
 // The result of a submission: the driver's summary, with the applications that ran its passes.
 import { assert, type Warning } from '@lisping/core';
 import type { PassSummary, RunSummary } from '@lisping/driver';
-import type { PartitionChanges, TableCommit } from '@lisping/io';
+import type { PartitionChanges, TableCommits } from '@lisping/io';
 import { WARNING_PREFIX } from '../streaming/reporter.ts';
 import type { HdfsPart } from './output/parts.ts';
 import type { Via } from './route.ts';
@@ -11,7 +11,7 @@ import type { PassPlace } from './submission-engine.ts';
 export interface SubmittedPass extends PassSummary, PassPlace {}
 
 /** The result of a successful `submit()`. */
-export interface SubmitResult extends Omit<RunSummary, 'inputRecords' | 'passes'> {
+export interface SubmitResult extends TableCommits, Omit<RunSummary, 'inputRecords' | 'passes'> {
   /** The output directory, as given in the options. */
   readonly output: string;
   /** How the job was submitted. */
@@ -26,14 +26,12 @@ export interface SubmitResult extends Omit<RunSummary, 'inputRecords' | 'passes'
   readonly parts: readonly HdfsPart[];
   /** Present if the output has partitions, or if `overwritePartitions` is set. */
   readonly partitions?: PartitionChanges | undefined;
-  /** Present if the output is a Delta Lake or Iceberg table. */
-  readonly commit?: TableCommit | undefined;
 }
 
 /** The members of a result that do not describe the output. */
 export type SubmitSummary = Omit<
   SubmitResult,
-  'output' | 'via' | 'parts' | 'partitions' | 'commit'
+  'output' | 'via' | 'parts' | 'partitions' | keyof TableCommits
 >;
 
 /** Returns the summary with the place where each pass ran. `places` has one entry for each pass of the summary. */

@@ -16,10 +16,10 @@ import {
 import { isS3, keepsPartitions } from '@lisping/io';
 import { runsNear, type Context } from './context.ts';
 import { dataBytesOfTask, type TaskMemory } from './memory.ts';
-import { canCommitInPlace, setUpInRun } from './output/choose.ts';
 import { rethrowAsHdfsExists } from './output/directory.ts';
-import { setUpInPlace } from './output/in-place.ts';
+import { canCommitInPlace, setUpInPlace } from './output/in-place.ts';
 import type { JobOutput } from './output/job-output.ts';
+import { setUpStaged } from './output/staged.ts';
 import { identityOf } from './resume/identity.ts';
 import { keepOrAbort, type OwnedRun } from './resume/keep-or-abort.ts';
 import { createRun, findClosestRun, findRun, type OpenRequest } from './resume/open-run.ts';
@@ -28,7 +28,7 @@ import { createRun, findClosestRun, findRun, type OpenRequest } from './resume/o
 export async function openOutputOf(context: Context): Promise<OutputTarget> {
   const { options, route, fileSystems, output } = context;
   try {
-    return await openOutput(fileSystems, output, {
+    return await openOutput(fileSystems, output, context.program, {
       ...options,
       environment: options.environment ?? process.env,
       nameNode: route.nameNodes.join(),
@@ -83,7 +83,7 @@ export async function setUpOutput(
   const run = { log, commands: request };
   try {
     return {
-      output: await setUpInRun(context, plan, { layouts, input: inputs.asRunInput }, log),
+      output: await setUpStaged(context, plan, { layouts, input: inputs.asRunInput }, log),
       run,
     };
   } catch (error) {
@@ -127,7 +127,7 @@ function describeRun(
     output,
     near: runsNear(context, plan.root),
     isShared: replacesSome || options.append !== undefined,
-    identity: identityOf({ program: bundle.hash, settings, flags, inputs, target: plan.target }),
+    identity: identityOf({ program: bundle.hash, settings, flags, inputs, targets: plan.targets }),
     runId: randomUUID(),
     tableVersions: versionsOf(inputs.tables),
     taskMemoryBytes: dataBytesOfTask(memory),

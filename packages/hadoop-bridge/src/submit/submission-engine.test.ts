@@ -146,7 +146,7 @@ async function submit(submission: Submission = {}) {
     files,
     createDirectory,
     namingOf: () => DEFAULT_NAMING,
-    s3: null,
+    s3Of: () => null,
     stop,
   });
   const engine = new SubmissionEngine({

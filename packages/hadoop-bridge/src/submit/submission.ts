@@ -174,7 +174,7 @@ export class Submission {
         ...withPlaces(summarizeSkippedRun(options.outline), []),
         ...result,
         parts: [],
-        commit: target.duplicate,
+        ...target.duplicate,
       };
     const memory = taskMemory(route.configuration, context.launcher.memoryMax);
     const planned = await prepare(context, target, memory);
@@ -186,14 +186,14 @@ export class Submission {
 
     const running: Running = { kind: 'running', context, ...destination, ...engines };
     const request = createRequest(context, planned);
-    const { summary, parts, partitions, commit } = await this.#runAndCommit(running, request);
+    const { summary, parts, warnings, ...committed } = await this.#runAndCommit(running, request);
     const { location } = destination.output;
     return {
       ...summary,
       ...result,
       parts: await readParts(context.fileSystems, parts, { output: location, fetch, stop }),
-      ...(partitions && { partitions }),
-      ...(commit && { commit }),
+      ...committed,
+      warnings: [...summary.warnings, ...warnings],
     };
   }
 
@@ -233,8 +233,8 @@ async function prepare(
   memory: TaskMemory,
 ): Promise<PlannedRun> {
   const planFor = async (inputs: ResolvedInputs): Promise<PlannedRun> => {
-    const plan = await target.plan(context.program, inputs);
-    if (plan.target !== undefined) assertReachable(context, plan.root);
+    const plan = await target.plan(inputs);
+    for (const root of plan.tableRoots ?? []) assertReachable(context, root);
     return { target, plan, inputs };
   };
   const current = await planFor(await checkCluster(context, { outputTarget: target }));

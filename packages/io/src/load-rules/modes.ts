@@ -25,6 +25,8 @@ export interface OverwriteRules {
   readonly append?: string | undefined;
   /** In the mode `all`: the run reads its table, and the commit may keep the files that the run does not change. */
   readonly isUpdate?: boolean | undefined;
+  /** Whether the commit to a lake table may add columns. */
+  readonly addColumns?: boolean | undefined;
 }
 
 /** The options of `run()` and `submit()` for an output that exists. */
@@ -60,19 +62,25 @@ export interface OverwriteOptions {
    * dropped or matched. [default: false]
    */
   readonly update?: boolean | undefined;
+  /**
+   * Adds the output's new columns and struct fields to a Delta Lake or Iceberg table, in the commit of its rows. They must
+   * allow null, which the old rows then have. A plain directory takes such columns without this option. [default: false]
+   */
+  readonly addColumns?: boolean | undefined;
   /** Creates the output as a Delta Lake table, if it does not exist. [default: false] */
   readonly delta?: boolean | undefined;
 }
 
 export function overwriteRulesOf(options: OverwriteOptions): OverwriteRules {
-  const { overwrite, overwritePartitions, overwriteSchema, append } = options;
-  if (options.update === true) return { mode: 'all', isUpdate: true };
+  const { overwrite, overwritePartitions, overwriteSchema, append, addColumns } = options;
+  if (options.update === true) return { mode: 'all', isUpdate: true, addColumns };
   if (typeof overwritePartitions === 'object')
-    return { mode: 'named', namedPartitions: overwritePartitions };
+    return { mode: 'named', namedPartitions: overwritePartitions, addColumns };
   return {
     mode: overwritePartitions ?? (overwrite ? 'files' : 'nothing'),
     overwriteSchema,
     append,
+    addColumns,
   };
 }
 

@@ -78,7 +78,8 @@ export class NamedPartitions {
 
   /** Returns true if a partition of the only output is named, or lies below one that is. */
   includes(values: PartitionValues): boolean {
-    return values.some((_, depth) => this.#keys.has(keyOf('', values.slice(0, depth + 1))));
+    const directory = this.#outputs[0]?.directory ?? '';
+    return values.some((_, depth) => this.#keys.has(keyOf(directory, values.slice(0, depth + 1))));
   }
 
   /** Returns the prefix of a path that is a named partition, which may be the whole path. */

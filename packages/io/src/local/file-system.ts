@@ -139,11 +139,12 @@ function statusOf(path: string): FileStatus {
   const stats = statSync(path, { bigint: true });
   const status = {
     size: Number(stats.size),
+    modifiedMs: Number(stats.mtimeMs),
     version: `${stats.ino} ${stats.size} ${stats.mtimeNs}`,
   };
   if (stats.isDirectory()) {
     const id = `${stats.dev}:${stats.ino}`;
-    return { kind: 'directory', id, modifiedMs: Number(stats.mtimeMs), ...status };
+    return { kind: 'directory', id, ...status };
   }
   const isRegular = stats.isFile() && (stats.size > 0n || !hasBytes(path));
   return { kind: isRegular ? 'file' : 'other', ...status };

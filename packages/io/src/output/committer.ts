@@ -1,6 +1,6 @@
 // Commits the output of a run, on any file system and for any engine (ADR 55). A new directory appears
 // with one rename. Any other commit holds the table's lock, and goes through its journal.
-import { assert, LispingError } from '@lisping/core';
+import { assert, LispingError, type Warning } from '@lisping/core';
 import { asOutputErrors } from '../errors.ts';
 import { contentOf, type FileSystem, type OutputFile, type StagingArea } from '../file-system.ts';
 import { isLoad } from '../load-rules/modes.ts';
@@ -27,21 +27,37 @@ export interface TableCommit {
   readonly addedFiles: number;
   /** The number of data files that the commit has removed. They stay in storage, for older versions. */
   readonly removedFiles: number;
-  /** The number of rows in the added files. */
-  readonly addedRows: number;
+  /** The number of rows in the added files. Null only after a restore, if the metadata does not say. */
+  readonly addedRows: number | null;
   /** The number of rows that the table had in the removed files. Null if its metadata does not say. */
   readonly removedRows: number | null;
   /** True if the table already had a change with the name of `append`, so that the run has committed nothing. */
   readonly isDuplicate: boolean;
 }
 
-/** What an engine needs in order to commit an output, be it a directory or a table. See `OutputCommitter`. */
-export interface Committer extends Pick<
-  OutputCommitter,
-  'location' | 'setupJob' | 'namingOf' | 'commitTask' | 'commitJob' | 'abortJob'
-> {
-  /** For a Delta Lake or Iceberg table: the result of `commitJob`. */
+/** What a run has committed, if its output consists of Delta Lake or Iceberg tables. */
+export interface TableCommits {
+  /** Present if the output is one such table. */
   readonly commit?: TableCommit | undefined;
+  /** Present if the members of `outputs()` are such tables: the commit to each, by its name. */
+  readonly commits?: Readonly<Record<string, TableCommit>> | undefined;
+}
+
+/** What an engine needs in order to commit an output, be it a directory or a table. See `OutputCommitter`. */
+export interface Committer
+  extends
+    TableCommits,
+    Pick<
+      OutputCommitter,
+      'location' | 'setupJob' | 'namingOf' | 'commitTask' | 'commitJob' | 'abortJob'
+    > {
+  /** What has gone wrong after the commit. Like `commit` and `commits`, it is set by `commitJob`. */
+  readonly warnings?: readonly Warning[];
+  /**
+   * Present if each member of `outputs()` is a table, and so has a location of its own. A host that brings its own staging
+   * areas calls `setupJob` on each member instead.
+   */
+  readonly members?: ReadonlyMap<string, Committer>;
 }
 
 type Files<Area extends StagingArea> = Omit<FileSystem, 'stage'> & {

@@ -7,13 +7,13 @@ import { ancestorsOf, canonical, childOf } from '../location.ts';
 import { isWorkspace } from './table.ts';
 import { listFiles } from './tree.ts';
 
-/** Stages the files for `output` in a subdirectory of `workspace`. */
+/** Stages the files for `output` in `directory`, which lies within `workspace`. */
 export function directoryStaging(
   files: FileSystem,
   output: string,
   workspace: string,
+  directory: string = childOf(workspace, 'output'),
 ): StagingArea {
-  const directory = childOf(workspace, 'output');
   return {
     workspace,
     directory,

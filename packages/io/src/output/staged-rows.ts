@@ -8,18 +8,27 @@ import { layoutOf, type OutputLayout } from './partitions.ts';
 export async function assertStagedInNamed(
   files: FileSystem,
   staging: StagingArea,
-  {
-    named,
-    layouts,
-  }: { readonly named: NamedPartitions | null; readonly layouts: readonly OutputLayout[] },
+  { named, layouts, member = '' }: StagedOutput,
 ): Promise<void> {
-  const others = named?.findOthers(await staging.list()) ?? [];
+  if (named === null) return;
+  const staged = await staging.list();
+  const others = named.findOthers(
+    staged.map((file) => ({ ...file, path: childOf(member, file.path) })),
+  );
   if (others[0] === undefined) return;
-  const schema = layoutOf(others[0].path, layouts)?.schema;
-  const location = childOf(staging.directory, others[0].path);
+  const path = others[0].path.slice(member === '' ? 0 : member.length + 1);
+  const schema = layoutOf(path, layouts)?.schema;
+  const location = childOf(staging.directory, path);
   const status = staging.isAtomic ? await files.status(location) : null;
   if (schema === undefined || status === null) throw otherPartitionError(others, undefined);
   const { showFirstRow } = await import('@lisping/formats/fit');
   const file = fileAt(location, status);
   throw otherPartitionError(others, await runReading(files, file, showFirstRow(schema, file)));
+}
+
+interface StagedOutput {
+  readonly named: NamedPartitions | null;
+  readonly layouts: readonly OutputLayout[];
+  /** Present if the area holds only this member of `outputs()`. The names of its partitions start with it. */
+  readonly member?: string | undefined;
 }

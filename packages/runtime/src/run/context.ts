@@ -31,8 +31,8 @@ export interface ClusterRun {
   readonly inputs: ResolvedInputs;
   /** The most passes that will run. */
   readonly passes: number;
-  /** Present if the output is a Delta Lake or Iceberg table. */
-  readonly target: TableTarget | undefined;
+  /** Present if the output consists of Delta Lake or Iceberg tables. */
+  readonly targets: Readonly<Record<string, TableTarget>> | undefined;
 }
 
 /** A run's use of a cluster. It ends with one call of `release` or `abandon`. */

@@ -11,10 +11,12 @@ import {
   type Result,
 } from '@lisping/core';
 import {
+  commitJob,
   commitOutputs,
   openOutput,
   outputLayouts,
   type CallerWatch,
+  type CommitResult,
   type OutputPlan,
   type OutputTarget,
   type ResolvedInputs,
@@ -27,9 +29,7 @@ import {
   type FileSystems,
   type LocalWorkspace,
   type Part,
-  type PartitionChanges,
   type StagingArea,
-  type TableCommit,
 } from '@lisping/io';
 import { readResults } from '../task/result-capture.ts';
 import { resultsOf } from './context.ts';
@@ -60,10 +60,7 @@ export interface PendingOutput extends PreparedOutput {
   readonly outputs: Parameters<typeof commitOutputs>[0];
 }
 
-interface DeliveredOutput {
-  readonly parts: readonly Part[];
-  readonly partitions: PartitionChanges | null;
-  readonly commit?: TableCommit | undefined;
+interface DeliveredOutput extends CommitResult<Part> {
   /** The option `output`, or the results if the option is not set. */
   readonly destination: { readonly output: string } | Results;
 }
@@ -81,39 +78,33 @@ type Results = AsyncIterable<unknown> &
 export class OutputDelivery {
   /** Stands for the workspace in errors. */
   readonly displayPath: string;
-  readonly target: OutputTarget;
+  readonly #location: string;
   readonly #context: DeliveryContext;
   /** Holds output that is not kept, or the workspace for remote output. */
   readonly #temporary: LocalWorkspace | null;
   #setup: Promise<PreparedOutput> | undefined;
 
-  /** Opens the output, and rejects it if the flags allow no commit to it. */
-  static async open(context: DeliveryContext): Promise<OutputDelivery> {
-    const { options, files, watch, onNotice } = context;
-    const { location, temporary } = await createLocation(options.output);
-    try {
-      const given = { ...options, environment: process.env, onNotice, signal: watch.stopped };
-      const target = await watch.race(openOutput(files, location, given));
-      return new OutputDelivery(context, target, { location, temporary });
-    } catch (error) {
-      temporary?.remove();
-      throw error;
-    }
+  static async create(context: DeliveryContext): Promise<OutputDelivery> {
+    return new OutputDelivery(context, await createLocation(context.options.output));
   }
 
-  constructor(
-    context: DeliveryContext,
-    target: OutputTarget,
-    { location, temporary }: OutputLocation,
-  ) {
+  constructor(context: DeliveryContext, { location, temporary }: OutputLocation) {
     this.#context = context;
-    this.target = target;
+    this.#location = location;
     this.#temporary = temporary;
     this.displayPath = temporary === null ? location : tmpdir();
   }
 
+  /** Opens the output of a program, and rejects it if the flags allow no commit to it. */
+  async open(program: ProgramOutline): Promise<OutputTarget> {
+    const { options, files, watch, onNotice } = this.#context;
+    this.#assertDeliverable(program.passes);
+    const given = { ...options, environment: process.env, onNotice, signal: watch.stopped };
+    return await openOutput(files, this.#location, program, given);
+  }
+
   /** @throws LISPING_E_USAGE if the output must go to stdout, but is not one table of text. */
-  assertDeliverable(passes: readonly PassOutline[]): void {
+  #assertDeliverable(passes: readonly PassOutline[]): void {
     if (this.#context.options.output !== STANDARD_STREAM) return;
     const written = writingPasses(passes);
     if (written.length > 1 || written[0]?.writesArchives) {
@@ -124,11 +115,12 @@ export class OutputDelivery {
 
   /** Checks that the program fits the output, and creates the staging area. The commit must not delete `protect`. */
   setUp(
+    target: OutputTarget,
     program: ProgramOutline,
     inputs: ResolvedInputs,
     protect: readonly string[],
   ): Promise<PreparedOutput> {
-    this.#setup = this.target.plan(program, inputs).then(async (plan) => {
+    this.#setup = target.plan(inputs).then(async (plan) => {
       const committer = plan.createCommitter();
       const layouts = outputLayouts(program.passes);
       const staging = await committer.setupJob({ layouts, input: inputs.asRunInput, protect });
@@ -152,11 +144,11 @@ export class OutputDelivery {
       await watch.race(printParts(staging.directory, parts, header, watch.stopped));
     }
     watch.stopped.throwIfAborted();
-    if (output === undefined)
-      return { parts, partitions: null, destination: this.#resultsOf(pending) };
-    const partitions = output === STANDARD_STREAM ? null : await committer.commitJob();
+    if (output === undefined) return { parts, warnings: [], destination: this.#resultsOf(pending) };
+    const result =
+      output === STANDARD_STREAM ? { parts, warnings: [] } : await commitJob(committer, parts);
     this.#temporary?.remove();
-    return { parts, partitions, commit: committer.commit, destination: { output } };
+    return { ...result, destination: { output } };
   }
 
   /** Members of `outputs()` are read at once, so that the files can be removed whichever of them the caller uses. */

@@ -4,9 +4,10 @@ import { parquet } from '@lisping/formats';
 import * as v from 'valibot';
 import { MetadataBudget } from '../metadata/budget.ts';
 import { readBytes, readRecords, type ReadableFiles } from '../metadata/files.ts';
-import { Count, mapOf, parseJsonAs, validate, type Schema } from '../metadata/json.ts';
+import { Count, Long, mapOf, parseJsonAs, validate, type Schema } from '../metadata/json.ts';
 
 type Optional<T> = T | null | undefined;
+type TextMap = ReadonlyMap<string, string | null>;
 
 /** Says where the deleted rows of a file are. */
 export interface VectorDescriptor {
@@ -23,14 +24,40 @@ export interface FileAction {
   /** A URL, or a path below the table, with percent encoding. */
   readonly path: string;
   readonly deletionVector?: Optional<VectorDescriptor>;
+  /** False if the commit only moves rows between files, as a compaction does. */
+  readonly dataChange: boolean;
+}
+
+/** After its commit, it stays in checkpoints as a tombstone, which tells a vacuum when the file was last current. */
+export interface RemoveAction extends FileAction {
+  readonly deletionTimestamp: number;
+  readonly extendedFileMetadata?: Optional<boolean>;
+  readonly size?: Optional<number>;
+  readonly partitionValues: TextMap;
+}
+
+/** The progress of an application, such as a stream or one of Lisping's named appends. */
+export interface Transaction {
+  readonly appId: string;
+  readonly version: bigint;
+  readonly lastUpdated?: Optional<bigint>;
+}
+
+/** Settings of another tool, which every writer must preserve. */
+export interface DomainMetadata {
+  readonly domain: string;
+  readonly configuration: string;
+  readonly removed: boolean;
 }
 
 export interface AddAction extends FileAction {
   readonly size: number;
   /** By the stored name of each partition column. */
-  readonly partitionValues: ReadonlyMap<string, string | null>;
+  readonly partitionValues: TextMap;
   /** The statistics, as JSON. */
   readonly stats?: Optional<string>;
+  readonly modificationTime: bigint;
+  readonly tags?: Optional<TextMap>;
 }
 
 export interface Protocol {
@@ -42,10 +69,13 @@ export interface Protocol {
 
 export interface Metadata {
   readonly id: string;
-  readonly format: { readonly provider: string };
+  readonly name?: Optional<string>;
+  readonly description?: Optional<string>;
+  readonly createdTime?: Optional<bigint>;
+  readonly format: { readonly provider: string; readonly options: TextMap };
   readonly schemaString: string;
   readonly partitionColumns: readonly string[];
-  readonly configuration: ReadonlyMap<string, string | null>;
+  readonly configuration: TextMap;
 }
 
 /** Delta Live Tables creates a table without a schema, and sets the schema in a later commit. */
@@ -56,10 +86,13 @@ export interface MetadataAction extends Omit<Metadata, 'schemaString'> {
 /** One line of a commit, or one row of a checkpoint. */
 export interface Action {
   readonly add?: Optional<AddAction>;
-  readonly remove?: Optional<FileAction>;
+  readonly remove?: Optional<RemoveAction>;
+  /** Names a file of the change data feed. */
+  readonly cdc?: Optional<{ readonly path: string }>;
+  readonly domainMetadata?: Optional<DomainMetadata>;
   readonly metaData?: Optional<MetadataAction>;
   readonly protocol?: Optional<Protocol>;
-  readonly txn?: Optional<{ readonly appId: string }>;
+  readonly txn?: Optional<Transaction>;
   /** Names a file with more actions of a checkpoint. */
   readonly sidecar?: Optional<{ readonly path: string }>;
   /** It may hold anything. */
@@ -70,6 +103,8 @@ const Texts = v.nullish(mapOf(v.nullable(v.string())), {});
 const Names = v.array(v.string());
 const FILE_ACTION = {
   path: v.pipe(v.string(), v.nonEmpty()),
+  dataChange: v.nullish(v.boolean(), true),
+  partitionValues: Texts,
   deletionVector: v.nullish(
     v.object({
       storageType: v.picklist(['i', 'u', 'p']),
@@ -83,13 +118,37 @@ const FILE_ACTION = {
 
 const ActionSchema: Schema<Action> = v.object({
   add: v.nullish(
-    v.object({ ...FILE_ACTION, size: Count, partitionValues: Texts, stats: v.nullish(v.string()) }),
+    v.object({
+      ...FILE_ACTION,
+      size: Count,
+      stats: v.nullish(v.string()),
+      modificationTime: v.nullish(Long, 0),
+      tags: v.nullish(Texts),
+    }),
   ),
-  remove: v.nullish(v.object(FILE_ACTION)),
+  remove: v.nullish(
+    v.object({
+      ...FILE_ACTION,
+      deletionTimestamp: v.nullish(Count, 0),
+      extendedFileMetadata: v.nullish(v.boolean()),
+      size: v.nullish(Count),
+    }),
+  ),
+  cdc: v.nullish(v.object({ path: v.string() })),
+  domainMetadata: v.nullish(
+    v.object({
+      domain: v.string(),
+      configuration: v.nullish(v.string(), ''),
+      removed: v.boolean(),
+    }),
+  ),
   metaData: v.nullish(
     v.object({
       id: v.string(),
-      format: v.object({ provider: v.string() }),
+      name: v.nullish(v.string()),
+      description: v.nullish(v.string()),
+      createdTime: v.nullish(Long),
+      format: v.object({ provider: v.string(), options: Texts }),
       schemaString: v.nullish(v.string()),
       partitionColumns: v.nullish(Names, []),
       configuration: Texts,
@@ -103,13 +162,22 @@ const ActionSchema: Schema<Action> = v.object({
       writerFeatures: v.nullish(Names),
     }),
   ),
-  txn: v.nullish(v.object({ appId: v.string() })),
+  txn: v.nullish(
+    v.object({ appId: v.string(), version: v.nullish(Long, 0), lastUpdated: v.nullish(Long) }),
+  ),
   sidecar: v.nullish(v.object({ path: v.string() })),
   commitInfo: v.optional(v.unknown()),
 });
 
-/** The `remove` actions of a checkpoint matter only to a vacuum. */
-const CHECKPOINT_COLUMNS = ['add', 'metaData', 'protocol', 'txn', 'sidecar'];
+const CHECKPOINT_COLUMNS = [
+  'add',
+  'remove',
+  'metaData',
+  'protocol',
+  'txn',
+  'domainMetadata',
+  'sidecar',
+];
 
 /** Reads a commit, or a file of a checkpoint. @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_INPUT_MISSING`. */
 export async function readActions(

@@ -8,10 +8,13 @@ import {
   readActions,
   type Action,
   type AddAction,
+  type DomainMetadata,
   type FileAction,
   type Metadata,
   type MetadataAction,
   type Protocol,
+  type RemoveAction,
+  type Transaction,
 } from './actions.ts';
 
 /** The version of a table that has no commit. */
@@ -29,10 +32,13 @@ export interface Snapshot {
   readonly protocol: Protocol;
   readonly metadata: Metadata;
   readonly files: readonly AddAction[];
-  /** The applications that have recorded a transaction. */
-  readonly applications: ReadonlySet<string>;
-  /** The number of commits that were read, since no checkpoint covers them. */
-  readonly commitsRead: number;
+  /** The files that earlier commits have removed, as far as the log still records them. */
+  readonly tombstones: readonly RemoveAction[];
+  /** The latest of each application, by its id. */
+  readonly transactions: ReadonlyMap<string, Transaction>;
+  readonly domains: readonly DomainMetadata[];
+  /** The version of the checkpoint that was read, or `NO_VERSION`. */
+  readonly checkpointVersion: number;
   /** The locations of the files to which the checkpoint refers for more actions. */
   readonly sidecars: readonly string[];
 }
@@ -42,12 +48,30 @@ interface Checkpoint {
   readonly names: string[];
 }
 
+/** What the directory of a log holds. Other tools delete old commits once a checkpoint covers them. */
+export interface LogListing {
+  /** The versions that have a commit, ascending. */
+  readonly commits: readonly number[];
+  /** The checkpoints of which all parts exist, by ascending version. */
+  readonly checkpoints: readonly Checkpoint[];
+  /** `NO_VERSION` if the log is empty. */
+  readonly newest: number;
+}
+
 export function logDirectoryOf(root: string): string {
   return `${root}/_delta_log`;
 }
 
 export function commitLocation(root: string, version: number): string {
-  return `${logDirectoryOf(root)}/${String(version).padStart(VERSION_DIGITS, '0')}.json`;
+  return `${logDirectoryOf(root)}/${padVersion(version)}.json`;
+}
+
+export function checkpointLocation(root: string, version: number): string {
+  return `${logDirectoryOf(root)}/${padVersion(version)}.checkpoint.parquet`;
+}
+
+function padVersion(version: number): string {
+  return String(version).padStart(VERSION_DIGITS, '0');
 }
 
 /** Returns the location for a path in the log. A relative path starts at `directory`. */
@@ -66,43 +90,84 @@ export function vectorIdOf({ deletionVector: vector }: FileAction): string {
   return vector ? `${vector.storageType}${vector.pathOrInlineDv}@${vector.offset ?? ''}` : '';
 }
 
-/**
- * Returns a version of a table, by default the newest. Returns null if the table has no commit.
- *
- * @throws `LISPING_E_INPUT_MISSING` if the log lacks that version, or `LISPING_E_TABLE_FORMAT`.
- */
-export async function readSnapshot(
-  files: ReadableFiles,
-  root: string,
-  wanted?: string,
-): Promise<Snapshot | null> {
-  const directory = logDirectoryOf(root);
-  const names = ((await files.list(directory)) ?? []).map(({ name }) => name).sort(compareStrings);
-  const checkpoints = completeCheckpointsOf(names);
-  const lastCommit = Number(
-    COMMIT.exec(names.findLast((name) => COMMIT.test(name)) ?? '')?.[1] ?? NO_VERSION,
-  );
-  const newest = Math.max(lastCommit, checkpoints.at(-1)?.version ?? NO_VERSION);
-  if (wanted === undefined && newest === NO_VERSION) return null;
-  const version = wanted === undefined ? newest : parseVersion(root, wanted, newest);
-  const checkpoint = checkpoints.findLast((each) => each.version <= version);
-  const first = (checkpoint?.version ?? NO_VERSION) + 1;
-  const count = version + 1 - first;
-  if (wanted !== undefined && first === 0 && (await files.status(commitLocation(root, 0))) === null)
-    throw missingVersionError(root, wanted, `The version has expired. ${describeVersions(newest)}`);
-  // A listing can miss a commit that is made meanwhile, so commits are read by their numbers.
-  if (count > 2 * names.length)
-    throw missingFileError(firstUnlisted(root, first, names), 'missing');
-  const commits = Array.from({ length: count }, (_, at) => commitLocation(root, first + at));
-  const replay = new Replay(root);
-  const start = await readCheckpoint(files, directory, checkpoint?.names ?? []);
-  replay.apply(start.actions);
-  for (const actions of await requestAll(commits, (location) => readActions(files, location)))
-    replay.apply(actions);
-  return { ...replay.finish(version), root, version, commitsRead: count, sidecars: start.sidecars };
+/** Identifies a file with its deletion vector, however the log spells the path. */
+export function fileKeyOf(root: string, action: FileAction): string {
+  return `${resolvePath(root, action.path)}\0${vectorIdOf(action)}`;
 }
 
-function parseVersion(root: string, wanted: string, newest: number): number {
+export async function listLog(files: ReadableFiles, root: string): Promise<LogListing> {
+  const entries = (await files.list(logDirectoryOf(root))) ?? [];
+  const names = entries.map(({ name }) => name).sort(compareStrings);
+  const commits = names.flatMap((name) => COMMIT.exec(name)?.[1] ?? []).map(Number);
+  const checkpoints = completeCheckpointsOf(names);
+  const newest = Math.max(commits.at(-1) ?? NO_VERSION, checkpoints.at(-1)?.version ?? NO_VERSION);
+  return { commits, checkpoints, newest };
+}
+
+/** Returns the current version of a table, or null if it has no commit. @throws `LISPING_E_TABLE_FORMAT` */
+export async function readCurrent(files: ReadableFiles, root: string): Promise<Snapshot | null> {
+  const log = await listLog(files, root);
+  return log.newest === NO_VERSION ? null : await replayLog(files, root, log, log.newest);
+}
+
+/** @throws `LISPING_E_INPUT_MISSING` if the log lacks that version, or `LISPING_E_TABLE_FORMAT`. */
+export async function readVersion(
+  files: ReadableFiles,
+  root: string,
+  wanted: string,
+): Promise<Snapshot> {
+  const log = await listLog(files, root);
+  const version = parseVersion(root, wanted, log.newest);
+  const hasStart = log.commits[0] === 0 || log.checkpoints.some((each) => each.version <= version);
+  if (hasStart) return await replayLog(files, root, log, version);
+  throw missingVersionError(
+    root,
+    wanted,
+    `The version has expired. ${describeVersions(log.newest)}`,
+  );
+}
+
+async function replayLog(
+  files: ReadableFiles,
+  root: string,
+  log: LogListing,
+  version: number,
+): Promise<Snapshot> {
+  const checkpoint = log.checkpoints.findLast((each) => each.version <= version);
+  const checkpointVersion = checkpoint?.version ?? NO_VERSION;
+  const commits = commitsBetween(root, log, checkpointVersion, version);
+  const { actions, sidecars } = await readCheckpoint(
+    files,
+    logDirectoryOf(root),
+    checkpoint?.names ?? [],
+  );
+  const replay = new Replay(root);
+  replay.apply(actions);
+  for (const commit of await requestAll(commits, (location) => readActions(files, location)))
+    replay.apply(commit);
+  return { ...replay.finish(version), root, version, checkpointVersion, sidecars };
+}
+
+/**
+ * Returns the locations of the commits after the version `since`, up to `until`. A listing can miss a commit that is made
+ * meanwhile, so they are found by their numbers. But a stray file with a huge number must not cause that many requests.
+ */
+export function commitsBetween(
+  root: string,
+  log: LogListing,
+  since: number,
+  until: number,
+): string[] {
+  const count = until - since;
+  if (count <= 2 * log.commits.length)
+    return Array.from({ length: count }, (_, at) => commitLocation(root, since + 1 + at));
+  const listed = new Set(log.commits);
+  let missing = since + 1;
+  while (listed.has(missing)) missing++;
+  throw missingFileError(commitLocation(root, missing), 'missing');
+}
+
+export function parseVersion(root: string, wanted: string, newest: number): number {
   if (!/^\d+$/.test(wanted) || Number(wanted) > newest)
     throw missingVersionError(root, wanted, describeVersions(newest));
   return Number(wanted);
@@ -110,14 +175,7 @@ function parseVersion(root: string, wanted: string, newest: number): number {
 
 function describeVersions(newest: number): string {
   const range = newest === NO_VERSION ? 'The table has none yet' : `The newest is ${newest}`;
-  return `After @, write the number of a version. ${range}.`;
-}
-
-function firstUnlisted(root: string, first: number, names: readonly string[]): string {
-  const listed = new Set(names.map((name) => `${logDirectoryOf(root)}/${name}`));
-  let version = first;
-  while (listed.has(commitLocation(root, version))) version++;
-  return commitLocation(root, version);
+  return `After @, write the number of a version, or a time such as 2026-03-01T12:00:00Z. ${range}.`;
 }
 
 /** Returns the checkpoints of which all parts exist, by ascending version. `names` are sorted. */
@@ -156,7 +214,9 @@ async function readCheckpoint(
 class Replay {
   readonly #root: string;
   readonly #files = new Map<string, AddAction>();
-  readonly #applications = new Set<string>();
+  readonly #tombstones = new Map<string, RemoveAction>();
+  readonly #transactions = new Map<string, Transaction>();
+  readonly #domains = new Map<string, DomainMetadata>();
   #protocol: Protocol | undefined;
   #metadata: MetadataAction | undefined;
 
@@ -166,16 +226,17 @@ class Replay {
 
   /** Applies one commit or checkpoint. Its actions have no order, so a file that it both removes and adds stays. */
   apply(actions: readonly Action[]): void {
-    for (const { remove } of actions) if (remove) this.#files.delete(this.#keyOf(remove));
-    for (const { add, txn, metaData, protocol } of actions) {
-      if (add) this.#files.set(this.#keyOf(add), add);
-      if (txn) this.#applications.add(txn.appId);
+    for (const { remove } of actions) if (remove) this.#remove(remove);
+    for (const { add, txn, domainMetadata, metaData, protocol } of actions) {
+      if (add) this.#add(add);
+      if (txn) this.#transactions.set(txn.appId, txn);
+      if (domainMetadata) this.#domains.set(domainMetadata.domain, domainMetadata);
       this.#metadata = metaData ?? this.#metadata;
       this.#protocol = protocol ?? this.#protocol;
     }
   }
 
-  finish(version: number): Pick<Snapshot, 'protocol' | 'metadata' | 'files' | 'applications'> {
+  finish(version: number): Omit<Snapshot, 'root' | 'version' | 'checkpointVersion' | 'sidecars'> {
     const protocol = this.#protocol;
     const metadata = this.#metadata;
     if (protocol === undefined || metadata === undefined)
@@ -194,11 +255,21 @@ class Replay {
       protocol,
       metadata: { ...metadata, schemaString },
       files: [...this.#files.values()],
-      applications: this.#applications,
+      tombstones: [...this.#tombstones.values()],
+      transactions: this.#transactions,
+      domains: [...this.#domains.values()].filter(({ removed }) => !removed),
     };
   }
 
-  #keyOf(action: FileAction): string {
-    return `${resolvePath(this.#root, action.path)}\0${vectorIdOf(action)}`;
+  #add(add: AddAction): void {
+    const key = fileKeyOf(this.#root, add);
+    this.#tombstones.delete(key);
+    this.#files.set(key, add);
+  }
+
+  #remove(remove: RemoveAction): void {
+    const key = fileKeyOf(this.#root, remove);
+    this.#files.delete(key);
+    this.#tombstones.set(key, remove);
   }
 }

@@ -2,7 +2,14 @@
 import { assert, type TableColumn } from '@lisping/core';
 import * as v from 'valibot';
 import { corruptError, unsupportedError } from '../errors.ts';
-import { Count, mapOf, parseJsonAs, validate, type Schema } from '../metadata/json.ts';
+import {
+  Count,
+  mapOf,
+  parseJsonAs,
+  stringifyExactJson,
+  validate,
+  type Schema,
+} from '../metadata/json.ts';
 import { logDirectoryOf, type Snapshot } from './log.ts';
 
 /** Delta Lake's name and a schema's name for each scalar type whose names differ. */
@@ -71,7 +78,7 @@ const Nested = v.variant('type', [
 /** How a table finds its columns in a file: by their names, by names that never change, or by field ids. */
 type ColumnMapping = 'none' | 'name' | 'id';
 
-export interface DeltaSchema {
+interface DeltaSchema {
   /** Each has exactly one of `storedNames`, under which the log has its partition values and statistics. */
   readonly columns: readonly TableColumn[];
   readonly partitionColumns: readonly TableColumn[];
@@ -145,20 +152,43 @@ function columnMappingOf({ root, metadata, protocol }: Snapshot): ColumnMapping 
 
 /** Returns the `schemaString` of a new table. */
 export function formatSchema(columns: readonly TableColumn[]): string {
-  return JSON.stringify(formatStruct(columns));
+  return stringifyExactJson(formatStruct(columns));
 }
 
-function formatStruct(columns: readonly TableColumn[]): object {
+/** Returns the `schemaString` with the fields that only `written` has, or null if there are none. */
+export function extendSchema(
+  { root, metadata }: Snapshot,
+  written: readonly TableColumn[],
+): string | null {
+  const struct = parseJsonAs(Struct, metadata.schemaString, logDirectoryOf(root));
+  const extended = stringifyExactJson(extendType(struct, written));
+  return extended === stringifyExactJson(struct) ? null : extended;
+}
+
+/** `written` are the parts that the program gives the type. The old fields keep their comments and other metadata. */
+function extendType(type: DeltaType, written: readonly TableColumn[] = []): DeltaType {
+  if (typeof type === 'string') return type;
+  const extendPart = (name: string, part: DeltaType): DeltaType =>
+    extendType(part, written.find((column) => column.name === name)?.children);
+  if (type.type === 'array')
+    return { ...type, elementType: extendPart('element', type.elementType) };
+  if (type.type === 'map') return { ...type, valueType: extendPart('value', type.valueType) };
+  const old = type.fields.map((field) => ({ ...field, type: extendPart(field.name, field.type) }));
+  const added = written.filter(({ name }) => old.every((field) => field.name !== name));
+  return { ...type, fields: [...old, ...formatStruct(added).fields] };
+}
+
+function formatStruct(columns: readonly TableColumn[]): StructType {
   const fields = columns.map((column) => ({
     name: column.name,
     type: formatType(column),
     nullable: column.isNullable,
-    metadata: {},
+    metadata: new Map(),
   }));
   return { type: 'struct', fields };
 }
 
-function formatType({ type, children }: TableColumn): unknown {
+function formatType({ type, children }: TableColumn): DeltaType {
   if (children === undefined) return TYPE_NAMES.find(([, own]) => own === type)?.[0] ?? type;
   if (type === 'struct') return formatStruct(children);
   const [first, second] = children;

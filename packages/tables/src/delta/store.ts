@@ -5,8 +5,11 @@ import type { FileSystem } from '@lisping/io';
 import { isRunDirectory } from '../run-directory.ts';
 import type { TableDefinition, TableStore, WritableTable } from '../table.ts';
 import type { Protocol } from './actions.ts';
-import { NO_VERSION, readSnapshot, type Snapshot } from './log.ts';
-import { formatSchema } from './schema.ts';
+import { DeltaHistory } from './history.ts';
+import { NO_VERSION, readCurrent, type Snapshot } from './log.ts';
+import { prepareRestore } from './restore.ts';
+import { deltaRetention } from './retention.ts';
+import { extendSchema, formatSchema } from './schema.ts';
 import { deltaTable } from './table.ts';
 import { DeltaWriter } from './writer.ts';
 
@@ -20,19 +23,31 @@ const PROTOCOL_WITH_DATETIME: Protocol = {
 };
 
 export function deltaStore(files: FileSystem, root: string): TableStore {
-  const open = (snapshot: Snapshot): WritableTable => ({
+  const open = (snapshot: Snapshot, { setsSchema }: { setsSchema: boolean }): WritableTable => ({
     ...deltaTable(files, snapshot),
-    writer: (options) => new DeltaWriter(files, snapshot, options),
+    history: new DeltaHistory(files, root),
+    writer: (options) => new DeltaWriter(files, snapshot, { ...options, setsSchema }),
+    withColumnsOf(written) {
+      const schemaString = extendSchema(snapshot, written);
+      if (schemaString === null) return null;
+      if (written.some(hasDatetime)) assertAllowsDatetime(snapshot);
+      return open(
+        { ...snapshot, metadata: { ...snapshot.metadata, schemaString } },
+        { setsSchema: true },
+      );
+    },
+    prepareRestore: (version) => prepareRestore(files, snapshot, version),
+    retention: () => deltaRetention(files, snapshot),
   });
   return {
     async load() {
-      const snapshot = await readSnapshot(files, root);
-      if (snapshot !== null) return open(snapshot);
+      const snapshot = await readCurrent(files, root);
+      if (snapshot !== null) return open(snapshot, { setsSchema: false });
       await assertVacant(files, root);
       return null;
     },
     // The first commit creates the table.
-    create: async (definition) => open(emptySnapshot(root, definition)),
+    create: async (definition) => open(emptySnapshot(root, definition), { setsSchema: true }),
   };
 }
 
@@ -62,18 +77,30 @@ function emptySnapshot(root: string, { columns, partitionBy }: TableDefinition):
     protocol: columns.some(hasDatetime) ? PROTOCOL_WITH_DATETIME : BASIC_PROTOCOL,
     metadata: {
       id: randomUUID(),
-      format: { provider: 'parquet' },
+      format: { provider: 'parquet', options: new Map() },
+      createdTime: BigInt(Date.now()),
       schemaString: formatSchema(columns),
       partitionColumns: partitionBy,
       configuration: new Map(),
     },
     files: [],
-    applications: new Set(),
-    commitsRead: 0,
+    tombstones: [],
+    transactions: new Map(),
+    domains: [],
+    checkpointVersion: NO_VERSION,
     sidecars: [],
   };
 }
 
 function hasDatetime({ type, children = [] }: TableColumn): boolean {
   return type === 'datetime' || children.some(hasDatetime);
+}
+
+/** Lisping never upgrades the protocol of a table, since that can lock out the table's other readers. */
+function assertAllowsDatetime({ root, protocol }: Snapshot): void {
+  if (protocol.writerFeatures?.includes('timestampNtz')) return;
+  const message = `Cannot add a datetime to the table ${root}: its protocol lacks the feature timestampNtz`;
+  throw new LispingError('LISPING_E_TABLE_FORMAT', message, {
+    hint: "Declare the column as 'timestamp?', or enable that feature with the table's own tools.",
+  });
 }

@@ -52,23 +52,27 @@ export function deltaTable(files: ReadableFiles, snapshot: Snapshot): Table {
         : undefined,
     };
   });
-  const locations = dataFiles.map(({ location }) => location);
-  if (new Set(locations).size < dataFiles.length)
+  if (new Set(dataFiles.map(({ location }) => location)).size < dataFiles.length)
     throw corruptError(logDirectoryOf(root), 'it lists a file twice');
-  const vectors = snapshot.files.flatMap(
-    ({ deletionVector }) => (deletionVector && locateVector(root, deletionVector)) ?? [],
-  );
+  const locations = snapshot.files.flatMap((add) => locationsOf(root, add));
   return {
     kind: 'Delta Lake',
     root,
     version: version === NO_VERSION ? null : String(version),
     columns,
     files: dataFiles,
+    locations,
     warnings: [
-      ...warnOfOutsideFiles(root, [...locations, ...vectors, ...snapshot.sidecars]),
+      ...warnOfOutsideFiles(root, [...locations, ...snapshot.sidecars]),
       ...checkpointWarnings(snapshot),
     ],
   };
+}
+
+/** Returns the locations of a data file, and of its deletion vector if that has a file. */
+export function locationsOf(root: string, { path, deletionVector }: FileAction): string[] {
+  const vector = deletionVector && locateVector(root, deletionVector);
+  return vector ? [resolvePath(root, path), vector] : [resolvePath(root, path)];
 }
 
 /** Returns the `DataFile.identity` of a file. */
@@ -116,7 +120,8 @@ function createPartitionReader(
   };
 }
 
-function checkpointWarnings({ root, commitsRead }: Snapshot): Warning[] {
+function checkpointWarnings({ root, version, checkpointVersion }: Snapshot): Warning[] {
+  const commitsRead = version - checkpointVersion;
   if (commitsRead <= COMMITS_WITHOUT_CHECKPOINT_MAX) return [];
   const message = `The table ${root} has ${formatCount(commitsRead)} commits since its last checkpoint, which every run must read`;
   return [createWarning('LISPING_W_NO_CHECKPOINT', message)];

@@ -5,12 +5,13 @@ import * as v from 'valibot';
 import { corruptError, unsupportedError } from '../errors.ts';
 import { JSON_BYTES_MAX, tooLargeError } from '../metadata/budget.ts';
 import { readBytes, type ReadableFiles } from '../metadata/files.ts';
-import { Count, Long, mapOf, parseJsonAs, validate } from '../metadata/json.ts';
+import { Count, Long, mapOf, parseJsonAs, Time, validate } from '../metadata/json.ts';
 import { SchemaJson, type IcebergSchema } from './schema.ts';
 
 const FORMAT_VERSION_MAX = 3;
 /** The id of the first partition field. In format version 1, the others follow it by default. */
 export const FIRST_PARTITION_FIELD_ID = 1000;
+export const MAIN_BRANCH = 'main';
 const NO_SNAPSHOT = -1n;
 const GZIP_START = 0x1f;
 
@@ -22,6 +23,8 @@ export interface Metadata {
   /** The URL of the table's directory. */
   readonly location: string;
   readonly lastSequenceNumber: bigint;
+  /** The greatest field id that any schema has had. */
+  readonly lastColumnId: number | undefined;
   readonly currentSchemaId: number;
   readonly schemas: ReadonlyMap<number, IcebergSchema>;
   readonly defaultSpecId: number;
@@ -30,6 +33,11 @@ export interface Metadata {
   readonly properties: ReadonlyMap<string, string>;
   readonly currentSnapshotId: bigint | null;
   readonly snapshots: readonly Snapshot[];
+  /** Says when each snapshot became current, from the oldest. A snapshot that was restored occurs again. */
+  readonly snapshotLog: readonly {
+    readonly 'snapshot-id': bigint;
+    readonly 'timestamp-ms': number;
+  }[];
   /** The branches and tags, by name. */
   readonly refs: ReadonlyMap<string, SnapshotRef>;
 }
@@ -44,6 +52,11 @@ export interface SpecField {
 
 export interface Snapshot {
   readonly 'snapshot-id': bigint;
+  readonly 'parent-snapshot-id'?: bigint | null | undefined;
+  /** Grows with each commit. It is always 0 in format version 1. */
+  readonly 'sequence-number': bigint;
+  readonly 'timestamp-ms': number;
+  readonly summary: ReadonlyMap<string, unknown>;
   /** Only the earliest writers have omitted it. */
   readonly 'manifest-list'?: string | null | undefined;
   readonly 'schema-id'?: number | null | undefined;
@@ -96,12 +109,19 @@ const MetadataJson = v.object({
     v.array(
       v.object({
         'snapshot-id': Long,
+        'parent-snapshot-id': v.nullish(Long),
+        'sequence-number': v.nullish(Long, 0),
+        // Without a time, a snapshot can still be read, and never counts as old.
+        'timestamp-ms': v.nullish(Time, Date.now),
+        summary: v.nullish(mapOf(v.unknown()), {}),
         'manifest-list': v.nullish(v.string()),
         'schema-id': v.nullish(Count),
       }),
     ),
     [],
   ),
+  'snapshot-log': v.nullish(v.array(v.object({ 'snapshot-id': Long, 'timestamp-ms': Time })), []),
+  'last-column-id': v.optional(Count),
   refs: v.nullish(
     mapOf(
       v.object({
@@ -160,6 +180,8 @@ export function parseMetadata(value: unknown, source: string): Metadata {
     properties: json.properties,
     currentSnapshotId: current === NO_SNAPSHOT ? null : current,
     snapshots: json.snapshots,
+    snapshotLog: json['snapshot-log'],
+    lastColumnId: json['last-column-id'],
     refs: json.refs,
   };
 }
@@ -176,4 +198,21 @@ export function specOf({ specs, source }: Metadata, id: number): readonly SpecFi
   const spec = specs.get(id);
   if (spec === undefined) throw corruptError(source, `it has no partition spec ${id}`);
   return spec;
+}
+
+/** Returns a snapshot and its ancestors, from the newest, up to the first one that has expired. */
+export function lineageOf({ snapshots }: Metadata, id: bigint | null): Snapshot[] {
+  const unvisited = new Map<unknown, Snapshot>(
+    snapshots.map((each) => [each['snapshot-id'], each]),
+  );
+  const lineage: Snapshot[] = [];
+  for (
+    let next = unvisited.get(id);
+    next !== undefined;
+    next = unvisited.get(next['parent-snapshot-id'])
+  ) {
+    unvisited.delete(next['snapshot-id']); // corrupt metadata may have a cycle
+    lineage.push(next);
+  }
+  return lineage;
 }

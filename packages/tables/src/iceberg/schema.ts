@@ -56,7 +56,8 @@ const Type: Schema<IcebergType> = v.lazy((input) =>
 const Struct = v.object({
   type: v.literal('struct'),
   fields: v.array(
-    v.object({
+    // A new schema must repeat the members that Lisping does not use, such as a field's documentation.
+    v.looseObject({
       id: Count,
       name: v.string(),
       type: Type,
@@ -83,7 +84,7 @@ const Nested = v.variant('type', [
   }),
 ]);
 
-export const SchemaJson: Schema<IcebergSchema> = v.object({
+export const SchemaJson: Schema<IcebergSchema> = v.looseObject({
   ...Struct.entries,
   'schema-id': v.optional(Count, 0),
 });
@@ -179,20 +180,51 @@ function microsecondsOfDay(time: string): string {
 
 /** Returns the schema of a new table. The top-level columns get the ids from 1 on, but a catalog may assign others. */
 export function newSchema(columns: readonly TableColumn[]): IcebergSchema {
-  let lastId = 0;
-  const fieldsOf = (list: readonly TableColumn[]): IcebergField[] => {
-    const firstId = lastId + 1;
-    lastId += list.length;
-    return list.map((column, at) => ({
-      id: firstId + at,
-      name: column.name,
-      required: !column.isNullable,
-      type: typeOf(column),
-    }));
-  };
-  const typeOf = ({ type, children }: TableColumn): IcebergType => {
+  return { type: 'struct', 'schema-id': 0, fields: new SchemaBuilder(0).extendFields([], columns) };
+}
+
+/** Creates fields. Each gets an id that no field has had, since old files may hold a dropped column under its id. */
+export class SchemaBuilder {
+  /** The greatest id so far. */
+  lastId: number;
+
+  constructor(lastId: number) {
+    this.lastId = lastId;
+  }
+
+  /** Returns the fields of a struct, with those that only `written` has, at any depth. */
+  extendFields(fields: readonly IcebergField[], written: readonly TableColumn[]): IcebergField[] {
+    const added = written.filter(({ name }) => fields.every((field) => field.name !== name));
+    const firstId = this.lastId + 1;
+    this.lastId += added.length;
+    return [
+      ...fields.map((field) => ({
+        ...field,
+        type: this.#extendType(field.type, field.name, written),
+      })),
+      ...added.map((column, at) => ({
+        id: firstId + at,
+        name: column.name,
+        required: !column.isNullable,
+        type: this.#createType(column),
+      })),
+    ];
+  }
+
+  /** Extends the type of the part `name`, if the program writes that part among `siblings`. */
+  #extendType(type: IcebergType, name: string, siblings: readonly TableColumn[]): IcebergType {
+    const written = siblings.find((column) => column.name === name)?.children;
+    if (typeof type === 'string' || written === undefined) return type;
+    if (type.type === 'list')
+      return { ...type, element: this.#extendType(type.element, 'element', written) };
+    if (type.type === 'map')
+      return { ...type, value: this.#extendType(type.value, 'value', written) };
+    return { ...type, fields: this.extendFields(type.fields, written) };
+  }
+
+  #createType({ type, children }: TableColumn): IcebergType {
     if (children === undefined) return TYPE_NAMES.find(([, own]) => own === type)?.[0] ?? type;
-    const fields = fieldsOf(children);
+    const fields = this.extendFields([], children);
     if (type === 'struct') return { type, fields };
     const [first, second] = fields;
     assert(first !== undefined, 'a list has an item, and a map has a key');
@@ -211,6 +243,5 @@ export function newSchema(columns: readonly TableColumn[]): IcebergSchema {
       value: second.type,
       'value-required': second.required,
     };
-  };
-  return { type: 'struct', 'schema-id': 0, fields: fieldsOf(columns) };
+  }
 }

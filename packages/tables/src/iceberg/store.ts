@@ -1,21 +1,44 @@
 // Finds or creates an Iceberg table in a catalog.
-import { LispingError } from '@lisping/core';
+import { LispingError, type TableColumn } from '@lisping/core';
 import type { FileSystem } from '@lisping/io';
 import type { CatalogTable } from '../catalog/catalog.ts';
+import { corruptError } from '../errors.ts';
 import type { TableDefinition, TableStore, WritableTable } from '../table.ts';
+import { IcebergHistory } from './history.ts';
 import { ManifestReader } from './manifests.ts';
-import { FIRST_PARTITION_FIELD_ID, parseMetadata } from './metadata.ts';
-import { newSchema } from './schema.ts';
-import { icebergTable } from './table.ts';
+import { FIRST_PARTITION_FIELD_ID, parseMetadata, schemaOf, type Metadata } from './metadata.ts';
+import { prepareRestore } from './restore.ts';
+import { icebergRetention } from './retention.ts';
+import { newSchema, SchemaBuilder } from './schema.ts';
+import { SnapshotReader, type IcebergTable } from './table.ts';
 import { IcebergWriter } from './writer.ts';
 
 export function icebergStore(files: FileSystem, catalog: CatalogTable): TableStore {
   const manifestReader = new ManifestReader(files);
-  const load = async (): Promise<WritableTable | null> => {
+  const readerOf = (metadata: Metadata): SnapshotReader =>
+    new SnapshotReader(files, metadata, { manifestReader });
+  const loadReader = async (): Promise<SnapshotReader | null> => {
     const json = await catalog.load();
-    if (json === null) return null;
-    const table = await icebergTable(files, parseMetadata(json, catalog.name), { manifestReader });
-    return { ...table, writer: (options) => new IcebergWriter(files, catalog, table, options) };
+    return json && readerOf(parseMetadata(json, catalog.name));
+  };
+  const asWritable = (table: IcebergTable, reader: SnapshotReader): WritableTable => ({
+    ...table,
+    history: new IcebergHistory(reader),
+    writer: (options) =>
+      new IcebergWriter(files, catalog, table, { ...options, committed: reader.metadata }),
+    withColumnsOf(written) {
+      const extended = extendSchema(reader.metadata, written);
+      const { list, manifests } = table;
+      return (
+        extended && asWritable(readerOf(extended).present(undefined, { list, manifests }), reader)
+      );
+    },
+    prepareRestore: async (version) => prepareRestore(catalog, reader.metadata, version),
+    retention: () => icebergRetention(catalog, reader, loadReader),
+  });
+  const load = async (): Promise<WritableTable | null> => {
+    const reader = await loadReader();
+    return reader && asWritable(await reader.open(), reader);
   };
   return {
     load,
@@ -32,6 +55,23 @@ export function icebergStore(files: FileSystem, catalog: CatalogTable): TableSto
         },
       );
     },
+  };
+}
+
+/** Returns the metadata with a new current schema that has all fields of `written`, or null if it needs none. */
+function extendSchema(metadata: Metadata, written: readonly TableColumn[]): Metadata | null {
+  const { source, schemas, currentSchemaId, lastColumnId } = metadata;
+  if (lastColumnId === undefined) throw corruptError(source, 'it has no last-column-id');
+  const current = schemaOf(metadata, currentSchemaId);
+  const builder = new SchemaBuilder(lastColumnId);
+  const fields = builder.extendFields(current.fields, written);
+  if (builder.lastId === lastColumnId) return null;
+  const id = Math.max(...schemas.keys()) + 1;
+  return {
+    ...metadata,
+    schemas: new Map(schemas).set(id, { ...current, 'schema-id': id, fields }),
+    currentSchemaId: id,
+    lastColumnId: builder.lastId,
   };
 }
 

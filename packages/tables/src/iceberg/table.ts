@@ -18,9 +18,8 @@ import { schemaOf, type Metadata, type Snapshot } from './metadata.ts';
 import { levelsOf, partitionText, type Level } from './partitions.ts';
 import { columnsOf, parseNameMapping } from './schema.ts';
 
-export interface IcebergTable extends Table {
+export interface IcebergTable extends Table, SnapshotManifests {
   readonly metadata: Metadata;
-  readonly manifests: readonly Manifest[];
   readonly files: readonly IcebergFile[];
 }
 
@@ -30,53 +29,91 @@ interface IcebergFile extends DataFile {
 }
 
 interface ReadOptions {
-  /** The id of a snapshot, or the name of a tag or a branch. [default: the current snapshot] */
-  readonly version?: string | undefined;
   /** Where the table was found. A copy has the absolute paths of its original, but must read its own files. */
   readonly root?: string | undefined;
   readonly manifestReader?: ManifestReader;
 }
 
-/** @throws `LISPING_E_INPUT_MISSING`, or `LISPING_E_TABLE_FORMAT` if the table is corrupt or cannot be read. */
-export async function icebergTable(
-  files: ReadableFiles,
-  metadata: Metadata,
-  options: ReadOptions,
-): Promise<IcebergTable> {
-  const { version, manifestReader = new ManifestReader(files) } = options;
-  const root = options.root ?? toLocation(metadata.location);
-  const locate = createLocator(metadata.location, root);
-  const snapshot = findSnapshot(metadata, version);
-  const list = snapshot?.['manifest-list'];
-  if (snapshot !== null && !list)
-    throw unsupportedError(root, 'read', 'a snapshot without a manifest list');
-  const manifests = list ? await manifestReader.readAll(locate(list), locate) : [];
-  // A branch has the current schema. Any other version has the one that it was written with.
-  const isPast = version !== undefined && metadata.refs.get(version)?.type !== 'branch';
-  const schemaId = (isPast ? snapshot?.['schema-id'] : undefined) ?? metadata.currentSchemaId;
-  const mapping = metadata.properties.get('schema.name-mapping.default');
-  const names = mapping === undefined ? null : parseNameMapping(mapping, metadata.source);
-  const columns = columnsOf(schemaOf(metadata, schemaId), names);
+/** The manifests of a snapshot, and the location of the file that lists them. */
+interface SnapshotManifests {
+  readonly list: string | null;
+  readonly manifests: readonly Manifest[];
+}
 
-  const entries = manifests.flatMap((manifest) => entriesOf(manifest, metadata, columns));
-  const isData = ({ entry }: PartitionedEntry): boolean => entry.data_file.content === CONTENT.data;
-  const deletes = new DeleteIndex(files, root, locate);
-  for (const entry of entries) if (!isData(entry)) deletes.add(entry);
-  const locations = [
-    ...(list ? [locate(list)] : []),
-    ...manifests.map(({ location }) => location),
-    ...entries.map(({ entry }) => locate(entry.data_file.file_path)),
-  ];
-  return {
-    kind: 'Iceberg',
-    root,
-    version: snapshot && String(snapshot['snapshot-id']),
-    columns,
-    files: entries.filter(isData).map((entry) => toDataFile(entry, { root, locate, deletes })),
-    warnings: warnOfOutsideFiles(root, locations),
-    metadata,
-    manifests,
-  };
+/**
+ * Reads the snapshots in one state of a table's metadata. A `version` is the id of a snapshot, or the name of a tag or a
+ * branch, and by default the current snapshot. The methods throw `LISPING_E_INPUT_MISSING` or `LISPING_E_TABLE_FORMAT`.
+ */
+export class SnapshotReader {
+  readonly metadata: Metadata;
+  readonly #files: ReadableFiles;
+  readonly #root: string;
+  readonly #manifestReader: ManifestReader;
+  readonly #locate: (url: string) => string;
+
+  constructor(files: ReadableFiles, metadata: Metadata, options: ReadOptions = {}) {
+    this.metadata = metadata;
+    this.#files = files;
+    this.#root = options.root ?? toLocation(metadata.location);
+    this.#manifestReader = options.manifestReader ?? new ManifestReader(files);
+    this.#locate = createLocator(metadata.location, this.#root);
+  }
+
+  async open(version?: string): Promise<IcebergTable> {
+    return this.present(version, await this.readManifests(findSnapshot(this.metadata, version)));
+  }
+
+  async readManifests(snapshot: Snapshot | null): Promise<SnapshotManifests> {
+    if (snapshot === null) return { list: null, manifests: [] };
+    const url = snapshot['manifest-list'];
+    if (!url) throw unsupportedError(this.#root, 'read', 'a snapshot without a manifest list');
+    const list = this.#locate(url);
+    return { list, manifests: await this.#manifestReader.readAll(list, this.#locate) };
+  }
+
+  /** Returns the locations of a manifest list, of its manifests, and of their files. */
+  locationsOf({ list, manifests }: SnapshotManifests): string[] {
+    return [
+      ...(list === null ? [] : [list]),
+      ...manifests.map(({ location }) => location),
+      ...manifests.flatMap(({ entries }) =>
+        entries.map((entry) => this.#locate(entry.data_file.file_path)),
+      ),
+    ];
+  }
+
+  /** Returns a table with the schema of `version`, and with the files in `content`. */
+  present(version: string | undefined, content: SnapshotManifests): IcebergTable {
+    const { metadata } = this;
+    const { manifests } = content;
+    const root = this.#root;
+    const locate = this.#locate;
+    const snapshot = findSnapshot(metadata, version);
+    // A branch has the current schema. Any other version has the one that it was written with.
+    const isPast = version !== undefined && metadata.refs.get(version)?.type !== 'branch';
+    const schemaId = (isPast ? snapshot?.['schema-id'] : undefined) ?? metadata.currentSchemaId;
+    const mapping = metadata.properties.get('schema.name-mapping.default');
+    const names = mapping === undefined ? null : parseNameMapping(mapping, metadata.source);
+    const columns = columnsOf(schemaOf(metadata, schemaId), names);
+
+    const entries = manifests.flatMap((manifest) => entriesOf(manifest, metadata, columns));
+    const isData = ({ entry }: PartitionedEntry): boolean =>
+      entry.data_file.content === CONTENT.data;
+    const deletes = new DeleteIndex(this.#files, root, locate);
+    for (const entry of entries) if (!isData(entry)) deletes.add(entry);
+    const locations = this.locationsOf(content);
+    return {
+      kind: 'Iceberg',
+      root,
+      version: snapshot && String(snapshot['snapshot-id']),
+      columns,
+      files: entries.filter(isData).map((entry) => toDataFile(entry, { root, locate, deletes })),
+      locations,
+      warnings: warnOfOutsideFiles(root, locations),
+      metadata,
+      ...content,
+    };
+  }
 }
 
 /** Returns a function that gives the location of a URL in the metadata of a table that was found at `root`. */
@@ -90,7 +127,8 @@ function createLocator(tableUrl: string, root: string): (url: string) => string 
       : toLocation(url, root);
 }
 
-function findSnapshot(metadata: Metadata, version: string | undefined): Snapshot | null {
+/** Returns null for the current version of a table without a commit. */
+export function findSnapshot(metadata: Metadata, version: string | undefined): Snapshot | null {
   const id =
     version === undefined
       ? metadata.currentSnapshotId
@@ -106,7 +144,7 @@ function findSnapshot(metadata: Metadata, version: string | undefined): Snapshot
 function describeVersions({ refs, currentSnapshotId }: Metadata): string {
   const examples = [...(currentSnapshotId === null ? [] : [currentSnapshotId]), ...refs.keys()];
   const choices = examples.length === 0 ? '' : `, such as ${shorten(examples.join(', '), 200)}`;
-  return `After @, write the id of a snapshot that the table still has, a tag or a branch${choices}.`;
+  return `It may have expired. After @, write a time with its zone, the id of a snapshot that the table still has, a tag or a branch${choices}.`;
 }
 
 interface ListedEntry extends PartitionedEntry {

@@ -4,7 +4,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import type { TableColumn } from '@lisping/core';
 import { contentOf, requestAll, type FileSystem } from '@lisping/io';
 import type { CatalogTable, CommitRequest } from '../catalog/catalog.ts';
-import { CommitRefusedError, unsupportedError } from '../errors.ts';
+import { unsupportedError } from '../errors.ts';
 import type {
   Change,
   NewFile,
@@ -12,6 +12,8 @@ import type {
   TableWriter,
   TypedPartitionField,
 } from '../table.ts';
+import { hasAppend, takeAppendName } from './append-names.ts';
+import { moveMainTo, requireUnchanged, sendCommit, SUMMARY } from './commit.ts';
 import {
   describeNewFile,
   encodeManifest,
@@ -22,12 +24,18 @@ import {
   type NewSnapshot,
 } from './manifest-writer.ts';
 import { CONTENT, type ContentFile, type ListedManifest, type Manifest } from './manifests.ts';
-import { parseMetadata } from './metadata.ts';
+import { schemaOf, type Metadata } from './metadata.ts';
 import { isPeriod, levelsOf, storedTypeOf, storedValues, type Level } from './partitions.ts';
 import { partitionOf, type IcebergTable } from './table.ts';
 
 const FORMAT_VERSION = 2;
-const BRANCH = 'main';
+const LAST_ADDED_SCHEMA = -1;
+
+interface WriterOptions {
+  readonly removesFiles: boolean;
+  /** The metadata in the catalog. It differs from the table's if the commit adds columns. */
+  readonly committed: Metadata;
+}
 
 export class IcebergWriter implements TableWriter {
   readonly dataRoot: string;
@@ -36,17 +44,19 @@ export class IcebergWriter implements TableWriter {
   readonly #files: FileSystem;
   readonly #catalog: CatalogTable;
   readonly #table: IcebergTable;
+  readonly #committed: Metadata;
 
   constructor(
     files: FileSystem,
     catalog: CatalogTable,
     table: IcebergTable,
-    { removesFiles }: { readonly removesFiles: boolean },
+    { removesFiles, committed }: WriterOptions,
   ) {
     const { root, columns, metadata, manifests } = table;
     this.#files = files;
     this.#catalog = catalog;
     this.#table = table;
+    this.#committed = committed;
     if (metadata.formatVersion !== FORMAT_VERSION)
       throw this.#unsupported(`format version ${metadata.formatVersion}`);
     this.dataRoot = `${root}/data`;
@@ -67,7 +77,7 @@ export class IcebergWriter implements TableWriter {
   }
 
   hasAppend(name: string): boolean {
-    return this.#table.metadata.properties.has(propertyOf(name));
+    return hasAppend(this.#committed, name);
   }
 
   async prepare(change: Change): Promise<PreparedCommit> {
@@ -126,19 +136,9 @@ export class IcebergWriter implements TableWriter {
     snapshotId: bigint,
     written: readonly string[],
   ): Promise<string | null> {
-    // Even a conflict may be the answer to a proxy that has repeated a request which succeeded.
-    const isCommitted = async (): Promise<boolean> => {
-      const json = await this.#catalog.load();
-      const snapshots = json === null ? [] : parseMetadata(json, this.#catalog.name).snapshots;
-      return snapshots.some((snapshot) => snapshot['snapshot-id'] === snapshotId);
-    };
-    try {
-      if ((await this.#catalog.commit(request)) === 'committed') return String(snapshotId);
-    } catch (error) {
-      if (error instanceof CommitRefusedError || !(await isCommitted())) throw error;
-      return String(snapshotId);
-    }
-    if (await isCommitted()) return String(snapshotId);
+    const hasSnapshot = ({ snapshots }: Metadata): boolean =>
+      snapshots.some((snapshot) => snapshot['snapshot-id'] === snapshotId);
+    if (await sendCommit(this.#catalog, request, hasSnapshot)) return String(snapshotId);
     await requestAll(written, (location) => this.#files.delete(location).catch(() => undefined));
     return null;
   }
@@ -177,10 +177,11 @@ export class IcebergWriter implements TableWriter {
   }
 
   #requestOf(
-    { appendName }: Change,
+    { appendName, program, mode, removedRows }: Change,
     added: NewSnapshot & { readonly list: string; readonly summary: object },
   ): CommitRequest {
-    const { uuid, currentSnapshotId, currentSchemaId, defaultSpecId, refs } = this.#table.metadata;
+    const { metadata } = this.#table;
+    const { currentSnapshotId, currentSchemaId, lastColumnId } = metadata;
     const snapshot = {
       'snapshot-id': added.id,
       'parent-snapshot-id': currentSnapshotId ?? undefined,
@@ -188,33 +189,34 @@ export class IcebergWriter implements TableWriter {
       'timestamp-ms': Date.now(),
       'schema-id': currentSchemaId,
       'manifest-list': added.list,
-      summary: added.summary,
+      summary: {
+        ...added.summary,
+        [SUMMARY.program]: program,
+        [SUMMARY.mode]: mode,
+        [SUMMARY.appendName]: appendName,
+        [SUMMARY.removedRows]: removedRows?.toString(),
+      },
     };
-    const retention = Object.entries(refs.get(BRANCH) ?? {}).filter(([, value]) => value !== null);
-    const branch = {
-      ...Object.fromEntries(retention),
-      'ref-name': BRANCH,
-      type: 'branch',
-      'snapshot-id': added.id,
-    };
-    // The name of an append is a property of the table, since a snapshot's summary expires with the snapshot.
-    const properties =
-      appendName === undefined
-        ? []
-        : [{ action: 'set-properties', updates: { [propertyOf(appendName)]: String(added.id) } }];
-    return {
-      requirements: [
-        { type: 'assert-table-uuid', uuid },
-        { type: 'assert-ref-snapshot-id', ref: BRANCH, 'snapshot-id': currentSnapshotId },
-        { type: 'assert-current-schema-id', 'current-schema-id': currentSchemaId },
-        { type: 'assert-default-spec-id', 'default-spec-id': defaultSpecId },
-      ],
-      updates: [
-        { action: 'add-snapshot', snapshot },
-        { action: 'set-snapshot-ref', ...branch },
-        ...properties,
-      ],
-    };
+    const requirements = requireUnchanged(this.#committed);
+    const updates: object[] = [];
+    if (currentSchemaId !== this.#committed.currentSchemaId) {
+      // The new files have the new field ids already, so no other writer may have used those.
+      requirements.push({
+        type: 'assert-last-assigned-field-id',
+        'last-assigned-field-id': this.#committed.lastColumnId,
+      });
+      updates.push(
+        {
+          action: 'add-schema',
+          schema: schemaOf(metadata, currentSchemaId),
+          'last-column-id': lastColumnId,
+        },
+        { action: 'set-current-schema', 'schema-id': LAST_ADDED_SCHEMA },
+      );
+    }
+    updates.push({ action: 'add-snapshot', snapshot }, moveMainTo(metadata, added.id));
+    if (appendName !== undefined) updates.push(takeAppendName(appendName, added));
+    return { requirements, updates };
   }
 
   #levelsOf(specId: number): Level[] {
@@ -232,10 +234,6 @@ export class IcebergWriter implements TableWriter {
   #unsupported(feature: string): Error {
     return unsupportedError(this.#catalog.name, 'write', feature);
   }
-}
-
-function propertyOf(appendName: string): string {
-  return `lisping.append.${appendName}`;
 }
 
 /** A new file has field ids, so a change to the name mapping does not concern it. */

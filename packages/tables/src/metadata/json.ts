@@ -24,6 +24,9 @@ export const Count: Schema<number> = v.pipe(
   v.minValue(0),
 );
 
+/** Milliseconds since 1970, within the range of a Date. */
+export const Time: Schema<number> = v.pipe(Count, v.maxValue(8.64e15));
+
 /** A JSON object, or a map of Parquet, which is a list of pairs. Unlike `v.record`, it keeps a key such as "constructor". */
 export function mapOf<T>(value: Schema<T>): Schema<ReadonlyMap<string, T>> {
   return v.pipe(

@@ -1,12 +1,14 @@
 // Opens the table that an input names.
 import { LispingError } from '@lisping/core';
+import { parseTime } from '@lisping/formats/tables';
 import type { TableLocation } from '@lisping/io';
-import { readSnapshot } from '../delta/log.ts';
-import { deltaTable } from '../delta/table.ts';
+import { DeltaHistory } from '../delta/history.ts';
+import { missingVersionError } from '../errors.ts';
+import { IcebergHistory } from '../iceberg/history.ts';
 import { readMetadata } from '../iceberg/metadata.ts';
-import { icebergTable } from '../iceberg/table.ts';
+import { SnapshotReader } from '../iceberg/table.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
-import type { Table } from '../table.ts';
+import type { Table, TableHistory } from '../table.ts';
 
 /** A version of a table that a run reads. */
 export interface TableSource {
@@ -15,26 +17,51 @@ export interface TableSource {
   readonly isCurrent: boolean;
 }
 
-/** @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_TABLE_FORMAT`, or `LISPING_E_CONFIG` for a catalog. */
-export async function openTable(
-  files: ReadableFiles,
-  { kind, location, version }: TableLocation,
-): Promise<Table> {
-  if (kind === 'delta') {
-    const snapshot = await readSnapshot(files, location, version);
-    if (snapshot !== null) return deltaTable(files, snapshot);
-    throw new LispingError(
-      'LISPING_E_INPUT_MISSING',
-      `The Delta Lake table ${location} has no commit`,
-      {
-        hint: 'Its directory _delta_log has no file with a version. Check the path, or wait for its first writer.',
-      },
-    );
+/**
+ * Opens `TABLE`, `TABLE@A`, `TABLE@A..B` or `TABLE@A..`, where A and B are versions or times.
+ *
+ * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_NOT_APPENDED`, `LISPING_E_TABLE_FORMAT`, or `LISPING_E_CONFIG` for a catalog.
+ */
+export async function openTable(files: ReadableFiles, location: TableLocation): Promise<Table> {
+  const history = await openHistory(files, location);
+  const { version } = location;
+  if (version === undefined) return await history.open();
+  const [, since, until] = /^(.+?)\.\.(.+)?$/s.exec(version) ?? [];
+  if (since === undefined) return await history.open(await resolveVersion(history, version));
+  return await history.openAppended(
+    await resolveVersion(history, since),
+    until === undefined ? undefined : await resolveVersion(history, until),
+  );
+}
+
+/** Returns the version that was current at a time. Any text that is not a time names a version already. */
+export async function resolveVersion(history: TableHistory, text: string): Promise<string> {
+  // A day alone may be the name of a tag.
+  const time = text.includes(':') ? parseTime(text) : undefined;
+  if (time === undefined) return text;
+  if (!time.hasZone) {
+    throw new LispingError('LISPING_E_USAGE', `The time in ${history.name}@${text} needs a zone`, {
+      hint: `Write ${text}Z for UTC, or add an offset such as +01:00.`,
+    });
   }
+  const version = await history.versionAt(time.milliseconds);
+  if (version !== null) return version;
+  const choices =
+    'The table did not exist then, or that version has expired. `lisping table history TABLE` lists the times of its versions.';
+  throw missingVersionError(history.name, `at ${text}`, choices);
+}
+
+export async function openHistory(
+  files: ReadableFiles,
+  { kind, location }: TableLocation,
+): Promise<TableHistory> {
+  if (kind === 'delta') return new DeltaHistory(files, location);
   if (kind === 'iceberg-metadata') {
     const [, root] =
       /^(?:(.*)\/)?metadata\/[^/]+$/s.exec(location)?.map((part) => part ?? '.') ?? [];
-    return await icebergTable(files, await readMetadata(files, location), { version, root });
+    return new IcebergHistory(
+      new SnapshotReader(files, await readMetadata(files, location), { root }),
+    );
   }
   const status = await files.status(location);
   if (status === null) {
@@ -47,5 +74,5 @@ export async function openTable(
     { status: async () => status, read: (file, range) => files.read(file, range) },
     location,
   );
-  return await icebergTable(files, metadata, { version });
+  return new IcebergHistory(new SnapshotReader(files, metadata));
 }

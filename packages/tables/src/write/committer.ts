@@ -9,7 +9,9 @@ import {
   compareStrings,
   errorMessage,
   LispingError,
+  type TableColumn,
   type TableTarget,
+  type Warning,
 } from '@lisping/core';
 import { readStatistics } from '@lisping/formats/tables';
 import {
@@ -30,10 +32,12 @@ import {
   type StagingArea,
   type TableCommit,
 } from '@lisping/io';
+import { countRows } from '../changes.ts';
 import { CommitRefusedError } from '../errors.ts';
 import { findFile } from '../metadata/files.ts';
 import { runDirectoryName } from '../run-directory.ts';
 import type {
+  CommitMode,
   DataFile,
   NewFile,
   PartitionValues,
@@ -50,6 +54,10 @@ const ATTEMPTS_MAX = 30;
 const BACKOFF_STEP_MS = 50;
 
 export interface CommitOptions extends OverwriteRules {
+  /** The name of the program, for the table's history. */
+  readonly program?: string | undefined;
+  /** The table's name in `outputs()`, with which the names of its partitions start. */
+  readonly member?: string | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Waits after the given number of lost races. [default: a random time, which grows with that number] */
   readonly backOff?: ((attempts: number) => Promise<void>) | undefined;
@@ -63,6 +71,8 @@ interface Job {
   readonly runId: string;
   /** The version whose schema the files are written for. */
   readonly table: WritableTable;
+  /** The columns that the program writes. */
+  readonly columns: readonly TableColumn[];
   /** The versions in which the files that the run replaces must be the same as at the commit. */
   readonly bases: readonly Table[];
   readonly layouts: readonly OutputLayout[];
@@ -75,6 +85,15 @@ interface Job {
    */
   readonly dependsOnAllFiles: boolean;
 }
+
+type CommitPlan =
+  | { readonly kind: 'skip'; readonly result: TableCommit }
+  | {
+      readonly kind: 'commit';
+      readonly table: Table;
+      readonly writer: TableWriter;
+      readonly removed: readonly DataFile[];
+    };
 
 /** Returns what the tasks that write for a writer need to know. */
 export function targetOf({ storedColumns, partitions }: TableWriter): TableTarget {
@@ -98,9 +117,11 @@ export class TableCommitter implements Committer {
   /** The location of the directory that gets the run's files. */
   readonly location: string;
   commit: TableCommit | undefined;
+  warnings: readonly Warning[] = [];
   readonly #job: Job;
   readonly #writer: TableWriter;
   #staging: StagingArea | undefined;
+  #published: Promise<NewFile[]> | undefined;
   /** True while a commit may refer to the run's files, which then must not be deleted. */
   #mayBeCommitted = false;
 
@@ -124,13 +145,20 @@ export class TableCommitter implements Committer {
     for (const file of files) await this.#stagingArea().add(file);
   }
 
+  /** Does all that `commitJob` does before the commit, with its checks. The table stays unchanged. */
+  async prepareJob(): Promise<void> {
+    this.#published ??= this.#publish();
+    await this.#planCommit(await this.#published);
+  }
+
   /**
    * @throws `LISPING_E_OUTPUT_TAKEN` if another commit has changed what the run replaces, `LISPING_E_OTHER_PARTITION`,
    * or `LISPING_E_OUTPUT_WRITE` if the outcome is unknown.
    */
   async commitJob(): Promise<PartitionChanges | null> {
     try {
-      const added = await this.#publish();
+      this.#published ??= this.#publish();
+      const added = await this.#published;
       const { backOff = (attempts) => sleep(Math.random() * BACKOFF_STEP_MS * attempts) } =
         this.#job.options;
       for (let attempts = 1; attempts <= ATTEMPTS_MAX; attempts++) {
@@ -142,12 +170,14 @@ export class TableCommitter implements Committer {
         `Other commits have changed the table ${this.#job.name} during each of ${ATTEMPTS_MAX} attempts`,
       );
     } finally {
-      if (!this.#mayBeCommitted) await this.#job.files.delete(this.location).catch(() => undefined);
       await this.abortJob();
     }
   }
 
   async abortJob(): Promise<void> {
+    if (this.#published !== undefined && !this.#mayBeCommitted)
+      await this.#job.files.delete(this.location).catch(() => undefined);
+    this.#published = undefined;
     await this.#staging?.discard();
     this.#staging = undefined;
   }
@@ -159,7 +189,11 @@ export class TableCommitter implements Committer {
     const staged = (await staging.list())
       .sort((a, b) => compareStrings(a.path, b.path))
       .map((file) => ({ ...file, partition: this.#partitionOf(file.path) }));
-    await assertStagedInNamed(files, staging, { named: replacement.named, layouts });
+    await assertStagedInNamed(files, staging, {
+      named: replacement.named,
+      layouts,
+      member: this.#job.options.member,
+    });
     if (staged.length > 0) await staging.publish('');
     return await requestAll(staged, async ({ path, size, partition }) => {
       const location = `${this.location}/${path}`;
@@ -180,32 +214,45 @@ export class TableCommitter implements Committer {
   #partitionOf(path: string): PartitionValues {
     const { partitioning } = this.#job.replacement;
     if (partitioning.levels.length === 0) return [];
-    const values = parsePartition(posix.dirname(path), partitioning);
+    const values = parsePartition(posix.dirname(path), { ...partitioning, directory: '' });
     assert(!('problem' in values), 'a task names the partition of its file');
     return values;
   }
 
-  async #tryCommit(added: readonly NewFile[]): Promise<PartitionChanges | null | 'lost-race'> {
-    const { runId, replacement, options } = this.#job;
-    const { append: appendName, signal } = options;
-    const table = await this.#loadCurrent();
+  /** Loads the current version, and checks that the run may commit on top of it. */
+  async #planCommit(added: readonly NewFile[]): Promise<CommitPlan> {
+    const { replacement, options, columns } = this.#job;
+    const current = await this.#loadCurrent();
+    const extended = options.addColumns === true ? current.withColumnsOf(columns) : null;
+    const table = extended ?? current;
     const removed = replacement.filesReplaced(table, added);
     const writer = table.writer({ removesFiles: removed.length > 0 });
-    if (appendName !== undefined && writer.hasAppend(appendName)) {
-      this.commit = { ...noCommit(table), isDuplicate: true };
-      return null;
-    }
+    if (options.append !== undefined && writer.hasAppend(options.append))
+      return { kind: 'skip', result: { ...noCommit(table), isDuplicate: true } };
     this.#assertNoConflict(table, writer, added);
-    const isIdle = added.length === 0 && removed.length === 0 && table.version !== null;
-    if (options.isUpdate === true && isIdle) {
-      this.commit = noCommit(table);
+    const isIdle =
+      added.length === 0 && removed.length === 0 && extended === null && table.version !== null;
+    if (options.isUpdate === true && isIdle) return { kind: 'skip', result: noCommit(table) };
+    return { kind: 'commit', table, writer, removed };
+  }
+
+  async #tryCommit(added: readonly NewFile[]): Promise<PartitionChanges | null | 'lost-race'> {
+    const { runId, replacement, options } = this.#job;
+    const { append: appendName, program, signal } = options;
+    const plan = await this.#planCommit(added);
+    if (plan.kind === 'skip') {
+      this.commit = plan.result;
       return null;
     }
+    const { table, writer, removed } = plan;
     const addedRows = added.reduce((sum, { rows }) => sum + rows, 0);
     const removedRows = await countRows(removed);
     // A load may run before its input has arrived. Its name must stay free for the run that has the rows.
     const prepared = await writer.prepare({
       runId,
+      program,
+      mode: modeOf(options),
+      removedRows,
       appendName: addedRows > 0 ? appendName : undefined,
       added,
       removed,
@@ -221,6 +268,7 @@ export class TableCommitter implements Committer {
       removedRows,
       isDuplicate: false,
     };
+    this.warnings = (await prepared.finish?.()) ?? [];
     return replacement.summarize(table, added, removed);
   }
 
@@ -274,7 +322,7 @@ export class TableCommitter implements Committer {
     const { name, isRewrite } = this.#job;
     const message = `The outcome of the commit to the table ${name} is unknown: ${errorMessage(cause)}`;
     const remedy = isRewrite
-      ? "The run has read this table, so a second run would apply its change twice if the commit has taken effect. Unless that is harmless, as for an upsert, look at the table's history first."
+      ? 'The run has read this table, so a second run would apply its change twice if the commit has taken effect. Unless that is harmless, as for an upsert, look at `lisping table history TABLE` first.'
       : 'Run the same command again. That is safe whether or not the commit has taken effect.';
     return new LispingError('LISPING_E_OUTPUT_WRITE', message, {
       hint: `${remedy} The files in ${this.location} were kept.`,
@@ -288,11 +336,9 @@ export class TableCommitter implements Committer {
   }
 }
 
-async function countRows(files: readonly DataFile[]): Promise<number | null> {
-  const counts = await requestAll(files, (file) => file.countRows());
-  return counts.every((count) => count !== null)
-    ? counts.reduce((sum, count) => sum + count, 0)
-    : null;
+function modeOf({ mode, isUpdate }: OverwriteRules): CommitMode {
+  if (isUpdate === true) return 'update';
+  return mode === 'nothing' ? 'append' : 'overwrite';
 }
 
 function areSame(a: readonly DataFile[], b: readonly DataFile[]): boolean {

@@ -1,5 +1,5 @@
-// Checks that the output of a program fits a table. Lisping never changes a table's schema, since a typo would then
-// become a column.
+// Checks that the output of a program fits a table. A run adds columns only with `--add-columns`, since a typo would
+// otherwise become a column.
 import { LispingError, shellQuote, type TableColumn } from '@lisping/core';
 import { parseScalar, toTableColumn } from '@lisping/formats/tables';
 import { existsError, type OutputLayout } from '@lisping/io';
@@ -42,20 +42,36 @@ export function definitionOf(layouts: readonly OutputLayout[], name: string): Ta
 
 /** @throws `LISPING_E_USAGE` if other programs could not read a table with these columns. */
 export function assertCreatable(columns: readonly TableColumn[], name: string): void {
-  const refuse = (problem: string, hint: string): never => {
-    throw new LispingError('LISPING_E_USAGE', `Cannot create the table ${name}: ${problem}`, {
-      hint,
-    });
-  };
+  const found = findUnreadable(columns);
+  if (found === undefined) return;
+  throw new LispingError('LISPING_E_USAGE', `Cannot create the table ${name}: ${found.problem}`, {
+    hint: found.hint,
+  });
+}
+
+interface Misfit {
+  readonly problem: string;
+  readonly hint?: string;
+}
+
+function findUnreadable(columns: readonly TableColumn[]): Required<Misfit> | undefined {
   const seen = new Set<string>();
-  for (const { name: column, type, children = [] } of columns) {
-    if (seen.has(column.toLowerCase()))
-      refuse(`two columns called "${column}" differ only in case`, 'Rename one of them.');
-    seen.add(column.toLowerCase());
+  for (const { name, type, children = [] } of columns) {
+    if (seen.has(name.toLowerCase()))
+      return {
+        problem: `two columns called "${name}" differ only in case`,
+        hint: 'Rename one of them.',
+      };
+    seen.add(name.toLowerCase());
     if (Number(/^decimal\((\d+)/.exec(type)?.[1] ?? 0) > PRECISION_MAX)
-      refuse(`the column "${column}" is a ${type}`, `Give it at most ${PRECISION_MAX} digits.`);
-    assertCreatable(children, name);
+      return {
+        problem: `the column "${name}" is a ${type}`,
+        hint: `Give it at most ${PRECISION_MAX} digits.`,
+      };
+    const inner = findUnreadable(children);
+    if (inner !== undefined) return inner;
   }
+  return undefined;
 }
 
 interface FitOptions {
@@ -65,6 +81,8 @@ interface FitOptions {
   readonly isRewrite: boolean;
   /** True if the run replaces each partition that gets rows. */
   readonly replacesWritten: boolean;
+  /** Whether the run may add columns and fields. No flag allows that within the key of a map. */
+  readonly newColumns: 'allowed' | 'need the flag' | 'impossible';
 }
 
 /** @throws `LISPING_E_OUTPUT_EXISTS` if the program has other partitions, or `LISPING_E_TABLE_MISMATCH` for other columns. */
@@ -72,8 +90,9 @@ export function assertFits(
   written: TableDefinition,
   table: Table,
   writer: TableWriter,
-  { name, isRewrite, replacesWritten }: FitOptions,
+  options: FitOptions,
 ): void {
+  const { name, replacesWritten } = options;
   const subject = `The ${table.kind} table ${name}`;
   const sources = writer.partitions.map(({ column }) => column);
   // A program that names its partitions relies on them to decide which old rows it replaces.
@@ -108,13 +127,15 @@ export function assertFits(
   const lacked = sources.find(
     (source) => !written.columns.some((column) => column.name === source),
   );
-  const misfit =
+  const misfit: Misfit | undefined =
     lacked === undefined
-      ? findMisfit(written.columns, table.columns, isRewrite)
-      : `needs its partition column "${lacked}"`;
+      ? findMisfit(written.columns, table.columns, options)
+      : { problem: `needs its partition column "${lacked}"` };
   if (misfit === undefined) return;
-  throw new LispingError('LISPING_E_TABLE_MISMATCH', `${subject} ${misfit}`, {
-    hint: `Write the schema that \`lisping head ${shellQuote(name)}\` prints. Lisping does not change the schema of a table.`,
+  throw new LispingError('LISPING_E_TABLE_MISMATCH', `${subject} ${misfit.problem}`, {
+    hint:
+      misfit.hint ??
+      `Write the schema that \`lisping head ${shellQuote(name)}\` prints. Lisping does not drop or retype the columns of a table.`,
   });
 }
 
@@ -136,24 +157,76 @@ function isWritable({ type, children }: TableColumn): boolean {
 function findMisfit(
   written: readonly TableColumn[],
   existing: readonly TableColumn[],
-  isRewrite: boolean,
+  options: FitOptions,
   prefix = '',
-): string | undefined {
-  for (const { name, type, isNullable, children = [] } of written) {
-    const path = prefix + name;
-    const column = existing.find((each) => each.name === name);
-    if (column === undefined) return `has no column "${path}"`;
-    if (column.type !== type)
-      return `has the type ${column.type} in the column "${path}", and not ${type}`;
-    if (isNullable && !column.isNullable) return `allows no null in the column "${path}"`;
-    const inner = findMisfit(children, column.children ?? [], isRewrite, `${path}.`);
-    if (inner !== undefined) return inner;
+): Misfit | undefined {
+  const all = [...existing];
+  for (const column of written) {
+    const path = prefix + column.name;
+    const old = existing.find(({ name }) => name === column.name);
+    const misfit =
+      old === undefined
+        ? findMisfitOfNew(column, all, options, path)
+        : findMisfitOfOld(column, old, options, path);
+    if (misfit !== undefined) return misfit;
+    if (old === undefined) all.push(column);
   }
   for (const { name, isNullable } of existing) {
     if (written.some((each) => each.name === name)) continue;
-    if (!isNullable) return `needs the column "${prefix}${name}"`;
-    if (isRewrite)
-      return `would lose the values of its column "${prefix}${name}", since the run reads its rows and replaces them`;
+    if (!isNullable) return { problem: `needs the column "${prefix}${name}"` };
+    if (options.isRewrite)
+      return {
+        problem: `would lose the values of its column "${prefix}${name}", since the run reads its rows and replaces them`,
+      };
   }
   return undefined;
+}
+
+function findMisfitOfOld(
+  { type, isNullable, children = [] }: TableColumn,
+  old: TableColumn,
+  options: FitOptions,
+  path: string,
+): Misfit | undefined {
+  if (old.type !== type)
+    return { problem: `has the type ${old.type} in the column "${path}", and not ${type}` };
+  if (isNullable && !old.isNullable) return { problem: `allows no null in the column "${path}"` };
+  const parts = old.children ?? [];
+  const ofKey =
+    type === 'map'
+      ? findMisfit(
+          children.slice(0, 1),
+          parts.slice(0, 1),
+          { ...options, newColumns: 'impossible' },
+          `${path}.`,
+        )
+      : undefined;
+  return ofKey ?? findMisfit(children, parts, options, `${path}.`);
+}
+
+/** Says why a column cannot be added beside `siblings`, if it cannot. */
+function findMisfitOfNew(
+  column: TableColumn,
+  siblings: readonly TableColumn[],
+  { newColumns }: FitOptions,
+  path: string,
+): Misfit | undefined {
+  const problem = `has no column "${path}"`;
+  if (newColumns === 'impossible') return { problem };
+  const alike = siblings.find(({ name }) => name.toLowerCase() === column.name.toLowerCase());
+  if (alike !== undefined)
+    return {
+      problem,
+      hint: `Spell it "${alike.name}". Other readers ignore case, so a table cannot have both.`,
+    };
+  const unreadable = findUnreadable([column]);
+  if (unreadable !== undefined)
+    return { ...unreadable, problem: `cannot get the column "${path}": ${unreadable.problem}` };
+  if (!column.isNullable) {
+    const hint =
+      'Correct the name. To add the column, pass `--add-columns`, and allow null in its type, which the old rows will have.';
+    return { problem, hint };
+  }
+  if (newColumns === 'allowed') return undefined;
+  return { problem, hint: 'Correct the name, or pass `--add-columns` to add the column.' };
 }

@@ -12,11 +12,8 @@ import {
   type TableCommit,
 } from '@lisping/io';
 import type { Variables } from '../catalog/authorization.ts';
-import { restTable } from '../catalog/catalog.ts';
-import { RestClient } from '../catalog/rest-client.ts';
-import { deltaStore } from '../delta/store.ts';
-import { icebergStore } from '../iceberg/store.ts';
 import type { TableSource } from '../read/open.ts';
+import { assertCanCommit, storeAt } from '../store.ts';
 import type { DataFile, Table, TableStore, WritableTable } from '../table.ts';
 import { noCommit, TableCommitter, targetOf, type CommitOptions } from './committer.ts';
 import { assertCreatable, assertFits, definitionOf } from './fit.ts';
@@ -73,17 +70,18 @@ export class TableOutput {
         'LISPING_E_USAGE',
         `Cannot use --overwrite-schema with the table ${location}`,
         {
-          hint: "Lisping does not change the schema of a Delta Lake or Iceberg table. Use ALTER TABLE in the table's own tools, or write a new table.",
+          hint: "Lisping does not drop or retype the columns of a Delta Lake or Iceberg table. To add columns, pass `--add-columns`. Otherwise use ALTER TABLE in the table's own tools, or write a new table.",
         },
       );
     }
-    if (isTableName(location)) {
-      const store = icebergStore(files, restTable(new RestClient(options.environment), location));
-      return await TableOutput.inStore(files, store, location, options);
-    }
-    const root = location.replace(/(?<=[^/])\/+$/, '');
-    await assertNotInTable(files, root);
-    return await TableOutput.inStore(files, deltaStore(files, root), root, options);
+    const name = location.replace(/(?<=[^/])\/+$/, '');
+    if (!isTableName(name)) await assertNotInTable(files, name);
+    return await TableOutput.inStore(
+      files,
+      storeAt(files, name, options.environment),
+      name,
+      options,
+    );
   }
 
   /** Like `open`, for the table in a store. `name` stands for it in errors. */
@@ -134,6 +132,17 @@ export class TableOutput {
     return { ...noCommit(table), isDuplicate: true };
   }
 
+  /** Checks the output for a new table. A catalog creates that at once, so a run that will be refused must not get so far. */
+  assertCreatable(layouts: readonly OutputLayout[]): void {
+    if (!this.isNew) return;
+    assertCreatable(definitionOf(layouts, this.#name).columns, this.#name);
+    const { member = '' } = this.#options;
+    namedPartitionsOf(
+      this.#options,
+      layouts.map((layout) => ({ ...layout, directory: member })),
+    );
+  }
+
   /**
    * Checks that a program's output fits the table. A table that a catalog lacks is created here, without rows.
    * `sources` are the tables that the run reads, and `readsNewTable` says that it reads this one before it exists.
@@ -147,22 +156,20 @@ export class TableOutput {
   ): Promise<TablePlan> {
     const name = this.#name;
     const definition = definitionOf(layouts, name);
-    if (this.#opened === null) {
-      // A catalog creates a table at once, so a run that will be refused must not get that far.
-      assertCreatable(definition.columns, name);
-      namedPartitionsOf(this.#options, layouts);
-    }
-    const table = this.#opened ?? (await this.#store.create(definition));
-    const replacement = this.#replacementFor(table);
-    const writer = table.writer({ removesFiles: false });
-    const own = sourcesOf(table, sources);
-    const isRewrite = own.length > 0 && this.#options.append === undefined;
-    assertFits(definition, table, writer, {
+    this.assertCreatable(layouts);
+    const existing = this.#opened ?? (await this.#store.create(definition));
+    const replacement = this.#replacementFor(existing);
+    const own = sourcesOf(existing, sources);
+    const { mode, append, addColumns = false } = this.#options;
+    const isRewrite = own.length > 0 && append === undefined;
+    assertFits(definition, existing, existing.writer({ removesFiles: false }), {
       name,
       isRewrite,
-      replacesWritten: this.#options.mode === 'written',
+      replacesWritten: mode === 'written',
+      newColumns: addColumns ? 'allowed' : 'need the flag',
     });
-    if (table.kind === 'Delta Lake') await this.#assertCanCommit(table.root);
+    const table = (addColumns ? existing.withColumnsOf(definition.columns) : null) ?? existing;
+    await assertCanCommit(this.#files, table);
     // The commit must not remove a file that the run has not seen, in any version from which it has computed its rows.
     const read = own.filter(({ isCurrent }) => isCurrent).map((source) => source.table);
     const bases = read.length > 0 ? read : [this.#opened ?? { ...table, files: [] }];
@@ -172,6 +179,7 @@ export class TableOutput {
       name,
       options: this.#options,
       table,
+      columns: definition.columns,
       bases,
       layouts,
       replacement,
@@ -186,7 +194,7 @@ export class TableOutput {
     );
     return {
       root: table.root,
-      target: targetOf(writer),
+      target: targetOf(table.writer({ removesFiles: false })),
       // A run that reads the table has its warnings already.
       warnings: own.length > 0 ? [] : table.warnings,
       mayReplace: ({ location }) => atStake.has(location),
@@ -201,6 +209,7 @@ export class TableOutput {
       this.#name,
       this.#options,
       table.writer({ removesFiles: false }).partitions,
+      this.#options.member,
     );
     replacement.assertAllowed(table);
     // An update may only add rows, so its commit checks this.
@@ -208,15 +217,6 @@ export class TableOutput {
     if (append === undefined && !isUpdate && table.version !== null)
       table.writer({ removesFiles: true });
     return replacement;
-  }
-
-  /** Without an exclusive create, a commit to Delta Lake could replace another writer's. */
-  async #assertCanCommit(root: string): Promise<void> {
-    if ((await this.#files.probeExclusiveCreate?.(root)) !== false) return;
-    const message = `Cannot write the Delta Lake table ${root}: its server ignores the header If-None-Match`;
-    throw new LispingError('LISPING_E_TABLE_FORMAT', message, {
-      hint: 'Two commits could then overwrite each other. Upgrade the server, or write an Iceberg table through a catalog.',
-    });
   }
 }
 

@@ -32,11 +32,20 @@ export class Replacement {
   /** The identities of the files that an update keeps. Null unless the run is an update that can keep files. */
   #kept: ReadonlySet<string> | null = null;
 
-  /** `name` is the output as the user has named it. @throws `LISPING_E_USAGE` if a named partition is invalid. */
-  constructor(name: string, rules: OverwriteRules, fields: readonly TypedPartitionField[]) {
+  /**
+   * `name` is the output as the user has named it, and `member` its name in `outputs()`.
+   *
+   * @throws `LISPING_E_USAGE` if a named partition is invalid.
+   */
+  constructor(
+    name: string,
+    rules: OverwriteRules,
+    fields: readonly TypedPartitionField[],
+    member = '',
+  ) {
     this.#name = name;
     this.#rules = rules;
-    this.partitioning = { directory: '', levels: fields.map(toLevel) };
+    this.partitioning = { directory: member, levels: fields.map(toLevel) };
     const { namedPartitions } = rules;
     this.named = namedPartitions ? new NamedPartitions(namedPartitions, [this.partitioning]) : null;
   }
@@ -69,7 +78,8 @@ export class Replacement {
   filesAtStake({ files }: Table): readonly DataFile[] {
     const { named } = this;
     if (this.#rules.append !== undefined) return [];
-    return named === null
+    // As in a directory, a member without partitions is replaced whole.
+    return named === null || this.partitioning.levels.length === 0
       ? files
       : files.filter(({ partition }) => named.includes(partition ?? []));
   }

@@ -160,6 +160,20 @@ function validateCall(
       hint: 'Pass the result of job() or pipeline(), a dataset, or the path of a job file, as the first argument.',
     });
   }
+  validateOptions(owner, options, schemas);
+  if (typeof job !== 'string' && Object.keys(options.env ?? {}).some((name) => name !== 'TZ')) {
+    throw usageError(
+      `The ${owner}() option "env" requires a job file`,
+      'A job object shares the environment of your program. Set `process.env`, or pass the path of a job file.',
+    );
+  }
+}
+
+export function validateOptions(
+  owner: string,
+  options: object,
+  schemas: Readonly<Record<string, Option>>,
+): void {
   assertKnownOptions(owner, options, { code: 'LISPING_E_USAGE', names: Object.keys(schemas) });
   for (const [name, { schema, expected, example }] of Object.entries(schemas)) {
     const value: unknown = Reflect.get(options, name);
@@ -167,12 +181,6 @@ function validateCall(
     throw usageError(
       `The ${owner}() option "${name}" must be ${expected}${describeGiven(value)}`,
       `Pass it as in \`{ ${name}: ${example} }\`.`,
-    );
-  }
-  if (typeof job !== 'string' && Object.keys(options.env ?? {}).some((name) => name !== 'TZ')) {
-    throw usageError(
-      `The ${owner}() option "env" requires a job file`,
-      'A job object shares the environment of your program. Set `process.env`, or pass the path of a job file.',
     );
   }
 }

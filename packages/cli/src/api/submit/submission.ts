@@ -83,6 +83,7 @@ export class JobSubmission {
       overwriteSchema: options.overwriteSchema,
       append: options.append,
       update: options.update,
+      addColumns: options.addColumns,
       delta: options.delta,
       compress: options.compress,
       fetch: options.fetch ?? null,

@@ -16,7 +16,7 @@ import { escapeControls } from '../terminal/escape.ts';
 import { header, row, unwrappedRow } from '../terminal/layout.ts';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
-import { tableRow } from '../table-row.ts';
+import { describeCommit, tableRow } from '../table-row.ts';
 import { describeRows, labelOf } from './operators.ts';
 import { passTotals } from './pass-totals.ts';
 
@@ -34,8 +34,9 @@ export function formatJobSummary(
   const { counters, passes, joins, parts, warnings } = result;
   const isSubmit = 'applications' in result;
   const title = header(isSubmit ? 'lisping submit' : 'lisping run', [result.job], output);
-  if (result.commit?.isDuplicate === true) {
-    const text = `${result.output} already has a change with this name, so nothing was written. If that change was rolled back, choose a new name`;
+  const commits = Object.entries(result.commit ? { '': result.commit } : (result.commits ?? {}));
+  if (commits.length > 0 && commits.every(([, { isDuplicate }]) => isDuplicate)) {
+    const text = `${result.output} already has a change with this name, so nothing was written. If another tool has rolled that change back, choose a new name`;
     return `${title}${successBadge('DONE', warnings, output)} ${text}\n`;
   }
   const lines = [
@@ -47,7 +48,7 @@ export function formatJobSummary(
     ...(result.update?.rewritesAll
       ? [row('Update', [`All files were rewritten, since ${result.update.reason}`], output)]
       : []),
-    ...(result.commit === undefined ? [] : commitRows(result.commit, output)),
+    ...commitRows(commits, output),
     ...(result.partitions === undefined ? [] : partitionRows(result.partitions, output)),
   ];
   if (passes.length > 1 || joins.length > 0) {
@@ -81,11 +82,13 @@ function operatorRows(operators: readonly OperatorSummary[], output: Output): st
   );
 }
 
-function commitRows({ version, addedFiles, removedFiles }: TableCommit, output: Output): string[] {
-  const counts = [`${plural(addedFiles, 'file')} added`, `${formatCount(removedFiles)} removed`];
-  const rows = [row('Commit', [`version ${version}`, ...counts], output)];
+/** Each commit has the name of its member of `outputs()`, or ''. */
+function commitRows(commits: readonly [string, TableCommit][], output: Output): string[] {
+  const rows = commits.map(([member, commit]) =>
+    row('Commit', [member, ...describeCommit(commit)].filter(Boolean), output),
+  );
   // A user who erases rows must know that they are still stored.
-  if (removedFiles > 0)
+  if (commits.some(([, { removedFiles }]) => removedFiles > 0))
     rows.push(
       row('History', ['Older versions still hold the removed rows, until a vacuum'], output),
     );

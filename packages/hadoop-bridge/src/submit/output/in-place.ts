@@ -1,12 +1,28 @@
 // Commits a new, unpartitioned output directory in HDFS that a single pass writes. Hadoop's own committer does
 // the commit, so the client need not outlive the job (ADR 23).
+import type { OutputTarget } from '@lisping/driver';
 import { parentOf, temporaryPathIn } from '@lisping/hdfs';
-import { DEFAULT_NAMING, splitOrigin } from '@lisping/io';
+import { DEFAULT_NAMING, isS3, splitOrigin, tableOf, type OutputLayout } from '@lisping/io';
 import type { Context } from '../context.ts';
 import { CLUSTER } from '../engine.ts';
 import { claimOutput, removeFailedOutput, removeQuietly } from './directory.ts';
 import type { JobOutput } from './job-output.ts';
 import { locateParts } from './locate-parts.ts';
+
+/** Returns true if Hadoop's own committer can commit the output: a new, plain directory in HDFS. */
+export function canCommitInPlace(
+  location: string,
+  { kind, rules }: OutputTarget,
+  layouts: readonly OutputLayout[],
+): boolean {
+  const isPlain = layouts.every(
+    ({ directory, partitionBy }) => directory === '' && partitionBy.length === 0,
+  );
+  // A new partition must fit its table, and needs the table's lock.
+  const isNewTable =
+    kind === 'directory' && rules.mode === 'nothing' && tableOf(location).output === '';
+  return isPlain && isNewTable && !isS3(location);
+}
 
 export async function setUpInPlace(context: Context): Promise<JobOutput> {
   const { hdfs, fileSystems: files, options } = context;
@@ -22,10 +38,15 @@ export async function setUpInPlace(context: Context): Promise<JobOutput> {
     directory: path,
     work,
     isInPlace: true,
+    s3Of: () => null,
     namingOf: () => ({ ...DEFAULT_NAMING, compress: options.compress }),
     async commit(parts) {
       for (const { name, bytes } of parts.empty) await hdfs.create(`${path}/${name}`, bytes);
-      return { parts: await locateParts(files, CLUSTER + path, parts), partitions: null };
+      const all = [...parts.stored, ...parts.empty];
+      return {
+        parts: await locateParts(files, all, (name) => `${CLUSTER}${path}/${name}`),
+        warnings: [],
+      };
     },
     async abort(progress) {
       // Hadoop may have succeeded with an output that is wrong, or that `strict` rejects.

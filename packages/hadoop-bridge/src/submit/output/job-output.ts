@@ -1,7 +1,8 @@
-// Where the tasks of a submission write its output, and how that is committed. There are three ways:
-// `in-place.ts` and `staged.ts` for HDFS, and `uploaded.ts` for S3. `choose.ts` chooses among them.
-import type { PartitionChanges, PartNaming, TableCommit } from '@lisping/io';
-import type { S3FileSystem } from '@lisping/s3';
+// Where the tasks of a submission write its output, and how that is committed. There are two ways:
+// `in-place.ts`, where Hadoop commits it, and `staged.ts`, where the client does.
+import type { CommitResult } from '@lisping/driver';
+import type { PartNaming } from '@lisping/io';
+import type { PartDestination } from '../../streaming/store-part.ts';
 import type { FoundParts, StoredPart } from './parts.ts';
 
 /** An output that is set up, so that passes can write to it. */
@@ -12,8 +13,11 @@ export interface JobOutput {
   readonly work: string;
   /** The location of the directory that has the files after the commit. */
   readonly location: string;
-  /** The bucket of `location`, if the tasks upload their files. */
-  readonly bucket?: S3FileSystem;
+  /**
+   * Says where in S3 the output in `directory` goes, or returns null if it goes to HDFS. For S3, tasks upload their
+   * files, and write to HDFS only a receipt for each pending upload.
+   */
+  readonly s3Of: (directory: string) => PartDestination['s3'];
   /** Whether Hadoop's own committer commits the output, rather than the client. */
   readonly isInPlace: boolean;
   /** Returns how the files of the output in `directory` must be named. */
@@ -24,11 +28,7 @@ export interface JobOutput {
   abort(progress: PassState): Promise<void>;
 }
 
-export interface CommittedOutput {
-  readonly parts: readonly StoredPart[];
-  readonly partitions: PartitionChanges | null;
-  readonly commit?: TableCommit | undefined;
-}
+export type CommittedOutput = CommitResult<StoredPart>;
 
 /** The progress of the latest pass on YARN. */
 export type PassState = 'not accepted' | 'accepted' | 'succeeded';

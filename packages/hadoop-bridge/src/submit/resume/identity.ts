@@ -20,7 +20,7 @@ export interface RunDescription {
   /** The values of the other flags that affect the files, by flag. */
   readonly flags: Readonly<Record<string, string | boolean | undefined>>;
   readonly inputs: Pick<ResolvedInputs, 'files' | 'sideFiles' | 'tables'>;
-  readonly target?: TableTarget | undefined;
+  readonly targets?: Readonly<Record<string, TableTarget>> | undefined;
 }
 
 export function digestOf(value: unknown): string {
@@ -52,7 +52,7 @@ export function identityOf(run: RunDescription): RunIdentity {
       files.map((file) => [file.location, file.version]),
     ]);
   }
-  if (run.target !== undefined) identity['the schema of the output table'] = digestOf(run.target);
+  if (run.targets !== undefined) identity['the schema of the output table'] = digestOf(run.targets);
   return identity;
 }
 

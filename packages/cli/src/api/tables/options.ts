@@ -1,0 +1,13 @@
+// The options of the functions that keep a Delta Lake or Iceberg table.
+import type { VacuumRules } from '@lisping/tables';
+
+/** The options of `tableHistory()` and `restoreTable()`. */
+export interface TableOptions {
+  /** The NameNode's web address, for a table in HDFS. [default: from the environment, as for `run()`] */
+  readonly nameNode?: string | undefined;
+  /** Receives a message for the user, such as the reason for a retry. */
+  readonly onNotice?: ((message: string) => void) | undefined;
+}
+
+/** The options of `vacuumTable()`. */
+export interface VacuumOptions extends TableOptions, VacuumRules {}

@@ -1,0 +1,63 @@
+// Implements the functions of `tables.ts`: it checks their arguments, and connects to the table's file system.
+import { FileSystems } from '@lisping/io';
+import {
+  listVersions,
+  openToChange,
+  restore,
+  vacuum,
+  type RestoreResult,
+  type TableVersion,
+  type VacuumResult,
+} from '@lisping/tables';
+import { usageError } from '../../usage-error.ts';
+import { connector, fileSystemSettings, inSession } from '../file-systems.ts';
+import { TABLE, VACUUM } from '../options/schema.ts';
+import { validateOptions } from '../options/validate.ts';
+import type { TableOptions, VacuumOptions } from './options.ts';
+
+export function readHistory(table: string, options: TableOptions): Promise<TableVersion[]> {
+  validateOptions('tableHistory', options, TABLE);
+  return withFiles(table, options, (files) => listVersions(files, table));
+}
+
+export function restoreVersion(
+  table: string,
+  version: string,
+  options: TableOptions,
+): Promise<RestoreResult> {
+  validateOptions('restoreTable', options, TABLE);
+  if (typeof version !== 'string')
+    throw usageError(
+      'restoreTable() expects the version as a string',
+      "Pass it as in `restoreTable('sales', '6')`.",
+    );
+  return withFiles(table, options, async (files) =>
+    restore(await openToChange(files, table, process.env), version),
+  );
+}
+
+export function deleteOldFiles(table: string, options: VacuumOptions): Promise<VacuumResult> {
+  validateOptions('vacuumTable', options, VACUUM);
+  return withFiles(table, options, async (files) =>
+    vacuum(await openToChange(files, table, process.env), options),
+  );
+}
+
+async function withFiles<T>(
+  table: string,
+  { nameNode, onNotice = () => {} }: TableOptions,
+  use: (files: FileSystems) => Promise<T>,
+): Promise<T> {
+  if (typeof table !== 'string' || table === '')
+    throw usageError(
+      'Expected the name of a table',
+      'Pass its directory, or table://NAMESPACE.NAME.',
+    );
+  const paths = { output: table, nameNode };
+  const files = new FileSystems(connector(fileSystemSettings(paths), onNotice));
+  try {
+    return await inSession(paths, () => use(files));
+  } finally {
+    await files.close();
+  }
+}

@@ -1,0 +1,78 @@
+// Formats the results of the `lisping table` subcommands.
+import { formatCount, plural, shellQuote } from '@lisping/core';
+import type { RestoreResult, TableVersion, VacuumResult, VacuumRules } from '@lisping/tables';
+import { successBadge, warningLines } from './diagnostics/warnings.ts';
+import { describeCommit } from './table-row.ts';
+import { escapeLine } from './terminal/escape.ts';
+import { row, table, unwrappedRow } from './terminal/layout.ts';
+import { formatBytes } from './terminal/numbers.ts';
+import type { Output } from './terminal/output.ts';
+
+export function formatHistory(versions: readonly TableVersion[], output: Output): string {
+  if (versions.length === 0) return 'The table lists no commit.\n';
+  const count = (n: number | null): string => (n === null ? '?' : formatCount(n));
+  const rows = versions.map((each) => [
+    each.version,
+    each.time,
+    each.mode ?? '-',
+    `+${count(each.addedFiles)} -${count(each.removedFiles)}`,
+    `+${count(each.addedRows)} -${count(each.removedRows)}`,
+    escapeLine(each.program ?? '-'),
+  ]);
+  return `${table(['VERSION', 'TIME', 'MODE', 'FILES', 'ROWS', 'PROGRAM'], rows, output).trimEnd()}\n`;
+}
+
+export function formatRestore(
+  name: string,
+  version: string,
+  { commit, previousVersion, warnings }: RestoreResult,
+  output: Output,
+): string {
+  const lines = [row('Commit', describeCommit(commit), output)];
+  if (previousVersion !== null)
+    lines.push(
+      unwrappedRow(
+        'To undo',
+        `lisping table restore ${shellQuote(name)} ${previousVersion}`,
+        output,
+      ),
+    );
+  if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
+  lines.push('', `${successBadge('DONE', warnings, output)} Restored ${name}@${version}`, '');
+  return lines.join('\n');
+}
+
+export function formatVacuum(
+  result: VacuumResult,
+  { dryRun = false }: VacuumRules,
+  output: Output,
+): string {
+  const { retain, retainedVersions, files, deletedBytes, youngOrphans } = result;
+  const lines = dryRun && files.length > 0 ? [...files.map(escapeLine), ''] : [];
+  lines.push(row('Retention', retain, output));
+  for (const reason of new Set(retainedVersions.map((each) => each.reason))) {
+    const versions = retainedVersions
+      .filter((each) => each.reason === reason)
+      .map(({ version }) => version);
+    const which =
+      versions.length === 1
+        ? `version ${versions[0]}`
+        : `${plural(versions.length, 'version')}, back to ${versions.at(-1)}`;
+    lines.push(row('Kept', `${which}: ${reason}`, output));
+  }
+  if (youngOrphans > 0)
+    lines.push(
+      row(
+        'Kept',
+        `${plural(youngOrphans, 'recent file')} in no version: a load may still be running`,
+        output,
+      ),
+    );
+  const verb = dryRun ? 'Would delete' : 'Deleted';
+  lines.push(
+    '',
+    `${successBadge('DONE', [], output)} ${verb} ${plural(files.length, 'file')}, ${formatBytes(deletedBytes)}`,
+    '',
+  );
+  return lines.join('\n');
+}

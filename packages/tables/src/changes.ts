@@ -1,0 +1,31 @@
+// Counts what differs between two versions of a table.
+import { requestAll, type TableCommit } from '@lisping/io';
+import type { DataFile, Table } from './table.ts';
+
+type ChangeCounts = Omit<TableCommit, 'version' | 'isDuplicate'>;
+
+export async function countChangesBetween(before: Table, after: Table): Promise<ChangeCounts> {
+  const added = filesOnlyIn(after, before);
+  const removed = filesOnlyIn(before, after);
+  return {
+    addedFiles: added.length,
+    removedFiles: removed.length,
+    addedRows: await countRows(added),
+    removedRows: await countRows(removed),
+  };
+}
+
+function filesOnlyIn(table: Table, other: Table): DataFile[] {
+  const identities = new Set(other.files.map(({ identity }) => identity));
+  return table.files.filter(({ identity }) => !identities.has(identity));
+}
+
+/** Returns null if the metadata does not have the rows of every file. */
+export async function countRows(files: readonly DataFile[]): Promise<number | null> {
+  return sumIfKnown(await requestAll(files, (file) => file.countRows()));
+}
+
+export function sumIfKnown(counts: readonly (number | null)[]): number | null {
+  if (!counts.every((count) => count !== null)) return null;
+  return counts.reduce((sum, count) => sum + count, 0);
+}

@@ -1,0 +1,78 @@
+// Commits to a Delta Lake table, by creating the next file of its log. Of several writers, only one can create it.
+import type { FileSystem } from '@lisping/io';
+import * as v from 'valibot';
+import { stringifyExactJson } from '../metadata/json.ts';
+import type { Change, PreparedCommit } from '../table.ts';
+import { readActions, type Action, type AddAction } from './actions.ts';
+import { writeCheckpointIfDue } from './checkpoint.ts';
+import { commitLocation, type Snapshot } from './log.ts';
+
+const APPEND_PREFIX = 'lisping:';
+
+/** Prepares the commit that follows `snapshot`. */
+export function prepareCommit(
+  files: FileSystem,
+  snapshot: Snapshot,
+  { runId, program, mode }: Pick<Change, 'runId' | 'program' | 'mode'>,
+  actions: readonly Action[],
+): PreparedCommit {
+  const commitInfo = {
+    timestamp: Date.now(),
+    operation: mode === 'restore' ? 'RESTORE' : 'WRITE',
+    operationParameters: {
+      mode: actions.some(({ remove }) => remove) ? 'Overwrite' : 'Append',
+      lispingMode: mode,
+      lispingProgram: program,
+    },
+    engineInfo: 'lisping',
+    txnId: runId,
+  };
+  const lines = [{ commitInfo }, ...actions].map((action) => `${stringifyExactJson(action)}\n`);
+  const version = snapshot.version + 1;
+  const location = commitLocation(snapshot.root, version);
+  return {
+    async send() {
+      try {
+        if (await files.createExclusive(location, Buffer.from(lines.join(''))))
+          return String(version);
+      } catch (error) {
+        if ((await files.status(location)) === null) throw error;
+      }
+      // A request whose response was lost may have created the file, so its content decides.
+      const OwnInfo = v.object({ txnId: v.literal(runId) });
+      const found = await readActions(files, location);
+      return found.some((action) => v.is(OwnInfo, action.commitInfo)) ? String(version) : null;
+    },
+    finish: () => writeCheckpointIfDue(files, snapshot, version),
+  };
+}
+
+/** The action must repeat the file's deletion vector, or it would remove nothing. */
+export function removeAction({ path, size, partitionValues, deletionVector }: AddAction): Action {
+  const vector = deletionVector
+    ? { ...deletionVector, offset: deletionVector.offset ?? undefined }
+    : undefined;
+  const file = { path, size, partitionValues, deletionVector: vector };
+  return {
+    remove: {
+      ...file,
+      deletionTimestamp: Date.now(),
+      dataChange: true,
+      extendedFileMetadata: true,
+    },
+  };
+}
+
+/** Records the name of an append as a transaction. The log cannot delete one, so the version -1 means that it is free. */
+export function appendNameAction(name: string, state: 'taken' | 'free'): Action {
+  const version = state === 'taken' ? 0n : -1n;
+  return { txn: { appId: APPEND_PREFIX + name, version, lastUpdated: BigInt(Date.now()) } };
+}
+
+/** Returns the names of the appends that a version has. */
+export function appendNamesOf({ transactions }: Snapshot): Set<string> {
+  const taken = [...transactions.values()].filter(
+    ({ appId, version }) => appId.startsWith(APPEND_PREFIX) && version >= 0n,
+  );
+  return new Set(taken.map(({ appId }) => appId.slice(APPEND_PREFIX.length)));
+}

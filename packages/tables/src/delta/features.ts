@@ -1,0 +1,74 @@
+// Checks that Lisping may change a Delta Lake table, given its protocol and its settings.
+import { LispingError } from '@lisping/core';
+import { unsupportedError } from '../errors.ts';
+import type { Snapshot } from './log.ts';
+import { parseSchema } from './schema.ts';
+
+const WRITER_VERSION_MAX = 7;
+/** The features that ask nothing of a writer of whole files, unless `findObstacle` sees them in use. */
+const WRITER_FEATURES = [
+  'allowColumnDefaults',
+  'appendOnly',
+  'changeDataFeed',
+  'checkConstraints',
+  'columnMapping',
+  'deletionVectors',
+  'domainMetadata',
+  'generatedColumns',
+  'identityColumns',
+  'invariants',
+  'timestampNtz',
+  'typeWidening',
+  'v2Checkpoint',
+  'vacuumProtocolCheck',
+];
+/** The keys in the metadata of a field that set a rule for its values, with the name of that rule. */
+const RULES_OF_FIELDS: ReadonlyMap<string, string> = new Map([
+  ['delta.invariants', 'a constraint on a column'],
+  ['delta.generationExpression', 'a generated column'],
+  ['delta.identity.start', 'an identity column'],
+  ['CURRENT_DEFAULT', 'a column with a default'],
+  ['__CHAR_VARCHAR_TYPE_STRING', 'a constraint on the length of a column'],
+]);
+
+/** @throws `LISPING_E_TABLE_FORMAT` if the protocol asks something of writers that Lisping does not know. */
+export function assertKnownProtocol({ root, protocol }: Snapshot): void {
+  const { minWriterVersion: version, writerFeatures: features } = protocol;
+  if (version > WRITER_VERSION_MAX)
+    throw unsupportedError(root, 'write', `writer version ${version}`);
+  const unknown = features?.find((name) => !WRITER_FEATURES.includes(name));
+  if (unknown !== undefined) throw unsupportedError(root, 'write', `the feature ${unknown}`);
+}
+
+/** @throws `LISPING_E_TABLE_FORMAT` unless Lisping can make a commit. */
+export function assertWritable(
+  snapshot: Snapshot,
+  { removesFiles }: { readonly removesFiles: boolean },
+): void {
+  assertKnownProtocol(snapshot);
+  const obstacle = findObstacle(snapshot);
+  if (obstacle !== undefined) throw unsupportedError(snapshot.root, 'write', obstacle);
+  if (removesFiles) assertAllowsRemoval(snapshot);
+}
+
+/** Names a feature of the table that Lisping cannot write, if there is one. */
+function findObstacle(snapshot: Snapshot): string | undefined {
+  const { metadata } = snapshot;
+  const schema = parseSchema(snapshot);
+  const constraint = [...metadata.configuration.keys()].find((name) =>
+    name.startsWith('delta.constraints.'),
+  );
+  if (constraint !== undefined) return `the constraint ${constraint}`;
+  if (schema.mapping !== 'none') return 'column mapping';
+  if (schema.partitionColumns.some(({ type }) => type === 'bytes'))
+    return 'a binary partition column';
+  return [...RULES_OF_FIELDS].find(([key]) => schema.annotations.has(key))?.[1];
+}
+
+function assertAllowsRemoval({ root, metadata }: Snapshot): void {
+  if (metadata.configuration.get('delta.appendOnly')?.toLowerCase() !== 'true') return;
+  const message = `Cannot replace rows of the table ${root}: it has the property delta.appendOnly`;
+  throw new LispingError('LISPING_E_TABLE_FORMAT', message, {
+    hint: 'Pass `--append NAME` with a program that gives only the new rows.',
+  });
+}

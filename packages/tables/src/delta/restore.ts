@@ -1,0 +1,54 @@
+// Restores a version of a Delta Lake table, with a commit that adds and removes the files in which the two differ.
+import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import type { FileSystem } from '@lisping/io';
+import { restoreMismatchError } from '../errors.ts';
+import type { PreparedCommit } from '../table.ts';
+import type { AddAction } from './actions.ts';
+import { appendNameAction, appendNamesOf, prepareCommit, removeAction } from './commit.ts';
+import { assertWritable } from './features.ts';
+import { fileKeyOf, readVersion, type Snapshot } from './log.ts';
+import { parseSchema } from './schema.ts';
+
+export async function prepareRestore(
+  files: FileSystem,
+  current: Snapshot,
+  version: string,
+): Promise<PreparedCommit> {
+  const target = await readVersion(files, current.root, version);
+  const added = filesOnlyIn(target, current);
+  const removed = filesOnlyIn(current, target);
+  assertWritable(current, { removesFiles: removed.length > 0 });
+  if (added.length > 0 && !isDeepStrictEqual(layoutOf(target), layoutOf(current)))
+    throw restoreMismatchError(
+      current.root,
+      version,
+      'the partition columns or the column mapping have changed',
+    );
+  return prepareCommit(
+    files,
+    current,
+    { runId: randomUUID(), program: undefined, mode: 'restore' },
+    [
+      ...namesOnlyIn(current, target).map((name) => appendNameAction(name, 'free')),
+      ...namesOnlyIn(target, current).map((name) => appendNameAction(name, 'taken')),
+      ...removed.map(removeAction),
+      ...added.map((add) => ({ add: { ...add, dataChange: true } })),
+    ],
+  );
+}
+
+/** Returns the settings that decide where a reader looks for a column of a file. */
+function layoutOf(snapshot: Snapshot): unknown {
+  return [snapshot.metadata.partitionColumns, parseSchema(snapshot).mapping];
+}
+
+function filesOnlyIn({ root, files }: Snapshot, other: Snapshot): AddAction[] {
+  const keys = new Set(other.files.map((add) => fileKeyOf(root, add)));
+  return files.filter((add) => !keys.has(fileKeyOf(root, add)));
+}
+
+function namesOnlyIn(snapshot: Snapshot, other: Snapshot): string[] {
+  const names = appendNamesOf(other);
+  return [...appendNamesOf(snapshot)].filter((name) => !names.has(name));
+}

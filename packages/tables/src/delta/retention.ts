@@ -1,0 +1,113 @@
+// Finds the files that the recent versions of a Delta Lake table need, for a vacuum.
+//
+// Say the retention is 7 days, and the versions 4, 5 and 6 are 20, 2 and 1 days old. Version 4 was current until two days
+// ago, so all three are retained. Each of their files is either current, or was removed by commit 5 or 6. The commits
+// decide that, since a checkpoint has only the tombstones of the table's own retention, and the user may ask for more.
+import { errorCode } from '@lisping/core';
+import { corruptError } from '../errors.ts';
+import { parseInterval, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
+import type { ReadableFiles } from '../metadata/files.ts';
+import type { Expiry, Retention } from '../table.ts';
+import type { FileAction } from './actions.ts';
+import { assertKnownProtocol } from './features.ts';
+import { readBase, readCommits, type Commit } from './history.ts';
+import {
+  listLog,
+  logDirectoryOf,
+  NO_VERSION,
+  readVersion,
+  resolvePath,
+  type Snapshot,
+} from './log.ts';
+import { locationsOf } from './table.ts';
+
+const RETENTION_PROPERTY = 'delta.deletedFileRetentionDuration';
+
+export function deltaRetention(files: ReadableFiles, current: Snapshot): Retention {
+  assertKnownProtocol(current);
+  return {
+    defaultMs: retentionMsOf(current),
+    planExpiry: ({ cutoff }) => planExpiry(files, current, cutoff),
+  };
+}
+
+/** @throws `LISPING_E_TABLE_FORMAT` if the table's setting is invalid. */
+export function retentionMsOf({ root, metadata }: Snapshot): number {
+  const text = metadata.configuration.get(RETENTION_PROPERTY) ?? null;
+  const milliseconds = text === null ? RETENTION_DEFAULT_MS : parseInterval(text);
+  if (milliseconds !== undefined) return milliseconds;
+  throw corruptError(
+    logDirectoryOf(root),
+    `${RETENTION_PROPERTY} is "${text}", and not a length of time such as "interval 7 days"`,
+  );
+}
+
+async function planExpiry(
+  files: ReadableFiles,
+  current: Snapshot,
+  cutoff: number,
+): Promise<Expiry> {
+  const { root } = current;
+  const log = await listLog(files, root);
+  const commits = await readCommits(files, root, log.commits);
+  // Clocks differ, so all commits after a recent one count as recent.
+  const firstRecent = commits.findIndex(
+    ({ version, time }) => time >= cutoff || version > current.version,
+  );
+  const old = firstRecent < 0 ? commits : commits.slice(0, firstRecent);
+  const recent = commits.slice(old.length);
+  const oldestRetained = old.at(-1)?.version ?? NO_VERSION;
+  const known = new Set([...log.commits, ...log.checkpoints.map(({ version }) => version)]);
+  const versions = [...known].filter((version) => version >= oldestRetained).sort((a, b) => b - a);
+
+  // Other tools delete old commits. What those have removed is known only from a checkpoint's tombstones, and from the
+  // last version before the gap.
+  const tombstones = (await readBase(files, root, log))?.tombstones ?? [];
+  const neededFiles: (readonly FileAction[])[] = [
+    current.files,
+    tombstones.filter(({ deletionTimestamp }) => deletionTimestamp >= cutoff),
+  ];
+  const committed = new Set(log.commits);
+  for (const version of versions)
+    if (version < current.version && !committed.has(version + 1))
+      neededFiles.push(await filesIfReadable(files, root, version));
+
+  const locate = (actions: readonly FileAction[]): string[] =>
+    actions.flatMap((action) => locationsOf(root, action));
+  const needed = new Set([...locate(neededFiles.flat()), ...locationsIn(root, recent)]);
+  return {
+    retained: versions.map((version, at) => ({
+      version: String(version),
+      reason: at === 0 ? 'current' : 'within the retention',
+    })),
+    needed,
+    listed: new Set([...needed, ...locate(tombstones), ...locationsIn(root, old)]),
+    // The log keeps its old commits.
+    commit: async () => needed,
+  };
+}
+
+/** Returns the locations of all files that some commits add or remove, with their change data files. */
+function locationsIn(root: string, commits: readonly Commit[]): string[] {
+  return commits
+    .flatMap(({ actions }) => actions)
+    .flatMap(({ add, remove, cdc }) => {
+      if (cdc) return resolvePath(root, cdc.path);
+      const file = add ?? remove;
+      return file ? locationsOf(root, file) : [];
+    });
+}
+
+/** A version has no files to keep if the log has lost a commit that it needs. */
+async function filesIfReadable(
+  files: ReadableFiles,
+  root: string,
+  version: number,
+): Promise<readonly FileAction[]> {
+  try {
+    return (await readVersion(files, root, String(version))).files;
+  } catch (error) {
+    if (errorCode(error) === 'LISPING_E_INPUT_MISSING') return [];
+    throw error;
+  }
+}

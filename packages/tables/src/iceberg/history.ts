@@ -1,0 +1,162 @@
+// Reads the past versions of an Iceberg table from its snapshots and its snapshot log.
+import { countChangesBetween } from '../changes.ts';
+import { notAppendedError } from '../errors.ts';
+import { COMMIT_MODES, type Table, type TableHistory, type TableVersion } from '../table.ts';
+import { SUMMARY } from './commit.ts';
+import { CONTENT, type Manifest } from './manifests.ts';
+import { lineageOf, type Metadata, type Snapshot } from './metadata.ts';
+import { wasRestored } from './restore.ts';
+import { findSnapshot, type SnapshotReader } from './table.ts';
+
+type Description = Omit<TableVersion, 'version' | 'time'>;
+
+const UNKNOWN: Description = {
+  program: null,
+  mode: null,
+  addedFiles: null,
+  removedFiles: null,
+  addedRows: null,
+  removedRows: null,
+};
+
+export class IcebergHistory implements TableHistory {
+  readonly name: string;
+  readonly #reader: SnapshotReader;
+  readonly #metadata: Metadata;
+  readonly #snapshots: ReadonlyMap<bigint | undefined, Snapshot>;
+
+  constructor(reader: SnapshotReader) {
+    this.name = reader.metadata.source;
+    this.#reader = reader;
+    this.#metadata = reader.metadata;
+    this.#snapshots = new Map(reader.metadata.snapshots.map((each) => [each['snapshot-id'], each]));
+  }
+
+  open(version?: string): Promise<Table> {
+    return this.#reader.open(version);
+  }
+
+  async openAppended(since: string, until?: string): Promise<Table> {
+    const first = findSnapshot(this.#metadata, since);
+    const lastId = findSnapshot(this.#metadata, until)?.['snapshot-id'] ?? null;
+    const lineage = lineageOf(this.#metadata, lastId);
+    if (first === null || !lineage.includes(first)) {
+      const problem = `it is no ancestor of version ${lastId}, or the versions between them have expired`;
+      throw notAppendedError(this.name, since, problem);
+    }
+    const appended: Manifest[] = [];
+    let { manifests: before } = await this.#reader.readManifests(first);
+    for (const snapshot of lineage.slice(0, lineage.indexOf(first)).reverse()) {
+      const { manifests: after } = await this.#reader.readManifests(snapshot);
+      // A compaction changes no data. Its files mix old rows with new ones, so the original files are read.
+      if (snapshot.summary.get('operation') !== 'replace') {
+        const added = entriesOnlyIn(after, before);
+        const addsDeletes = added.some(({ listed }) => listed.content !== CONTENT.data);
+        if (addsDeletes || entriesOnlyIn(before, after).length > 0)
+          throw notAppendedError(
+            this.name,
+            since,
+            `version ${snapshot['snapshot-id']} removes or changes rows`,
+          );
+        appended.push(...added);
+      }
+      before = after;
+    }
+    const table = this.#reader.present(until, { list: null, manifests: appended });
+    return { ...table, since: String(first['snapshot-id']) };
+  }
+
+  async versionAt(time: number): Promise<string | null> {
+    const log = this.#metadata.snapshotLog;
+    const at = log.findLastIndex((entry) => entry['timestamp-ms'] <= time);
+    const found = this.#snapshots.get(log[at]?.['snapshot-id']);
+    if (found === undefined) return null;
+    const next = this.#snapshots.get(log[at + 1]?.['snapshot-id']);
+    const isCertain =
+      next === undefined ||
+      log[at]?.['timestamp-ms'] === time ||
+      !this.#hasExpiredBetween(found, next);
+    return isCertain ? String(found['snapshot-id']) : null;
+  }
+
+  /**
+   * Some catalogs remove only the expired snapshots from the log. An older one that a tag keeps then seems to have been
+   * current in their place. The gap shows in the sequence numbers.
+   */
+  #hasExpiredBetween(earlier: Snapshot, later: Snapshot): boolean {
+    if (lineageOf(this.#metadata, later['snapshot-id']).includes(earlier)) return false;
+    const from = earlier['sequence-number'];
+    const to = later['sequence-number'];
+    const between = this.#metadata.snapshots.filter(
+      ({ 'sequence-number': n }) => n > from && n < to,
+    );
+    return between.length < to - from - 1n;
+  }
+
+  async list(): Promise<TableVersion[]> {
+    const log = this.#metadata.snapshotLog;
+    const ids = log.map((entry) => entry['snapshot-id']);
+    const versions: TableVersion[] = [];
+    for (const [at, { 'snapshot-id': id, 'timestamp-ms': time }] of log.entries()) {
+      const snapshot = this.#snapshots.get(id);
+      if (snapshot === undefined) continue;
+      // The entry of a restored snapshot's own commit may have expired, but the last one is always a restore.
+      const isRestore =
+        ids.indexOf(id) < at || (wasRestored(this.#metadata, id) && ids.lastIndexOf(id) === at);
+      const description = isRestore
+        ? await this.#describeRestore(ids[at - 1], id)
+        : describeCommit(snapshot);
+      versions.push({ version: String(id), time: new Date(time).toISOString(), ...description });
+    }
+    return versions.reverse();
+  }
+
+  async #describeRestore(from: bigint | undefined, to: bigint): Promise<Description> {
+    const mode = wasRestored(this.#metadata, to) ? 'restore' : null;
+    if (from === to || !this.#snapshots.has(from)) return { ...UNKNOWN, mode };
+    const counts = await countChangesBetween(
+      await this.open(String(from)),
+      await this.open(String(to)),
+    );
+    return { program: null, mode, ...counts };
+  }
+}
+
+/** Returns the manifests with only the entries whose files `others` lack. A commit may move a file to another manifest. */
+function entriesOnlyIn(manifests: readonly Manifest[], others: readonly Manifest[]): Manifest[] {
+  const paths = new Set(
+    manifestsOnlyIn(others, manifests).flatMap(({ entries }) =>
+      entries.map(({ data_file: file }) => file.file_path),
+    ),
+  );
+  return manifestsOnlyIn(manifests, others)
+    .map((manifest) => ({
+      ...manifest,
+      entries: manifest.entries.filter(({ data_file: file }) => !paths.has(file.file_path)),
+    }))
+    .filter(({ entries }) => entries.length > 0);
+}
+
+function manifestsOnlyIn(manifests: readonly Manifest[], others: readonly Manifest[]): Manifest[] {
+  const locations = new Set(others.map(({ location }) => location));
+  return manifests.filter(({ location }) => !locations.has(location));
+}
+
+/** A summary leaves out the counts that are 0. If it has no totals either, its writer does not count. */
+function describeCommit({ summary }: Snapshot): Description {
+  const countOf = (key: string): number | null => {
+    const count = Number(summary.get(key) ?? (summary.has('total-records') ? 0 : Number.NaN));
+    return Number.isInteger(count) ? count : null;
+  };
+  const program = summary.get(SUMMARY.program);
+  return {
+    program: typeof program === 'string' ? program : null,
+    mode: COMMIT_MODES.find((mode) => mode === summary.get(SUMMARY.mode)) ?? null,
+    addedFiles: countOf('added-data-files'),
+    removedFiles: countOf('deleted-data-files'),
+    addedRows: countOf('added-records'),
+    removedRows: countOf(
+      summary.has(SUMMARY.removedRows) ? SUMMARY.removedRows : 'deleted-records',
+    ),
+  };
+}

@@ -1,0 +1,144 @@
+// Expires the old snapshots of an Iceberg table, for a vacuum. See "Snapshot Retention Policy" in the specification.
+// Lisping keeps more than that asks: every tag and branch, and an old snapshot that was still current within the retention.
+import { LispingError } from '@lisping/core';
+import type { CatalogTable } from '../catalog/catalog.ts';
+import { corruptError, unsupportedError } from '../errors.ts';
+import { RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
+import type { Retention } from '../table.ts';
+import { requireUnchanged, sendCommit } from './commit.ts';
+import { lineageOf, MAIN_BRANCH, type Metadata, type Snapshot } from './metadata.ts';
+import type { SnapshotReader } from './table.ts';
+
+const FORMAT_VERSION_MAX = 2;
+const RECENT = 'within the retention';
+
+/** `reload` gets the table's current state from the catalog, or null if the table is gone. */
+export function icebergRetention(
+  catalog: CatalogTable,
+  reader: SnapshotReader,
+  reload: () => Promise<SnapshotReader | null>,
+): Retention {
+  const { metadata } = reader;
+  assertMayDelete(metadata);
+  return {
+    defaultMs:
+      integerProperty(metadata, 'history.expire.max-snapshot-age-ms') ?? RETENTION_DEFAULT_MS,
+    async planExpiry({ cutoff, now }) {
+      const reasons = findRetained(metadata, cutoff, now);
+      const snapshots = metadata.snapshots.toSorted(
+        (a, b) => b['timestamp-ms'] - a['timestamp-ms'],
+      );
+      const retained = snapshots.filter((each) => reasons.has(each['snapshot-id']));
+      const expired = snapshots.filter((each) => !reasons.has(each['snapshot-id']));
+      const needed = await locationsOf(reader, retained);
+      return {
+        retained: retained.map(({ 'snapshot-id': id }) => ({
+          version: String(id),
+          reason: reasons.get(id) ?? RECENT,
+        })),
+        needed,
+        listed: new Set([...needed, ...(await locationsOf(reader, expired))]),
+        async commit() {
+          if (expired.length === 0) return needed;
+          if (!(await removeSnapshots(catalog, metadata, expired))) return null;
+          // The catalog may have kept a snapshot, and a new branch may have started from an expired one.
+          const after = await reload();
+          if (after === null || after.metadata.uuid !== metadata.uuid) return null;
+          return await locationsOf(after, after.metadata.snapshots);
+        },
+      };
+    },
+  };
+}
+
+function assertMayDelete({ source, formatVersion, properties }: Metadata): void {
+  if (formatVersion > FORMAT_VERSION_MAX)
+    throw unsupportedError(source, 'write', `format version ${formatVersion}`);
+  const setting = properties.get('gc.enabled') ?? 'true';
+  if (setting.toLowerCase() === 'true') return;
+  throw new LispingError(
+    'LISPING_E_TABLE_FORMAT',
+    `Cannot vacuum ${source}: it has the property gc.enabled=${setting}`,
+    {
+      hint: 'Other tables may share its files. Leave them to the tool that has set the property.',
+    },
+  );
+}
+
+function integerProperty({ source, properties }: Metadata, name: string): number | undefined {
+  const text = properties.get(name);
+  if (text === undefined) return undefined;
+  if (/^\d+$/.test(text)) return Number(text);
+  throw corruptError(source, `its property ${name} is "${text}", and not an integer`);
+}
+
+/** Returns the reason to keep each retained snapshot, by its id. Of several reasons, the last one is given. */
+function findRetained(metadata: Metadata, cutoff: number, now: number): Map<unknown, string> {
+  const { snapshots, snapshotLog, refs, currentSnapshotId } = metadata;
+  const reasons = new Map<unknown, string>();
+  const fewestDefault = integerProperty(metadata, 'history.expire.min-snapshots-to-keep') ?? 1;
+  for (const { 'snapshot-id': id } of lineageOf(metadata, currentSnapshotId).slice(
+    0,
+    fewestDefault,
+  ))
+    reasons.set(id, `branch ${MAIN_BRANCH}`);
+
+  for (const [name, ref] of refs) {
+    const fewest = ref.type === 'tag' ? 1 : Number(ref['min-snapshots-to-keep'] ?? fewestDefault);
+    const ownCutoff = now - Number(ref['max-snapshot-age-ms'] ?? 0);
+    for (const [at, snapshot] of lineageOf(metadata, ref['snapshot-id']).entries())
+      if (at === 0 || at < fewest || snapshot['timestamp-ms'] > ownCutoff)
+        reasons.set(snapshot['snapshot-id'], `${ref.type} ${name}`);
+  }
+
+  // A snapshot was current until its child was created, or until the next entry of the log.
+  for (const snapshot of snapshots.filter((each) => each['timestamp-ms'] >= cutoff)) {
+    reasons.set(snapshot['snapshot-id'], RECENT);
+    reasons.set(snapshot['parent-snapshot-id'], RECENT);
+  }
+  const firstRecent = snapshotLog.findIndex((entry) => entry['timestamp-ms'] >= cutoff);
+  if (firstRecent >= 0)
+    for (const entry of snapshotLog.slice(Math.max(0, firstRecent - 1)))
+      reasons.set(entry['snapshot-id'], RECENT);
+  return reasons.set(currentSnapshotId, 'current');
+}
+
+/** Returns the locations of all files of some snapshots. They share most manifests, so each is visited once. */
+async function locationsOf(
+  reader: SnapshotReader,
+  snapshots: readonly Snapshot[],
+): Promise<Set<string>> {
+  const locations = new Set<string>();
+  for (const snapshot of snapshots) {
+    const { list, manifests } = await reader.readManifests(snapshot);
+    const unvisited = manifests.filter(({ location }) => !locations.has(location));
+    for (const location of reader.locationsOf({ list, manifests: unvisited }))
+      locations.add(location);
+  }
+  return locations;
+}
+
+/** Returns false if a branch or a tag has moved meanwhile, perhaps to one of these snapshots. */
+function removeSnapshots(
+  catalog: CatalogTable,
+  metadata: Metadata,
+  expired: readonly Snapshot[],
+): Promise<boolean> {
+  const ids = new Set(expired.map((snapshot) => snapshot['snapshot-id']));
+  const otherRefs = [...metadata.refs].filter(([name]) => name !== MAIN_BRANCH);
+  const request = {
+    requirements: [
+      ...requireUnchanged(metadata),
+      ...otherRefs.map(([ref, { 'snapshot-id': id }]) => ({
+        type: 'assert-ref-snapshot-id',
+        ref,
+        'snapshot-id': id,
+      })),
+    ],
+    // Catalogs that are built on older releases of Iceberg accept only one id in an update.
+    updates: Array.from(ids, (id) => ({ action: 'remove-snapshots', 'snapshot-ids': [id] })),
+  };
+  return sendCommit(catalog, request, ({ snapshots }) =>
+    snapshots.every((each) => !ids.has(each['snapshot-id'])),
+  );
+}

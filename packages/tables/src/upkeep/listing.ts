@@ -1,0 +1,94 @@
+// Lists what a vacuum may consider below the root of a table. It enters no link, no nested table and no Delta Lake log.
+import { isSymbolicLink, requestAll, type DirectoryEntry, type FileSystem } from '@lisping/io';
+import { isRunDirectory } from '../run-directory.ts';
+
+/** The names of data files, and of Delta Lake's deletion vectors. */
+const TABLE_FILE = /^[^._].*\.parquet$|^deletion_vector_.*\.bin$/s;
+
+interface StoredEntry {
+  readonly location: string;
+  /** In milliseconds since 1970. An entry of unknown age has Infinity, and so never counts as old. */
+  readonly modifiedMs: number;
+}
+
+export interface StoredFile extends StoredEntry {
+  readonly size: number;
+  /** True if its name and its place are those of a table's file. It is then an orphan unless a version lists it. */
+  readonly mayBeOrphan: boolean;
+}
+
+export interface TableListing {
+  readonly files: StoredFile[];
+  /** The directories of single runs. No other writer uses them, so they can be deleted once they are empty. */
+  readonly runDirectories: StoredEntry[];
+}
+
+interface Directory {
+  readonly location: string;
+  readonly mayHaveOrphans: boolean;
+}
+
+export async function listTable(files: FileSystem, root: string): Promise<TableListing> {
+  const listing: TableListing = { files: [], runDirectories: [] };
+  /** Adds the entries of a directory to the listing, and returns its subdirectories. */
+  const visit = async (directory: Directory): Promise<Directory[]> => {
+    const entries = (await files.list(directory.location)) ?? [];
+    if (directory.location !== root && (await isTable(files, directory.location, entries)))
+      return [];
+    const inner: Directory[] = [];
+    for (const { name, status: listed } of entries) {
+      const location = `${directory.location}/${name}`;
+      if (name === '_delta_log' || isSymbolicLink(location)) continue;
+      const {
+        kind,
+        size = 0,
+        modifiedMs = Infinity,
+      } = listed ?? (await files.status(location)) ?? {};
+      if (kind === 'file') {
+        const mayBeOrphan = directory.mayHaveOrphans && TABLE_FILE.test(name);
+        listing.files.push({ location, size, modifiedMs, mayBeOrphan });
+      } else if (kind === 'directory') {
+        inner.push({ location, mayHaveOrphans: directory.mayHaveOrphans && mayHoldData(name) });
+        if (directory.mayHaveOrphans && isRunDirectory(name))
+          listing.runDirectories.push({ location, modifiedMs });
+      }
+    }
+    return inner;
+  };
+  let level: Directory[] = [{ location: root, mayHaveOrphans: true }];
+  while (level.length > 0) level = (await requestAll(level, visit)).flat();
+  return listing;
+}
+
+/** Hidden directories belong to other tools, such as the state of a stream. */
+function mayHoldData(name: string): boolean {
+  if (name === '_change_data' || name.startsWith('.lisping-')) return true;
+  return name !== 'metadata' && !/^[._]/.test(name);
+}
+
+async function isTable(
+  files: FileSystem,
+  directory: string,
+  entries: readonly DirectoryEntry[],
+): Promise<boolean> {
+  const names = entries.map(({ name }) => name);
+  if (names.some((name) => ['_delta_log', '_spark_metadata', '.hoodie'].includes(name)))
+    return true;
+  const metadata = names.includes('metadata') ? await files.list(`${directory}/metadata`) : null;
+  return metadata?.some(({ name }) => name.includes('.metadata.json')) ?? false;
+}
+
+/** Deletes a directory if it holds no file, and otherwise its subdirectories that hold none. Returns true if it is gone. */
+export async function pruneDirectory(files: FileSystem, directory: string): Promise<boolean> {
+  const entries = await files.list(directory);
+  if (entries === null) return true;
+  let isEmpty = true;
+  for (const { name, status } of entries) {
+    const location = `${directory}/${name}`;
+    const isDirectory =
+      !isSymbolicLink(location) && (status ?? (await files.status(location)))?.kind === 'directory';
+    if (!isDirectory || !(await pruneDirectory(files, location))) isEmpty = false;
+  }
+  if (isEmpty) await files.delete(directory);
+  return isEmpty;
+}

@@ -1,0 +1,159 @@
+// Deletes the files that no retained version of a table needs (ADR 93). That cannot be undone, so the order matters:
+//
+// 1. List the files. Only those can be deleted, so a load that publishes its files later is safe.
+// 2. Load the table. A load that has committed before then has its files in a version.
+// 3. A file that no version lists may belong to a load that has yet to commit, so it stays until it is a week old.
+// 4. Expire the old versions in the metadata, and only then delete their files.
+import { posix } from 'node:path';
+import { compareStrings, LispingError } from '@lisping/core';
+import { canonical, conflictError, requestAll, type FileSystem } from '@lisping/io';
+import { formatDuration, parseDuration, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
+import type { RetainedVersion, Table } from '../table.ts';
+import { listTable, pruneDirectory, type StoredFile, type TableListing } from './listing.ts';
+import { loadCurrent, type KeptTable } from './open.ts';
+
+/** No load is expected to take this long between writing a file and committing it. */
+const ORPHAN_AGE_MIN_MS = RETENTION_DEFAULT_MS;
+const ATTEMPTS_MAX = 5;
+
+/** What a vacuum may delete. */
+export interface VacuumRules {
+  /**
+   * Keeps the versions that were created or current within this time: an integer with the unit `s`, `m`, `h` or `d`.
+   * [default: the table's own setting, or else `'7d'`]
+   */
+  readonly retain?: string | undefined;
+  /** Allows a `retain` below its default. A reader that is still using an older version then fails. [default: false] */
+  readonly force?: boolean | undefined;
+  /** Changes nothing, and returns what would be deleted. [default: false] */
+  readonly dryRun?: boolean | undefined;
+}
+
+/** The result of `vacuumTable()`. */
+export interface VacuumResult {
+  /** The retention that was applied, such as `7d`. */
+  readonly retain: string;
+  /** The versions that stay readable, newest first. */
+  readonly retainedVersions: readonly RetainedVersion[];
+  /** The locations of the deleted files, sorted. */
+  readonly files: readonly string[];
+  readonly deletedFiles: number;
+  readonly deletedBytes: number;
+  /** The number of data files that no version lists, but that were kept, since a running load may have written them. */
+  readonly youngOrphans: number;
+}
+
+export async function vacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumResult> {
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const result = await tryVacuum(table, rules);
+    if (result !== null) return result;
+  }
+  throw conflictError(
+    `Other commits have changed the table ${table.name} during each of ${ATTEMPTS_MAX} attempts`,
+  );
+}
+
+/** Returns null, and has deleted nothing, if another commit interferes. */
+async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumResult | null> {
+  const now = Date.now();
+  // This first load finds the root, and refuses a mistake before the listing, which may take long.
+  const before = await loadCurrent(table);
+  chooseRetention(table.name, before.retention().defaultMs, rules);
+  const listing = await listTable(table.files, before.root);
+  const current = await loadCurrent(table);
+  if (current.root !== before.root) return null;
+  assertListed(listing, before, current);
+
+  const retention = current.retention();
+  const retainMs = chooseRetention(table.name, retention.defaultMs, rules);
+  const expiry = await retention.planExpiry({ cutoff: now - retainMs, now });
+  const neededAfter = rules.dryRun === true ? expiry.needed : await expiry.commit();
+  if (neededAfter === null) return null;
+
+  const isNeeded = createMatcher([...expiry.needed, ...neededAfter]);
+  const isListed = createMatcher([...expiry.listed]);
+  const orphanCutoff = now - Math.max(retainMs, ORPHAN_AGE_MIN_MS);
+  const deletable: StoredFile[] = [];
+  let youngOrphans = 0;
+  for (const file of listing.files.filter(({ location }) => !isNeeded(location))) {
+    if (isListed(file.location) || (file.mayBeOrphan && file.modifiedMs < orphanCutoff))
+      deletable.push(file);
+    else if (file.mayBeOrphan) youngOrphans++;
+  }
+  const locations = deletable.map(({ location }) => location).sort(compareStrings);
+  if (rules.dryRun !== true) {
+    await requestAll(locations, (location) => table.files.delete(location));
+    await pruneRunDirectories(
+      table.files,
+      listing,
+      [...expiry.listed].filter((each) => !neededAfter.has(each)),
+      now,
+    );
+  }
+  return {
+    retain: formatDuration(retainMs),
+    retainedVersions: expiry.retained,
+    files: locations,
+    deletedFiles: deletable.length,
+    deletedBytes: deletable.reduce((sum, { size }) => sum + size, 0),
+    youngOrphans,
+  };
+}
+
+/** Returns milliseconds. @throws `LISPING_E_USAGE` */
+function chooseRetention(name: string, defaultMs: number, { retain, force }: VacuumRules): number {
+  const retainMs = retain === undefined ? defaultMs : parseDuration(retain);
+  if (retainMs === undefined) {
+    throw new LispingError('LISPING_E_USAGE', `Invalid --retain "${retain}"`, {
+      hint: 'Write an integer with the unit s, m (minutes), h or d, as in `--retain 30d`.',
+    });
+  }
+  if (retainMs >= defaultMs || force === true) return retainMs;
+  const message = `--retain ${retain} is less than the ${formatDuration(defaultMs)} for which ${name} keeps its versions`;
+  throw new LispingError('LISPING_E_USAGE', message, {
+    hint: 'To delete the older versions for good, also pass `--force`. They can then not be restored, and a run that is still reading one fails.',
+  });
+}
+
+/** Returns a test for being one of these files, however a location is spelled, and through whichever link. */
+function createMatcher(locations: readonly string[]): (location: string) => boolean {
+  const known = new Set(Array.from(new Set(locations), canonical));
+  return (location) => known.has(canonical(location));
+}
+
+/**
+ * Checks that the listing has every file below the root that was current while it was made. If one is missing, the
+ * metadata may spell its path otherwise than the file system does, and the vacuum would take that file for an orphan.
+ */
+function assertListed(listing: TableListing, before: Table, after: Table): void {
+  const isStored = createMatcher(listing.files.map(({ location }) => location));
+  const wasCurrent = new Set(before.locations);
+  const root = canonical(after.root);
+  const missing = after.locations.find(
+    (location) =>
+      wasCurrent.has(location) && !isStored(location) && canonical(location).startsWith(root),
+  );
+  if (missing === undefined) return;
+  throw new LispingError(
+    'LISPING_E_INPUT_MISSING',
+    `The table's current file ${missing} is missing, so the vacuum has deleted nothing`,
+    {
+      hint: 'Put the file back, or restore a version that does not need it.',
+    },
+  );
+}
+
+/** Deletes the empty directories of runs that have ended: those with an `expired` file, and those that are old. */
+async function pruneRunDirectories(
+  files: FileSystem,
+  { runDirectories }: TableListing,
+  expired: readonly string[],
+  now: number,
+): Promise<void> {
+  const namesInPaths = new Set(expired.flatMap((location) => location.split('/')));
+  const ended = runDirectories.filter(
+    ({ location, modifiedMs }) =>
+      namesInPaths.has(posix.basename(location)) || modifiedMs < now - ORPHAN_AGE_MIN_MS,
+  );
+  await requestAll(ended, ({ location }) => pruneDirectory(files, location));
+}

@@ -1,0 +1,210 @@
+// Writes each member of `outputs()` to a table of its own. With `--output lake`, the members `raw` and `rejected` are the
+// tables `lake/raw` and `lake/rejected`.
+//
+// No commit spans several tables. So all checks come first, and then each table commits, in the order of the names. If
+// the run dies in between, repeating it completes the load: an append is skipped in the tables that have its name.
+import { randomUUID } from 'node:crypto';
+import {
+  assert,
+  compareStrings,
+  isLispingError,
+  LispingError,
+  shellQuote,
+  type TableTarget,
+  type Warning,
+} from '@lisping/core';
+import {
+  childOf,
+  DEFAULT_NAMING,
+  isTableName,
+  isWithin,
+  type Committer,
+  type FileSystem,
+  type OutputFile,
+  type OutputLayout,
+  type PartNaming,
+  type StagingArea,
+  type TableCommit,
+} from '@lisping/io';
+import type { TableSource } from '../read/open.ts';
+import type { TableCommitter } from './committer.ts';
+import { TableOutput, type TableOutputOptions, type TablePlan } from './output.ts';
+
+interface Member {
+  readonly name: string;
+  readonly location: string;
+  readonly output: TableOutput;
+  /** The member's output, as if it were the program's only one. */
+  readonly layouts: readonly OutputLayout[];
+}
+
+/** What a run will write to tables that it fits. */
+interface MembersPlan {
+  /** By the name of each member. */
+  readonly targets: Readonly<Record<string, TableTarget>>;
+  /** The locations of the tables' directories. */
+  readonly tableRoots: readonly string[];
+  readonly warnings: readonly Warning[];
+  createCommitter(runId?: string): Committer;
+}
+
+export class MemberTables {
+  readonly #location: string;
+  readonly #members: readonly Member[];
+
+  /** `location` is a directory or `table://NAMESPACE`. @throws The errors of `TableOutput.open`. */
+  static async open(
+    files: FileSystem,
+    location: string,
+    layouts: readonly OutputLayout[],
+    options: TableOutputOptions,
+  ): Promise<MemberTables> {
+    assertInMembers(
+      options.namedPartitions ?? [],
+      layouts.map(({ directory }) => directory),
+    );
+    const members: Member[] = [];
+    for (const layout of layouts.toSorted((a, b) => compareStrings(a.directory, b.directory))) {
+      const name = layout.directory;
+      const own = isTableName(location)
+        ? `${location}.${name.replaceAll('/', '.')}`
+        : childOf(location, name);
+      const namedPartitions = options.namedPartitions?.filter((path) => isWithin(path, name));
+      const output = await TableOutput.open(files, own, {
+        ...options,
+        namedPartitions,
+        member: name,
+      });
+      members.push({ name, location: own, output, layouts: [{ ...layout, directory: '' }] });
+    }
+    return new MemberTables(location, members);
+  }
+
+  private constructor(location: string, members: readonly Member[]) {
+    this.#location = location;
+    this.#members = members;
+  }
+
+  /** The locations of the tables that the run will create. */
+  get newTables(): string[] {
+    return this.#members.filter(({ output }) => output.isNew).map(({ location }) => location);
+  }
+
+  /** The result of the run, if every table already has its append. The run then need not start. */
+  get duplicates(): Record<string, TableCommit> | null {
+    const found = this.#members.flatMap(({ name, output: { duplicate } }) =>
+      duplicate ? [[name, duplicate] as const] : [],
+    );
+    return found.length === this.#members.length ? Object.fromEntries(found) : null;
+  }
+
+  /** Like `TableOutput.plan`. `newSources` are those of `newTables` that the run reads. */
+  async plan(sources: readonly TableSource[], newSources: readonly string[]): Promise<MembersPlan> {
+    const isRead = ({ output }: Member): boolean =>
+      sources.some((source) => output.isSameAs(source));
+    const read = this.#members.find(isRead)?.location ?? newSources[0];
+    if (read !== undefined) {
+      throw new LispingError(
+        'LISPING_E_USAGE',
+        `A run that writes several tables cannot read one of them, ${read}`,
+        {
+          hint: 'If it failed between its commits, repeating it would give other rows. Write that table in a run of its own.',
+        },
+      );
+    }
+    // Planning creates a new table in its catalog, so all that can refuse the run comes first.
+    for (const { output, layouts } of this.#members) output.assertCreatable(layouts);
+    const existingFirst = this.#members.toSorted(
+      (a, b) => Number(a.output.isNew) - Number(b.output.isNew),
+    );
+    const plans: (TablePlan & { readonly name: string })[] = [];
+    for (const { name, output, layouts } of existingFirst)
+      plans.push({ ...(await output.plan(layouts, sources)), name });
+    plans.sort((a, b) => compareStrings(a.name, b.name));
+    return {
+      targets: Object.fromEntries(plans.map(({ name, target }) => [name, target])),
+      tableRoots: plans.map(({ root }) => root),
+      warnings: plans.flatMap(({ warnings }) => warnings),
+      createCommitter: (runId = randomUUID()) =>
+        new MembersCommitter(
+          this.#location,
+          new Map(plans.map((plan) => [plan.name, plan.createCommitter(runId)])),
+        ),
+    };
+  }
+}
+
+function assertInMembers(partitions: readonly string[], members: readonly string[]): void {
+  const stray = partitions.find((path) => !members.some((name) => isWithin(path, name)));
+  if (stray === undefined) return;
+  const message = `Cannot use --overwrite-partitions ${shellQuote(stray)}: the program writes no such table`;
+  throw new LispingError('LISPING_E_USAGE', message, {
+    hint: `Write it as MEMBER/COLUMN=VALUE. The members are: ${members.join(', ')}.`,
+  });
+}
+
+class MembersCommitter implements Committer {
+  readonly location: string;
+  readonly members: ReadonlyMap<string, TableCommitter>;
+
+  constructor(location: string, members: ReadonlyMap<string, TableCommitter>) {
+    this.location = location;
+    this.members = members;
+  }
+
+  get commits(): Record<string, TableCommit> {
+    return Object.fromEntries(
+      [...this.members].flatMap(([name, { commit }]) => (commit ? [[name, commit]] : [])),
+    );
+  }
+
+  get warnings(): Warning[] {
+    return [...this.members.values()].flatMap(({ warnings }) => warnings);
+  }
+
+  /** Each table gets a staging area. The first one's workspace holds the temporary files of the run. */
+  async setupJob(): Promise<StagingArea> {
+    const areas: StagingArea[] = [];
+    try {
+      for (const member of this.members.values()) areas.push(await member.setupJob());
+    } catch (error) {
+      await this.abortJob();
+      throw error;
+    }
+    assert(areas[0] !== undefined, 'outputs() has a member');
+    return areas[0];
+  }
+
+  namingOf(): PartNaming {
+    return DEFAULT_NAMING;
+  }
+
+  async commitTask(files: readonly OutputFile[]): Promise<void> {
+    for (const [directory, member] of this.members) {
+      const own = files.filter(({ name }) => isWithin(name, directory));
+      await member.commitTask(
+        own.map((file) => ({ ...file, name: file.name.slice(directory.length + 1) })),
+      );
+    }
+  }
+
+  async commitJob(): Promise<null> {
+    try {
+      for (const member of this.members.values()) await member.prepareJob();
+      for (const member of this.members.values()) await member.commitJob();
+      return null;
+    } catch (error) {
+      await this.abortJob();
+      const committed = Object.keys(this.commits);
+      if (committed.length === 0 || !isLispingError(error)) throw error;
+      const message = `${error.message}. These members are committed: ${committed.join(', ')}`;
+      const hint = `${error.hint} Repeat the run with \`--append\` or \`--overwrite-partitions\` as before, to complete the others.`;
+      throw new LispingError(error.code, message, { hint, cause: error });
+    }
+  }
+
+  /** The first staging area may have created the directory that holds the others, so it is removed last. */
+  async abortJob(): Promise<void> {
+    for (const member of [...this.members.values()].reverse()) await member.abortJob();
+  }
+}

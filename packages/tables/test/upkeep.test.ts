@@ -1,0 +1,229 @@
+// Runs random histories of loads, restores and vacuums on each format, with crashes and a moving clock. After each step,
+// every version that no vacuum was allowed to expire must still have its rows.
+import { directoryStaging, MemoryFileSystem, type FileSystem } from '@lisping/io';
+import { caseCount } from '@lisping/test-support/cases';
+import fc from 'fast-check';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { deltaStore } from '../src/delta/store.ts';
+import { icebergStore } from '../src/iceberg/store.ts';
+import { restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
+import type { TableKind, TableStore } from '../src/table.ts';
+import { listTable } from '../src/upkeep/listing.ts';
+import { MemoryCatalog } from './support/memory-catalog.ts';
+import { readRows, stageRows, type Row } from './support/rows.ts';
+
+const ROOT = 'hdfs://lake/rows';
+const DAY_MS = 86_400_000;
+const NAMES = ['a', 'b', 'c', 'd', 'e', 'f'];
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date('2026-03-01') });
+});
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+const step = fc.record({
+  // `start` writes the files of an append, and `finish` commits them.
+  kind: fc.constantFrom(
+    'append',
+    'append',
+    'update',
+    'update',
+    'update',
+    'restore',
+    'vacuum',
+    'vacuum',
+    'wait',
+    'start',
+    'finish',
+  ),
+  day: fc.constantFrom('mon', 'tue'),
+  appendName: fc.constantFrom(...NAMES),
+  /** How long to wait, or the retention. */
+  days: fc.constantFrom(0, 1, 3, 8, 30),
+  /** Selects the version to restore. */
+  choice: fc.nat(),
+  /** The number of changes to the storage after which the client dies. */
+  changesLeft: fc.oneof({ arbitrary: fc.constant(Infinity), weight: 4 }, fc.nat(6)),
+});
+type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
+
+/** What a version holds. */
+interface Content {
+  readonly rows: readonly Row[];
+  readonly names: readonly string[];
+}
+
+/** The storage and the catalog of a table. Its files have times, and its client can die. */
+class Lake {
+  readonly name = ROOT;
+  readonly files: FileSystem;
+  readonly store: TableStore;
+  changesLeft = Infinity;
+  readonly #times = new Map<string, number>();
+
+  constructor(format: TableKind) {
+    const memory = new MemoryFileSystem();
+    const catalog = new MemoryCatalog(ROOT);
+    this.files = {
+      status: async (location) => {
+        const status = await memory.status(location);
+        const modifiedMs = [...this.#times].find(([written]) => location.startsWith(written))?.[1];
+        return status && { ...status, ...(modifiedMs !== undefined && { modifiedMs }) };
+      },
+      list: (location) => memory.list(location),
+      read: (file, range) => memory.read(file, range),
+      create: (location, content) => this.#change(() => memory.create(location, content)),
+      createExclusive: (location, bytes) =>
+        this.#change(() => memory.createExclusive(location, bytes)),
+      move: (source, target) => {
+        this.#times.set(target, Date.now());
+        return this.#change(() => memory.move(source, target));
+      },
+      delete: (location) => this.#change(() => memory.delete(location)),
+      deleteAtMostOnce: (location) => this.files.delete(location),
+      stage: async (location) => directoryStaging(this.files, location, `/staging/${location}`),
+    };
+    const commit = catalog.commit.bind(catalog);
+    catalog.commit = (request) => this.#change(() => commit(request));
+    this.store =
+      format === 'Iceberg' ? icebergStore(this.files, catalog) : deltaStore(this.files, ROOT);
+  }
+
+  async #change<T>(change: () => Promise<T>): Promise<T> {
+    if (--this.changesLeft < 0) throw new Error('The client has died');
+    return await change();
+  }
+}
+
+/** Applies steps to a table and to a model of it. */
+class History {
+  readonly lake: Lake;
+  /** The versions that must be readable, and the time until which each was current. */
+  readonly #versions = new Map<string, Content & { until: number }>();
+  #current = '';
+  #lastId = 0;
+  #running: { committer: TableCommitter; row: Row } | null = null;
+
+  constructor(format: TableKind) {
+    this.lake = new Lake(format);
+  }
+
+  async apply(given: Step): Promise<void> {
+    vi.advanceTimersByTime(1000);
+    const row = { day: given.day, id: ++this.#lastId };
+    const target = [...this.#versions.keys()][given.choice % this.#versions.size] ?? '';
+    const intended = this.#predict(given, row, target);
+    this.lake.changesLeft = given.changesLeft;
+    await this.#run(given, row, target).catch((error: unknown) => {
+      if (this.lake.changesLeft >= 0) throw error;
+    });
+    const hasDied = this.lake.changesLeft < 0;
+    this.lake.changesLeft = Infinity;
+
+    const table = (await this.lake.store.load()) ?? expect.unreachable();
+    if (!hasDied || table.version !== this.#current) this.#record(table.version ?? '', intended);
+    for (const [version, { rows }] of this.#versions) {
+      const found = await readRows(this.lake.files, await table.history.open(version));
+      expect(found.sort((a, b) => a.id - b.id)).toEqual(rows.toSorted((a, b) => a.id - b.id));
+    }
+    const writer = table.writer({ removesFiles: false });
+    expect(new Set(NAMES.filter((name) => writer.hasAppend(name)))).toEqual(
+      new Set(this.#versions.get(this.#current)?.names),
+    );
+  }
+
+  #record(version: string, content: Content): void {
+    const previous = this.#versions.get(this.#current);
+    if (previous !== undefined) previous.until = Date.now();
+    this.#versions.set(version, { ...content, until: Infinity });
+    this.#current = version;
+  }
+
+  /** Returns what the table holds if the step succeeds. */
+  #predict({ kind, appendName }: Step, row: Row, target: string): Content {
+    const { rows = [], names = [] } =
+      this.#versions.get(kind === 'restore' ? target : this.#current) ?? {};
+    if (kind === 'append' && !names.includes(appendName))
+      return { rows: [...rows, row], names: [...names, appendName] };
+    if (kind === 'update')
+      return { rows: [...rows.filter(({ day }) => day !== row.day), row], names };
+    if (kind === 'finish' && this.#running !== null)
+      return { rows: [...rows, this.#running.row], names };
+    return { rows, names };
+  }
+
+  async #run({ kind, appendName, days }: Step, row: Row, target: string): Promise<unknown> {
+    const { lake } = this;
+    const stageAppend = async (append: string) =>
+      stageRows(
+        await TableOutput.inStore(lake.files, lake.store, ROOT, { mode: 'nothing', append }),
+        [row],
+      );
+    switch (kind) {
+      case 'append':
+        return await (await stageAppend(appendName)).commitJob();
+      case 'update': {
+        const output = await TableOutput.inStore(lake.files, lake.store, ROOT, {
+          mode: 'all',
+          isUpdate: true,
+        });
+        const table = (await lake.store.load()) ?? expect.unreachable();
+        const kept = table.files.filter(({ constants }) => constants['day'] !== row.day);
+        return await (
+          await stageRows(output, [row], [{ table, isCurrent: true }], kept)
+        ).commitJob();
+      }
+      case 'restore':
+        return await restore(lake, target);
+      case 'vacuum':
+        for (const [version, { until }] of this.#versions)
+          if (until < Date.now() - days * DAY_MS) this.#versions.delete(version);
+        return await vacuum(lake, { retain: `${days}d`, force: true });
+      case 'wait':
+        // A load may not take a week.
+        return vi.advanceTimersByTime(this.#running === null ? days * DAY_MS : DAY_MS / 10);
+      case 'start': {
+        const committer = await stageAppend(`slow-${row.id}`);
+        await committer.prepareJob();
+        this.#running = { committer, row };
+        return undefined;
+      }
+      case 'finish': {
+        const running = this.#running;
+        this.#running = null;
+        return await running?.committer.commitJob();
+      }
+    }
+  }
+}
+
+test.each(['Delta Lake', 'Iceberg'] as const)(
+  '%s keeps its retained versions, and in the end nothing else',
+  async (format) => {
+    let checkpoints = 0;
+    const property = fc.asyncProperty(
+      step,
+      fc.array(step, { maxLength: 40, size: 'max' }),
+      async (first, steps) => {
+        const history = new History(format);
+        await history.apply({ ...first, kind: 'append', changesLeft: Infinity });
+        for (const each of steps) await history.apply(each);
+
+        const { lake } = history;
+        vi.advanceTimersByTime(8 * DAY_MS);
+        await vacuum(lake, {});
+        const stored = (await listTable(lake.files, ROOT)).files.map(({ location }) => location);
+        const current = (await lake.store.load())?.files.map(({ location }) => location);
+        expect(new Set(stored.filter((location) => location.endsWith('.parquet')))).toEqual(
+          new Set(current),
+        );
+        if ((await lake.files.status(`${ROOT}/_delta_log/_last_checkpoint`)) !== null)
+          checkpoints++;
+      },
+    );
+    await fc.assert(property, { numRuns: caseCount(40), unbiased: true });
+    expect(checkpoints > 0).toBe(format === 'Delta Lake');
+  },
+);
