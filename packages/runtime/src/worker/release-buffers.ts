@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 /** Below this, a collection costs more time than the memory is worth. */
 const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
 
-const LIVE_GROWTH = 1.25;
+const HEAP_GROWTH = 0.25;
 
 let gc = globalThis.gc;
 
@@ -26,8 +26,10 @@ export function createGarbageLimiter(memoryBytes: number): () => void {
   return () => {
     if (usedBytes() <= limit) return;
     collectGarbage();
-    // If live objects fill the budget, collecting again soon would only cost time.
-    limit = Math.max(memoryBytes, usedBytes() * LIVE_GROWTH + GARBAGE_BYTES_MIN);
+    // If live objects fill the budget, collecting again soon would only cost time. That time grows with the heap, but
+    // not with the buffers, such as the one for sorting.
+    const allowance = getHeapStatistics().used_heap_size * HEAP_GROWTH + GARBAGE_BYTES_MIN;
+    limit = Math.max(memoryBytes, usedBytes() + allowance);
   };
 }
 

@@ -2,12 +2,14 @@
 // since the assembly would otherwise mix the values of different rows.
 import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
 import { wrongRowsError, type ColumnInGroup } from '../column-cursor.ts';
-import { pagesOf } from '../pages.ts';
+import { PageBuffers, pagesOf } from '../pages.ts';
 import { isText } from '../values.ts';
 import { ROW_LEVELS, withinList, withinOptional, type Levels } from './levels.ts';
 
 /** With up to this many nodes from a column to its leaf, a level fits in one byte. */
 const DEPTH_MAX = 255;
+/** A leaf is decoded whole before the next one begins, so all share these. A page of a list can fill megabytes. */
+const BUFFERS = /* @__PURE__ */ new PageBuffers();
 
 export interface LeafEntries {
   readonly element: SchemaElement;
@@ -70,7 +72,7 @@ function decodeLeaf(
   const pages: LeafPage[] = [];
   const definitions: Uint8Array[] = [];
   const repetitions: Uint8Array[] = [];
-  for (const { count, read } of pagesOf(bytes, { meta, element, levels, decode })) {
+  for (const { count, read } of pagesOf(bytes, { meta, element, levels, decode }, BUFFERS)) {
     // The next page reuses these arrays, so they are copied.
     const page = read();
     pages.push({ values: page.values.all(), indexes: page.indexes.slice() });
@@ -81,8 +83,8 @@ function decodeLeaf(
     element,
     levels,
     pages,
-    definitions: Buffer.concat(definitions),
-    repetitions: Buffer.concat(repetitions),
+    definitions: joinLevels(definitions),
+    repetitions: joinLevels(repetitions),
   };
 }
 
@@ -91,6 +93,11 @@ function copyLevels(levels: Int32Array, count: number): Uint8Array {
   const copy = new Uint8Array(count);
   copy.set(levels);
   return copy;
+}
+
+function joinLevels(pages: readonly Uint8Array[]): Uint8Array {
+  const [first, second] = pages;
+  return first !== undefined && second === undefined ? first : Buffer.concat(pages);
 }
 
 /** Returns NaN if an entry continues a list that is null or empty, or that has not begun. */
