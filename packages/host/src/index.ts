@@ -29,7 +29,7 @@ export {
   newLoadConditions,
   observingImpureSources,
 } from './load-conditions.ts';
-export { waitUntilIdle, watchCallbacks, watchPendingWork } from './pending-work.ts';
+export { waitUntilIdle, watchCallbacks, watchPendingWork, watchTask } from './pending-work.ts';
 export {
   decodeSourceName,
   findPortableSourceLocation,

@@ -2,6 +2,7 @@
 // would run after its task has ended. It ships with the job, so it must not import esbuild.
 import { createHook, executionAsyncId } from 'node:async_hooks';
 import fs from 'node:fs';
+import { Module } from 'node:module';
 import { LispingError } from '@lisping/core';
 
 /**
@@ -10,21 +11,45 @@ import { LispingError } from '@lisping/core';
  * immediates run before the task ends, so their calls of `emit` are still reported.
  */
 const USER_RESOURCE = /^(Timeout|FSReq|GetAddrInfo|TCP|ProcessWrap)/;
+const FILE_REQUEST = /^FSReq/;
 const POLL_MS = 20;
 const DRAIN_TIMEOUT_MS = 10_000;
 const SHORT_DRAIN_TIMEOUT_MS = 500;
 
 /** Call before a job runs. The result returns a `LISPING_E_ASYNC` error if the job has left work pending. */
 export function watchPendingWork(): () => LispingError | null {
-  const count = (): number =>
-    process.getActiveResourcesInfo().filter((name) => USER_RESOURCE.test(name)).length;
-  const before = count();
-  return () => {
-    const pending = count() - before;
-    if (pending <= 0) return null;
-    const noun = pending === 1 ? 'timer or callback' : 'timers or callbacks';
-    return new LispingError('LISPING_E_ASYNC', `The job finished with ${pending} pending ${noun}`);
+  const before = countResources(USER_RESOURCE);
+  return () => pendingWorkError(countResources(USER_RESOURCE) - before);
+}
+
+/**
+ * Like `watchPendingWork`, for one synchronous task, which may load a module with `require`, as the formats do. A loader
+ * such as tsx then writes its cache in the background. Those requests are not the job's, and do not count.
+ */
+export function watchTask(): () => LispingError | null {
+  let expected = countResources(USER_RESOURCE);
+  // oxlint-disable-next-line typescript/unbound-method -- it is called with its module below
+  const { require: load } = Module.prototype;
+  Module.prototype.require = function (this: Module, name: string): unknown {
+    const withoutRequests = expected - countResources(FILE_REQUEST);
+    const exported: unknown = load.call(this, name);
+    expected = withoutRequests + countResources(FILE_REQUEST);
+    return exported;
   };
+  return () => {
+    Module.prototype.require = load;
+    return pendingWorkError(countResources(USER_RESOURCE) - expected);
+  };
+}
+
+function countResources(kind: RegExp): number {
+  return process.getActiveResourcesInfo().filter((name) => kind.test(name)).length;
+}
+
+function pendingWorkError(pending: number): LispingError | null {
+  if (pending <= 0) return null;
+  const noun = pending === 1 ? 'timer or callback' : 'timers or callbacks';
+  return new LispingError('LISPING_E_ASYNC', `The job finished with ${pending} pending ${noun}`);
 }
 
 /**
