@@ -115,6 +115,8 @@ export interface Retention {
   readonly defaultMs: number;
   /** Retains the versions that were created or current since `cutoff`. Both are milliseconds since 1970. */
   planExpiry(times: { readonly cutoff: number; readonly now: number }): Promise<Expiry>;
+  /** Returns the location of metadata that may belong to another table in the same directory, if there is any. */
+  findOtherTable(): Promise<string | null>;
 }
 
 export interface Expiry {
@@ -131,7 +133,7 @@ export interface Expiry {
   commit(): Promise<ReadonlySet<string> | null>;
 }
 
-/** A version that stays readable after a vacuum. */
+/** A version of which a vacuum deletes no file. An earlier vacuum with a shorter retention may have done so. */
 export interface RetainedVersion {
   readonly version: string;
   /** Such as `current`, `within the retention`, or `tag audit`. */

@@ -227,3 +227,21 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
     expect(checkpoints > 0).toBe(format === 'Delta Lake');
   },
 );
+
+test('Iceberg does not give a snapshot the name of its sibling, once their parent has expired', async () => {
+  const history = new History('Iceberg');
+  const usual = { day: 'mon', appendName: 'a', days: 0, choice: 0, changesLeft: Infinity } as const;
+  for (const each of [
+    { kind: 'append' },
+    { kind: 'append', appendName: 'b' },
+    { kind: 'restore', choice: 0 },
+    { kind: 'append', appendName: 'c' },
+    { kind: 'wait', days: 30 },
+    { kind: 'restore', choice: 1 },
+    { kind: 'vacuum', days: 8 },
+    { kind: 'restore', choice: 1 },
+  ] as const)
+    await history.apply({ ...usual, ...each });
+  const writer = (await history.lake.store.load())?.writer({ removesFiles: false });
+  expect(NAMES.filter((name) => writer?.hasAppend(name))).toEqual(['a', 'c']);
+});

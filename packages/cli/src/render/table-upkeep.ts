@@ -68,6 +68,14 @@ export function formatVacuum(
         output,
       ),
     );
+  if (result.otherTable !== undefined)
+    lines.push(
+      row(
+        'Kept',
+        `all files in no version: they may belong to the table of ${result.otherTable}`,
+        output,
+      ),
+    );
   const verb = dryRun ? 'Would delete' : 'Deleted';
   lines.push(
     '',

@@ -197,6 +197,11 @@ test("a vacuum leaves what is not the table's, and a current file that it sees u
   renameSync(own, `${table}/moved`);
   await expect(vacuumTable(table)).rejects.toThrow('the vacuum has deleted nothing');
   symlinkSync('moved', own);
+  const otherTable = `${table}/metadata/v1.metadata.json`;
+  mkdirSync(dirname(otherTable));
+  writeFileSync(otherTable, '{}');
+  expect(await vacuumTable(table)).toMatchObject({ files: [], otherTable });
+  rmSync(otherTable);
   expect(await vacuumTable(table)).toMatchObject({ files: [`${table}/day=1/orphan.parquet`] });
   expect(await rowsOf(table)).toEqual([{ id: 1 }]);
 });

@@ -70,7 +70,7 @@ export async function writeCheckpointIfDue(
       `Version ${version} of ${root} is committed, but has no checkpoint: ${reason}`,
     ),
   ];
-  // The previous checkpoint then has statistics only in a form that Lisping does not read, and would thus lose.
+  // With this setting, checkpoints have statistics only as structs. Lisping does not read those, and would lose them.
   if (metadata.configuration.get('delta.checkpoint.writeStatsAsJson')?.toLowerCase() === 'false')
     return warn('the table sets delta.checkpoint.writeStatsAsJson to false');
   try {

@@ -69,6 +69,6 @@ function assertAllowsRemoval({ root, metadata }: Snapshot): void {
   if (metadata.configuration.get('delta.appendOnly')?.toLowerCase() !== 'true') return;
   const message = `Cannot replace rows of the table ${root}: it has the property delta.appendOnly`;
   throw new LispingError('LISPING_E_TABLE_FORMAT', message, {
-    hint: 'Pass `--append NAME` with a program that gives only the new rows.',
+    hint: "To add rows, pass `--append NAME` with a program that gives only the new ones. For any other change, the table's owner must remove the property.",
   });
 }

@@ -1,5 +1,5 @@
 // Reads the past versions of a Delta Lake table from the commits in its log.
-import { LispingError } from '@lisping/core';
+import { errorCode, LispingError } from '@lisping/core';
 import { requestAll } from '@lisping/io';
 import * as v from 'valibot';
 import { sumIfKnown } from '../changes.ts';
@@ -78,6 +78,20 @@ export async function readBase(
   return await readVersion(files, root, String(checkpoint.version));
 }
 
+/** Returns the files of a version, or none if the log has lost a commit that the version needs. */
+export async function filesIfReadable(
+  files: ReadableFiles,
+  root: string,
+  version: number,
+): Promise<readonly FileAction[]> {
+  try {
+    return (await readVersion(files, root, String(version))).files;
+  } catch (error) {
+    if (errorCode(error) === 'LISPING_E_INPUT_MISSING') return [];
+    throw error;
+  }
+}
+
 export class DeltaHistory implements TableHistory {
   readonly name: string;
   readonly #files: ReadableFiles;
@@ -109,6 +123,9 @@ export class DeltaHistory implements TableHistory {
         throw notAppendedError(root, since, `version ${first + 1 + at} removes or changes rows`);
       for (const { add } of actions) if (add?.dataChange) added.set(fileKeyOf(root, add), add);
     }
+    // A commit may add a current file again, for example with new statistics.
+    for (const old of await filesIfReadable(this.#files, root, first))
+      added.delete(fileKeyOf(root, old));
     return { ...deltaTable(this.#files, { ...last, files: [...added.values()] }), since };
   }
 

@@ -3,19 +3,20 @@
 // Say the retention is 7 days, and the versions 4, 5 and 6 are 20, 2 and 1 days old. Version 4 was current until two days
 // ago, so all three are retained. Each of their files is either current, or was removed by commit 5 or 6. The commits
 // decide that, since a checkpoint has only the tombstones of the table's own retention, and the user may ask for more.
-import { errorCode } from '@lisping/core';
+import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
 import { parseInterval, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
-import type { ReadableFiles } from '../metadata/files.ts';
+import { listIcebergMetadata, readBytes, type ReadableFiles } from '../metadata/files.ts';
+import { Count, parseJsonAs } from '../metadata/json.ts';
 import type { Expiry, Retention } from '../table.ts';
 import type { FileAction } from './actions.ts';
 import { assertKnownProtocol } from './features.ts';
-import { readBase, readCommits, type Commit } from './history.ts';
+import { filesIfReadable, readBase, readCommits, type Commit } from './history.ts';
 import {
   listLog,
   logDirectoryOf,
   NO_VERSION,
-  readVersion,
+  type LogListing,
   resolvePath,
   type Snapshot,
 } from './log.ts';
@@ -28,6 +29,7 @@ export function deltaRetention(files: ReadableFiles, current: Snapshot): Retenti
   return {
     defaultMs: retentionMsOf(current),
     planExpiry: ({ cutoff }) => planExpiry(files, current, cutoff),
+    findOtherTable: async () => (await listIcebergMetadata(files, current.root))[0] ?? null,
   };
 }
 
@@ -48,7 +50,7 @@ async function planExpiry(
   cutoff: number,
 ): Promise<Expiry> {
   const { root } = current;
-  const log = await listLog(files, root);
+  const log = await listWholeLog(files, root);
   const commits = await readCommits(files, root, log.commits);
   // Clocks differ, so all commits after a recent one count as recent.
   const firstRecent = commits.findIndex(
@@ -60,8 +62,8 @@ async function planExpiry(
   const known = new Set([...log.commits, ...log.checkpoints.map(({ version }) => version)]);
   const versions = [...known].filter((version) => version >= oldestRetained).sort((a, b) => b - a);
 
-  // Other tools delete old commits. What those have removed is known only from a checkpoint's tombstones, and from the
-  // last version before the gap.
+  // Other tools delete old commits. The files that such a commit has removed are known only from a checkpoint's
+  // tombstones, and from the last version before the gap.
   const tombstones = (await readBase(files, root, log))?.tombstones ?? [];
   const neededFiles: (readonly FileAction[])[] = [
     current.files,
@@ -98,16 +100,16 @@ function locationsIn(root: string, commits: readonly Commit[]): string[] {
     });
 }
 
-/** A version has no files to keep if the log has lost a commit that it needs. */
-async function filesIfReadable(
-  files: ReadableFiles,
-  root: string,
-  version: number,
-): Promise<readonly FileAction[]> {
-  try {
-    return (await readVersion(files, root, String(version))).files;
-  } catch (error) {
-    if (errorCode(error) === 'LISPING_E_INPUT_MISSING') return [];
-    throw error;
-  }
+/** Refuses a log that has lost its end, as an incomplete copy may have. The newest files would look like orphans. */
+async function listWholeLog(files: ReadableFiles, root: string): Promise<LogListing> {
+  const pointer = `${logDirectoryOf(root)}/_last_checkpoint`;
+  if ((await files.status(pointer)) === null) return await listLog(files, root);
+  const { version } = parseJsonAs(
+    v.object({ version: Count }),
+    String(await readBytes(files, pointer)),
+    pointer,
+  );
+  const log = await listLog(files, root);
+  if (version <= log.newest) return log;
+  throw corruptError(pointer, `it names version ${version}, but the log ends at ${log.newest}`);
 }

@@ -1,22 +1,23 @@
 // Records the names of appends in an Iceberg table, and restores them with a snapshot.
 //
-// A snapshot expires, but its name must stay taken, so each name is a property of the table:
+// A snapshot has the names of its ancestors. Those expire, but their names must stay taken, so all that a restore needs
+// is kept in properties of the table. Say the appends `a` and `b` have the sequence numbers 1 and 2, then 1 is
+// restored, and then `c` is appended as 3:
 //
-//   lisping.append.NAME = SNAPSHOT_ID,SEQUENCE_NUMBER
-//
-// A restore must find out which names an old snapshot had. Its ancestors have their names in their summaries. For those
-// that have expired, the sequence number in the property tells whether the append came before the snapshot.
-import * as v from 'valibot';
-import { mapOf, parseJsonAs, stringifyExactJson } from '../metadata/json.ts';
+//   lisping.append.a = ID1,1     taken
+//   lisping.append.c = ID3,3
+//   lisping.freed.ID2,2 = b      undone, but a restore of 2 would take it again
+//   lisping.fork.2 = 1           the commit after 2 continues from 1, so 2 is no ancestor of 3
 import { SUMMARY } from './commit.ts';
 import type { NewSnapshot } from './manifest-writer.ts';
 import { lineageOf, type Metadata, type Snapshot } from './metadata.ts';
 
 const TAKEN = 'lisping.append.';
-/** With the id of a snapshot that a restore has left: the freed properties as JSON, for a restore back to it. */
 const FREED = 'lisping.freed.';
+const FORK = 'lisping.fork.';
 
-type Property = readonly [key: string, value: string];
+/** `origin` is the snapshot that has made the append, as `ID,SEQUENCE_NUMBER`. */
+type Append = readonly [name: string, origin: string];
 
 export function hasAppend({ properties }: Metadata, name: string): boolean {
   return properties.has(TAKEN + name);
@@ -24,57 +25,68 @@ export function hasAppend({ properties }: Metadata, name: string): boolean {
 
 /** Returns the update that takes a name. */
 export function takeAppendName(name: string, snapshot: NewSnapshot): object {
-  return { action: 'set-properties', updates: new Map([propertyOf(name, snapshot)]) };
+  return { action: 'set-properties', updates: { [TAKEN + name]: originOf(snapshot) } };
 }
 
-function propertyOf(name: string, { id, sequenceNumber }: NewSnapshot): Property {
-  return [TAKEN + name, `${id},${sequenceNumber}`];
+function originOf({ id, sequenceNumber }: NewSnapshot): string {
+  return `${id},${sequenceNumber}`;
 }
 
 /** Returns the updates that give the table the names that it had at `target`. */
 export function restoreAppendNames(metadata: Metadata, target: Snapshot): object[] {
-  const taken = [...metadata.properties].filter(([key]) => key.startsWith(TAKEN));
-  const restored = namesAt(metadata, target, taken);
-  const freed = new Map(taken.filter(([key, value]) => restored.get(key) !== value));
-  const removals = [...freed.keys()].filter((key) => !restored.has(key));
-  const updates = new Map(
-    [...restored].filter(([key, value]) => metadata.properties.get(key) !== value),
-  );
-  if (freed.size > 0) updates.set(FREED + metadata.currentSnapshotId, stringifyExactJson(freed));
-  return [
-    ...(removals.length > 0 ? [{ action: 'remove-properties', removals }] : []),
-    ...(updates.size > 0 ? [{ action: 'set-properties', updates }] : []),
-  ];
+  const taken = new Map(propertiesWith(metadata, TAKEN));
+  const restored = appendsUpTo(metadata, target);
+  const updates = new Map([
+    [FORK + metadata.lastSequenceNumber, String(target['sequence-number'])],
+  ]);
+  for (const [name, origin] of taken)
+    if (restored.get(name) !== origin) updates.set(FREED + origin, name);
+  for (const [name, origin] of restored)
+    if (taken.get(name) !== origin) updates.set(TAKEN + name, origin);
+  const removals = [...taken.keys()]
+    .filter((name) => !restored.has(name))
+    .map((name) => TAKEN + name);
+  const setting = { action: 'set-properties', updates };
+  return removals.length === 0 ? [setting] : [setting, { action: 'remove-properties', removals }];
 }
 
-function namesAt(
-  metadata: Metadata,
-  target: Snapshot,
-  taken: readonly Property[],
-): Map<string, string> {
+/** Returns the appends of a snapshot and its ancestors. The forks are needed only beyond the oldest one that is left. */
+function appendsUpTo(metadata: Metadata, target: Snapshot): Map<string, string> {
   const lineage = lineageOf(metadata, target['snapshot-id']);
-  const oldest = lineage.at(-1) ?? target;
   const ids = new Set(lineage.map((snapshot) => String(snapshot['snapshot-id'])));
-  const precedesTarget = ([, value]: Property): boolean => {
-    const [id = '', recorded = '0'] = value.split(',');
+  const isOlderAncestor = createAncestorTest(metadata, lineage.at(-1) ?? target);
+  const isInherited = ([, origin]: Append): boolean => {
+    const [id = '', recorded = '0'] = origin.split(',');
     const snapshot = metadata.snapshots.find((each) => String(each['snapshot-id']) === id);
-    return (
-      ids.has(id) || (snapshot?.['sequence-number'] ?? Number(recorded)) < oldest['sequence-number']
-    );
+    return ids.has(id) || isOlderAncestor(Number(snapshot?.['sequence-number'] ?? recorded));
   };
-  const names = new Map([...taken, ...freedAfter(metadata, oldest)].filter(precedesTarget));
+  const freed = propertiesWith(metadata, FREED).map(([origin, name]): Append => [name, origin]);
+  const appends = new Map([...freed, ...propertiesWith(metadata, TAKEN)].filter(isInherited));
   for (const { 'snapshot-id': id, 'sequence-number': sequenceNumber, summary } of lineage) {
     const name = summary.get(SUMMARY.appendName);
-    if (typeof name === 'string') names.set(...propertyOf(name, { id, sequenceNumber }));
+    if (typeof name === 'string') appends.set(name, originOf({ id, sequenceNumber }));
   }
-  return names;
+  return appends;
 }
 
-/** Returns the names that restores have freed when they left `ancestor` or one of its descendants. */
-function freedAfter(metadata: Metadata, ancestor: Snapshot): Property[] {
-  return metadata.snapshots.flatMap(({ 'snapshot-id': id }) => {
-    const json = metadata.properties.get(FREED + id);
-    if (json === undefined || !lineageOf(metadata, id).includes(ancestor)) return [];
-    return [...parseJsonAs(mapOf(v.string()), json, metadata.source)];
-  });
+/** Returns a test for the sequence numbers of a snapshot's ancestors: all lower ones, except those that a fork skips. */
+function createAncestorTest(
+  metadata: Metadata,
+  snapshot: Snapshot,
+): (sequenceNumber: number) => boolean {
+  const forks = propertiesWith(metadata, FORK)
+    .map(([after, from]) => ({ after: Number(after), from: Number(from) }))
+    .sort((a, b) => b.after - a.after);
+  return (wanted) => {
+    let ancestor = Number(snapshot['sequence-number']);
+    for (const { after, from } of forks) if (wanted <= after && after < ancestor) ancestor = from;
+    return wanted <= ancestor;
+  };
+}
+
+/** Returns the properties whose keys have a prefix, without that prefix. */
+function propertiesWith({ properties }: Metadata, prefix: string): [key: string, value: string][] {
+  return [...properties]
+    .filter(([key]) => key.startsWith(prefix))
+    .map(([key, value]) => [key.slice(prefix.length), value]);
 }

@@ -100,7 +100,8 @@ export class IcebergHistory implements TableHistory {
     for (const [at, { 'snapshot-id': id, 'timestamp-ms': time }] of log.entries()) {
       const snapshot = this.#snapshots.get(id);
       if (snapshot === undefined) continue;
-      // The entry of a restored snapshot's own commit may have expired, but the last one is always a restore.
+      // A repeated id is a restore. The log may have lost the first entry of a restored snapshot, so that snapshot's
+      // last entry counts as a restore even if it is the only one.
       const isRestore =
         ids.indexOf(id) < at || (wasRestored(this.#metadata, id) && ids.lastIndexOf(id) === at);
       const description = isRestore

@@ -4,9 +4,10 @@ import { LispingError } from '@lisping/core';
 import type { CatalogTable } from '../catalog/catalog.ts';
 import { corruptError, unsupportedError } from '../errors.ts';
 import { RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
+import { listIcebergMetadata, toLocation, type ReadableFiles } from '../metadata/files.ts';
 import type { Retention } from '../table.ts';
 import { requireUnchanged, sendCommit } from './commit.ts';
-import { lineageOf, MAIN_BRANCH, type Metadata, type Snapshot } from './metadata.ts';
+import { lineageOf, MAIN_BRANCH, readMetadata, type Metadata, type Snapshot } from './metadata.ts';
 import type { SnapshotReader } from './table.ts';
 
 const FORMAT_VERSION_MAX = 2;
@@ -14,6 +15,7 @@ const RECENT = 'within the retention';
 
 /** `reload` gets the table's current state from the catalog, or null if the table is gone. */
 export function icebergRetention(
+  files: ReadableFiles,
   catalog: CatalogTable,
   reader: SnapshotReader,
   reload: () => Promise<SnapshotReader | null>,
@@ -23,6 +25,7 @@ export function icebergRetention(
   return {
     defaultMs:
       integerProperty(metadata, 'history.expire.max-snapshot-age-ms') ?? RETENTION_DEFAULT_MS,
+    findOtherTable: () => findOtherTable(files, metadata),
     async planExpiry({ cutoff, now }) {
       const reasons = findRetained(metadata, cutoff, now);
       const snapshots = metadata.snapshots.toSorted(
@@ -41,7 +44,7 @@ export function icebergRetention(
         async commit() {
           if (expired.length === 0) return needed;
           if (!(await removeSnapshots(catalog, metadata, expired))) return null;
-          // The catalog may have kept a snapshot, and a new branch may have started from an expired one.
+          // The catalog may have kept one of the snapshots, or have a new one that uses their files.
           const after = await reload();
           if (after === null || after.metadata.uuid !== metadata.uuid) return null;
           return await locationsOf(after, after.metadata.snapshots);
@@ -49,6 +52,20 @@ export function icebergRetention(
       };
     },
   };
+}
+
+/** A renamed table stays in its directory, and many catalogs put a new table with the old name there too. */
+async function findOtherTable(
+  files: ReadableFiles,
+  { location, uuid }: Metadata,
+): Promise<string | null> {
+  const root = toLocation(location);
+  if ((await files.status(`${root}/_delta_log`)) !== null) return `${root}/_delta_log`;
+  for (const file of await listIcebergMetadata(files, root)) {
+    const other = await readMetadata(files, file).catch(() => null);
+    if (other === null || other.uuid !== uuid) return file;
+  }
+  return null;
 }
 
 function assertMayDelete({ source, formatVersion, properties }: Metadata): void {
@@ -85,6 +102,7 @@ function findRetained(metadata: Metadata, cutoff: number, now: number): Map<unkn
 
   for (const [name, ref] of refs) {
     const fewest = ref.type === 'tag' ? 1 : Number(ref['min-snapshots-to-keep'] ?? fewestDefault);
+    // A branch without an age of its own has the vacuum's retention, which the loop below applies.
     const ownCutoff = now - Number(ref['max-snapshot-age-ms'] ?? 0);
     for (const [at, snapshot] of lineageOf(metadata, ref['snapshot-id']).entries())
       if (at === 0 || at < fewest || snapshot['timestamp-ms'] > ownCutoff)

@@ -34,7 +34,7 @@ export function icebergStore(files: FileSystem, catalog: CatalogTable): TableSto
       );
     },
     prepareRestore: async (version) => prepareRestore(catalog, reader.metadata, version),
-    retention: () => icebergRetention(catalog, reader, loadReader),
+    retention: () => icebergRetention(files, catalog, reader, loadReader),
   });
   const load = async (): Promise<WritableTable | null> => {
     const reader = await loadReader();

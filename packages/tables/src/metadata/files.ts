@@ -100,3 +100,14 @@ export async function forEachRecord<R>(
     visitRecords(format, file, { chunkBytes: CHUNK_BYTES, warn() {}, onRecord }),
   );
 }
+
+/** Returns the locations of Iceberg's metadata files in a table's directory. */
+export async function listIcebergMetadata(
+  files: Pick<FileSystem, 'list'>,
+  root: string,
+): Promise<string[]> {
+  const entries = (await files.list(`${root}/metadata`)) ?? [];
+  return entries
+    .filter(({ name }) => /^[^.].*\.metadata\.json(\.gz)?$/.test(name))
+    .map(({ name }) => `${root}/metadata/${name}`);
+}

@@ -1,5 +1,6 @@
 // Lists what a vacuum may consider below the root of a table. It enters no link, no nested table and no Delta Lake log.
 import { isSymbolicLink, requestAll, type DirectoryEntry, type FileSystem } from '@lisping/io';
+import { listIcebergMetadata } from '../metadata/files.ts';
 import { isRunDirectory } from '../run-directory.ts';
 
 /** The names of data files, and of Delta Lake's deletion vectors. */
@@ -11,7 +12,7 @@ interface StoredEntry {
   readonly modifiedMs: number;
 }
 
-export interface StoredFile extends StoredEntry {
+interface StoredFile extends StoredEntry {
   readonly size: number;
   /** True if its name and its place are those of a table's file. It is then an orphan unless a version lists it. */
   readonly mayBeOrphan: boolean;
@@ -74,8 +75,7 @@ async function isTable(
   const names = entries.map(({ name }) => name);
   if (names.some((name) => ['_delta_log', '_spark_metadata', '.hoodie'].includes(name)))
     return true;
-  const metadata = names.includes('metadata') ? await files.list(`${directory}/metadata`) : null;
-  return metadata?.some(({ name }) => name.includes('.metadata.json')) ?? false;
+  return names.includes('metadata') && (await listIcebergMetadata(files, directory)).length > 0;
 }
 
 /** Deletes a directory if it holds no file, and otherwise its subdirectories that hold none. Returns true if it is gone. */

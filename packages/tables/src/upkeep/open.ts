@@ -58,7 +58,7 @@ function noTableError(name: string): LispingError {
     'LISPING_E_INPUT_MISSING',
     `There is no Delta Lake or Iceberg table ${name}`,
     {
-      hint: 'Pass the directory of a Delta Lake table, or table://NAMESPACE.NAME for an Iceberg table in a catalog. A plain directory has no versions.',
+      hint: 'Pass the directory of a Delta Lake table, or table://NAMESPACE.NAME for an Iceberg table: only its catalog knows its current version.',
     },
   );
 }

@@ -9,6 +9,8 @@ import { assertCanCommit } from '../store.ts';
 import type { PreparedCommit } from '../table.ts';
 import { loadCurrent, type KeptTable } from './open.ts';
 
+const DECIMAL = /^decimal\((\d+),(\d+)\)$/;
+
 /** The result of `restoreTable()`. */
 export interface RestoreResult {
   /** In Delta Lake, `version` is a new one. In Iceberg, it is the restored snapshot. */
@@ -68,7 +70,7 @@ function findMisfit(
     const mayBeNull = before?.isNullable ?? initialValue === undefined;
     if (mayBeNull && !isNullable) return `the column "${path}" now allows no null`;
     if (before === undefined) continue;
-    if (!canRead(before.type, type, id !== undefined))
+    if (before.type !== type && !(id !== undefined && isWidening(before.type, type)))
       return `the column "${path}" had the type ${before.type}, and now has ${type}`;
     const inner = findMisfit(before.children ?? [], children, `${path}.`);
     if (inner !== undefined) return inner;
@@ -77,9 +79,10 @@ function findMisfit(
 }
 
 /** Iceberg, whose columns have ids, widens a type without rewriting the files, so all its readers convert these. */
-function canRead(stored: string, type: string, allowsWidening: boolean): boolean {
-  const isWider = /^(int32 bigint|float32 number|decimal\(\d+,(\d+)\) decimal\(\d+,\2\))$/.test(
-    `${stored} ${type}`,
-  );
-  return stored === type || (allowsWidening && isWider);
+function isWidening(stored: string, type: string): boolean {
+  if (stored === 'int32') return type === 'bigint';
+  if (stored === 'float32') return type === 'number';
+  const [, storedPrecision, storedScale] = DECIMAL.exec(stored) ?? [];
+  const [, precision, scale] = DECIMAL.exec(type) ?? [];
+  return Number(precision) > Number(storedPrecision) && scale === storedScale;
 }

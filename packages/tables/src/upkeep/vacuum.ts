@@ -9,7 +9,7 @@ import { compareStrings, LispingError } from '@lisping/core';
 import { canonical, conflictError, requestAll, type FileSystem } from '@lisping/io';
 import { formatDuration, parseDuration, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
 import type { RetainedVersion, Table } from '../table.ts';
-import { listTable, pruneDirectory, type StoredFile, type TableListing } from './listing.ts';
+import { listTable, pruneDirectory, type TableListing } from './listing.ts';
 import { loadCurrent, type KeptTable } from './open.ts';
 
 /** No load is expected to take this long between writing a file and committing it. */
@@ -33,7 +33,7 @@ export interface VacuumRules {
 export interface VacuumResult {
   /** The retention that was applied, such as `7d`. */
   readonly retain: string;
-  /** The versions that stay readable, newest first. */
+  /** The versions of which no file was deleted, newest first. */
   readonly retainedVersions: readonly RetainedVersion[];
   /** The locations of the deleted files, sorted. */
   readonly files: readonly string[];
@@ -41,6 +41,8 @@ export interface VacuumResult {
   readonly deletedBytes: number;
   /** The number of data files that no version lists, but that were kept, since a running load may have written them. */
   readonly youngOrphans: number;
+  /** Present if all files that no version lists were kept, since they may belong to the table with this metadata. */
+  readonly otherTable?: string;
 }
 
 export async function vacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumResult> {
@@ -62,7 +64,7 @@ async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumRe
   const listing = await listTable(table.files, before.root);
   const current = await loadCurrent(table);
   if (current.root !== before.root) return null;
-  assertListed(listing, before, current);
+  assertAllFound(listing, before, current);
 
   const retention = current.retention();
   const retainMs = chooseRetention(table.name, retention.defaultMs, rules);
@@ -71,15 +73,14 @@ async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumRe
   if (neededAfter === null) return null;
 
   const isNeeded = createMatcher([...expiry.needed, ...neededAfter]);
-  const isListed = createMatcher([...expiry.listed]);
+  const isInVersion = createMatcher([...expiry.listed]);
+  const unneeded = listing.files.filter(({ location }) => !isNeeded(location));
+  const expired = unneeded.filter(({ location }) => isInVersion(location));
+  const orphans = unneeded.filter((file) => file.mayBeOrphan && !isInVersion(file.location));
   const orphanCutoff = now - Math.max(retainMs, ORPHAN_AGE_MIN_MS);
-  const deletable: StoredFile[] = [];
-  let youngOrphans = 0;
-  for (const file of listing.files.filter(({ location }) => !isNeeded(location))) {
-    if (isListed(file.location) || (file.mayBeOrphan && file.modifiedMs < orphanCutoff))
-      deletable.push(file);
-    else if (file.mayBeOrphan) youngOrphans++;
-  }
+  const oldOrphans = orphans.filter(({ modifiedMs }) => modifiedMs < orphanCutoff);
+  const otherTable = oldOrphans.length > 0 ? await retention.findOtherTable() : null;
+  const deletable = otherTable === null ? [...expired, ...oldOrphans] : expired;
   const locations = deletable.map(({ location }) => location).sort(compareStrings);
   if (rules.dryRun !== true) {
     await requestAll(locations, (location) => table.files.delete(location));
@@ -96,7 +97,8 @@ async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumRe
     files: locations,
     deletedFiles: deletable.length,
     deletedBytes: deletable.reduce((sum, { size }) => sum + size, 0),
-    youngOrphans,
+    youngOrphans: orphans.length - oldOrphans.length,
+    ...(otherTable !== null && { otherTable }),
   };
 }
 
@@ -125,7 +127,7 @@ function createMatcher(locations: readonly string[]): (location: string) => bool
  * Checks that the listing has every file below the root that was current while it was made. If one is missing, the
  * metadata may spell its path otherwise than the file system does, and the vacuum would take that file for an orphan.
  */
-function assertListed(listing: TableListing, before: Table, after: Table): void {
+function assertAllFound(listing: TableListing, before: Table, after: Table): void {
   const isStored = createMatcher(listing.files.map(({ location }) => location));
   const wasCurrent = new Set(before.locations);
   const root = canonical(after.root);

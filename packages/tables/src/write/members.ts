@@ -38,7 +38,7 @@ interface Member {
   readonly layouts: readonly OutputLayout[];
 }
 
-/** What a run will write to tables that it fits. */
+/** The plans of all members together. Each member has been checked against its table. */
 interface MembersPlan {
   /** By the name of each member. */
   readonly targets: Readonly<Record<string, TableTarget>>;
@@ -198,7 +198,7 @@ class MembersCommitter implements Committer {
       const committed = Object.keys(this.commits);
       if (committed.length === 0 || !isLispingError(error)) throw error;
       const message = `${error.message}. These members are committed: ${committed.join(', ')}`;
-      const hint = `${error.hint} Repeat the run with \`--append\` or \`--overwrite-partitions\` as before, to complete the others.`;
+      const hint = `Repeating the run completes the others. About the member that has failed: ${error.hint}`;
       throw new LispingError(error.code, message, { hint, cause: error });
     }
   }
