@@ -1,15 +1,13 @@
 // Bounds the work of a check. The unit is the millisecond, or the row if the result must not depend on the
 // machine. A budget is a part of the limit, and can be divided again.
 import { errorCode, LispingError } from '@lisping/core';
+import { realNow } from './instrument/timers.ts';
 
 /** `rows` counts a row once for each task and each function that takes it. */
 export type Limit = { readonly seconds: number } | { readonly rows: number };
 
 /** The limit of the check that `lisping sim` runs. */
 export const SIM_ROW_LIMIT = 1_000_000;
-
-/** An audit watches `performance.now`, and must not see these readings. */
-const now = performance.now.bind(performance);
 
 /** Fast rows read the clock only once in this many ticks. */
 const TICKS_PER_READING = 16;
@@ -25,7 +23,7 @@ export class Meter {
   onStep: () => void = () => {};
   readonly #began: number;
   #rows = 0;
-  #readAt = now();
+  #readAt = realNow();
   #steppedAt = 0;
   #ticksUntilReading = 0;
 
@@ -43,7 +41,7 @@ export class Meter {
   }
 
   read(): number {
-    this.#readAt = now();
+    this.#readAt = realNow();
     return this.spent;
   }
 

@@ -80,6 +80,29 @@ describe('a wrong program fails', () => {
       () => table().map((row) => (isLate(row) ? performance.now() : 0)),
     ],
     [
+      'a deadline from the top level',
+      /^retry: .*a timer/,
+      () => {
+        const deadline = performance.now() + 600_000;
+        return table().filter(() => performance.now() < deadline);
+      },
+    ],
+    [
+      'a deadline from process.hrtime()',
+      /^retry: .*a timer/,
+      () => table().filter(() => process.hrtime(process.hrtime())[0] < 600),
+    ],
+    [
+      'a deadline from the clock',
+      /^retry: .*the clock/,
+      () => table().filter(() => Date.now() + 600_000 > Date.now()),
+    ],
+    [
+      'a variable that matters on one late row',
+      /^environment: .*LISPING_TEST_SKIP.*4993/,
+      () => table().filter((row) => !(process.env['LISPING_TEST_SKIP'] && isLate(row))),
+    ],
+    [
       'a rare random branch after an aggregate',
       /^retry: .*filter\(\) depends on Math.random/,
       () => count(table()).filter(() => Math.random() > 1e-6),

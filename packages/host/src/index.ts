@@ -22,7 +22,7 @@ export {
   watchReads,
 } from './environment.ts';
 export { type HostOptions, NO_WATCHERS, prepareHost, type Watchers } from './host.ts';
-export { intercept } from './intercept.ts';
+export { intercept, replaceCalls } from './intercept.ts';
 export {
   Load,
   type LoadConditions,

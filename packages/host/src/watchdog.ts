@@ -17,7 +17,7 @@ export class WatchdogTimeout extends Error {
 /** Reports progress. It must be tied to something finite, such as the input, and never to `emit`. */
 export type Step = () => void;
 
-const now = (): number => performance.now();
+const now = performance.now.bind(performance); // bound early, since `check` replaces the timer that a job sees
 
 /** The first deadline exceeds the timeout, so that a loop near the start needs no second run. */
 const TIMEOUT_FACTOR = 1.2;

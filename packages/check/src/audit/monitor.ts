@@ -114,8 +114,8 @@ export class Monitor implements Auditor {
     }
   }
 
-  hasVariable(name: string): boolean {
-    return this.#variables[name] !== undefined;
+  variable(name: string): string | undefined {
+    return this.#variables[name];
   }
 
   /** Returns the record or key that the running task has reached. */

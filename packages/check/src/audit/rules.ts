@@ -71,7 +71,7 @@ export class FunctionAudit {
 
   /** Makes `call`, the real call of the function, and applies the rules before and after it. */
   watch<T>(invocation: Invocation, call: () => T): T {
-    const { monitor, calls } = this.#context;
+    const { monitor, calls, shadows } = this.#context;
     const callsInPass = calls[this.#id] ?? 0;
     calls[this.#id] = callsInPass + 1;
     monitor.meter.tick();
@@ -85,6 +85,12 @@ export class FunctionAudit {
     // Any call may depend on a source that the job file read at its top level. Try only one variation, to limit the
     // cost.
     if (monitor.usesOfLoad.recent.size > 0) this.#vary(monitor.usesOfLoad, silence(invocation), 1);
+    // The same holds for an environment variable, of which only the likeliest value is tried.
+    if (monitor.variablesRead.size > 0)
+      this.#reject(
+        shadows.varyVariables(this.#id, silence(invocation), this.#function, 1),
+        invocation,
+      );
     const isPowerOfTwo = this.#rows === this.#nextReplay;
     if (isPowerOfTwo) {
       this.#nextReplay *= 2;

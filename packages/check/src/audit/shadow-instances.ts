@@ -4,7 +4,7 @@
 import { isLispingError, type Invocation, type SourceRef, type UserFunction } from '@lisping/core';
 import type { Source } from '../instrument/conditions.ts';
 import { passVariableHint, probeValues, userReads } from '../properties/environment.ts';
-import { retriesAt } from '../properties/retry.ts';
+import { DEADLINE_HINT, retriesAt } from '../properties/retry.ts';
 import { isWanted, type Check } from '../request.ts';
 import type { Counterexample } from '../result.ts';
 import type { Instances } from './instances.ts';
@@ -39,8 +39,6 @@ const CAUSES: Readonly<Record<Source, string>> = {
   timer: 'a timer such as performance.now()',
   locale: 'the default locale',
 };
-
-const UNCHANGED = { change: {}, labels: ['first attempt', 'retry'] } as const;
 
 export class ShadowInstances {
   readonly #check: Check;
@@ -97,12 +95,17 @@ export class ShadowInstances {
     return this.#call('usual', {}, id, invocation);
   }
 
-  /** Tests whether a result depends on an environment variable that the program has read. */
-  varyVariables(id: number, invocation: Invocation, { source }: UserFunction): Dependence | null {
+  /** Tests whether a result depends on an environment variable that the program has read. `values` is the most values to try for each. */
+  varyVariables(
+    id: number,
+    invocation: Invocation,
+    { source }: UserFunction,
+    values: number = Infinity,
+  ): Dependence | null {
     const { variablesRead } = this.#monitor;
     if (variablesRead.size === 0 || !isWanted(this.#check.settings, 'environment')) return null;
-    const key = `${variablesRead.size} ${id}`;
-    const variations = this.#byVariable.get(key) ?? this.#variationsOfVariables(source);
+    const key = `${variablesRead.size} ${id} ${values}`;
+    const variations = this.#byVariable.get(key) ?? this.#variationsOfVariables(source, values);
     this.#byVariable.set(key, variations);
     return this.#find(id, invocation, variations);
   }
@@ -151,28 +154,26 @@ export class ShadowInstances {
     const known = this.#bySource.get(source);
     if (known !== undefined) return known;
     const retries = retriesAt(this.#monitor.usual.now).filter((retry) => retry.source === source);
-    const variations = (retries.length > 0 ? retries : [UNCHANGED]).map(
-      ({ change, labels }): Variation => ({
-        property: 'retry',
-        cause: CAUSES[source],
-        change,
-        instance: JSON.stringify(change),
-        labels,
-        hint: RETRY_HINT,
-        where: undefined,
-      }),
-    );
+    const variations = retries.map(({ change, labels }): Variation => ({
+      property: 'retry',
+      cause: CAUSES[source],
+      change,
+      instance: JSON.stringify(change),
+      labels,
+      hint: change.stallMs === undefined ? RETRY_HINT : DEADLINE_HINT,
+      where: undefined,
+    }));
     this.#bySource.set(source, variations);
     return variations;
   }
 
-  #variationsOfVariables(code: string): Variation[] {
+  #variationsOfVariables(code: string, values: number = Infinity): Variation[] {
     return userReads(this.#monitor.variablesRead, this.#check.locate).flatMap(({ name, where }) => {
+      const local = this.#monitor.variable(name);
       // Do not print the local value of the variable, which may be a secret.
-      const usual = this.#monitor.hasVariable(name)
-        ? `with this machine's ${name}`
-        : `without ${name}`;
-      return probeValues(code).map((value): Variation => ({
+      const usual = local === undefined ? `without ${name}` : `with this machine's ${name}`;
+      const others = probeValues({ name, where }, code).filter((value) => value !== local);
+      return others.slice(0, values).map((value): Variation => ({
         property: 'environment',
         cause: `the environment variable ${name}, which was not passed`,
         change: { variable: [name, value] },

@@ -1,8 +1,9 @@
-// Controls what a task can observe besides its input: random numbers, the clock and the locale.
+// Controls what a task can observe besides its input: random numbers, the clock, timers and the locale.
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { intercept } from '@lisping/host';
 import { Draws, replaceClock, replaceDefaultLocale } from '@lisping/host/instruments';
+import { advanceTimers } from './timers.ts';
 
 export interface Conditions {
   /** The first result of `Math.random()`. It also seeds the others. */
@@ -10,10 +11,12 @@ export interface Conditions {
   /** The first reading of the clock. Each reading advances it by 1 ms. */
   readonly now: number;
   readonly locale: string;
+  /** The extra time that passes before each reading of the clock or a timer, as on a machine that stalls. */
+  readonly stallMs: number;
 }
 
-/** The results of `crypto` and of timers such as `performance.now()` are observed, but not controlled. */
-export type Source = keyof Conditions | 'crypto' | 'timer';
+/** A `timer` is `performance.now()` or the like. The results of `crypto` are observed, but not controlled. */
+export type Source = 'random' | 'now' | 'locale' | 'crypto' | 'timer';
 
 const CRYPTO_FUNCTIONS = [
   'randomUUID',
@@ -25,7 +28,7 @@ const CRYPTO_FUNCTIONS = [
 const RANDOM_STEPS = 2 ** 30;
 
 export function usualConditions(): Conditions {
-  return { random: 0.5, now: Date.now(), locale: 'en-US' };
+  return { random: 0.5, now: Date.now(), locale: 'en-US', stallMs: 0 };
 }
 
 /** The values that some conditions give, in order. */
@@ -55,6 +58,8 @@ class Readings {
 export class ConditionControl {
   readonly #onUse: (source: Source) => void;
   #readings = new Readings(usualConditions());
+  /** The sum of all stalls. It outlives `#readings`, so that a deadline from the top level of a job file passes in a later call. */
+  #stalledMs = 0;
 
   constructor(onUse: (source: Source) => void) {
     this.#onUse = onUse;
@@ -66,14 +71,12 @@ export class ConditionControl {
     const original = Math.random;
     Math.random = () => (use('random'), this.#readings.random());
     const undo = [
-      replaceClock(() => (use('now'), this.#readings.now())),
+      replaceClock(() => (use('now'), this.#readings.now() + this.#stall())),
       replaceDefaultLocale(() => (use('locale'), this.#readings.conditions.locale)),
       ...[crypto, crypto.webcrypto].flatMap((owner) =>
         CRYPTO_FUNCTIONS.map((name) => intercept(owner, name, () => use('crypto'))),
       ),
-      intercept(performance, 'now', () => use('timer')),
-      intercept(process.hrtime, 'bigint', () => use('timer')),
-      intercept(process, 'hrtime', () => use('timer')),
+      advanceTimers(() => (use('timer'), this.#stall())),
     ];
     syncBuiltinESMExports();
     return () => {
@@ -90,6 +93,14 @@ export class ConditionControl {
     return () => {
       this.#readings = outer;
     };
+  }
+
+  /** Stalls once if the conditions say so, and returns how far the time is ahead. */
+  #stall(): number {
+    const { stallMs } = this.#readings.conditions;
+    if (stallMs === 0) return 0;
+    this.#stalledMs += stallMs;
+    return this.#stalledMs;
   }
 }
 

@@ -1,5 +1,6 @@
 // The job reads no environment variable that was not passed. It fails if such a variable is seen to
 // change the output. Otherwise the variable may only control logging, which is a warning.
+import { existsSync, readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import type { SourceRef } from '@lisping/core';
 import { readerOf, watchReads } from '@lisping/host';
@@ -11,8 +12,9 @@ import { retry } from './retry.ts';
 import { state } from './state.ts';
 
 const MAX_NAMES = 5;
-const MAX_VALUES = 12;
-const COMMON_VALUES = ['1', '0', '1000000', 'true'];
+/** The most values to take from each piece of code. */
+const MAX_STRINGS = 6;
+const COMMON_VALUES = ['1', '0', '1000000', 'true', 'false', 'production', 'development', 'test'];
 
 export const environment: Property = property('environment', test, [retry, state]);
 
@@ -33,10 +35,34 @@ export function userReads(
     .slice(0, MAX_NAMES);
 }
 
-/** Returns values to try for a variable. The code may compare it with one of its strings. */
-export function probeValues(code: string): string[] {
-  const strings = code.match(/(?<=["'])[\w.-]+(?=["'])/g) ?? [];
-  return [...new Set([...COMMON_VALUES, ...strings])].slice(0, MAX_VALUES);
+/**
+ * Returns values to try for a variable, the likeliest first. A test such as `process.env.STAGE === 'live'` holds for one
+ * string only. That string is usually near the read, which may be in a helper, or else in `code`, the function under test.
+ */
+export function probeValues({ name, where }: VariableRead, code: string): string[] {
+  const stringsIn = (text: string): string[] => {
+    const strings = new Set(text.match(/(?<=["'`])[\w.-]+(?=["'`])/g));
+    return [...strings].filter((each) => each !== name).slice(0, MAX_STRINGS);
+  };
+  const [line = '', ...around] = linesByDistance(where);
+  return [
+    ...new Set([
+      ...stringsIn(line),
+      ...COMMON_VALUES,
+      ...stringsIn(around.join('\n')),
+      ...stringsIn(code),
+    ]),
+  ];
+}
+
+/** Returns the lines of a source file, those nearest to the given place first. */
+function linesByDistance(where: SourceRef | undefined): string[] {
+  if (where === undefined || !existsSync(where.file)) return [];
+  return readFileSync(where.file, 'utf8')
+    .split('\n')
+    .map((text, index) => ({ text, distance: Math.abs(index + 1 - where.line) }))
+    .sort((a, b) => a.distance - b.distance)
+    .map(({ text }) => text);
 }
 
 export function passVariableHint(name: string): string {
@@ -52,9 +78,9 @@ function test(subject: Subject): Finding {
   const { records, job } = subject;
   const unset = runWith(subject, records, {});
   const reads = userReads(unset.reads, subject.locate);
-  const values = probeValues([job.map, job.reduce].join());
   for (const read of reads) {
     const { name } = read;
+    const values = probeValues(read, [job.map, job.reduce].join());
     const local = process.env[name];
     for (const value of [...(local === undefined ? [] : [local]), ...values]) {
       // The local value may be a secret.

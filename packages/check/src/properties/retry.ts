@@ -11,6 +11,7 @@ import type { Counterexample } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
 import { oncePerSubject, passed, property, skipped, type Property } from './invariance.ts';
 
+const HOUR_MS = 3_600_000;
 const YEAR_MS = 365 * 86_400_000;
 /** Changes the year, month, day, weekday, hour, minute and second. */
 export const NEXT_YEAR_MS: number = YEAR_MS + (((36 * 24 + 7) * 60 + 13) * 60 + 17) * 1000;
@@ -28,6 +29,9 @@ interface Retry {
 const ATTEMPTS = ['first attempt', 'retry'] as const;
 const RANDOM_HINT =
   "Use context.random(), which returns the same numbers in every attempt. For a unique id, use the record's context.input.file and context.input.offset.";
+
+export const DEADLINE_HINT =
+  'Limit the work by a number of steps instead of by a deadline, and use elapsed time only for logging.';
 
 const UNCHANGED: Retry = {
   change: {},
@@ -61,6 +65,14 @@ export function retriesAt(now: number): Retry[] {
       labels: [dateOf(now), dateOf(other)],
       message: 'The output depends on the clock, so it changes when a task is retried',
       hint: "Take the time from the record, or pass it with --param now=DATE and read it with context.parameter('now').",
+    })),
+    // A deadline, such as `performance.now() + 50`, may never pass on this machine, but does on one that is overloaded.
+    ...(['timer', 'now'] as const).map((source): Retry => ({
+      source,
+      change: { stallMs: HOUR_MS },
+      labels: ['on this machine', 'on a machine that stalls'],
+      message: 'The output depends on how long the task takes',
+      hint: DEADLINE_HINT,
     })),
     // Danish differs from English in collation and numbers, and Turkish in the case of "i".
     ...['da', 'tr'].map((locale): Retry => ({

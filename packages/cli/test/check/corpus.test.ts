@@ -44,6 +44,9 @@ const WRONG: [job: string, Property['name'], Property['status'], Options][] = [
   ['days-since-visit', 'retry', 'failed', LOG],
   ['local-number-format', 'retry', 'failed', ORDERS],
   ['threshold-from-shell', 'environment', 'failed', LOG],
+  ['masked-in-production', 'environment', 'failed', LOG],
+  ['dataset-stage-from-shell', 'environment', 'failed', ORDERS],
+  ['deadline', 'retry', 'failed', LOG],
   ['distinct-in-map', 'state', 'failed', LOG],
   ['surrogate-keys', 'state', 'failed', LOG],
   ['previous-line', 'state', 'failed', LOG],
@@ -80,6 +83,7 @@ const RIGHT: [job: string, Options, warnings?: Property['name'][]][] = [
   ['strict-parser', LOG],
   ['folded-words', REVIEWS],
   ['timed', { ...EVENTS, env: { REGION: 'eu' } }],
+  ['dataset-logged', ORDERS, ['environment']],
   ['dataset-recounted', REVIEWS],
   ['dataset-shop', { ...SHOP, reduces: 2 }],
 ];
