@@ -4,11 +4,18 @@
  *
  * @module lisping/sim
  */
-export { faultScript, linearizable, simulateMachines } from '@lisping/sim';
+export {
+  faultScript,
+  keyValueModel,
+  linearizable,
+  registerModel,
+  simulateMachines,
+} from '@lisping/sim';
 export type {
   BaseFault,
   ClientOperation,
   FaultScript,
+  KeyValueCall,
   Machine,
   MachineChecks,
   MachineEffect,
@@ -19,5 +26,6 @@ export type {
   MachinesResult,
   MachineWorld,
   NodeContext,
+  RegisterCall,
   SequentialModel,
 } from '@lisping/sim';

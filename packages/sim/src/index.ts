@@ -63,6 +63,12 @@ export type {
   MachineOutput,
   NodeContext,
 } from './machines/machine.ts';
+export {
+  type KeyValueCall,
+  keyValueModel,
+  type RegisterCall,
+  registerModel,
+} from './machines/models.ts';
 export type { MachineFailure, MachinesResult } from './machines/report.ts';
 export {
   type MachineChecks,

@@ -335,6 +335,11 @@ export const ERRORS = {
     title: 'The job was canceled',
     hint: 'Run the job again.',
   },
+  LISPING_E_NOT_LINEARIZABLE: {
+    exit: 1,
+    title: 'A history is not linearizable',
+    hint: 'Compare the response of the named call with the calls that had returned before it began.',
+  },
   LISPING_E_INVARIANT: {
     exit: 1,
     title: 'A protocol invariant was violated',

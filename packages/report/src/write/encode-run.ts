@@ -184,9 +184,9 @@ export class Names {
   }
 
   /** Returns the nodes at one end of a link. An empty list means every node. */
-  ends(name: string): number[] {
-    const node = this.node(name);
-    return node === 0 ? [] : [node];
+  ends(group: string): number[] {
+    const nodes = group.split(',').map((name) => this.node(name));
+    return nodes.includes(0) ? [] : nodes;
   }
 
   string(text: string): number {

@@ -1,6 +1,6 @@
 /** Describes the base faults in words, for timelines and reports. */
 import type { Microseconds } from '@lisping/protocol';
-import type { DelayFault, DuplicationFault, LossFault } from '../kernel/link-faults.ts';
+import type { DelayFault, DuplicationFault, HoldFault, LossFault } from '../kernel/link-faults.ts';
 import { isLinkKind, type BaseFault, type BaseFaultKind, type FaultRecord } from './fault.ts';
 
 /** The name under which a timeline shows the fault: a node, `network` or `all nodes`. */
@@ -48,12 +48,8 @@ export function baseFaultText(fault: BaseFault): string {
       return `delays ${formatPackets(fault)} by ${formatSeconds(fault.by)}`;
     case 'reorder':
       return `reorders ${formatLink(fault.target)} within ${formatSeconds(fault.by)}`;
-    case 'hold': {
-      const link = formatLink(fault.target);
-      return fault.message === undefined
-        ? `holds ${link}`
-        : `holds ${fault.message} messages ${link}`;
-    }
+    case 'hold':
+      return `holds ${formatTraffic(fault)}`;
     case 'disk-full':
       return 'disk is full';
     case 'disk-slow':
@@ -90,9 +86,15 @@ function crashes(restart: Microseconds | null): string {
 
 /** `20% of a ⇢ b`, `the next packet a ⇢ b` or `packet 3 of a ⇢ b`. */
 function formatPackets(fault: LossFault | DuplicationFault | DelayFault): string {
-  const link = formatLink(fault.target);
+  const link = formatTraffic(fault);
   if (fault.packet === undefined) return `${fault.perMille / 10}% of ${link}`;
   return fault.packet === 1 ? `the next packet ${link}` : `packet ${fault.packet} of ${link}`;
+}
+
+/** `a ⇢ b`, or `vote messages a ⇢ b` for a fault that affects one kind of message. */
+function formatTraffic({ target, message }: Pick<HoldFault, 'target' | 'message'>): string {
+  const link = formatLink(target);
+  return message === undefined ? link : `${message} messages ${link}`;
 }
 
 function formatLink(target: string): string {

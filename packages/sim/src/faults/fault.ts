@@ -156,3 +156,7 @@ export function isBaseKind(kind: string): kind is BaseFaultKind {
 export function isBaseFault(fault: FaultRecord): fault is BaseFault {
   return isBaseKind(fault.kind);
 }
+
+export function sortByTime<F extends FaultRecord>(faults: readonly F[]): F[] {
+  return faults.toSorted((a, b) => a.at - b.at);
+}

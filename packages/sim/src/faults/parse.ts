@@ -106,7 +106,7 @@ export const BASE_RULES: RulesByKind<BaseFaultKind> = {
   slow: { until, factor: positive },
   clock: { until, offset: inRange(-Infinity), drift: inRange(-MAX_DRIFT, MAX_DRIFT) },
   cut: { until },
-  loss: { until, perMille, packet },
+  loss: { until, perMille, packet, message: optional(text) },
   duplication: { until, perMille, packet, by: optional(nonNegative) },
   delay: { until, by: nonNegative, perMille, packet },
   reorder: { until, by: positive },

@@ -12,26 +12,50 @@ export interface Direction {
 /** Resolves a node name. Returns null if there is no such node. */
 export type NodeOf = (name: string) => NodeId | null;
 
-/** Parses `a->b` or `a<->b`, where `*` is any node. Returns null if the link is invalid. */
+/** The parts of a link's name. `a,b<->c` has the groups `['a', 'b']` and `['c']`. */
+export interface Link {
+  readonly left: readonly string[];
+  readonly arrow: '->' | '<->';
+  readonly right: readonly string[];
+}
+
+/** Returns null unless the target has exactly one arrow. */
+export function splitLink(target: string): Link | null {
+  const arrow = target.includes('<->') ? '<->' : '->';
+  const [left, right, more] = target.split(arrow);
+  if (left === undefined || right === undefined || more !== undefined) return null;
+  return { left: left.split(','), arrow, right: right.split(',') };
+}
+
+export function joinLink({ left, arrow, right }: Link): string {
+  return `${left.join(',')}${arrow}${right.join(',')}`;
+}
+
+/**
+ * Parses `a->b` or `a<->b`. Either end can also be a group, as in `a,b<->c`, or `*` for any node.
+ * Returns null if the link is invalid.
+ */
 export function parseLink(target: string, nodeOf: NodeOf): readonly Direction[] | null {
-  const both = target.includes('<->');
-  const names = target.split(both ? '<->' : '->');
-  if (names.length !== 2) return null;
-  const [from, to] = names.map((name) => (name === '*' ? ANY_NODE : nodeOf(name)));
-  if (from === undefined || to === undefined || from === null || to === null) return null;
-  if (from === to && from !== ANY_NODE) return null; // loopback packets bypass link faults
-  return both && from !== to // `*->*` already covers both directions
-    ? [
-        { from, to },
-        { from: to, to: from },
-      ]
-    : [{ from, to }];
+  const link = splitLink(target);
+  if (link === null) return null;
+  const directions: Direction[] = [];
+  const resolve = (name: string): number | null => (name === '*' ? ANY_NODE : nodeOf(name));
+  for (const from of link.left.map(resolve)) {
+    for (const to of link.right.map(resolve)) {
+      if (from === null || to === null) return null;
+      if (from === to && from !== ANY_NODE) return null; // loopback packets bypass link faults
+      directions.push({ from, to });
+      // `*->*` already covers both directions.
+      if (link.arrow === '<->' && from !== to) directions.push({ from: to, to: from });
+    }
+  }
+  return directions;
 }
 
 /** Returns an error message unless `target` is a valid link. `nodes` lists the names for it. */
 export function checkLink(target: string, nodeOf: NodeOf, nodes: string): string | null {
   if (parseLink(target, nodeOf) !== null) return null;
-  const fix = `Use a->b, a<->b or a->* with two different nodes of: ${nodes}`;
+  const fix = `Use a->b, a<->b, a->* or a,b<->c with different nodes of: ${nodes}`;
   return `${JSON.stringify(target)} is not a valid link. ${fix}`;
 }
 

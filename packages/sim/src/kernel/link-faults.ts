@@ -6,7 +6,7 @@ interface OnLink {
   readonly at: Microseconds;
   /** When the fault ends, in microseconds since the start. */
   readonly until: Microseconds;
-  /** `a->b` is one direction and `a<->b` is both. `*` matches any node, as in `a->*`. */
+  /** `a->b` is one direction and `a<->b` is both. An end can be a group, as in `a,b<->c`, or `*` for any node. */
   readonly target: string;
 }
 
@@ -25,6 +25,8 @@ export interface CutFault extends OnLink {
 /** Packets are dropped at random. */
 export interface LossFault extends PerPacket {
   readonly kind: 'loss';
+  /** If set, only the messages of this kind are dropped, and `packet` counts only those. */
+  readonly message?: string;
 }
 
 /** Packets are delivered twice. */
@@ -51,7 +53,7 @@ interface ReorderFault extends OnLink {
 /** Packets are held until the fault ends, then arrive in sending order unless a `tie` is active. */
 export interface HoldFault extends OnLink {
   readonly kind: 'hold';
-  /** If set, only the messages whose `kind` has this value are held, and others overtake them. */
+  /** If set, only the messages of this kind are held, and others overtake them. */
   readonly message?: string;
 }
 

@@ -17,6 +17,8 @@ interface Rule<P extends Protocol> {
   readonly fault: LinkFault;
   readonly from: number;
   readonly to: number;
+  /** If set, the rule matches only the messages of this kind. */
+  readonly message: string | undefined;
   /** Gives each rule its own draws. It does not depend on which other faults exist. */
   readonly key: number;
   /** The number of packets that have matched this rule. */
@@ -61,9 +63,10 @@ export class Network<P extends Protocol> {
   addFault(fault: LinkFault, from: number, to: number): void {
     const key = mixKey(mixKey(mixKey(fault.at, hashText(fault.kind)), from), to);
     const otherDirection = this.rules.find((rule) => rule.fault === fault);
+    const message = 'message' in fault ? fault.message : undefined;
     this.rules = [
       ...this.rules,
-      { fault, from, to, key, packets: 0, held: otherDirection?.held ?? [] },
+      { fault, from, to, message, key, packets: 0, held: otherDirection?.held ?? [] },
     ];
   }
 
@@ -105,6 +108,7 @@ export class Network<P extends Protocol> {
     for (const rule of this.rules) {
       if (rule.from !== ANY_NODE && rule.from !== from) continue;
       if (rule.to !== ANY_NODE && rule.to !== to) continue;
+      if (rule.message !== undefined && rule.message !== kind) continue;
       const { fault } = rule;
       rule.packets++;
       if ('packet' in fault && (fault.packet ?? rule.packets) !== rule.packets) continue;
@@ -120,7 +124,6 @@ export class Network<P extends Protocol> {
           }
           break;
         case 'hold':
-          if (fault.message !== undefined && fault.message !== kind) break;
           // If several holds match, the one that ends last releases the packet.
           if (this.held === null || fault.until > heldUntil) {
             this.held = rule.held;

@@ -10,7 +10,8 @@ import { Operation } from '../kernel/operation.ts';
 import type { StateMachine } from '../kernel/machine.ts';
 import type { World } from '../kernel/world.ts';
 import { triggeredCrashPoint, type CrashPoint } from '../faults/crash-point.ts';
-import type { UserProtocol, UserEffect, UserRequest, Names } from './protocol.ts';
+import type { DiskSlowFault } from '../faults/fault.ts';
+import type { UserProtocol, UserEffect, UserRequest, Names, RecordEffect } from './protocol.ts';
 import type { MachineFactory, Machine, MachineEffectResult, NodeContext } from './machine.ts';
 import { deepCopy, digestOf } from './plain-data.ts';
 
@@ -30,7 +31,7 @@ interface HostContext {
   readonly crashes: Draws;
   /** Draws for `NodeContext.random`. */
   readonly userDraws: Draws;
-  onOutput(node: string, value: unknown): void;
+  onRecord(node: string, effect: RecordEffect): void;
   onDiskChange(): void;
 }
 
@@ -40,8 +41,8 @@ type Write = Extract<UserRequest, { readonly kind: 'write' }>;
 export class MachineHost implements Host<UserProtocol> {
   readonly disk: Map<string, unknown> = new Map();
   diskFull = false;
-  /** The factor by which disk I/O takes longer than normal. */
-  diskSlowdown = 1;
+  /** The active faults that slow this disk down. */
+  diskSlowdowns: readonly DiskSlowFault[] = [];
   crashPoints: readonly CrashPoint[] = [];
   /** The current incarnation's machine, or null while the node is down. */
   machine: Machine | null = null;
@@ -79,7 +80,9 @@ export class MachineHost implements Host<UserProtocol> {
   perform(now: Microseconds, process: Process<UserProtocol>, effect: UserEffect): void {
     switch (effect.kind) {
       case 'output':
-        return this.context.onOutput(process.name, effect.value);
+      case 'call':
+      case 'return':
+        return this.context.onRecord(process.name, effect);
       case 'write':
         return this.write(now, process, effect);
       case 'read':
@@ -122,10 +125,18 @@ export class MachineHost implements Host<UserProtocol> {
   ): void {
     this.pending.set(operation, crashPoint);
     const { disk, steps, world } = this.context;
-    // I/O that starts on a slow disk stays slow even if the fault ends first.
-    const latency = (disk.base + steps.below(disk.jitter, operation.key)) * this.diskSlowdown;
-    this.busyUntil = Math.max(now, this.busyUntil) + latency;
+    const start = Math.max(now, this.busyUntil);
+    const latency = disk.base + steps.below(disk.jitter, operation.key);
+    this.busyUntil = start + latency * this.slowdownAt(start);
     world.completeAt(operation, this.busyUntil);
+  }
+
+  /** I/O that starts on a slow disk stays slow even if the fault ends first. I/O that is still queued by then does not. */
+  private slowdownAt(start: Microseconds): number {
+    let slowdown = 1;
+    for (const { factor, until } of this.diskSlowdowns)
+      if (start < until) slowdown = Math.max(slowdown, factor);
+    return slowdown;
   }
 
   finish(_now: Microseconds, operation: UserOperation): void {
@@ -260,7 +271,8 @@ class MachineAdapter implements StateMachine<UserProtocol> {
     rejectPromise(returned, method);
     const { effects } = this.machine;
     for (const effect of effects) this.effects.push(this.names.translate(effect));
-    effects.length = 0;
+    // Setting the length to 0 would free the backing store, and the next event would reallocate it.
+    while (effects.length > 0) effects.pop();
   }
 }
 

@@ -10,7 +10,13 @@ import type { Microseconds } from '@lisping/protocol';
  * in order when the handler returns. Messages, stored values and outputs are copied, and must be
  * plain data: primitives, arrays, plain objects, `Map`, `Set` or `Uint8Array`.
  */
-export type MachineEffect<Message = unknown, Output = unknown, Stored = unknown> =
+export type MachineEffect<
+  Message = unknown,
+  Output = unknown,
+  Stored = unknown,
+  Input = unknown,
+  Response = unknown,
+> =
   /**
    * Sends a message to a node. It may be dropped, delayed, duplicated or reordered, not corrupted.
    */
@@ -37,8 +43,15 @@ export type MachineEffect<Message = unknown, Output = unknown, Stored = unknown>
   | { readonly kind: 'read'; readonly effect: number; readonly key: string }
   /** Simulates computing for `duration` microseconds, or longer on a slow node. */
   | { readonly kind: 'work'; readonly effect: number; readonly duration: Microseconds }
-  /** Records a value for the checks, such as a client operation or a decision. */
-  | { readonly kind: 'output'; readonly value: Output };
+  /** Records a value for the checks, such as a decision. */
+  | { readonly kind: 'output'; readonly value: Output }
+  /**
+   * Records in the history that this client begins a call. Record it once, and not for each retry. Concurrent calls of one
+   * node need different ids. If an earlier call with the same id is still open, it remains without a response.
+   */
+  | { readonly kind: 'call'; readonly input: Input; readonly id?: number | string }
+  /** Records the response to this node's open call with this id. `output` must not be undefined; use null for no value. */
+  | { readonly kind: 'return'; readonly output: Response; readonly id?: number | string };
 
 /** The result of `write`, `read` or `work`. It always arrives unless the node crashes first. */
 export type MachineEffectResult<Stored = unknown> =
@@ -61,9 +74,15 @@ export type MachineEffectResult<Stored = unknown> =
  *   }
  * }
  */
-export interface Machine<Message = unknown, Output = unknown, Stored = unknown> {
+export interface Machine<
+  Message = unknown,
+  Output = unknown,
+  Stored = unknown,
+  Input = unknown,
+  Response = unknown,
+> {
   /** The machine pushes to this array, and the simulator empties it. */
-  readonly effects: MachineEffect<Message, Output, Stored>[];
+  readonly effects: MachineEffect<Message, Output, Stored, Input, Response>[];
   /** Called once at the start of each incarnation. */
   start?(now: Microseconds): void;
   /** Called with each message that arrives, and the name of its sender. */

@@ -11,40 +11,59 @@ export function deepCopy<T>(value: T): T {
 }
 
 function copy(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null) {
-    if (typeof value !== 'function' && typeof value !== 'symbol') return value;
-    throw notPlainData(`a ${typeof value}`);
-  }
-  if (Array.isArray(value)) return value.map(copy);
+  if (isScalar(value)) return value;
+  if (Array.isArray(value)) return copyItems(value);
+  if (isPlainObject(value)) return copyFields(value);
   // Buffer overrides `slice` to return a view.
   if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
   if (value instanceof Map)
     return new Map([...value].map(([key, item]) => [copy(key), copy(item)]));
   if (value instanceof Set) return new Set([...value].map(copy));
-  return Object.fromEntries(
-    Object.entries(requirePlain(value)).map(([name, field]) => [name, copy(field)]),
-  );
+  throw notPlainData(value);
+}
+
+// V8 makes a shallow copy in one step. So the next two functions begin with that, and then replace what is nested.
+
+function copyItems(array: readonly unknown[]): unknown[] {
+  const items = array.slice();
+  for (let index = 0; index < items.length; index++) {
+    const item = items[index];
+    if (!isScalar(item)) items[index] = copy(item);
+  }
+  return items;
+}
+
+function copyFields(object: PlainObject): PlainObject {
+  const fields = { ...object };
+  for (const name in fields) {
+    const field = fields[name];
+    if (!isScalar(field)) fields[name] = copy(field);
+  }
+  return fields;
+}
+
+function isScalar(value: unknown): boolean {
+  if (typeof value === 'object') return value === null;
+  return typeof value !== 'function' && typeof value !== 'symbol';
+}
+
+export type PlainObject = Readonly<Record<string, unknown>>;
+
+export function isPlainObject(value: unknown): value is PlainObject {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
 }
 
 /** A 32-bit hash of a value. The order of an object's keys does not matter. */
 export function digestOf(value: unknown): number {
-  switch (typeof value) {
-    case 'number':
-      return numberDigest(value);
-    case 'string':
-      return mixKey(2, hashText(value));
-    case 'bigint':
-      return mixKey(3, hashText(String(value)));
-    case 'boolean':
-      return value ? 4 : 5;
-    case 'undefined':
-      return 6;
-    case 'object':
-      return value === null ? 7 : objectDigest(value);
-    case 'function':
-    case 'symbol':
-      throw notPlainData(`a ${typeof value}`);
-  }
+  if (typeof value === 'number') return numberDigest(value);
+  if (typeof value === 'string') return mixKey(2, hashText(value));
+  if (typeof value === 'object') return value === null ? 7 : objectDigest(value);
+  if (typeof value === 'boolean') return value ? 4 : 5;
+  if (typeof value === 'bigint') return mixKey(3, hashText(String(value)));
+  if (value === undefined) return 6;
+  throw notPlainData(value);
 }
 
 /** Serializes a value so that different values give different strings. */
@@ -57,8 +76,13 @@ export function canonicalText(value: unknown): string {
   if (value instanceof Map) return `map(${[...value].map(canonicalText).join()})`;
   if (value instanceof Set) return `set(${[...value].map(canonicalText).join()})`;
   if (Array.isArray(value)) return `[${value.map(canonicalText).join()}]`;
-  const fields = Object.entries(requirePlain(value)).sort(([a], [b]) => (a < b ? -1 : 1));
+  if (!isPlainObject(value)) throw notPlainData(value);
+  const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
   return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${canonicalText(field)}`).join()}}`;
+}
+
+export function isEqual(one: unknown, other: unknown): boolean {
+  return one === other || canonicalText(one) === canonicalText(other);
 }
 
 const FLOAT = new Float64Array(1);
@@ -72,29 +96,31 @@ function numberDigest(value: number): number {
 
 function objectDigest(value: object): number {
   if (Array.isArray(value)) return sequenceDigest(9, value);
+  if (isPlainObject(value)) return fieldsDigest(value);
   if (value instanceof Uint8Array) return sequenceDigest(10, value);
   if (value instanceof Map) return sequenceDigest(11, [...value].flat(1));
-  if (value instanceof Set) return sequenceDigest(12, value);
+  if (value instanceof Set) return sequenceDigest(12, [...value]);
+  throw notPlainData(value);
+}
+
+function fieldsDigest(fields: PlainObject): number {
   let sum = 13;
-  for (const [name, field] of Object.entries(requirePlain(value))) {
-    sum = (sum + mixKey(hashText(name), digestOf(field))) | 0;
-  }
+  for (const name in fields) sum = (sum + mixKey(hashText(name), digestOf(fields[name]))) | 0;
   return sum;
 }
 
-function sequenceDigest(start: number, values: Iterable<unknown>): number {
+function sequenceDigest(start: number, values: ArrayLike<unknown>): number {
   let digest = start;
-  for (const value of values) digest = mixKey(digest, digestOf(value));
+  for (let index = 0; index < values.length; index++)
+    digest = mixKey(digest, digestOf(values[index]));
   return digest;
 }
 
-function requirePlain(value: object): object {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype || prototype === null) return value;
-  throw notPlainData(`an object of class ${value.constructor.name}`);
-}
-
-function notPlainData(what: string): LispingError {
+function notPlainData(value: unknown): LispingError {
+  const what =
+    typeof value === 'object'
+      ? `an object of class ${value?.constructor.name}`
+      : `a ${typeof value}`;
   return new LispingError(
     'LISPING_E_USAGE',
     `Cannot send, store or output ${what}. Use primitives, arrays, plain objects, Map, Set or Uint8Array`,

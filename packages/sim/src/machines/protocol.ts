@@ -12,7 +12,7 @@ import type { BaseFault } from '../faults/fault.ts';
 import { suggest } from '../faults/target.ts';
 
 /** A message in flight, with its digest. */
-interface Envelope {
+export interface Envelope {
   readonly message: unknown;
   readonly digest: number;
 }
@@ -35,12 +35,10 @@ export type UserRequest = RequestEffect extends infer Each
     : never
   : never;
 
-export type UserEffect =
-  | SendEffect
-  | SetTimerEffect
-  | CancelTimer
-  | UserRequest
-  | Extract<MachineEffect, { readonly kind: 'output' }>;
+/** The effects that record something for the checks. */
+export type RecordEffect = Extract<MachineEffect, { readonly kind: 'output' | 'call' | 'return' }>;
+
+export type UserEffect = SendEffect | SetTimerEffect | CancelTimer | UserRequest | RecordEffect;
 
 export interface UserProtocol extends Protocol {
   readonly message: Envelope;
@@ -72,9 +70,17 @@ export class UserKeys implements KeyReader<UserProtocol> {
   }
 }
 
-function kindOf(message: unknown): string | null {
-  if (typeof message !== 'object' || message === null || !('kind' in message)) return null;
-  return typeof message.kind === 'string' ? message.kind : null;
+/**
+ * Returns the kind of a message, by which a fault can select it. That is its `kind` or `type`, or else its first string,
+ * as in `{ op: 'vote' }`, `['vote', 3]` or `'vote'`.
+ */
+export function kindOf(message: unknown): string | null {
+  if (typeof message === 'string') return message;
+  if (typeof message !== 'object' || message === null) return null;
+  if ('kind' in message && typeof message.kind === 'string') return message.kind;
+  if ('type' in message && typeof message.type === 'string') return message.type;
+  if (message instanceof Uint8Array) return null;
+  return Object.values(message).find((field) => typeof field === 'string') ?? null;
 }
 
 /** Translates between names and ids, for the nodes and timers of one run. */
@@ -131,9 +137,13 @@ export class Names {
         return { kind: 'cancel-timer', timer: this.timerOf(effect.timer) };
       case 'output':
         return { kind: 'output', value: deepCopy(effect.value) };
+      case 'call':
+        return { ...effect, input: deepCopy(effect.input) };
+      case 'return':
+        return { ...effect, output: deepCopy(requireResponse(effect.output)) };
       case 'write':
         return {
-          ...effect,
+          kind: 'write',
           values: deepCopy(effect.values),
           effect: requireEffectId(effect.effect),
         };
@@ -148,7 +158,7 @@ export class Names {
       default:
         // An untyped machine can push anything.
         throw new Error(
-          `Unknown effect ${JSON.stringify(effect satisfies never)}. Valid kinds: send, set-timer, cancel-timer, write, read, work, output`,
+          `Unknown effect ${JSON.stringify(effect satisfies never)}. Valid kinds: send, set-timer, cancel-timer, write, read, work, output, call, return`,
         );
     }
   }
@@ -160,6 +170,14 @@ function requireEffectId(effect: number): EffectId {
       'A write, read or work effect needs a numeric "effect" id, which is passed back to completed()',
     );
   return effect as EffectId; // the kernel only passes the id back
+}
+
+/** In a history, undefined stands for no response, which every model accepts. A lost write would then go unnoticed. */
+function requireResponse(output: unknown): unknown {
+  if (output !== undefined) return output;
+  throw new Error(
+    'The "output" of a return effect is undefined. Use null for a response without a value',
+  );
 }
 
 function requireDuration(time: Microseconds): Microseconds {

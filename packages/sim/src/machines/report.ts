@@ -7,8 +7,8 @@ import type { TimelineLine } from '../kernel/timeline.ts';
 /** A failed schedule. It has been shrunk, unless the failure is nondeterminism. */
 export interface MachineFailure {
   /**
-   * The name of the failed check: one of yours, or `no machine throws`, `the run terminates` or
-   * `the run is deterministic`.
+   * The name of the failed check: one of yours, or `no machine throws`, `the run terminates`,
+   * `every return has a call` or `the run is deterministic`.
    */
   readonly check: string;
   /** Describes the violation. */
@@ -31,8 +31,8 @@ export interface MachineFailure {
 
 /** The result of {@link simulateMachines}. Counts are summed over all schedules that ran. */
 export interface MachinesResult {
-  /** `no-convergence` means that an `eventually` check failed. */
-  readonly verdict: 'passed' | 'failed' | 'no-convergence';
+  /** `no-convergence` means that an `eventually` check failed, and `inconclusive` that no schedule reached one of the goals. */
+  readonly verdict: 'passed' | 'failed' | 'no-convergence' | 'inconclusive';
   /** The number of schedules that ran. */
   readonly schedules: number;
   /** Counts each schedule once, even if it ran twice. */
@@ -43,6 +43,8 @@ export interface MachinesResult {
   readonly faults: Readonly<Partial<Record<BaseFaultKind, number>>>;
   /** Faults that had no effect, for example because their node was already down. */
   readonly ineffectiveFaults: number;
+  /** For each `sometimes` goal, the number of schedules that reached it. */
+  readonly goals: Readonly<Record<string, number>>;
   /** 16 hexadecimal digits. Two simulations with the same hash executed identically. */
   readonly traceHash: string;
   /** The first schedule that failed, or null if all passed. */
@@ -61,7 +63,9 @@ export function formatReport(
 ): string {
   const { schedules, events, failure, simulatedMicroseconds, traceHash } = result;
   const run = plural(schedules, 'schedule');
-  const faultCounts = Object.entries(result.faults).map(([kind, count]) => `${count} × ${kind}`);
+  const faultCounts = Object.entries(result.faults).map(
+    ([kind, count]) => `${formatCount(count)} × ${kind}`,
+  );
   if (result.ineffectiveFaults > 0)
     faultCounts.push(`${formatCount(result.ineffectiveFaults)} with no effect`);
   const lines = [
@@ -70,10 +74,27 @@ export function formatReport(
     ...wrapList('  faults    ', faultCounts.length === 0 ? ['none'] : faultCounts),
     '',
     ...(failure === null ? checks.map((name) => `  ✓ ${name}`) : [violationLine(failure)]),
+    ...goalLines(result),
     '',
-    ...(failure === null ? [`  PASSED`] : failureLines(failure)),
+    ...verdictLines(result),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+function goalLines({ goals, schedules }: Pick<MachinesResult, 'goals' | 'schedules'>): string[] {
+  return Object.entries(goals).map(([name, count]) => {
+    const mark = count === 0 ? '?' : '✓';
+    return `  ${mark} sometimes ${name}: in ${formatCount(count)} of ${plural(schedules, 'schedule')}`;
+  });
+}
+
+function verdictLines({ verdict, failure }: Pick<MachinesResult, 'verdict' | 'failure'>): string[] {
+  if (failure !== null) return failureLines(failure);
+  if (verdict === 'passed') return ['  PASSED'];
+  return [
+    '  INCONCLUSIVE  No check failed, but no schedule reached the goals that are marked "?".',
+    '                Run more schedules, raise "duration", allow more faults, or give the clients more work.',
+  ];
 }
 
 function violationLine({ check, detail }: MachineFailure): string {

@@ -15,40 +15,33 @@ import { EVENT, type QueuedEvent } from '../kernel/event-queue.ts';
 import { Dispatcher } from '../kernel/dispatch.ts';
 import { World, type Controller, type WorldMemory } from '../kernel/world.ts';
 import type { CrashPoint } from '../faults/crash-point.ts';
-import { Names, type UserProtocol } from './protocol.ts';
-import type { MachineFactory, Machine, MachineOutput } from './machine.ts';
+import { Names, type RecordEffect, type UserProtocol } from './protocol.ts';
+import type { MachineFactory, MachineOutput } from './machine.ts';
 import { MachineHost, type Latency } from './host.ts';
 import { digestOf } from './plain-data.ts';
 import { formatError } from './format-error.ts';
+import {
+  firstFailure,
+  startChecks,
+  type Check,
+  type CheckFailure,
+  type CheckOption,
+  type Checks,
+  type View,
+} from './checks.ts';
+import { History } from './history.ts';
 
-/** The untyped form of `MachineWorld`. */
-export interface View {
-  readonly now: Microseconds;
-  readonly machine: (name: string) => Machine | null;
-  readonly disk: (name: string) => ReadonlyMap<string, unknown>;
-  readonly outputs: readonly MachineOutput[];
-}
-
-/** Returns true if the property holds; otherwise false or a description of the violation. */
-export type CheckOf<Of> = (world: Of) => boolean | string;
-export type Checks<Of> = Readonly<Record<string, CheckOf<Of>>>;
-
-export interface RunConfig {
+export interface RunConfig extends Readonly<Record<CheckOption, Checks<View>>> {
   readonly nodes: Readonly<Record<string, MachineFactory>>;
   readonly duration: Microseconds;
   readonly timeout: Microseconds;
   readonly maxEvents: number;
   readonly network: Latency;
   readonly disk: Latency;
-  readonly always: Checks<View>;
-  readonly eventually: Checks<View>;
-  readonly atEnd: Checks<View>;
 }
 
 /** A failed check. */
-export interface Violation {
-  readonly name: string;
-  readonly detail: string;
+export interface Violation extends CheckFailure {
   readonly at: Microseconds;
   /** True for an `eventually` check that timed out. */
   readonly isLiveness: boolean;
@@ -62,9 +55,13 @@ export interface MachineOutcome {
   readonly applied: ReadonlyMap<BaseFaultKind, number>;
   /** The number of faults that had no effect. */
   readonly ineffectiveFaults: number;
+  /** The names of the `sometimes` goals that held at some time. */
+  readonly reachedGoals: ReadonlySet<string>;
 }
 
-export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserProtocol> {
+export class MachineRun
+  implements Controller<UserProtocol>, WorldObserver<UserProtocol>, FaultTargets<UserProtocol>
+{
   readonly world: World<UserProtocol>;
   readonly names: Names;
   readonly view: View;
@@ -74,6 +71,9 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
   /** `config.maxEvents`, scaled up if faults prolong the fault phase. */
   private readonly maxEvents: number;
   private readonly outputs: MachineOutput[] = [];
+  private readonly history = new History();
+  private readonly checks: Readonly<Record<CheckOption, readonly Check[]>>;
+  private readonly reachedGoals = new Set<string>();
   private violation: Violation | null = null;
   /**
    * When the `eventually` checks begin: `duration` after healing, to let delayed packets arrive.
@@ -87,6 +87,12 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
     faults: readonly BaseFault[],
   ) {
     this.config = config;
+    this.checks = {
+      always: startChecks(config.always),
+      eventually: startChecks(config.eventually),
+      atEnd: startChecks(config.atEnd),
+      sometimes: startChecks(config.sometimes),
+    };
     const { base, jitter } = config.network;
     const network = { latency: base, jitter, bytesPerMicrosecond: 1 };
     this.world = new World<UserProtocol>(memory, new Network<UserProtocol>(seed, network));
@@ -99,7 +105,7 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
       steps: new Draws(seed, 'steps'),
       crashes: new Draws(seed, 'crashes'),
       userDraws: new Draws(seed, 'machines'),
-      onOutput: (node: string, value: unknown) => this.recordOutput(node, value),
+      onRecord: (node: string, effect: RecordEffect) => this.record(node, effect),
       onDiskChange: () => this.evaluate(),
     };
     this.hosts = Object.values(config.nodes).map((boot) => new MachineHost(context, boot));
@@ -125,23 +131,13 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
   }
 
   run(observers: readonly WorldObserver<UserProtocol>[]): MachineOutcome {
-    const { world, config } = this;
-    const evaluate = (): void => this.evaluate();
-    const checker: WorldObserver<UserProtocol> = {
-      processStarted: evaluate,
-      processStopped: evaluate,
-      delivered: evaluate,
-      timerFired: evaluate,
-      completed: evaluate,
-      machineThrew: (_now, node, error) =>
-        this.fail('no machine throws', `${this.names.nameOf(node)}: ${formatError(error)}`),
-    };
-    world.dispatcher = new Dispatcher<UserProtocol>([...observers, checker]);
+    const { world } = this;
+    world.dispatcher = new Dispatcher<UserProtocol>([...observers, this]);
     world.run(this.maxEvents);
     if (!world.stopped) {
       const detail = `still running after ${this.maxEvents} events. Raise maxEvents if that is expected`;
-      this.fail('the run terminates', detail);
-    } else if (this.violation === null) this.check(config.atEnd);
+      this.fail({ name: 'the run terminates', detail });
+    } else if (this.violation === null) this.check(this.checks.atEnd);
     const { events, now, hash } = world;
     const { applied, missed: ineffectiveFaults } = this.faults;
     return {
@@ -151,6 +147,7 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
       hash: hash.toString(),
       applied,
       ineffectiveFaults,
+      reachedGoals: this.reachedGoals,
     };
   }
 
@@ -164,6 +161,7 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
       machine: (name) => this.host(name).machine,
       disk: (name) => this.host(name).disk,
       outputs,
+      history: this.history.calls,
     };
   }
 
@@ -211,11 +209,9 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
 
   /** Reports the first `eventually` check that does not hold. */
   private failLiveness(): void {
-    for (const [name, check] of Object.entries(this.config.eventually)) {
-      const detail = this.failureOf(check);
-      if (detail !== null)
-        return this.fail(name, detail === '' ? this.describeTimeout() : detail, true);
-    }
+    const failure = firstFailure(this.checks.eventually, this.view);
+    if (failure !== null)
+      this.fail({ ...failure, detail: failure.detail || this.describeTimeout() }, true);
   }
 
   private describeTimeout(): string {
@@ -224,50 +220,82 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
     return `still false after the timeout of ${after} s (nodes up: ${up.join(', ') || 'none'})`;
   }
 
-  // ------------------------------------------------------------------ checks
+  // ------------------------------------------------------------------ WorldObserver
 
-  private recordOutput(node: string, value: unknown): void {
-    this.outputs.push({ at: this.world.now, node, value });
-    this.world.hash.add(digestOf(value));
+  processStarted(): void {
     this.evaluate();
   }
 
-  /** Evaluates the `always` checks, and ends the run once all `eventually` checks hold. */
+  processStopped(): void {
+    this.evaluate();
+  }
+
+  delivered(): void {
+    this.evaluate();
+  }
+
+  timerFired(): void {
+    this.evaluate();
+  }
+
+  completed(): void {
+    this.evaluate();
+  }
+
+  machineThrew(_now: Microseconds, node: NodeId, error: unknown): void {
+    const detail = `${this.names.nameOf(node)}: ${formatError(error)}`;
+    this.fail({ name: 'no machine throws', detail });
+  }
+
+  // ------------------------------------------------------------------ checks
+
+  private record(node: string, effect: RecordEffect): void {
+    const { now, hash } = this.world;
+    switch (effect.kind) {
+      case 'output':
+        hash.add(digestOf(effect.value));
+        this.outputs.push({ at: now, node, value: effect.value });
+        break;
+      case 'call':
+        hash.add(digestOf(effect));
+        this.history.begin(now, node, effect.id, effect.input);
+        break;
+      case 'return': {
+        hash.add(digestOf(effect));
+        if (this.history.end(now, node, effect.id, effect.output)) break;
+        const detail = `${node} has no such open call. Record only the first response to a call, with the same id as the call`;
+        this.fail({ name: 'every return has a call', detail });
+      }
+    }
+    this.evaluate();
+  }
+
+  /** Evaluates the goals and the `always` checks, and ends the run once all `eventually` checks hold. */
   private evaluate(): void {
-    const { world, config, settledAt } = this;
-    if (world.stopped) return;
-    this.check(config.always);
+    const { world, checks, settledAt } = this;
+    if (this.violation !== null) return;
+    this.noteGoals();
+    this.check(checks.always);
     if (this.violation !== null || world.now < settledAt) return;
-    const isDone = Object.values(config.eventually).every(
-      (check) => this.failureOf(check) === null,
-    );
-    if (isDone) world.stopped = true;
+    if (firstFailure(checks.eventually, this.view) === null) world.stopped = true;
   }
 
-  private check(checks: Checks<View>): void {
-    for (const [name, check] of Object.entries(checks)) {
-      const detail = this.failureOf(check);
-      if (detail !== null) return this.fail(name, detail);
+  private noteGoals(): void {
+    for (const goal of this.checks.sometimes) {
+      if (this.reachedGoals.has(goal.name)) continue;
+      const failure = goal.evaluate(this.view);
+      if (failure === null) this.reachedGoals.add(goal.name);
+      else if (failure.isBroken === true) this.fail(failure);
     }
   }
 
-  /** Returns null if the check holds, otherwise its detail, which may be empty. */
-  private failureOf(check: CheckOf<View>): string | null {
-    try {
-      const result = check(this.view);
-      if (result === true) return null;
-      if (result === false) return '';
-      // An untyped check may return nothing, or a promise.
-      return typeof result === 'string'
-        ? result
-        : `the check must return a boolean or a string, got ${typeof result}`;
-    } catch (error) {
-      return `the check threw: ${formatError(error)}`;
-    }
+  private check(checks: readonly Check[]): void {
+    const failure = firstFailure(checks, this.view);
+    if (failure !== null) this.fail(failure);
   }
 
-  private fail(name: string, detail: string, isLiveness = false): void {
-    this.violation ??= { name, detail, at: this.world.now, isLiveness };
+  private fail(failure: CheckFailure, isLiveness = false): void {
+    this.violation ??= { ...failure, at: this.world.now, isLiveness };
     this.world.stopped = true;
   }
 
@@ -299,11 +327,7 @@ export class MachineRun implements Controller<UserProtocol>, FaultTargets<UserPr
     for (const [node, host] of this.hosts.entries()) {
       const name = this.names.nodes[node] ?? '';
       host.diskFull = active.all('disk-full').some(({ target }) => target === name);
-      const factors = active
-        .all('disk-slow')
-        .filter(({ target }) => target === name)
-        .map(({ factor }) => factor);
-      host.diskSlowdown = Math.max(1, ...factors);
+      host.diskSlowdowns = active.all('disk-slow').filter(({ target }) => target === name);
     }
   }
 }

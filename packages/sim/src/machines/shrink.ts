@@ -1,7 +1,7 @@
 /**
  * Shrinks a failing fault schedule of a user's system to a minimal one that fails the same check.
  */
-import type { BaseFault } from '../faults/fault.ts';
+import { sortByTime, type BaseFault } from '../faults/fault.ts';
 import { tryParseFault, type FaultSchema } from '../faults/parse.ts';
 import {
   derivedSeeds,
@@ -57,7 +57,8 @@ class MachineTrials implements Trials<BaseFault> {
 
   /** The number of events until that check fails, or null if it does not. */
   eventsToFailure(candidate: MachineCandidate): number | null {
-    const { violation, events } = this.run(candidate);
+    // A replay sorts its faults, and their order decides between events at the same time.
+    const { violation, events } = this.run({ ...candidate, faults: sortByTime(candidate.faults) });
     this.spent += COST_OF_RUN + events;
     return violation?.name === this.check ? events : null;
   }
@@ -83,7 +84,8 @@ export function shrinkSchedule(
   }
   findShortestSeed(trials);
   simplifyFaults(trials);
-  return makeMinimal(trials);
+  const { seed, faults } = makeMinimal(trials);
+  return { seed, faults: sortByTime(faults) };
 }
 
 const SEEDS = 200;

@@ -9,24 +9,19 @@ import { suggest } from '../faults/target.ts';
 import { withOtherDateAndLocale } from '../kernel/date-and-locale.ts';
 import { BASE_FAULT_KINDS, type BaseFault, type BaseFaultKind } from '../faults/fault.ts';
 import { scheduleSeed } from '../kernel/random.ts';
-import { combinedHash } from '../kernel/trace-hash.ts';
 import { WorldMemory } from '../kernel/world.ts';
 import { UserKeys, type UserProtocol } from './protocol.ts';
 import type { MachineFactory, MachineEffect, MachineOutput } from './machine.ts';
 import type { Latency } from './host.ts';
 import { formatReport, type MachineFailure, type MachinesResult } from './report.ts';
-import {
-  MachineRun,
-  type Checks,
-  type MachineOutcome,
-  type RunConfig,
-  type View,
-  type Violation,
-} from './run.ts';
+import { MachineRun, type MachineOutcome, type RunConfig, type Violation } from './run.ts';
 import { shrinkSchedule } from './shrink.ts';
-import { MachineTimeline } from './timeline.ts';
+import { CHECK_OPTIONS, isCheck, type Checks, type View } from './checks.ts';
+import type { ClientOperation } from './linearizable.ts';
+import { MachineTimeline } from './timeline/timeline.ts';
 import { machineSwarm, type Schedule } from './swarm/swarm.ts';
 import { TriggerLog } from './swarm/triggers.ts';
+import { Totals } from './totals.ts';
 import { faultSchemaFor } from './fault-schema.ts';
 
 /** For each node name, the factory of its machine. */
@@ -36,6 +31,17 @@ type Nodes = Readonly<Record<string, MachineFactory>>;
 type OutputOf<Of extends Nodes> = ReturnType<Of[keyof Of]>['effects'][number] extends infer Effect
   ? Effect extends Extract<MachineEffect, { readonly kind: 'output' }>
     ? Effect['value']
+    : never
+  : never;
+
+/** The type of a field of these nodes' `call` or `return` effects. A server leaves it `unknown`, which is ignored. */
+type Recorded<Of extends Nodes, Field extends string> = ReturnType<
+  Of[keyof Of]
+>['effects'][number] extends infer Effect
+  ? Effect extends Readonly<Record<Field, infer Value>>
+    ? unknown extends Value
+      ? never
+      : Value
     : never
   : never;
 
@@ -49,14 +55,21 @@ export interface MachineWorld<Of extends Nodes = Nodes> {
   readonly disk: (name: keyof Of & string) => ReadonlyMap<string, unknown>;
   /** The values of all `output` effects so far, in order. */
   readonly outputs: readonly MachineOutput<OutputOf<Of>>[];
+  /** The calls that the clients have recorded so far, in the order in which they began. It includes those without a response. */
+  readonly history: readonly ClientOperation<Recorded<Of, 'input'>, Recorded<Of, 'output'>>[];
 }
 
 /**
  * Checks by name. A check returns true if its property holds. Otherwise it returns false or,
- * preferably, a description of the violation.
+ * preferably, a description of the violation. A check that keeps state is written as `{ perRun }`. That
+ * function is called at the start of every run, and returns the check.
  */
 export type MachineChecks<Of extends Nodes> = Readonly<
-  Record<string, (world: MachineWorld<Of>) => boolean | string>
+  Record<
+    string,
+    | ((world: MachineWorld<Of>) => boolean | string)
+    | { readonly perRun: () => (world: MachineWorld<Of>) => boolean | string }
+  >
 >;
 
 /** The options of {@link simulateMachines}. Times are integer microseconds of virtual time. */
@@ -68,7 +81,7 @@ export interface MachinesOptions<Of extends Nodes> {
   /** The number of schedules to run. The simulation stops at the first failure. [default: 1] */
   readonly schedules?: number;
   /**
-   * `'swarm'` starts faults at the messages, writes and timers of earlier schedules. An array is used for every schedule. A
+   * `'swarm'` alternates between a few faults that are aimed at events, and storms of many. An array is used for every schedule. A
    * function generates the faults from each schedule's seed. [default: `'none'`]
    */
   readonly faults?:
@@ -100,6 +113,11 @@ export interface MachinesOptions<Of extends Nodes> {
   readonly eventually?: MachineChecks<Of>;
   /** Checks on the whole history, such as linearizability, evaluated once at the end. */
   readonly atEnd?: MachineChecks<Of>;
+  /**
+   * Goals: situations that the schedules must reach for a pass to mean something, such as a change of leader. They are
+   * evaluated after every event. If a goal is true in no schedule, the verdict is `inconclusive`.
+   */
+  readonly sometimes?: MachineChecks<Of>;
   /** Runs every schedule twice and fails if the runs differ. [default: true] */
   readonly twice?: boolean;
 }
@@ -120,6 +138,7 @@ const OPTIONS: Readonly<Record<keyof MachinesOptions<Nodes>, true>> = {
   always: true,
   eventually: true,
   atEnd: true,
+  sometimes: true,
   twice: true,
 };
 
@@ -152,7 +171,6 @@ class MachineSimulation<Of extends Nodes> {
   private readonly config: RunConfig;
   private readonly memory = new WorldMemory<UserProtocol>(new UserKeys());
   private readonly names: readonly string[];
-  private readonly applied = new Map<BaseFaultKind, number>();
   /** The swarm aims its next fault at the events of this run. */
   private lastRun: { readonly schedule: Schedule; readonly log: TriggerLog } | null = null;
 
@@ -169,10 +187,30 @@ class MachineSimulation<Of extends Nodes> {
       always: checksFor(options.always),
       eventually: checksFor(options.eventually),
       atEnd: checksFor(options.atEnd),
+      sometimes: checksFor(options.sometimes),
     };
   }
 
   run(): MachinesResult {
+    this.validate();
+    const { schedules = 1, twice = true } = this.options;
+    const totals = new Totals(Object.keys(this.config.sometimes));
+    let failure: MachineFailure | null = null;
+    const generated = this.generateSchedules();
+    for (let schedule = 0; schedule < schedules && failure === null; schedule++) {
+      const next = generated.next().value;
+      const { seed, faults } = next;
+      const { outcome, timeline } = this.runSchedule(next, schedule);
+      totals.add(outcome);
+      failure = this.checkDeterminism({ seed, faults, schedule }, outcome, timeline);
+      if (outcome.violation !== null)
+        failure ??= this.shrinkFailure(seed, faults, outcome, schedule);
+    }
+    const result = totals.toResult(failure);
+    return { ...result, report: formatReport(result, this.checkNames(), twice) };
+  }
+
+  private validate(): void {
     const { schedules = 1, seed } = this.options;
     if (this.names.length === 0) throw usage('"nodes" is empty', 'Add at least one node.');
     if (typeof seed !== 'string')
@@ -188,43 +226,6 @@ class MachineSimulation<Of extends Nodes> {
     }
     this.validateOptionNames();
     this.validateNames();
-    const hashes: string[] = [];
-    let events = 0;
-    let simulated = 0;
-    let ineffectiveFaults = 0;
-    let failure: MachineFailure | null = null;
-    let isLiveness = false;
-    const generated = this.generateSchedules();
-    for (let schedule = 0; schedule < schedules && failure === null; schedule++) {
-      const next = generated.next().value;
-      const { seed: runSeed, faults } = next;
-      const { outcome, timeline } = this.runSchedule(next, schedule);
-      hashes.push(outcome.hash);
-      events += outcome.events;
-      simulated += outcome.now;
-      ineffectiveFaults += outcome.ineffectiveFaults;
-      for (const [kind, count] of outcome.applied) {
-        this.applied.set(kind, (this.applied.get(kind) ?? 0) + count);
-      }
-      isLiveness = outcome.violation?.isLiveness ?? false;
-      failure = this.checkDeterminism({ seed: runSeed, faults, schedule }, outcome, timeline);
-      if (outcome.violation !== null)
-        failure ??= this.shrinkFailure(runSeed, faults, outcome, schedule);
-    }
-    const result = {
-      verdict: failure === null ? 'passed' : isLiveness ? 'no-convergence' : 'failed',
-      schedules: hashes.length,
-      events,
-      simulatedMicroseconds: simulated,
-      faults: Object.fromEntries(this.applied),
-      ineffectiveFaults,
-      traceHash: combinedHash(hashes),
-      failure,
-    } as const;
-    return {
-      ...result,
-      report: formatReport(result, this.checkNames(), this.options.twice !== false),
-    };
   }
 
   /** A misspelled option would silently disable its checks. */
@@ -233,10 +234,10 @@ class MachineSimulation<Of extends Nodes> {
       if (Object.hasOwn(OPTIONS, name)) continue;
       throw usage(`Unknown option "${name}"`, suggest(name, Object.keys(OPTIONS), 'options'));
     }
-    for (const name of ['always', 'eventually', 'atEnd'] as const) {
+    for (const name of CHECK_OPTIONS) {
       const checks: unknown = this.options[name] ?? {};
       const isRecord = typeof checks === 'object' && checks !== null;
-      if (isRecord && Object.values(checks).every((check) => typeof check === 'function')) continue;
+      if (isRecord && Object.values(checks).every(isCheck)) continue;
       throw usage(
         `"${name}" must be an object of functions`,
         `Write ${name}: { 'name of the check': (world) => … }.`,
@@ -248,10 +249,10 @@ class MachineSimulation<Of extends Nodes> {
   private validateNames(): void {
     const { spare = [], without = [] } = this.options;
     for (const name of this.names) {
-      if (name === '' || name === '*' || name.includes('->')) {
+      if (name === '' || name === '*' || name.includes('->') || name.includes(',')) {
         throw usage(
           `Invalid node name ${JSON.stringify(name)}`,
-          'Use a nonempty name that is not "*" and does not contain "->". Fault targets reserve both.',
+          'Use a nonempty name that is not "*" and contains neither "->" nor ",". Fault targets reserve these.',
         );
       }
     }
@@ -281,6 +282,9 @@ class MachineSimulation<Of extends Nodes> {
         seed,
         without,
         spare,
+        nodes: this.names,
+        duration: this.config.duration,
+        diskLatency: this.config.disk.base + this.config.disk.jitter,
         timerMax: this.config.duration + this.config.timeout,
         logOf: (schedule) => this.logOf(schedule),
       });
@@ -309,7 +313,7 @@ class MachineSimulation<Of extends Nodes> {
     schedule: Schedule,
     index: number,
   ): { outcome: MachineOutcome; timeline?: MachineTimeline } {
-    if (this.options.faults === 'swarm') return this.runWithLog(schedule);
+    if (schedule.isProbe === true) return this.runWithLog(schedule);
     // A machine's lazily initialized module state changes only the very first run, which a rerun could not record.
     if (index === 0) return this.recordRun(schedule.seed, schedule.faults);
     return { outcome: this.outcomeOf(schedule.seed, schedule.faults) };
@@ -338,21 +342,21 @@ class MachineSimulation<Of extends Nodes> {
     if (again.hash === hash && isSame(again.violation, violation)) return null;
     const first = timeline ?? this.recordRun(seed, faults).timeline;
     const second = withOtherDateAndLocale(() => this.recordRun(seed, faults)).timeline;
-    const index = first.lines.findIndex(
-      (line, i) => exactLine(line) !== exactLine(second.lines[i]),
+    const index = first.entries.findIndex(
+      (line, i) => exactLine(line) !== exactLine(second.entries[i]),
     );
-    const at = first.lines[Math.max(index, 0)]?.at ?? 0;
+    const at = first.entries[Math.max(index, 0)]?.at ?? 0;
     const detail =
       index < 0
         ? describeHiddenDifference(violation, again.violation)
-        : `first run "${exactLine(first.lines[index])}", second run "${exactLine(second.lines[index])}"`;
+        : `first run "${exactLine(first.entries[index])}", second run "${exactLine(second.entries[index])}"`;
     return {
       check: DETERMINISM_CHECK,
       detail,
       schedule,
       seed,
       faults,
-      timeline: first.upTo(at).format({ name: DETERMINISM_CHECK, detail, at, isLiveness: false }),
+      timeline: first.format({ name: DETERMINISM_CHECK, detail, at, isLiveness: false }),
       events,
       original: { events, faults: faults.length },
     };
@@ -417,7 +421,7 @@ function usage(problem: string, hint: string): LispingError {
   return new LispingError('LISPING_E_USAGE', `simulateMachines(): ${problem}`, { hint });
 }
 
-function exactLine(line: MachineTimeline['lines'][number] | undefined): string {
+function exactLine(line: MachineTimeline['entries'][number] | undefined): string {
   return line === undefined ? '(end of run)' : `${line.node} ${line.exactText}`;
 }
 

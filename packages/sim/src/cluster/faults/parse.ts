@@ -35,10 +35,13 @@ const killedRecord: Rule = (fields, name, fail) => {
   else if (name in fields) fail(`"${name}" is allowed only with "effect": "killed"`);
 };
 
+const message = optional(oneOf(...Object.keys(MESSAGE_CODE)));
+
 const RULES: RulesByKind<FaultKind> = {
   ...BASE_RULES,
   clock: { ...BASE_RULES.clock, drift: inRange(-MAX_DRIFT, MAX_DRIFT) },
-  hold: { until, message: optional(oneOf(...Object.keys(MESSAGE_CODE))) },
+  hold: { until, message },
+  loss: { ...BASE_RULES.loss, message },
   successor: {},
   corruption: { partition: nullable(nonNegative) },
   'corrupt-reads': { until },

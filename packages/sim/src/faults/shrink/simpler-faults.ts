@@ -1,9 +1,10 @@
 /**
- * Simpler variants of one fault: round times, short durations, probability 1, one-way links. The
+ * Simpler variants of one fault: round times, short durations, one-way links, small groups. The
  * simplifier works on field names rather than kinds, and relies on a validator to reject variants
  * that make no sense.
  */
 import type { FaultRecord } from '../fault.ts';
+import { joinLink, splitLink } from '../target.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -15,15 +16,38 @@ const ROUND_TIMES = [1_000_000, 2_000_000, 5_000_000, 10_000_000];
 /** Returns the fields as a fault, or null if they are not a valid fault in the simulated system. */
 export type Validator<F> = (fields: Fields) => F | null;
 
-/** Returns the valid variants of `fault` that are strictly simpler, in the order to try them. */
+/** Returns the valid variants of `fault` that are strictly simpler and no stronger, in the order to try them. */
 export function simplerFaults<F extends FaultRecord>(fault: F, valid: Validator<F>): F[] {
   const now = complexity(fault);
   const simpler: F[] = [];
-  for (const fields of candidates(Object.fromEntries(Object.entries(fault)))) {
+  const original: Fields = Object.fromEntries(Object.entries(fault));
+  for (const fields of candidates(original)) {
+    if (isStronger(fields, original)) continue;
     const candidate = valid(fields);
     if (candidate !== null && isLess(complexity(candidate), now)) simpler.push(candidate);
   }
   return simpler;
+}
+
+/** The fields whose magnitude is the strength of a fault, besides its duration. */
+const STRENGTHS = ['perMille', 'factor', 'by', 'down', 'offset', 'drift'];
+
+/**
+ * Whether a variant lasts longer or does more harm than the original. Users replay a shrunk schedule to test their fix,
+ * and a stronger fault may also break the corrected system. A disk that is 10,000,000 times slower has a rounder factor
+ * than 45, but it finishes no write.
+ */
+function isStronger(variant: Fields, original: Fields): boolean {
+  if (durationOf(variant) > durationOf(original)) return true;
+  return STRENGTHS.some((name) => magnitudeOf(variant[name]) > magnitudeOf(original[name]));
+}
+
+function durationOf({ at, until }: Fields): number {
+  return typeof at === 'number' && typeof until === 'number' ? until - at : 0;
+}
+
+function magnitudeOf(value: unknown): number {
+  return typeof value === 'number' ? Math.abs(value) : 0;
 }
 
 function* candidates(fields: Fields): Iterable<Fields> {
@@ -78,8 +102,9 @@ function complexity(fault: FaultRecord): readonly [digits: number, end: number] 
     if (typeof value === 'number' && value !== SIMPLEST[name])
       digits += 1 + significantDigits(value);
     if (name === 'disk' && value !== 'kept') digits += 2;
-    if (name === 'target') digits += String(value).includes('<->') ? 1 : 0;
   }
+  const link = splitLink(fault.target);
+  if (link !== null) digits += link.left.length + link.right.length + link.arrow.length;
   return [digits, at + duration];
 }
 
@@ -91,10 +116,18 @@ function significantDigits(value: number): number {
   return String(Math.abs(value)).replace(/0+$/, '').length;
 }
 
-/** The two directions of a two-way link. */
+/** The two directions of a two-way link, and the link without one member of a group. */
 function* simplerTargets(target: string): Iterable<string> {
-  const [one, other, more] = target.split('<->');
-  if (one === undefined || other === undefined || more !== undefined) return;
-  yield `${one}->${other}`;
-  yield `${other}->${one}`;
+  const link = splitLink(target);
+  if (link === null) return;
+  if (link.arrow === '<->') {
+    yield joinLink({ ...link, arrow: '->' });
+    yield joinLink({ left: link.right, arrow: '->', right: link.left });
+  }
+  for (const left of withoutOne(link.left)) yield joinLink({ ...link, left });
+  for (const right of withoutOne(link.right)) yield joinLink({ ...link, right });
+}
+
+function withoutOne(group: readonly string[]): string[][] {
+  return group.length === 1 ? [] : group.map((_, index) => group.toSpliced(index, 1));
 }

@@ -1,11 +1,14 @@
 /** Creates a fault that starts at an event of a run. */
 import type { Microseconds } from '@lisping/protocol';
-import type { BaseFault, BaseFaultKind } from '../../faults/fault.ts';
+import { BASE_FAULT_KINDS, type BaseFault, type BaseFaultKind } from '../../faults/fault.ts';
 import type { Choices } from '../../faults/choices.ts';
-import type { Trigger } from './triggers.ts';
+import { kindOf } from '../protocol.ts';
+import { groupBySteps } from './steps.ts';
+import { drawTimer, isAllowed, type System } from './system.ts';
+import type { Trigger, TriggerLog } from './triggers.ts';
 
 /** The kinds of fault that can affect each kind of event, with their relative frequencies. */
-export const WEIGHTS: Readonly<Record<Trigger['kind'], Partial<Record<BaseFaultKind, number>>>> = {
+const WEIGHTS: Readonly<Record<Trigger['kind'], Partial<Record<BaseFaultKind, number>>>> = {
   message: {
     cut: 6,
     delay: 3,
@@ -25,20 +28,46 @@ export const WEIGHTS: Readonly<Record<Trigger['kind'], Partial<Record<BaseFaultK
 
 /** A fault of one microsecond affects only the messages or writes of one event. */
 const ONE_EVENT: Microseconds = 1;
-/** Stands in for the timers of a system that sets none. */
-const DEFAULT_TIMER = 1_000_000;
 /** The longest fault, as a multiple of a timer. It outlasts several retries. */
 const TIMERS_MAX = 10;
+/** The number of draws after which a system counts as having no event at which an allowed fault can start. */
+const DRAWS_MAX = 100;
 
-/** `timers` are the durations of the system's timers. Disks survive, and crashed nodes restart. */
-export function aimFault(
+/** Returns null if the run has no event at which an allowed fault can start. */
+export function drawAimedFault(
+  system: System,
+  log: TriggerLog,
+  choices: Choices,
+): BaseFault | null {
+  const steps = groupBySteps(log.triggers);
+  for (let draw = 0; draw < DRAWS_MAX; draw++) {
+    // Drawing the step first keeps frequent events from crowding out rare ones.
+    const repetitions = choices.among(steps) ?? [];
+    // The first repetition gets half of the draws, since it usually changes the state.
+    const trigger = choices.pick(repetitions[0], choices.among(repetitions));
+    if (trigger === undefined) return null;
+    const kind = drawKind(trigger, choices);
+    const fault = aimFault(kind, trigger, drawTimer(system, log, choices), choices);
+    if (isAllowed(system, fault)) return fault;
+  }
+  return null;
+}
+
+function drawKind({ kind }: Trigger, choices: Choices): BaseFaultKind {
+  const weighted = BASE_FAULT_KINDS.flatMap((each) =>
+    Array<BaseFaultKind>(WEIGHTS[kind][each] ?? 0).fill(each),
+  );
+  return choices.among(weighted) ?? 'crash';
+}
+
+/** `timer` scales the fault's times. Disks survive, and crashed nodes restart. */
+function aimFault(
   kind: BaseFaultKind,
   trigger: Trigger,
-  timers: readonly Microseconds[],
+  timer: Microseconds,
   choices: Choices,
 ): BaseFault {
   const { at, node, peer } = trigger;
-  const timer = Math.max(1, choices.among(timers) ?? DEFAULT_TIMER);
   const duration = (): Microseconds => drawDuration(timer, choices);
   const until = at + duration();
   // Here and below, a value that is listed twice is twice as likely.
@@ -50,12 +79,15 @@ export function aimFault(
     `*->${peer}`,
     `${node}<->*`,
   );
+  const message = kindOf(trigger.content);
+  const selection = message !== null && choices.oneIn(2) ? { message } : {};
   switch (kind) {
     case 'cut':
-    case 'hold':
       return { at, kind, target: link, until };
+    case 'hold':
+      return { at, kind, target: link, until, ...selection };
     case 'loss':
-      return { at, kind, target: link, until, perMille: choices.pick(300, 700) };
+      return { at, kind, target: link, until, perMille: choices.pick(300, 700), ...selection };
     case 'delay':
       return { at, kind, target: link, until, perMille: 1000, by: duration() };
     case 'duplication': {

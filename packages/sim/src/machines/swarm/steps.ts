@@ -1,39 +1,52 @@
-/** Groups the events of a run by the step of the protocol that they repeat, such as all heartbeats on a link. */
+/**
+ * Groups the events of a run by the step of the protocol that they repeat, such as all heartbeats on a link. Two events
+ * are the same step if they have the same nodes, and the same strings in those top-level fields that name a type.
+ */
+import { groupBy } from '../group-by.ts';
+import { isPlainObject, type PlainObject } from '../plain-data.ts';
+import { kindOf } from '../protocol.ts';
 import type { Trigger } from './triggers.ts';
 
 /** The most message types on one link. A field with more distinct strings holds data, such as a request id. */
 const TYPES_MAX = 16;
 
-/** Returns the repetitions of each step. The steps and their repetitions are in the order of time. */
+/** Returns the repetitions of each step, in the order of time. */
 export function groupBySteps(triggers: readonly Trigger[]): Trigger[][] {
-  const dataFields = findDataFields(triggers);
-  const steps = new Map<string, Trigger[]>();
-  for (const trigger of triggers) {
-    const link = linkOf(trigger);
-    const types = trigger.labels.filter(([field]) => !dataFields.has(`${link} ${field}`));
-    const step = [link, ...types.map(([, text]) => text)].join(' ');
-    const repetitions = steps.get(step) ?? [];
-    repetitions.push(trigger);
-    steps.set(step, repetitions);
-  }
-  return [...steps.values()];
+  return groupBy(triggers, ({ kind }) => kind)
+    .flatMap((group) => groupBy(group, ({ node }) => node))
+    .flatMap((group) => groupBy(group, ({ peer }) => peer))
+    .flatMap(splitByType);
 }
 
-/** Returns the fields that hold data rather than a message type, as keys of the form `link field`. */
-function findDataFields(triggers: readonly Trigger[]): Set<string> {
+function splitByType(link: Trigger[]): Trigger[][] {
+  let steps = [link];
+  for (const field of typeFields(link)) {
+    steps = steps.flatMap((step) =>
+      groupBy(step, ({ content }) => {
+        const value = fieldsOf(content)[field];
+        return typeof value === 'string' ? value : null;
+      }),
+    );
+  }
+  return steps;
+}
+
+/** Returns the fields that hold one of a few strings. */
+function typeFields(link: readonly Trigger[]): string[] {
   const textsByField = new Map<string, Set<string>>();
-  const dataFields = new Set<string>();
-  for (const trigger of triggers) {
-    for (const [field, text] of trigger.labels) {
-      const key = `${linkOf(trigger)} ${field}`;
-      const texts = textsByField.get(key) ?? new Set();
-      textsByField.set(key, texts.add(text));
-      if (texts.size > TYPES_MAX) dataFields.add(key);
+  for (const { content } of link) {
+    const fields = fieldsOf(content);
+    for (const field in fields) {
+      const text = fields[field];
+      if (typeof text !== 'string') continue;
+      const texts = textsByField.get(field) ?? new Set();
+      textsByField.set(field, texts.add(text));
     }
   }
-  return dataFields;
+  return [...textsByField].filter(([, texts]) => texts.size <= TYPES_MAX).map(([field]) => field);
 }
 
-function linkOf({ kind, node, peer }: Trigger): string {
-  return `${kind} ${node} ${peer}`;
+/** Content that is no object, such as `['vote', 3]`, has its kind as its only field. */
+function fieldsOf(content: unknown): PlainObject {
+  return isPlainObject(content) ? content : { kind: kindOf(content) };
 }

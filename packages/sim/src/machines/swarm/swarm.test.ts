@@ -3,6 +3,11 @@
 import { expect, test } from 'vitest';
 import type { Machine, MachineEffect, NodeContext } from '../machine.ts';
 import { simulateMachines } from '../simulate-machines.ts';
+import { parseSchedule } from '../../faults/parse.ts';
+import { faultSchemaFor } from '../fault-schema.ts';
+import { Names } from '../protocol.ts';
+import { machineSwarm } from './swarm.ts';
+import { TriggerLog } from './triggers.ts';
 
 interface Add {
   readonly add: number;
@@ -98,7 +103,7 @@ test('the same system passes without faults', () => {
   expect({ failure, faults }).toEqual({ failure: null, faults: {} });
 });
 
-test('the timeline keeps the events after a fault and counts the omitted ones', () => {
+test('the timeline keeps the events after a fault and folds those that repeat', () => {
   const { failure } = counted(60, 'a');
   const timeline = failure?.timeline ?? [];
   expect(timeline.length).toBeLessThan(50);
@@ -107,7 +112,10 @@ test('the timeline keeps the events after a fault and counts the omitted ones', 
     expect.stringContaining('receives {add: 0}'),
   );
   expect(timeline).toContainEqual(
-    expect.objectContaining({ node: '…', text: expect.stringMatching(/^\d+ events omitted$/) }),
+    expect.objectContaining({
+      node: '…',
+      text: expect.stringMatching(/^\d+ events that repeat earlier ones$/),
+    }),
   );
 });
 
@@ -202,4 +210,37 @@ test.each([60, 3600])('passes a correct system with a heartbeat and a timer of %
     twice: false,
   } as const;
   expect(simulateMachines({ nodes: { ticker }, ...options }).failure).toBeNull();
+});
+
+test('storms use groups and kinds of message, and only the faults that are allowed', () => {
+  const nodes = ['a', 'b', 'c', 'client'];
+  const log = new TriggerLog(new Names(nodes), Infinity);
+  log.triggers.push({ kind: 'message', at: 0, node: 'a', peer: 'b', content: { type: 'vote' } });
+  log.timers.add(1);
+  log.timers.add(100_000);
+  const limits = { duration: 1_000_000, diskLatency: 0, timerMax: Infinity };
+  const swarm = machineSwarm({
+    ...limits,
+    seed: 'a',
+    nodes,
+    spare: ['client'],
+    without: ['pause'],
+    logOf: () => log,
+  });
+  const schedules = Array.from({ length: 200 }, () => swarm.next().value.faults);
+  const faults = parseSchedule(
+    schedules.filter(({ length }) => length > 24).flat(),
+    faultSchemaFor(nodes),
+  );
+  expect(
+    faults.filter(
+      ({ kind, target, at }) => kind === 'pause' || target === 'client' || at > limits.duration,
+    ),
+  ).toEqual([]);
+  for (const fault of [
+    { kind: 'cut', target: 'a<->b,c' },
+    { kind: 'hold', message: 'vote' },
+    { kind: 'loss', message: 'vote' },
+  ])
+    expect(faults).toContainEqual(expect.objectContaining(fault));
 });

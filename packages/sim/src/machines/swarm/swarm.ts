@@ -1,53 +1,62 @@
 /**
- * Generates the fault schedules for a user's system, in series that share a seed. A series begins with a run without
- * faults. Each schedule then adds one fault, at an event of the run before it. So a fault can also be injected into the recovery from
- * an earlier one, and small combinations come first (ADR 89).
+ * Generates the fault schedules for a user's system. Two searches take turns, since they find different bugs (ADR 89).
  *
- * See P. Alvaro et al., "Lineage-driven Fault Injection", SIGMOD 2015, and C. Scott et al., "Minimizing Faulty Executions of
- * Distributed Systems", NSDI 2016.
+ * A series finds bugs that need a few faults at exact moments, such as a crash between a vote and its write. It begins
+ * with a run without faults. Each schedule then adds one fault, aimed at an event of the run before it. See P. Alvaro et
+ * al., "Lineage-driven Fault Injection", SIGMOD 2015.
+ *
+ * A storm finds bugs that need a long story, such as four leaders in a row. It has dozens of faults at random times.
  */
 import { Draws } from '@lisping/host/instruments';
-import type { Microseconds } from '@lisping/protocol';
-import {
-  BASE_FAULT_KINDS,
-  isLinkKind,
-  type BaseFault,
-  type BaseFaultKind,
-} from '../../faults/fault.ts';
 import { Choices } from '../../faults/choices.ts';
+import { sortByTime, type BaseFault } from '../../faults/fault.ts';
 import { scheduleSeed } from '../../kernel/random.ts';
-import { aimFault, WEIGHTS } from './aim.ts';
-import { groupBySteps } from './steps.ts';
-import type { Trigger, TriggerLog } from './triggers.ts';
+import { drawAimedFault } from './aim.ts';
+import { drawStorm } from './storm.ts';
+import type { System } from './system.ts';
+import type { TriggerLog } from './triggers.ts';
 
 export interface Schedule {
   readonly seed: string;
   /** Sorted by time. */
   readonly faults: readonly BaseFault[];
+  /** True if the swarm will ask for the events of this schedule's run. */
+  readonly isProbe?: boolean;
 }
 
-export interface MachineSwarmOptions {
+interface SwarmOptions extends System {
   readonly seed: string;
-  /** Nodes that get no faults of processes or disks. Their links still get faults. */
-  readonly spare: readonly string[];
-  readonly without: readonly BaseFaultKind[];
-  /** Longer timers, such as that of an hourly cleanup, do not set the duration of a fault. */
-  readonly timerMax: Microseconds;
   /** Runs a schedule, or recalls its last run, and returns its events. */
   readonly logOf: (schedule: Schedule) => TriggerLog;
 }
 
+/** No storms follow the first series, so that a bug that needs only a fault or two is found with so few. */
+const CALM_SERIES = 6;
+
 /** Yields schedules without end. */
-export function* machineSwarm(options: MachineSwarmOptions): Generator<Schedule, never> {
+export function* machineSwarm(options: SwarmOptions): Generator<Schedule, never> {
   for (let series = 0; ; series++) {
     const seed = scheduleSeed(options.seed, series);
     const draws = new Draws(seed, 'swarm');
-    let schedule: Schedule = { seed, faults: [] };
-    for (let size = 1; size <= lengthOfSeries(series); size++) {
-      const fault = drawFault(options.logOf(schedule), new Choices(draws, size), options);
-      const faults = fault === null ? schedule.faults : [...schedule.faults, fault];
-      schedule = { seed, faults: faults.toSorted((a, b) => a.at - b.at) };
+    const length = lengthOfSeries(series);
+    const faultless = options.logOf({ seed, faults: [] });
+    let latest = faultless;
+    let faults: readonly BaseFault[] = [];
+    for (let size = 1; size <= length; size++) {
+      const fault = drawAimedFault(options, latest, new Choices(draws, size));
+      if (fault !== null) faults = sortByTime([...faults, fault]);
+      const schedule = { seed, faults, isProbe: size < length };
       yield schedule;
+      if (schedule.isProbe) latest = options.logOf(schedule);
+    }
+    if (series < CALM_SERIES) continue;
+    for (let index = 1; index <= length; index++) {
+      const stormSeed = scheduleSeed(`${seed} storm`, index);
+      const choices = new Choices(new Draws(stormSeed, 'storm'), 0);
+      yield {
+        seed: stormSeed,
+        faults: sortByTime(drawStorm(options, { faultless, latest }, choices)),
+      };
     }
   }
 }
@@ -55,35 +64,4 @@ export function* machineSwarm(options: MachineSwarmOptions): Generator<Schedule,
 /** The first two series have one fault, the next four have two, the next eight have three, and so on. */
 function lengthOfSeries(series: number): number {
   return Math.floor(Math.log2(series + 2));
-}
-
-/** The number of draws after which a system counts as having no event at which an allowed fault can start. */
-const DRAWS_MAX = 100;
-
-function drawFault(
-  log: TriggerLog,
-  choices: Choices,
-  options: MachineSwarmOptions,
-): BaseFault | null {
-  const steps = groupBySteps(log.triggers);
-  const timers = [...log.timers].filter((timer) => timer <= options.timerMax);
-  for (let draw = 0; draw < DRAWS_MAX; draw++) {
-    // Drawing the step first keeps frequent events from crowding out rare ones.
-    const repetitions = choices.among(steps) ?? [];
-    // The first repetition gets half of the draws, since it usually changes the state.
-    const trigger = choices.pick(repetitions[0], choices.among(repetitions));
-    if (trigger === undefined) return null;
-    const kind = drawKind(trigger, choices);
-    const fault = aimFault(kind, trigger, timers, choices);
-    const isSpared = !isLinkKind(kind) && options.spare.includes(fault.target);
-    if (!options.without.includes(kind) && !isSpared) return fault;
-  }
-  return null;
-}
-
-function drawKind({ kind }: Trigger, choices: Choices): BaseFaultKind {
-  const weighted = BASE_FAULT_KINDS.flatMap((each) =>
-    Array<BaseFaultKind>(WEIGHTS[kind][each] ?? 0).fill(each),
-  );
-  return choices.among(weighted) ?? 'crash';
 }

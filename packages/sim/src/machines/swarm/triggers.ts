@@ -3,8 +3,6 @@ import type { Microseconds, NodeId } from '@lisping/protocol';
 import type { Fate, WorldObserver } from '../../kernel/observer.ts';
 import type { Names, UserEffect, UserProtocol } from '../protocol.ts';
 
-type Label = readonly [field: string, text: string];
-
 /** An event at which a fault can start. */
 export interface Trigger {
   readonly kind: 'message' | 'write' | 'work' | 'timer';
@@ -13,8 +11,8 @@ export interface Trigger {
   readonly node: string;
   /** The recipient of a message. Otherwise it is `node`. */
   readonly peer: string;
-  /** The top-level string fields of the message or the write. One of them usually names its type. */
-  readonly labels: readonly Label[];
+  /** The message or the written values. Otherwise it is null. */
+  readonly content: unknown;
 }
 
 export class TriggerLog implements WorldObserver<UserProtocol> {
@@ -22,6 +20,8 @@ export class TriggerLog implements WorldObserver<UserProtocol> {
   readonly triggers: Trigger[] = [];
   /** The durations of the timers that were set. */
   readonly timers: Set<Microseconds> = new Set();
+  /** The time of the last effect other than a message or a timer. Later events are likely to be mere heartbeats. */
+  busyUntil: Microseconds = 0;
   private readonly names: Names;
   private readonly until: Microseconds;
 
@@ -42,6 +42,7 @@ export class TriggerLog implements WorldObserver<UserProtocol> {
   }
 
   asked(now: Microseconds, node: NodeId, effect: UserEffect): void {
+    this.busyUntil = now;
     if (effect.kind === 'write') this.add('write', now, node, node, effect.values);
     if (effect.kind === 'work') this.add('work', now, node, node, null);
   }
@@ -99,12 +100,6 @@ export class TriggerLog implements WorldObserver<UserProtocol> {
     if (at > this.until) return;
     const node = this.names.nameOf(from);
     const peer = this.names.nameOf(to);
-    this.triggers.push({ kind, at, node, peer, labels: labelsOf(content) });
+    this.triggers.push({ kind, at, node, peer, content });
   }
-}
-
-function labelsOf(value: unknown): Label[] {
-  if (typeof value === 'string') return [['', value]];
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
-  return Object.entries(value).filter((entry) => typeof entry[1] === 'string');
 }

@@ -1,0 +1,156 @@
+/**
+ * Chooses the few dozen entries of a run that explain its failure. The last entry is the focus: the event that violated a
+ * check, or the response that fits no order. An excerpt has
+ *
+ * - all faults and restarts,
+ * - the chain of messages and writes that led to the focus, however long ago it began,
+ * - the last calls on the same object, if a history is not linearizable, and
+ * - the entries closest to the focus or to a fault, not counting repetitions such as heartbeats.
+ */
+import { plural } from '@lisping/core';
+import type { Microseconds } from '@lisping/protocol';
+import { omittedLines, type TimelineLine } from '../../kernel/timeline.ts';
+import type { Violation } from '../run.ts';
+
+/** One event of a run. */
+export interface Entry {
+  readonly at: Microseconds;
+  readonly node: string;
+  readonly text: string;
+  /** The text including timer effects, which readers do not need. Used to compare two runs. */
+  readonly exactText: string;
+  /**
+   * - `fault`: a fault begins or ends, or a node restarts.
+   * - `record`: the node records an output, a call or a response.
+   * - `write`: a write begins or ends.
+   * - `idle`: a first start, a timer, a read or work, which has no effect other than on timers.
+   * - `traffic`: anything else.
+   */
+  readonly category: 'fault' | 'record' | 'write' | 'traffic' | 'idle';
+  /** The entry that sent the message, or began the operation, which this one handles. */
+  readonly cause?: Entry | undefined;
+}
+
+/** The number of entries that are shown for being close to the focus or to a fault. */
+const NEARBY_MAX = 24;
+const CAUSES_MAX = 8;
+const RELATED_CALLS_MAX = 5;
+/** An entry after a fault counts as this many times as distant as one before the focus. */
+const FAULT_DISTANCE = 3;
+/** Records are what checks look at, so one counts as this many times closer to the focus than it is. */
+const RECORD_CLOSENESS = 6;
+/** The second of two like entries can be the duplicate that causes the failure, so only later ones are folded. */
+const REPEATS_SHOWN = 2;
+
+/** Returns the lines that lead up to the violation, without a line for the violation itself. */
+export function excerpt(all: readonly Entry[], violation: Violation): TimelineLine[] {
+  const entries = upToFocus(all, violation);
+  const repeats = findRepeats(entries);
+  const shown = new Set([
+    ...entries.filter(({ category }) => category === 'fault'),
+    ...chainOfCauses(entries.at(-1)),
+    ...relatedCalls(entries, violation),
+    ...nearby(entries.filter((entry) => !repeats.has(entry))),
+  ]);
+  const lines: TimelineLine[] = [];
+  let skipped: Entry[] = [];
+  for (const entry of entries) {
+    if (shown.has(entry)) {
+      lines.push(...summarize(skipped, repeats), lineOf(entry));
+      skipped = [];
+    } else skipped.push(entry);
+  }
+  return lines;
+}
+
+/** The time at which the violation showed. An `atEnd` check notices a wrong response only seconds later. */
+export function focusTime({ at, unorderable }: Violation): Microseconds {
+  return unorderable?.call.ended ?? at;
+}
+
+function upToFocus(all: readonly Entry[], violation: Violation): Entry[] {
+  const end = focusTime(violation);
+  const entries = all.filter(({ at, category }) => at <= end && category !== 'idle');
+  const client = violation.unorderable?.call.client;
+  const response = entries.findLastIndex((entry) => isRecordAt(entry, client, end));
+  return response < 0 ? entries : entries.slice(0, response + 1);
+}
+
+function isRecordAt(entry: Entry, node: string | undefined, at: Microseconds | null): boolean {
+  return entry.category === 'record' && entry.node === node && entry.at === at;
+}
+
+/**
+ * Finds the traffic that has been seen before. Either its text is the same, or it differs only in numbers, as a heartbeat
+ * with a counter does, and nothing but traffic has happened in between.
+ */
+function findRepeats(entries: readonly Entry[]): Set<Entry> {
+  const repeats = new Set<Entry>();
+  const byText = new Map<string, number>();
+  const byShape = new Map<string, number>();
+  for (const entry of entries) {
+    if (entry.category !== 'traffic') {
+      byShape.clear();
+      continue;
+    }
+    const text = `${entry.node} ${entry.text}`;
+    // A number follows a space or a bracket. The digits in a name such as `worker-1` do not.
+    const shape = text.replaceAll(/(?<=[ [])-?[\d.]+/g, '#');
+    if (Math.max(count(byText, text), count(byShape, shape)) > REPEATS_SHOWN) repeats.add(entry);
+  }
+  return repeats;
+}
+
+/** Counts an occurrence of the key, and returns the new total. */
+function count(counts: Map<string, number>, key: string): number {
+  const total = (counts.get(key) ?? 0) + 1;
+  counts.set(key, total);
+  return total;
+}
+
+function chainOfCauses(focus: Entry | undefined): Entry[] {
+  const chain: Entry[] = [];
+  for (let entry = focus; entry !== undefined && chain.length < CAUSES_MAX; entry = entry.cause)
+    chain.push(entry);
+  return chain;
+}
+
+function relatedCalls(entries: readonly Entry[], { unorderable }: Violation): Entry[] {
+  if (unorderable === undefined) return [];
+  const calls = [unorderable.call, ...unorderable.related.slice(-RELATED_CALLS_MAX)];
+  return entries.filter((entry) =>
+    calls.some(
+      ({ client, began, ended }) =>
+        isRecordAt(entry, client, began) || isRecordAt(entry, client, ended),
+    ),
+  );
+}
+
+function nearby(entries: readonly Entry[]): Entry[] {
+  const candidates: { readonly entry: Entry; readonly distance: number }[] = [];
+  let lastFault = -Infinity;
+  for (const [index, entry] of entries.entries()) {
+    if (entry.category === 'fault') {
+      lastFault = index;
+      continue;
+    }
+    const closeness = entry.category === 'record' ? RECORD_CLOSENESS : 1;
+    const toFocus = (entries.length - index) / closeness;
+    candidates.push({ entry, distance: Math.min(toFocus, (index - lastFault) * FAULT_DISTANCE) });
+  }
+  candidates.sort((a, b) => a.distance - b.distance);
+  return candidates.slice(0, NEARBY_MAX).map(({ entry }) => entry);
+}
+
+/** Returns the line that stands for consecutive entries. A single entry stands for itself. */
+function summarize(skipped: readonly Entry[], repeats: ReadonlySet<Entry>): TimelineLine[] {
+  const [first] = skipped;
+  if (first === undefined || skipped.length === 1) return skipped.map(lineOf);
+  const line = omittedLines(first.at, skipped.length);
+  if (!skipped.every((entry) => repeats.has(entry))) return [line];
+  return [{ ...line, text: `${plural(skipped.length, 'event')} that repeat earlier ones` }];
+}
+
+function lineOf({ at, node, text }: Entry): TimelineLine {
+  return { at, node, text, isViolation: false };
+}
