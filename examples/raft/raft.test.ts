@@ -1,0 +1,16 @@
+// The simulator must find the bug, and none in the correct protocol.
+// @module-tag long
+import { expect, test } from 'vitest';
+import { simulateRaft } from './simulation.ts';
+
+const SWARM = { seed: 'test', faults: 'swarm', schedules: 100 } as const;
+
+test('finds the stale read, with a schedule that the correct protocol survives', () => {
+  const { check, seed, faults } = simulateRaft('stale-read', SWARM).failure ?? expect.unreachable();
+  expect(check).toBe('the store is linearizable');
+  expect(simulateRaft('none', { seed, faults }).failure).toBeNull();
+});
+
+test('the correct protocol passes, and reaches its goals', () => {
+  expect(simulateRaft('none', SWARM).verdict).toBe('passed');
+});
