@@ -25,6 +25,8 @@ const CRYPTO_FUNCTIONS = [
   'randomFillSync',
   'getRandomValues',
 ];
+/** Keeps the clock within the range of a `Date`. */
+const STALLED_MS_MAX = 8e15;
 const RANDOM_STEPS = 2 ** 30;
 
 export function usualConditions(): Conditions {
@@ -99,7 +101,7 @@ export class ConditionControl {
   #stall(): number {
     const { stallMs } = this.#readings.conditions;
     if (stallMs === 0) return 0;
-    this.#stalledMs += stallMs;
+    this.#stalledMs = Math.min(this.#stalledMs + stallMs, STALLED_MS_MAX);
     return this.#stalledMs;
   }
 }

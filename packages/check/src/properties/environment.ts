@@ -41,8 +41,9 @@ export function userReads(
  */
 export function probeValues({ name, where }: VariableRead, code: string): string[] {
   const stringsIn = (text: string): string[] => {
-    const strings = new Set(text.match(/(?<=["'`])[\w.-]+(?=["'`])/g));
-    return [...strings].filter((each) => each !== name).slice(0, MAX_STRINGS);
+    const literals = text.match(/(["'`]).*?\1/g) ?? [];
+    const strings = new Set(literals.map((literal) => literal.slice(1, -1)));
+    return [...strings].filter((each) => each !== name && each !== '').slice(0, MAX_STRINGS);
   };
   const [line = '', ...around] = linesByDistance(where);
   return [

@@ -11,8 +11,8 @@ import type { Counterexample } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
 import { oncePerSubject, passed, property, skipped, type Property } from './invariance.ts';
 
-const HOUR_MS = 3_600_000;
-const YEAR_MS = 365 * 86_400_000;
+const DAY_MS = 86_400_000;
+const YEAR_MS = 365 * DAY_MS;
 /** Changes the year, month, day, weekday, hour, minute and second. */
 export const NEXT_YEAR_MS: number = YEAR_MS + (((36 * 24 + 7) * 60 + 13) * 60 + 17) * 1000;
 
@@ -69,7 +69,7 @@ export function retriesAt(now: number): Retry[] {
     // A deadline, such as `performance.now() + 50`, may never pass on this machine, but does on one that is overloaded.
     ...(['timer', 'now'] as const).map((source): Retry => ({
       source,
-      change: { stallMs: HOUR_MS },
+      change: { stallMs: 7 * DAY_MS },
       labels: ['on this machine', 'on a machine that stalls'],
       message: 'The output depends on how long the task takes',
       hint: DEADLINE_HINT,

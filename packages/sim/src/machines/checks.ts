@@ -1,4 +1,5 @@
 /** Evaluates the user's checks and goals on the state of one run. */
+import { LispingError } from '@lisping/core';
 import type { Microseconds } from '@lisping/protocol';
 import { formatError } from './format-error.ts';
 import { NotLinearizableError, type ClientOperation } from './linearizable.ts';
@@ -47,6 +48,8 @@ export class Check {
   constructor(name: string, definition: Definition<View>) {
     this.name = name;
     this.predicate = typeof definition === 'function' ? definition : definition.perRun();
+    if (typeof this.predicate !== 'function')
+      throw new LispingError('LISPING_E_USAGE', `perRun() of "${name}" must return a function`);
   }
 
   /** Returns null if the check holds. */
@@ -58,7 +61,7 @@ export class Check {
       if (result === false) return { name, detail: '' };
       if (typeof result === 'string') return { name, detail: result };
       // An untyped check may return nothing, or a promise.
-      const detail = `the check must return a boolean or a string, got ${typeof result}`;
+      const detail = `the check must return a boolean or a string, got ${typeof result}${result === undefined ? '. If it asks a machine that may be down, add "=== true"' : ''}`;
       return { name, detail, isBroken: true };
     } catch (error) {
       if (error instanceof NotLinearizableError)

@@ -6,7 +6,7 @@ import {
   type ClientOperation,
   type SequentialModel,
 } from './linearizable.ts';
-import { keyValueModel, type KeyValueCall } from './models.ts';
+import { keyValueModel, registerModel, type KeyValueCall } from './models.ts';
 
 const register: SequentialModel<number, number | 'read', number> = {
   initial: 0,
@@ -141,4 +141,14 @@ test('the key-value model has independent keys, and compares by content', () => 
   expect(linearizable(history.slice(0, -2), keyValueModel())).toBe(true);
   expect(() => linearizable(history, keyValueModel())).toThrow('x called read {key: "b"}');
   expect(() => linearizable(history.toSpliced(-2, 1), keyValueModel())).toThrow('read {key: "a"}');
+});
+
+test.each([false, undefined])('a model that rejects with %s is an error', (rejection) => {
+  const model: SequentialModel<unknown, unknown, unknown> = { initial: 0, after: () => rejection };
+  expect(() => linearizable([read(1, 0, 1)], model)).toThrow('Return null');
+});
+
+test('a register compares sets regardless of their order', () => {
+  const call = { ...read(0, 0, 1), input: { kind: 'read' }, output: new Set([2, 1]) } as const;
+  expect(linearizable([call], registerModel(new Set([1, 2])))).toBe(true);
 });

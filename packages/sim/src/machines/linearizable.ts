@@ -83,6 +83,11 @@ export function linearizable<State, Input, Output>(
   history: readonly ClientOperation<Input, Output>[],
   model: SequentialModel<State, Input, Output>,
 ): true {
+  if (typeof model.after !== 'function')
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      'The model has no "after" function. Pass one such as keyValueModel(), with the parentheses',
+    );
   const sorted = history.toSorted((a, b) => a.began - b.began);
   const byObject = groupBy(sorted, ({ input }) => canonicalText(model.keyOf?.(input)));
   let first: NotLinearizableError | null = null;
@@ -151,13 +156,24 @@ class OrderSearch<State, Input, Output, Call extends ClientOperation<Input, Outp
     const unanswered = waiting.filter((call) => !isCompleted(call));
     for (const call of [...waiting.filter(isCompleted), ...unanswered]) {
       if (followsOwnCall(call, waiting)) continue;
-      const after = this.model.after(state, call.input, call.output);
+      const after = this.stateAfter(state, call);
       if (after === null) continue;
       const rest = waiting.filter((other) => other !== call);
       const extension = this.admitCalls({ state: after, next, waiting: rest });
       if (this.remember(extension)) extensions.push(extension);
     }
     return extensions;
+  }
+
+  /** An untyped model may mean to reject an output with false, or by returning nothing. Taken as a state, that would pass. */
+  private stateAfter(state: State, { input, output }: Call): State | null {
+    const after = this.model.after(state, input, output);
+    if ((after !== undefined && after !== false) || typeof after === typeof this.model.initial)
+      return after;
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      `The model returned ${String(after)} for ${formatValue(input)}. Return null for an impossible output. If this is the next state, wrap the states, as in { value }`,
+    );
   }
 
   /**

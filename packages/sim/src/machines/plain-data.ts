@@ -66,23 +66,27 @@ export function digestOf(value: unknown): number {
   throw notPlainData(value);
 }
 
-/** Serializes a value so that different values give different strings. */
-export function canonicalText(value: unknown): string {
+/** Serializes a value so that different values give different strings. `order` applies to the members of maps and sets. */
+export function canonicalText(value: unknown, order: 'inserted' | 'sorted' = 'inserted'): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}n`;
   if (Object.is(value, -0)) return '-0';
   if (typeof value !== 'object' || value === null) return String(value);
   if (value instanceof Uint8Array) return `bytes(${value.join()})`;
-  if (value instanceof Map) return `map(${[...value].map(canonicalText).join()})`;
-  if (value instanceof Set) return `set(${[...value].map(canonicalText).join()})`;
-  if (Array.isArray(value)) return `[${value.map(canonicalText).join()}]`;
+  const textOf = (part: unknown): string => canonicalText(part, order);
+  if (Array.isArray(value)) return `[${value.map(textOf).join()}]`;
+  if (value instanceof Map || value instanceof Set) {
+    const members = [...value].map(textOf);
+    if (order === 'sorted') members.sort();
+    return `${value instanceof Map ? 'map' : 'set'}(${members.join()})`;
+  }
   if (!isPlainObject(value)) throw notPlainData(value);
-  const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
-  return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${canonicalText(field)}`).join()}}`;
+  return `{${Object.entries(value).map(textOf).sort().join()}}`;
 }
 
+/** Compares by content. Only the order of an array or of bytes matters. */
 export function isEqual(one: unknown, other: unknown): boolean {
-  return one === other || canonicalText(one) === canonicalText(other);
+  return one === other || canonicalText(one, 'sorted') === canonicalText(other, 'sorted');
 }
 
 const FLOAT = new Float64Array(1);

@@ -45,6 +45,8 @@ export interface MachinesResult {
   readonly ineffectiveFaults: number;
   /** For each `sometimes` goal, the number of schedules that reached it. */
   readonly goals: Readonly<Record<string, number>>;
+  /** The number of calls that the clients recorded, and how many of them got a response. */
+  readonly history: { readonly calls: number; readonly responses: number };
   /** 16 hexadecimal digits. Two simulations with the same hash executed identically. */
   readonly traceHash: string;
   /** The first schedule that failed, or null if all passed. */
@@ -62,6 +64,7 @@ export function formatReport(
   twice: boolean,
 ): string {
   const { schedules, events, failure, simulatedMicroseconds, traceHash } = result;
+  const { calls, responses } = result.history;
   const run = plural(schedules, 'schedule');
   const faultCounts = Object.entries(result.faults).map(
     ([kind, count]) => `${formatCount(count)} × ${kind}`,
@@ -71,6 +74,9 @@ export function formatReport(
   const lines = [
     `  ran       ${run}${twice ? ', twice each' : ''}`,
     `  events    ${formatCount(events)} in ${seconds(simulatedMicroseconds)} of virtual time, trace ${traceHash}`,
+    ...(calls === 0
+      ? []
+      : [`  history   ${plural(calls, 'call')}, ${plural(responses, 'response')}`]),
     ...wrapList('  faults    ', faultCounts.length === 0 ? ['none'] : faultCounts),
     '',
     ...(failure === null ? checks.map((name) => `  ✓ ${name}`) : [violationLine(failure)]),

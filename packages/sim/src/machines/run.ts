@@ -57,6 +57,7 @@ export interface MachineOutcome {
   readonly ineffectiveFaults: number;
   /** The names of the `sometimes` goals that held at some time. */
   readonly reachedGoals: ReadonlySet<string>;
+  readonly history: View['history'];
 }
 
 export class MachineRun
@@ -148,6 +149,7 @@ export class MachineRun
       applied,
       ineffectiveFaults,
       reachedGoals: this.reachedGoals,
+      history: this.history.calls,
     };
   }
 

@@ -89,12 +89,14 @@ export function shrinkSchedule(
 }
 
 const SEEDS = 200;
+/** A long run, such as one that times out, is tried with fewer seeds, so that all take about this many events. */
+const SEEDS_BUDGET = 200_000;
 
 /** Tries other seeds and keeps the one that fails after the fewest events, for a short timeline. */
 function findShortestSeed(trials: MachineTrials): void {
   const { best } = trials;
   let fewest = trials.eventsToFailure(best) ?? Infinity;
-  for (const seed of derivedSeeds(best.seed, SEEDS)) {
+  for (const seed of derivedSeeds(best.seed, Math.min(SEEDS, Math.floor(SEEDS_BUDGET / fewest)))) {
     if (trials.exhausted) return;
     const candidate = { ...best, seed };
     const events = trials.eventsToFailure(candidate);

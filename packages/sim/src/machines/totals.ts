@@ -9,6 +9,7 @@ export class Totals {
   private readonly hashes: string[] = [];
   private readonly faults = new Map<BaseFaultKind, number>();
   private readonly goals: Map<string, number>;
+  private readonly history = { calls: 0, responses: 0 };
   private events = 0;
   private simulated: Microseconds = 0;
   private ineffectiveFaults = 0;
@@ -23,6 +24,8 @@ export class Totals {
     this.events += outcome.events;
     this.simulated += outcome.now;
     this.ineffectiveFaults += outcome.ineffectiveFaults;
+    this.history.calls += outcome.history.length;
+    this.history.responses += outcome.history.filter(({ ended }) => ended !== null).length;
     this.hasTimedOut ||= outcome.violation?.isLiveness === true;
     for (const [kind, count] of outcome.applied) increase(this.faults, kind, count);
     for (const goal of outcome.reachedGoals) increase(this.goals, goal, 1);
@@ -37,6 +40,7 @@ export class Totals {
       faults: Object.fromEntries(this.faults),
       ineffectiveFaults: this.ineffectiveFaults,
       goals: Object.fromEntries(this.goals),
+      history: this.history,
       traceHash: combinedHash(this.hashes),
       failure,
     };

@@ -3,7 +3,7 @@ import { csv, read } from 'lisping';
 
 function logIfSlow(began: number): void {
   const isSlow = performance.now() - began > 1000;
-  if (process.env['NODE_ENV'] !== 'production' && isSlow) console.error('slow row');
+  if (process.env['NODE_ENV'] !== 'production' && isSlow) process.stderr.write('slow row\n');
 }
 
 export default read('orders', csv({ header: true })).map((row) => {

@@ -45,7 +45,7 @@ const REPEATS_SHOWN = 2;
 /** Returns the lines that lead up to the violation, without a line for the violation itself. */
 export function excerpt(all: readonly Entry[], violation: Violation): TimelineLine[] {
   const entries = upToFocus(all, violation);
-  const repeats = findRepeats(entries);
+  const repeats = findRepeats(entries, violation);
   const shown = new Set([
     ...entries.filter(({ category }) => category === 'fault'),
     ...chainOfCauses(entries.at(-1)),
@@ -82,20 +82,22 @@ function isRecordAt(entry: Entry, node: string | undefined, at: Microseconds | n
 
 /**
  * Finds the traffic that has been seen before. Either its text is the same, or it differs only in numbers, as a heartbeat
- * with a counter does, and nothing but traffic has happened in between.
+ * with a counter does, and nothing but traffic has happened in between. A system that is stuck may also write in
+ * every round of its loop. So after a timeout, writes count as traffic, and what remains is the start of that loop.
  */
-function findRepeats(entries: readonly Entry[]): Set<Entry> {
+function findRepeats(entries: readonly Entry[], { isLiveness }: Violation): Set<Entry> {
   const repeats = new Set<Entry>();
   const byText = new Map<string, number>();
   const byShape = new Map<string, number>();
   for (const entry of entries) {
-    if (entry.category !== 'traffic') {
+    const isTraffic = entry.category === 'traffic' || (isLiveness && entry.category === 'write');
+    if (!isTraffic) {
       byShape.clear();
       continue;
     }
     const text = `${entry.node} ${entry.text}`;
     // A number follows a space or a bracket. The digits in a name such as `worker-1` do not.
-    const shape = text.replaceAll(/(?<=[ [])-?[\d.]+/g, '#');
+    const shape = text.replaceAll(/(?<=[ [])-?[\d.,]+/g, '#');
     if (Math.max(count(byText, text), count(byShape, shape)) > REPEATS_SHOWN) repeats.add(entry);
   }
   return repeats;

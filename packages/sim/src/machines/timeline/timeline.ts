@@ -16,6 +16,7 @@ import type { TimelineLine } from '../../kernel/timeline.ts';
 import type { View } from '../checks.ts';
 import { formatError } from '../format-error.ts';
 import type { MachineEffectResult } from '../machine.ts';
+import { groupBy } from '../group-by.ts';
 import { isPlainObject } from '../plain-data.ts';
 import {
   kindOf,
@@ -32,7 +33,7 @@ import { formatValue, ValueSeries } from './values.ts';
 /** The faults that keep a message in the network. A timeline with one of them ends with the messages that are missing. */
 const DELAYING_KINDS: readonly BaseFaultKind[] = ['hold', 'delay', 'reorder'];
 /** The most missing messages that a timeline lists. */
-const MAX_MISSING = 3;
+const MAX_MISSING = 4;
 
 const FATE_VERBS = { lost: 'drops', cut: 'blocks', duplicate: 'duplicates' } as const;
 
@@ -84,13 +85,20 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     ];
   }
 
-  /** Returns a line for each of the oldest messages that are in the network at this time. */
+  /** Returns lines for the oldest and the newest messages that are in the network at this time. */
   private missingMessages(at: Microseconds): TimelineLine[] {
     if (!this.hasDelays) return [];
     const missing = [...this.transits.values()].filter(
       ({ sentAt, arrivedAt }) => sentAt < at && arrivedAt > at,
     );
-    return missing.slice(0, MAX_MISSING).map(({ sentAt, to, text }) => ({
+    const distinct = groupBy(missing, ({ to, text }) => `${to} ${text}`).flatMap((same) =>
+      same.slice(0, 1),
+    );
+    const shown = new Set([
+      ...distinct.slice(0, MAX_MISSING / 2),
+      ...distinct.slice(-MAX_MISSING / 2),
+    ]);
+    return [...shown].map(({ sentAt, to, text }) => ({
       at,
       node: this.names.nameOf(to),
       text: `has not received ${text}, sent at ${formatSeconds(sentAt)}`,

@@ -9,7 +9,7 @@ import { isEqual, isPlainObject, type PlainObject } from '../plain-data.ts';
 /** A value of up to this many characters is shown in full. */
 const LENGTH_MAX = 80;
 /** The same for a part of a longer value. */
-const PART_LENGTH_MAX = 32;
+const PART_LENGTH_MAX = 48;
 /** The most items of a long array, and the most fields of a long object, that are shown. */
 const ITEMS_MAX = 3;
 const FIELDS_MAX = 6;

@@ -3,7 +3,7 @@ import { csv, read } from 'lisping';
 
 function isLive(): boolean {
   const stage = process.env['STAGE'];
-  return stage === 'live-eu';
+  return stage === 'live/eu';
 }
 
 export default read('orders', csv({ header: true })).filter(() => !isLive());
