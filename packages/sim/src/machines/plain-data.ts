@@ -2,7 +2,7 @@
  * Copies and hashes the plain data that machines send, store and output. Copying keeps two machines
  * from sharing an object, as serialization would. The digests feed keyed draws and the trace hash.
  */
-import { LispingError } from '@lisping/core';
+import { compareStrings, LispingError } from '@lisping/core';
 import { hashText, mixKey } from '@lisping/host/instruments';
 
 /** @throws LISPING_E_USAGE if the value is not plain data. */
@@ -77,11 +77,11 @@ export function canonicalText(value: unknown, order: 'inserted' | 'sorted' = 'in
   if (Array.isArray(value)) return `[${value.map(textOf).join()}]`;
   if (value instanceof Map || value instanceof Set) {
     const members = [...value].map(textOf);
-    if (order === 'sorted') members.sort();
+    if (order === 'sorted') members.sort(compareStrings);
     return `${value instanceof Map ? 'map' : 'set'}(${members.join()})`;
   }
   if (!isPlainObject(value)) throw notPlainData(value);
-  return `{${Object.entries(value).map(textOf).sort().join()}}`;
+  return `{${Object.entries(value).map(textOf).sort(compareStrings).join()}}`;
 }
 
 /** Compares by content. Only the order of an array or of bytes matters. */
