@@ -39,3 +39,4 @@ export {
   LISPING_PREFIX,
 } from './source-map.ts';
 export { PLACEHOLDER_ROOT, REQUIRE_HOOK } from './unbundled.ts';
+export { watchLeftovers } from './leftovers.ts';

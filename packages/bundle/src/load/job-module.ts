@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { parse } from 'es-module-lexer';
 import { withWriteErrors } from '@lisping/io';
+import { sha256Of } from '../sha256.ts';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
 import { findJobFile } from './job-file.ts';
 
@@ -15,6 +16,11 @@ export interface JobModule extends Omit<Bundle, 'code'> {
   /** The unchanged bundle. */
   readonly bundleUrl: string;
   readonly running: RunningCopy;
+  /**
+   * A SHA-256 of all code that the job can run. It is null if the job may load modules that are not in its bundle. Node
+   * keeps those, with their state, for the life of a thread.
+   */
+  readonly codeHash: string | null;
   /** The export, or the member of `outputs()`, to load. If it is set, the module gives all exports. */
   readonly exportName?: string | undefined;
 }
@@ -34,11 +40,16 @@ export async function compileJobModule(
     bundleJob(findJobFile(path), running, exportName === undefined ? 'default' : 'all'),
     loadLexer(),
   ]);
+  const parsed = lexer.parse(code);
+  const [imports] = parsed;
+  const loadsModules =
+    code.includes('createRequire') || imports.some(({ type }) => type === 'dynamic');
   return {
     ...bundle,
+    codeHash: loadsModules ? null : sha256Of(code),
     running,
     exportName,
-    url: writeModule(directory, 'job.mjs', toFactory(code, lexer.parse(code), 'async ()')),
+    url: writeModule(directory, 'job.mjs', toFactory(code, parsed, 'async ()')),
     bundleUrl: writeModule(directory, 'bundle.mjs', code),
   };
 }

@@ -36,6 +36,8 @@ export interface LoadOptions {
   readonly parameters: JobParameters;
   /** Null leaves the calling thread as it is, for a tool that loads several jobs of its own. */
   readonly host: HostOptions | null;
+  /** The result of `prepareHost`, from a caller that prepares its thread once for several runs. */
+  readonly watchers?: Watchers;
   /** Given where a run is planned. It gets the job file's default export. */
   readonly loadAnalyzer?: (exported: unknown) => Promise<SourceAnalyzer | undefined>;
 }
@@ -57,14 +59,15 @@ export interface JobFactory {
 /** Returns the default export of a new instance of the job file. */
 type Evaluate = () => Promise<unknown>;
 
-/** Makes this thread or process the host of a compiled job file. Call it once. */
+/** Makes this thread or process the host of a compiled job file. Call it once, unless you pass `watchers`. */
 export function loadProgram(
   module: JobModule | PortableModule,
-  { parameters, host, loadAnalyzer }: LoadOptions,
+  { parameters, host, loadAnalyzer, watchers: prepared }: LoadOptions,
 ): JobFactory & { readonly optimizer: () => Optimizer } {
   const { file, url } = module;
   const isPortable = 'api' in module;
-  const watchers = host === null ? NO_WATCHERS : prepareHost(isPortable ? null : file, host);
+  const watchers =
+    prepared ?? (host === null ? NO_WATCHERS : prepareHost(isPortable ? null : file, host));
   const locator: SourceLocator = isPortable
     ? { find: (error) => findPortableSourceLocation(error, url) }
     : createSourceLocator(module, url);

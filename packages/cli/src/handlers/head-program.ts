@@ -1,7 +1,7 @@
 // Implements `lisping head` for a job file.
 import { withSettings } from '@lisping/driver';
 import { isRow } from '@lisping/formats';
-import { preview, type PreviewRequest, type RunOptions } from '@lisping/runtime';
+import { keepNoThreads, preview, type PreviewRequest, type RunOptions } from '@lisping/runtime';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -26,6 +26,7 @@ export async function headProgram(
     onProgress: showProgress(io.progress),
     onNotice: io.progress.note,
   };
+  keepNoThreads();
   const outcome = inSession(options, async () => {
     const { outputs, warnings } = await preview(job, request, observed, {
       running: RUNNING_COPY,

@@ -1,7 +1,7 @@
 // Implements `lisping run` over the public `run()`, adding progress, Ctrl-C and the summary.
 import { isLispingError } from '@lisping/core';
 import type { RunProgress } from '@lisping/driver';
-import type { RunOptions } from '@lisping/runtime';
+import { keepNoThreads, type RunOptions } from '@lisping/runtime';
 import { run } from '../api/run.ts';
 import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -31,6 +31,7 @@ export async function runJob(
     if (rows.length > 0) io.stderr.write(`${rows.join('\n')}\n`);
   };
   const interrupt = new AbortController();
+  keepNoThreads();
   const outcome = run(job, {
     ...options,
     signal: interrupt.signal,

@@ -1,10 +1,9 @@
 // Resets a task process after an attempt, and decides whether the process can run another one.
-import { createHook } from 'node:async_hooks';
 import type { EventEmitter } from 'node:events';
 import { readdirSync } from 'node:fs';
-import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { trackGlobals } from '@lisping/bundle/load';
+import { watchLeftovers } from '@lisping/host';
 
 /** An attempt must not run out of memory because of what earlier instances have leaked. */
 const HEAP_FRACTION_MAX = 0.25;
@@ -18,17 +17,13 @@ export function watchProcessState(): { restore(): Promise<boolean> } {
   const directory = process.cwd();
   const removeNewGlobals = trackGlobals();
   const removeNewListeners = trackListeners(process);
-  const hasOpenHandles = trackHandles();
-  const hasChangedBuiltIns = trackBuiltIns();
-  // Work on the thread pool has no handle, but keeps the event loop from becoming empty.
-  let hasDrained = false;
-  process.once('beforeExit', () => void (hasDrained = true));
+  const hasLeftovers = watchLeftovers();
   return {
     async restore() {
       removeNewGlobals();
       removeNewListeners();
       restoreVariables();
-      if ((await hasOpenHandles()) || !hasDrained || hasChangedBuiltIns()) return false;
+      if (await hasLeftovers()) return false;
       const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
       const canPrint = process.stdout.writable && process.stderr.writable;
       return canPrint && used < HEAP_FRACTION_MAX * limit && isUnchanged(directory);
@@ -55,26 +50,6 @@ function isUnchanged(directory: string): boolean {
   }
 }
 
-/** Watches the properties of global objects, such as `console` and `Array`, and of their prototypes. */
-function trackBuiltIns(): () => boolean {
-  const objects = valuesOf(globalThis)
-    .filter((value) => value !== globalThis)
-    .flatMap((value): unknown[] => [value, typeof value === 'function' ? value.prototype : null])
-    .filter((value): value is object => value === Object(value));
-  const before = objects.flatMap(valuesOf);
-  return () => {
-    const after = objects.flatMap(valuesOf);
-    return after.length !== before.length || after.some((value, i) => !Object.is(value, before[i]));
-  };
-}
-
-/** Calls no getter, because Node's getters load modules. */
-function valuesOf(object: object): unknown[] {
-  return Reflect.ownKeys(object).map(
-    (key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value,
-  );
-}
-
 function trackListeners(emitter: EventEmitter): () => void {
   const known = new Set(emitter.eventNames().flatMap((name) => emitter.listeners(name)));
   return () => {
@@ -82,22 +57,5 @@ function trackListeners(emitter: EventEmitter): () => void {
       for (const listener of emitter.listeners(name))
         if (!known.has(listener)) emitter.off(name, listener as () => void); // typed as Function
     }
-  };
-}
-
-/** Unlike `process.getActiveResourcesInfo()`, this also sees timers and sockets after `unref()`. */
-function trackHandles(): () => Promise<boolean> {
-  const open = new Set<number>();
-  const created = createHook({
-    init(id, _type, _trigger, resource) {
-      if ('hasRef' in resource) open.add(id);
-    },
-  }).enable();
-  const destroyed = createHook({ destroy: (id) => void open.delete(id) }).enable();
-  return async () => {
-    created.disable();
-    await setImmediate(); // Node calls `destroy` in a batch before immediates
-    destroyed.disable();
-    return open.size > 0;
   };
 }

@@ -3,7 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { LispingError, toLispingError, type ByteRange, type ErrorReport } from '@lisping/core';
 import type { DirectoryEntry, FileRef, FileStatus, FileSystem } from '../file-system.ts';
 
-type CalledFiles = Pick<FileSystem, 'status' | 'list' | 'read'>;
+export type CalledFiles = Pick<FileSystem, 'status' | 'list' | 'read'>;
 
 type Call =
   | { readonly kind: 'status' | 'list'; readonly location: string }

@@ -1,9 +1,8 @@
 // Serves a file system to a thread that blocks on its reads. The server needs a free event loop.
 import { toLispingError } from '@lisping/core';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { FileSystem } from '../file-system.ts';
 import { createRingMemory, ringWriter, type RingWriter } from './byte-ring.ts';
-import { serveCalls } from './calls.ts';
+import { serveCalls, type CalledFiles } from './calls.ts';
 import type { FileResponse, FileRequest, FileChannel, ToServer } from './messages.ts';
 
 /** Returns both ends of a channel. */
@@ -18,7 +17,7 @@ export function createFileChannel(): { client: FileChannel; server: FileChannel 
 }
 
 /** Returns a function that cancels the reads and stops responding. */
-export function serveFiles(files: FileSystem, { port, calls, memory }: FileChannel): () => void {
+export function serveFiles(files: CalledFiles, { port, calls, memory }: FileChannel): () => void {
   const server = new FileServer(files, port, ringWriter(memory));
   port.on('message', (message: ToServer) => server.onMessage(message));
   const stopCalls = serveCalls(files, calls);
@@ -29,14 +28,14 @@ export function serveFiles(files: FileSystem, { port, calls, memory }: FileChann
 }
 
 class FileServer {
-  readonly #files: FileSystem;
+  readonly #files: CalledFiles;
   readonly #port: MessagePort;
   readonly #ring: RingWriter;
   /** The id of the latest request. Earlier requests must stop writing to the ring. */
   #current = 0;
   #resumeWriter: () => void = () => undefined;
 
-  constructor(files: FileSystem, port: MessagePort, ring: RingWriter) {
+  constructor(files: CalledFiles, port: MessagePort, ring: RingWriter) {
     this.#files = files;
     this.#port = port;
     this.#ring = ring;

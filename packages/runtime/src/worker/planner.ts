@@ -13,7 +13,8 @@ import type { Engine, Program, RunSettings } from '@lisping/driver';
 import { FileSystems, removeQuietly, type FileSystem } from '@lisping/io';
 import { clientEngine, type ClientEngineOptions } from '../run/client-engine.ts';
 import type { OnTaskEvent, WorkerRequest } from '../task/messages.ts';
-import { Pool, startThread, type TaskWorker } from './pool.ts';
+import { Pool, type TaskWorker } from './pool.ts';
+import { TaskThread } from './task-thread.ts';
 
 export interface PlannerOptions {
   readonly settings: RunSettings;
@@ -49,7 +50,7 @@ export class Planner {
     });
     return withJobDirectory(async (directory) => {
       const compiling = compileJobModule(path, running, directory());
-      const worker = startThread(compiling, files, jobOutput, settings);
+      const worker = new TaskThread({ module: compiling, files, jobOutput, settings });
       this.#worker = worker;
       const queued = this.#queue(worker);
       const [module, outline] = await Promise.all([
@@ -73,7 +74,7 @@ export class Planner {
           clientEngine({
             ...engineOptions,
             jobFile: module.file,
-            pool: new Pool(1, () => ({ ...worker, ...queued })),
+            pool: new Pool(1, () => queued),
             fileSystems: files,
             workspace: () => (this.#workspace ??= makeJobDirectory()),
           }),
@@ -91,8 +92,11 @@ export class Planner {
   }
 
   /** A worker takes one request at a time. */
-  #queue(worker: TaskWorker): Pick<TaskWorker, 'call'> {
+  #queue(worker: TaskWorker): TaskWorker {
     return {
+      finish: () => worker.finish(),
+      stop: () => worker.stop(),
+      currentRecord: () => worker.currentRecord(),
       call: <R extends WorkerRequest>(request: R, onEvent?: OnTaskEvent) => {
         this.#pending++;
         const response = this.#previous

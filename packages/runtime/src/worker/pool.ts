@@ -1,17 +1,11 @@
 // The workers of one run: threads for a job file, or the calling thread for job objects (ADR 32).
-import { Writable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import { MessageChannel } from 'node:worker_threads';
-import type { JobModule } from '@lisping/bundle';
 import type { FileSystems } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import type { CompiledProgram } from '@lisping/core';
-import { environmentOf, type RunSettings } from '@lisping/driver';
-import { createSharedRecord, describeSharedRecord, NO_WATCHERS } from '@lisping/host';
+import { NO_WATCHERS } from '@lisping/host';
 import { createRequestHandler } from './handle-request.ts';
-import type { ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
-import { supervise } from './supervise.ts';
 
 /** Runs one request at a time. After a failure, only `stop` may be called. */
 export interface TaskWorker {
@@ -19,7 +13,7 @@ export interface TaskWorker {
     request: R,
     onEvent?: OnTaskEvent,
   ): Promise<WorkerResponses[R['kind']]>;
-  /** Ends the worker. Throws `LISPING_E_ASYNC` if the job left asynchronous work behind. */
+  /** Ends the worker's part in the run. Throws `LISPING_E_ASYNC` if the job left asynchronous work behind. */
   finish(): Promise<void>;
   /** Terminates a thread, even inside a loop. A request in progress then never settles. */
   stop(): Promise<void>;
@@ -79,70 +73,15 @@ export class Pool {
     await Promise.all(this.started.splice(0).map((worker) => worker.stop()));
   }
 
+  /** Gives up the workers without terminating them. */
+  detach(): void {
+    this.started.length = 0;
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     await Promise.all(this.started.map((worker) => worker.stop()));
   }
-}
-
-/**
- * Starts a worker thread, which boots while `module` is still being compiled. The calling thread
- * serves its reads of remote files, so its event loop must stay free.
- */
-export function startThread(
-  module: Promise<JobModule>,
-  files: FileSystems,
-  jobOutput: NodeJS.WritableStream,
-  settings: RunSettings,
-): TaskWorker {
-  const { port1: port, port2: workerPort } = new MessageChannel();
-  const sharedRecord = createSharedRecord();
-  const environment = environmentOf(settings, process.env);
-  const data: WorkerData = { settings, environment, requests: workerPort, sharedRecord };
-  let listener: (event: WorkerEvent) => void = () => undefined;
-  let task: string | null = null; // the one that is running
-  const thread = supervise<WorkerEvent, null>(new URL('run-worker.js', import.meta.url), data, {
-    onProgress: (event) => listener(event),
-    // Piping every worker to `jobOutput` itself would exceed its limit of listeners.
-    jobOutput: new Writable({
-      write: (chunk: Buffer, _encoding, done) => void jobOutput.write(chunk, () => done()),
-    }),
-    files,
-    transferred: [workerPort],
-    describePlace() {
-      const record = describeSharedRecord(sharedRecord);
-      return task === null ? '' : ` in ${task}${record === null ? '' : `, on ${record}`}`;
-    },
-  });
-  // The next request reports a failure that occurs while the worker is idle.
-  thread.result.catch(() => undefined);
-
-  let isLoaded = false;
-  const send = async (request: ToWorker['request']): Promise<void> => {
-    const message: ToWorker = { request, module: isLoaded ? undefined : await module };
-    isLoaded = true;
-    task = request.kind === 'task' ? `${request.request.kind} task ${request.request.task}` : null;
-    port.postMessage(message);
-  };
-  const response = <T>(onEvent?: OnTaskEvent): Promise<T> =>
-    new Promise((resolve, reject) => {
-      thread.result.catch(reject);
-      // The kind of the request determines the type of its response.
-      listener = (event) =>
-        event.kind === 'response' ? resolve(event.response as T) : onEvent?.(event);
-    });
-  return {
-    call: (request, onEvent) => send(request).then(() => response(onEvent)),
-    async finish() {
-      await send({ kind: 'finish' });
-      await thread.result;
-    },
-    async stop() {
-      port.close();
-      await thread.stop();
-    },
-    currentRecord: () => describeSharedRecord(sharedRecord),
-  };
 }
 
 /** Runs job objects on the calling thread. Their tasks share whatever state they close over. */

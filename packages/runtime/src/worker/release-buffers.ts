@@ -33,7 +33,8 @@ export function createGarbageLimiter(memoryBytes: number): () => void {
   };
 }
 
-function usedBytes(): number {
+/** The memory of this thread's heap and buffers. */
+export function usedBytes(): number {
   const { external_memory: buffers, used_heap_size: heap } = getHeapStatistics();
   return buffers + heap;
 }

@@ -1,4 +1,4 @@
-// The entry point of a task worker. It answers the pool's requests, one at a time.
+// The entry point of a task worker. It answers the pool's requests, one at a time, for one run after another.
 import { once } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import type { JobModule } from '@lisping/bundle';
@@ -8,25 +8,39 @@ import { assert } from '@lisping/core';
 import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import type { RunSettings } from '@lisping/driver';
-import { createRecordWriter, type JobEnvironment, type SharedRecord } from '@lisping/host';
+import {
+  createRecordWriter,
+  prepareHost,
+  type Watchers,
+  type JobEnvironment,
+  type SharedRecord,
+} from '@lisping/host';
 import { createRequestHandler } from './handle-request.ts';
 import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';
-import { workerMain } from './worker-main.ts';
+import { watchThreadState } from './thread-state.ts';
+import { workerMain, type WorkerContext } from './worker-main.ts';
 
 export interface WorkerData {
-  readonly settings: RunSettings;
-  readonly environment: JobEnvironment;
   /** Carries `ToWorker` messages. Each is sent only after the response to the previous one. */
   readonly requests: MessagePort;
   readonly sharedRecord: SharedRecord;
 }
 
+/** What a thread must know of a run. All runs of one thread have the same module and the same variables. */
+interface RunStart {
+  readonly module: JobModule;
+  readonly settings: RunSettings;
+  readonly environment: JobEnvironment;
+  /** The thread should wait for another run after this one, if it is clean. */
+  readonly mayStay: boolean;
+}
+
 export interface ToWorker {
-  /** `finish` checks for asynchronous work, and ends the worker. */
+  /** `finish` checks for asynchronous work, and ends the run. The thread responds if it stays, and otherwise ends. */
   readonly request: WorkerRequest | { readonly kind: 'finish' };
-  /** Present in the first message only. */
-  readonly module?: JobModule | undefined;
+  /** Present in the first message of a run only. */
+  readonly start?: RunStart | undefined;
 }
 
 export type WorkerEvent = TaskEvent | { readonly kind: 'response'; readonly response: unknown };
@@ -36,13 +50,24 @@ async function receive({ requests }: WorkerData): Promise<ToWorker> {
   return (await once(requests, 'message'))[0] as ToWorker; // only the pool writes to this port
 }
 
-await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
-  let next = await receive(data);
-  assert(next.module !== undefined, 'the first request names the job');
-  const { environment, settings } = data;
-  const factory = loadProgram(next.module, {
+/** What lasts for the life of the thread. */
+interface Thread {
+  readonly data: WorkerData;
+  readonly send: (event: WorkerEvent) => void;
+  readonly context: WorkerContext;
+  readonly watchers: Watchers;
+}
+
+/** Answers the requests of one run, up to its `finish`. */
+async function serveRun(
+  { data, send, context, watchers }: Thread,
+  { module, settings, environment }: RunStart,
+  first: ToWorker['request'],
+): Promise<void> {
+  const factory = loadProgram(module, {
     parameters: settings.parameters,
     host: { environment },
+    watchers,
     loadAnalyzer: (exported) => loadAnalyzer(exported, settings),
   });
   const files = context.fileSystems;
@@ -53,12 +78,23 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
     const error = processExitError(code, host.where());
     return error.with({ where: factory.locator.find(error) });
   });
-  while (next.request.kind !== 'finish') {
-    const response = await handleRequest(next.request, send);
+  for (let request = first; request.kind !== 'finish'; request = (await receive(data)).request) {
+    const response = await handleRequest(request, send);
     send({ kind: 'response', response });
-    if (next.request.kind === 'task') releaseBuffers(next.request.settings.memoryBytes);
-    next = await receive(data);
+    if (request.kind === 'task') releaseBuffers(request.settings.memoryBytes);
   }
   await host.finish(() => context.settled());
-  return null;
+}
+
+await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
+  let watchers: Watchers | undefined;
+  for (;;) {
+    const { start, request } = await receive(data);
+    assert(start !== undefined, 'the first request of a run names the job');
+    watchers ??= prepareHost(start.module.file, { environment: start.environment });
+    const isClean = start.mayStay ? watchThreadState() : null;
+    await serveRun({ data, send, context, watchers }, start, request);
+    if (isClean === null || !(await isClean())) return null;
+    send({ kind: 'response', response: undefined });
+  }
 });

@@ -24,6 +24,22 @@ export function isolateStandardStreams(): void {
   syncBuiltinESMExports();
 }
 
+/**
+ * Passes what this thread writes to `process.stdout` to `print`. With Node's option `stdout: true` instead, a thread would
+ * keep its process alive even after `unref()`.
+ */
+export function redirectStdout(print: (bytes: Uint8Array) => void): void {
+  process.stdout._writev = (
+    chunks: { chunk: string | Uint8Array; encoding: BufferEncoding }[],
+    done,
+  ) => {
+    // A small Buffer is a view of a shared pool, all of which a message would copy.
+    for (const { chunk, encoding } of chunks)
+      print(new Uint8Array(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk));
+    done();
+  };
+}
+
 function redirectChild(args: unknown[]): void {
   for (const [at, options] of args.entries()) {
     if (typeof options !== 'object' || options === null || !('stdio' in options)) continue;

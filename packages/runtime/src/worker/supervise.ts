@@ -12,9 +12,10 @@ import {
 } from '@lisping/core';
 import { createFileChannel, portsOf, serveFiles, type FileSystem } from '@lisping/io';
 
-/** A worker sends any number of `progress` messages, then one `done` or `failed`. */
+/** A worker sends any number of `progress` and `print` messages, then one `done` or `failed`. */
 export type WorkerMessage<Progress, Result> =
   | { readonly kind: 'progress'; readonly progress: Progress }
+  | { readonly kind: 'print'; readonly bytes: Uint8Array }
   | { readonly kind: 'done'; readonly result: Result }
   | { readonly kind: 'failed'; readonly error: ErrorReport; readonly stack: string };
 
@@ -31,7 +32,7 @@ export interface SupervisorOptions<Progress> {
   /** Receives the worker's stdout. With `--json`, this must not be the process's stdout. */
   readonly jobOutput: NodeJS.WritableStream;
   /** Serves the worker's reads of URLs. This thread's event loop must stay free for that. */
-  readonly files?: FileSystem | undefined;
+  readonly files?: Pick<FileSystem, 'status' | 'list' | 'read'> | undefined;
   /** The worker's heap limits. [default: Node's] */
   readonly resourceLimits?: ResourceLimits;
   /** The objects in the task to transfer to the worker rather than clone. */
@@ -52,30 +53,28 @@ export function supervise<Progress, Result>(
     transferred = [],
     describePlace = () => '',
   }: SupervisorOptions<Progress>,
-): Supervised<Result> {
+): Supervised<Result> & Pick<Worker, 'ref' | 'unref'> {
   const { client, server } = createFileChannel();
   const worker = new Worker(entry, {
     workerData: { task, fileChannel: client },
-    stdout: true,
-    stderr: false,
     resourceLimits,
     transferList: [...transferred, ...portsOf(client)],
   });
   if (files !== undefined) worker.once('exit', serveFiles(files, server));
-  const printed = new Promise((resolve) => worker.stdout.once('end', resolve));
-  worker.stdout.pipe(jobOutput, { end: false });
-  jobOutput.once('unpipe', () => worker.stdout.resume()); // keep draining if the destination closes
+  // Only the worker itself keeps the process alive, so that `unref` is enough to let it end.
+  for (const port of portsOf(server)) port.unref();
   let stopped = false;
   const result = new Promise<Result>((resolve, reject) => {
     let hasResponded = false;
     const respond = (action: () => void): void => {
       hasResponded = true;
-      // Settle only after the job's own output, so that it precedes the summary.
-      if (!stopped) void Promise.all([waitForExit(worker), printed]).then(action);
+      // Settle only after the job's output on stderr, so that it precedes the summary.
+      if (!stopped) void waitForExit(worker).then(action);
     };
     worker.on('message', (message: WorkerMessage<Progress, Result>) => {
       if (stopped) return;
       if (message.kind === 'progress') onProgress(message.progress);
+      else if (message.kind === 'print') print(jobOutput, message.bytes);
       else if (message.kind === 'done') respond(() => resolve(message.result));
       else respond(() => reject(deserializeWithStack(message)));
     });
@@ -90,11 +89,18 @@ export function supervise<Progress, Result>(
   });
   return {
     result,
+    ref: () => worker.ref(),
+    unref: () => worker.unref(),
     async stop() {
       stopped = true;
       await worker.terminate();
     },
   };
+}
+
+/** The job goes on if its output has been closed, as by `| head`. */
+function print(output: NodeJS.WritableStream, bytes: Uint8Array): void {
+  if (output.writable) output.write(bytes);
 }
 
 const EXIT_GRACE_MS = 500;

@@ -3,10 +3,10 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { toLispingError, type LispingError } from '@lisping/core';
 import { connectToThread, FileSystems, type FileChannel } from '@lisping/io';
 import { listenForAsyncErrors } from '../run/async-work.ts';
-import { isolateStandardStreams } from './standard-streams.ts';
+import { isolateStandardStreams, redirectStdout } from './standard-streams.ts';
 import type { WorkerMessage } from './supervise.ts';
 
-interface WorkerContext {
+export interface WorkerContext {
   /** Local files, and the remote ones that the supervisor serves. */
   readonly fileSystems: FileSystems;
   /** Call before committing output. Throws the first error from a timer or promise in the job. */
@@ -32,6 +32,7 @@ export async function workerMain<Task, Progress, Result>(
   if (port === null) throw new Error('workerMain() must be called in a worker thread');
   isolateStandardStreams();
   const send = (message: WorkerMessage<Progress, Result>): void => port.postMessage(message);
+  redirectStdout((bytes) => send({ kind: 'print', bytes }));
   const fail = (error: LispingError): void =>
     send({ kind: 'failed', error: error.toJSON(), stack: stackOf(error) });
   let exitError: ((code: number) => LispingError | null) | null = null;

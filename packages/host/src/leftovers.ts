@@ -1,0 +1,53 @@
+// Notices what a job leaves behind in its thread or process, which a later job must not see.
+import { createHook } from 'node:async_hooks';
+import { setImmediate } from 'node:timers/promises';
+
+/**
+ * Call before the job's code runs. Call the result after `waitUntilIdle`. It resolves to true if the job has left a timer,
+ * a socket or other work behind, or has changed a built-in object.
+ */
+export function watchLeftovers(): () => Promise<boolean> {
+  const hasOpenHandles = trackHandles();
+  const hasChangedBuiltIns = trackBuiltIns();
+  // Work on the thread pool has no handle, but keeps the event loop from becoming empty.
+  let hasDrained = false;
+  process.once('beforeExit', () => void (hasDrained = true));
+  return async () => (await hasOpenHandles()) || !hasDrained || hasChangedBuiltIns();
+}
+
+/** Watches the properties of global objects, such as `console` and `Array`, and of their prototypes. */
+function trackBuiltIns(): () => boolean {
+  const objects = valuesOf(globalThis)
+    .filter((value) => value !== globalThis)
+    .flatMap((value): unknown[] => [value, typeof value === 'function' ? value.prototype : null])
+    .filter((value): value is object => value === Object(value));
+  const before = objects.flatMap(valuesOf);
+  return () => {
+    const after = objects.flatMap(valuesOf);
+    return after.length !== before.length || after.some((value, i) => !Object.is(value, before[i]));
+  };
+}
+
+/** Calls no getter, because Node's getters load modules. */
+function valuesOf(object: object): unknown[] {
+  return Reflect.ownKeys(object).map(
+    (key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value,
+  );
+}
+
+/** Unlike `process.getActiveResourcesInfo()`, this also sees timers and sockets after `unref()`. */
+function trackHandles(): () => Promise<boolean> {
+  const open = new Set<number>();
+  const created = createHook({
+    init(id, _type, _trigger, resource) {
+      if ('hasRef' in resource) open.add(id);
+    },
+  }).enable();
+  const destroyed = createHook({ destroy: (id) => void open.delete(id) }).enable();
+  return async () => {
+    created.disable();
+    await setImmediate(); // Node calls `destroy` in a batch before immediates
+    destroyed.disable();
+    return open.size > 0;
+  };
+}

@@ -1,0 +1,40 @@
+// Decides whether a task thread can serve another run, which must see nothing of the last one.
+import type { EventEmitter } from 'node:events';
+import { trackGlobals } from '@lisping/bundle/load';
+import { watchLeftovers } from '@lisping/host';
+import { collectGarbage, usedBytes } from './release-buffers.ts';
+
+/** The most memory that an idle thread may hold. */
+const IDLE_BYTES_MAX = 64 * 1024 * 1024;
+
+/** The variables as they are before `prepareHost` wraps them. Reading the wrapper would count as a read by the job. */
+const variables = process.env;
+
+/** Call before a run. Call the result after its asynchronous work has settled. It resolves to whether the thread is clean. */
+export function watchThreadState(): () => Promise<boolean> {
+  const globals = Object.entries(Object.getOwnPropertyDescriptors(globalThis)).filter(
+    ([, { writable }]) => writable === true,
+  );
+  const snapshot = (): unknown[] => [
+    process.env,
+    JSON.stringify(variables),
+    ...globals.map(([name]): unknown => Reflect.get(globalThis, name)),
+    ...listenersOf(process),
+  ];
+  const before = snapshot();
+  const removeNewGlobals = trackGlobals();
+  const hasLeftovers = watchLeftovers();
+  return async () => {
+    if (await hasLeftovers()) return false;
+    const after = snapshot();
+    if (after.length !== before.length || after.some((value, at) => value !== before[at]))
+      return false;
+    removeNewGlobals();
+    if (usedBytes() > IDLE_BYTES_MAX) collectGarbage();
+    return usedBytes() <= IDLE_BYTES_MAX;
+  };
+}
+
+function listenersOf(emitter: EventEmitter): unknown[] {
+  return emitter.eventNames().flatMap((name) => emitter.listeners(name));
+}

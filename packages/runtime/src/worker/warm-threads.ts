@@ -1,0 +1,109 @@
+// Keeps the threads of a successful run for a later run of the same program (ADR 95). To start a thread and load the
+// engine costs far more than a small run does, which matters to a service that calls `run()` for each request.
+import { availableParallelism } from 'node:os';
+import type { JobModule } from '@lisping/bundle';
+import { TaskThread, type ThreadRun } from './task-thread.ts';
+
+const IDLE_MS = 60_000;
+
+interface IdleThread {
+  readonly thread: TaskThread;
+  /** The result of `conditionsOf` when the thread was started. */
+  readonly conditions: string;
+  readonly expiry: NodeJS.Timeout;
+}
+
+/** The oldest comes first. */
+const idle = new Set<IdleThread>();
+let idleMax = 2 * availableParallelism();
+
+/** For a process that makes only one run, and so has no use for idle threads. */
+export function keepNoThreads(): void {
+  idleMax = 0;
+}
+
+/** Provides the threads of one run. */
+export class RunThreads {
+  readonly #run: ThreadRun;
+  /** The threads that this run has used, with their conditions. */
+  readonly #taken = new Map<TaskThread, string>();
+  #compiled: JobModule | undefined;
+
+  constructor(run: ThreadRun) {
+    this.#run = { ...run, mayStay: idleMax > 0 };
+  }
+
+  /** The modules that can appear in the threads' stack traces. */
+  get modules(): JobModule[] {
+    return [...this.#taken.keys()].flatMap(({ module }) => module ?? []);
+  }
+
+  /**
+   * Call before `take`. Only the compiled code shows whether an idle thread fits, so this waits for it. If no thread is
+   * idle, it does not, and the first one boots in the meantime.
+   */
+  async prepare(): Promise<void> {
+    if (idle.size > 0) this.#compiled = await this.#run.module;
+  }
+
+  /** Returns an idle thread that fits, or else a new one. */
+  take(): TaskThread {
+    const conditions = conditionsOf(this.#run);
+    const warm = [...idle].findLast(
+      (each) =>
+        each.conditions === conditions &&
+        each.thread.isIdle &&
+        isSameProgram(each.thread.module, this.#compiled),
+    );
+    if (warm !== undefined) {
+      forget(warm);
+      warm.thread.resume(this.#run);
+    }
+    const thread = warm?.thread ?? new TaskThread(this.#run);
+    this.#taken.set(thread, conditions);
+    return thread;
+  }
+
+  /** Call after the run has succeeded. Keeps the threads that can serve another run, and stops the others. */
+  async release(): Promise<void> {
+    for (const [thread, conditions] of this.#taken) {
+      if (thread.isIdle) keep(thread, conditions);
+      else await thread.stop();
+    }
+  }
+}
+
+/** What a thread fixes when it starts, other than its program. */
+function conditionsOf({ settings }: ThreadRun): string {
+  return JSON.stringify([settings.env, process.env, process.cwd()]);
+}
+
+function isSameProgram(one: JobModule | undefined, other: JobModule | undefined): boolean {
+  if (one === undefined || other === undefined) return false;
+  return (
+    one.codeHash === other.codeHash &&
+    one.file === other.file &&
+    one.exportName === other.exportName
+  );
+}
+
+function keep(thread: TaskThread, conditions: string): void {
+  const entry: IdleThread = {
+    thread,
+    conditions,
+    expiry: setTimeout(() => evict(entry), IDLE_MS).unref(),
+  };
+  idle.add(entry);
+  const [oldest = entry] = idle;
+  if (idle.size > idleMax) evict(oldest);
+}
+
+function evict(entry: IdleThread): void {
+  forget(entry);
+  void entry.thread.stop();
+}
+
+function forget(entry: IdleThread): void {
+  idle.delete(entry);
+  clearTimeout(entry.expiry);
+}
