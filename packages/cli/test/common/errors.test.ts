@@ -257,8 +257,8 @@ const CASES: readonly Case[] = [
     message: /Missing required flag --input/,
   },
   {
-    title: 'an existing output directory, which is checked before the job file',
-    args: ['run', 'syntax.ts', ...IN, '--output', 'taken'],
+    title: 'an existing output directory, which is checked before the input',
+    args: ['run', 'word-count.ts', '--input', 'absent.txt', '--output', 'taken'],
     exit: 2,
     code: 'LISPING_E_OUTPUT_EXISTS',
     message: /taken already exists/,
