@@ -6,6 +6,7 @@
 import fc from 'fast-check';
 import { FAULT_KINDS, type Fault, type FaultKind } from './cluster/faults/fault.ts';
 import type { FaultGeneratorOptions } from './cluster/faults/generator.ts';
+import { sortByTime } from './faults/fault.ts';
 
 /** The maximum duration of a fault, in microseconds. */
 const MAX_DURATION = 15_000_000;
@@ -23,9 +24,7 @@ const MAX_DURATION = 15_000_000;
 export function faultsArbitrary(options: FaultGeneratorOptions): fc.Arbitrary<Fault[]> {
   const kinds = FAULT_KINDS.filter((kind) => options.without?.includes(kind) !== true);
   const fault = fc.oneof(...kinds.map((kind) => faultArbitrary(kind, options)));
-  return fc
-    .array(fault, { maxLength: 20, size: 'medium' })
-    .map((faults) => faults.toSorted((a, b) => a.at - b.at));
+  return fc.array(fault, { maxLength: 20, size: 'medium' }).map((faults) => sortByTime(faults));
 }
 
 function faultArbitrary(kind: FaultKind, options: FaultGeneratorOptions): fc.Arbitrary<Fault> {

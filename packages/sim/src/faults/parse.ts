@@ -3,7 +3,7 @@
  * describes its faults in a {@link FaultSchema}. The error names the first invalid entry.
  */
 import { LispingError, nearestName } from '@lisping/core';
-import type { BaseFaultKind, FaultRecord } from './fault.ts';
+import { sortByTime, type BaseFaultKind, type FaultRecord } from './fault.ts';
 import { listChoices, suggest } from './target.ts';
 
 /** An entry of a schedule before validation. */
@@ -138,7 +138,7 @@ export function parseSchedule<F extends FaultRecord>(json: unknown, schema: Faul
       throw invalid(`Invalid fault at index ${index}: ${problem}`);
     }),
   );
-  return faults.sort((a, b) => a.at - b.at);
+  return sortByTime(faults);
 }
 
 /** Returns the fields as a fault, or null if they are invalid. */

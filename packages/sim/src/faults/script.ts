@@ -5,7 +5,7 @@
 import { LispingError, requireInteger } from '@lisping/core';
 import type { Microseconds } from '@lisping/protocol';
 import type { DiskAfterCrash } from '../kernel/process.ts';
-import type { BaseFault } from './fault.ts';
+import { sortByTime, type BaseFault } from './fault.ts';
 
 /** A fault that has begun and whose end is not known yet. */
 interface OpenFault {
@@ -133,7 +133,7 @@ export class FaultScript {
       });
     }
     const remaining = this.open.map(({ verb, close }) => close(verb === 'crash' ? null : this.now));
-    return [...this.done, ...remaining].sort((a, b) => a.at - b.at);
+    return sortByTime([...this.done, ...remaining]);
   }
 
   private begin(

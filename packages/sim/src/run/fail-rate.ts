@@ -2,7 +2,7 @@
 import { Draws, mixKey } from '@lisping/host/instruments';
 import type { Microseconds } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../cluster/nodes.ts';
-import type { CrashFault } from '../faults/fault.ts';
+import { sortByTime, type CrashFault } from '../faults/fault.ts';
 
 /** The range of downtimes. It spans the expiry timeout, so only some replicas are declared lost. */
 const DOWNTIME_MIN: Microseconds = 1_000_000;
@@ -33,5 +33,5 @@ export function faultsAtRate(
       until: at + draws.between(DOWNTIME_MIN, DOWNTIME_MAX, mixKey(4, replica)),
     });
   }
-  return faults.sort((a, b) => a.at - b.at);
+  return sortByTime(faults);
 }

@@ -43,7 +43,7 @@ const INGREDIENTS: readonly (readonly [draw: (storm: Storm) => BaseFault[], perc
   [lossyNetwork, 20],
   [duplicatingNetwork, 40],
   [reorderingNetwork, 30],
-  [stragglers, 30],
+  [lateMessages, 30],
   [slowDisks, 50],
   [crashes, 40],
   [crashesAtWrites, 40],
@@ -88,7 +88,7 @@ function reorderingNetwork(storm: Storm): BaseFault[] {
 }
 
 /** Some messages arrive after their sender has timed out and tried again. */
-function stragglers(storm: Storm): BaseFault[] {
+function lateMessages(storm: Storm): BaseFault[] {
   const { choices, timer } = storm;
   const by = choices.between(Math.ceil(timer / 2), 2 * timer);
   return [{ ...everywhere(storm), kind: 'delay', perMille: choices.between(50, 500), by }];

@@ -4,6 +4,7 @@ import type { Fault } from '../../cluster/faults/fault.ts';
 import { derivedSeeds } from '../../faults/shrink/list-passes.ts';
 import { withoutFault, type ShrinkCase } from './shrink-case.ts';
 import type { ShrinkRunner } from './runner.ts';
+import { sortByTime } from '../../faults/fault.ts';
 
 /** A schedule with at most this many faults is short enough to read. */
 export const FEW_FAULTS = 3;
@@ -27,7 +28,7 @@ export function tryRandomSubsets(runner: ShrinkRunner, origin: readonly Fault[])
       const by = draws.between(-MAX_SUBSET_SHIFT, MAX_SUBSET_SHIFT, mixKey(key, 3 * i + 2));
       faults.push(run % 2 === 0 ? fault : shifted(runner, fault, by));
     }
-    runner.improves({ faults: faults.sort((a, b) => a.at - b.at), seed });
+    runner.improves({ faults: sortByTime(faults), seed });
   }
 }
 
@@ -49,7 +50,7 @@ export function isolateFailure(runner: ShrinkRunner): void {
       const by = SECOND * draws.between(-3, 5, mixKey(run, i));
       return run % 2 === 0 ? fault : shifted(runner, fault, by);
     });
-    const candidate = { ...best, seed, faults: faults.sort((a, b) => a.at - b.at) };
+    const candidate = { ...best, seed, faults: sortByTime(faults) };
     if (runner.fails(candidate) && isIsolated(runner, candidate)) {
       runner.best = candidate;
       return;

@@ -6,6 +6,7 @@ import { mixKey, type Draws } from '@lisping/host/instruments';
 import type { FaultDraws } from '../../cluster/faults/draws.ts';
 import type { Fault, FaultKind } from '../../cluster/faults/fault.ts';
 import { FAULT_WEIGHTS, faultOfKind } from '../../cluster/faults/kinds.ts';
+import { sortByTime } from '../../faults/fault.ts';
 
 /**
  * Draws a schedule, sorted by time. Most have one to three faults, and a few have up to about 20.
@@ -36,7 +37,7 @@ export function drawFaults(
     if (scenario !== undefined) faults.push(...scenario(entry).filter(isAllowed));
     else if (kind !== undefined) faults.push(faultOfKind(kind, entry));
   }
-  return faults.sort((a, b) => a.at - b.at);
+  return sortByTime(faults);
 }
 
 function drawCount(draws: Draws): number {

@@ -13,6 +13,7 @@ import { drawFaults } from './draw-faults.ts';
 import { raceReports } from './races.ts';
 import { SCENARIOS } from './scenarios/index.ts';
 import type { Scenario } from './scenarios/scenario.ts';
+import { sortByTime } from '../../faults/fault.ts';
 
 /** The share of schedules that consist of a single scenario, in thousandths. */
 const SINGLE_SCENARIO = 600;
@@ -65,7 +66,7 @@ export function swarmFaults(seed: string, options: FaultGeneratorOptions): Fault
     options.onScenario?.('report-races');
     faults.push(...races);
   }
-  return faults.sort((a, b) => a.at - b.at);
+  return sortByTime(faults);
 }
 
 /** Runs the fault-free schedule at most once, however many faults are aimed at its events. */
