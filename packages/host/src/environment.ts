@@ -83,6 +83,15 @@ export function enterEnvironment(
   unexported: Readonly<Record<string, string>> = {},
 ): ReportReads {
   if (!hasStandardLocale(host.env)) replaceDefaultLocale(() => LOCALE);
+  return enterVariables(host, job, unexported);
+}
+
+/** The part of `enterEnvironment` that a thread repeats for each run. */
+export function enterVariables(
+  host: { env: Variables },
+  job: JobEnvironment,
+  unexported: Readonly<Record<string, string>> = {},
+): ReportReads {
   const unpassed = new Set(job.unpassed);
   for (const name of SECRETS) delete host.env[name];
   // The real environment accepts only enumerable properties.

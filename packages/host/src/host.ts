@@ -2,7 +2,12 @@
 // such a host is installed here, in one order (ADR 59). It ships with the job, so it must not import
 // esbuild.
 import { syncBuiltinESMExports } from 'node:module';
-import { enterEnvironment, type JobEnvironment, type ReportReads } from './environment.ts';
+import {
+  enterEnvironment,
+  enterVariables,
+  type JobEnvironment,
+  type ReportReads,
+} from './environment.ts';
 import { observeCrypto } from './load-conditions.ts';
 import { printSynchronously } from './pending-work.ts';
 import { watchUnbundled, type UnbundledWatcher } from './unbundled.ts';
@@ -42,4 +47,11 @@ export function prepareHost(jobFile: string | null, options: HostOptions): Watch
   const unbundled = watchUnbundled(jobFile); // last, so that it sees the job as the caller
   syncBuiltinESMExports(); // for imports such as `import { env } from 'node:process'`
   return { reportReads, ...unbundled };
+}
+
+/** Gives a prepared thread the environment of its next run. The caller has put `process.env` back in its original state. */
+export function changeEnvironment(watchers: Watchers, environment: JobEnvironment): Watchers {
+  const reportReads = enterVariables(process, environment);
+  syncBuiltinESMExports();
+  return { ...watchers, reportReads };
 }

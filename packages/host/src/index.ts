@@ -21,7 +21,13 @@ export {
   readerOf,
   watchReads,
 } from './environment.ts';
-export { type HostOptions, NO_WATCHERS, prepareHost, type Watchers } from './host.ts';
+export {
+  type HostOptions,
+  NO_WATCHERS,
+  changeEnvironment,
+  prepareHost,
+  type Watchers,
+} from './host.ts';
 export { intercept, replaceCalls } from './intercept.ts';
 export {
   Load,

@@ -67,10 +67,23 @@ test('a run sees a changed import and its own variables', async () => {
   }
 });
 
+test('a reused thread has only the variables of its call', async () => {
+  const job = writeJob(
+    'variables',
+    "[env.A, env.B, env.SEEN, (env.SEEN = '1')].join()",
+    "import { env } from 'node:process';",
+  );
+  const first = await runOnce(job, { env: { A: 'a' } });
+  expect(first.value).toBe('a,,,1');
+  expect(await runOnce(job, { env: { B: 'b' } })).toMatchObject({
+    thread: first.thread,
+    value: ',b,,1',
+  });
+});
+
 test.each([
   ['prototype', '(Array.prototype.seen = 1)', ''],
   ['global', '(globalThis.escape = 1)', ''],
-  ['variable', "(process.env.SEEN = '1')", ''],
   ['timer', '1', 'setInterval(() => {}, 1000).unref();'],
   ['listener', '1', "process.on('exit', () => {});"],
   [

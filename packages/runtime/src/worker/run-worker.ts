@@ -9,6 +9,7 @@ import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import type { RunSettings } from '@lisping/driver';
 import {
+  changeEnvironment,
   createRecordWriter,
   prepareHost,
   type Watchers,
@@ -18,7 +19,7 @@ import {
 import { createRequestHandler } from './handle-request.ts';
 import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';
-import { watchThreadState } from './thread-state.ts';
+import { resetVariables, watchThreadState } from './thread-state.ts';
 import { workerMain, type WorkerContext } from './worker-main.ts';
 
 export interface WorkerData {
@@ -27,11 +28,13 @@ export interface WorkerData {
   readonly sharedRecord: SharedRecord;
 }
 
-/** What a thread must know of a run. All runs of one thread have the same module and the same variables. */
+/** What a thread must know of a run. All runs of one thread have the same module. */
 interface RunStart {
   readonly module: JobModule;
   readonly settings: RunSettings;
   readonly environment: JobEnvironment;
+  /** The variables of the calling thread, which may have changed since this thread started. */
+  readonly inherited: NodeJS.ProcessEnv;
   /** The thread should wait for another run after this one, if it is clean. */
   readonly mayStay: boolean;
 }
@@ -91,7 +94,12 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
   for (;;) {
     const { start, request } = await receive(data);
     assert(start !== undefined, 'the first request of a run names the job');
-    watchers ??= prepareHost(start.module.file, { environment: start.environment });
+    if (watchers === undefined) {
+      watchers = prepareHost(start.module.file, { environment: start.environment });
+    } else {
+      resetVariables(start.inherited);
+      watchers = changeEnvironment(watchers, start.environment);
+    }
     const isClean = start.mayStay ? watchThreadState() : null;
     await serveRun({ data, send, context, watchers }, start, request);
     if (isClean === null || !(await isClean())) return null;

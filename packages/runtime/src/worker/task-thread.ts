@@ -71,7 +71,7 @@ export class TaskThread implements TaskWorker {
     return this.#run === null && !this.#hasEnded;
   }
 
-  /** Gives an idle thread its next run, which must have the same code and the same variables. */
+  /** Gives an idle thread its next run, which must have the same code. */
   resume(run: ThreadRun): void {
     assert(this.isIdle, 'a thread serves one run at a time');
     this.#run = run;
@@ -129,6 +129,7 @@ export class TaskThread implements TaskWorker {
       module: this.module,
       settings,
       environment: environmentOf(settings, process.env),
+      inherited: { ...process.env },
       mayStay: mayStay && this.module.codeHash !== null,
     };
   }

@@ -10,14 +10,18 @@ const IDLE_BYTES_MAX = 64 * 1024 * 1024;
 /** The variables as they are before `prepareHost` wraps them. Reading the wrapper would count as a read by the job. */
 const variables = process.env;
 
+/** Gives this thread the variables that a new thread would inherit from `parent`. */
+export function resetVariables(parent: NodeJS.ProcessEnv): void {
+  for (const name of Object.keys(variables)) delete variables[name];
+  process.env = Object.assign(variables, parent);
+}
+
 /** Call before a run. Call the result after its asynchronous work has settled. It resolves to whether the thread is clean. */
 export function watchThreadState(): () => Promise<boolean> {
   const globals = Object.entries(Object.getOwnPropertyDescriptors(globalThis)).filter(
     ([, { writable }]) => writable === true,
   );
   const snapshot = (): unknown[] => [
-    process.env,
-    JSON.stringify(variables),
     ...globals.map(([name]): unknown => Reflect.get(globalThis, name)),
     ...listenersOf(process),
   ];

@@ -8,7 +8,7 @@ const IDLE_MS = 60_000;
 
 interface IdleThread {
   readonly thread: TaskThread;
-  /** The result of `conditionsOf` when the thread was started. */
+  /** The result of `currentConditions` when the thread was started. */
   readonly conditions: string;
   readonly expiry: NodeJS.Timeout;
 }
@@ -48,7 +48,7 @@ export class RunThreads {
 
   /** Returns an idle thread that fits, or else a new one. */
   take(): TaskThread {
-    const conditions = conditionsOf(this.#run);
+    const conditions = currentConditions();
     const warm = [...idle].findLast(
       (each) =>
         each.conditions === conditions &&
@@ -74,8 +74,8 @@ export class RunThreads {
 }
 
 /** What a thread fixes when it starts, other than its program. */
-function conditionsOf({ settings }: ThreadRun): string {
-  return JSON.stringify([settings.env, process.env, process.cwd()]);
+function currentConditions(): string {
+  return JSON.stringify([process.env['TZ'], process.cwd()]);
 }
 
 function isSameProgram(one: JobModule | undefined, other: JobModule | undefined): boolean {
