@@ -11,7 +11,7 @@ const MINUS = 0x2d;
 /** Up to this many digits, they and a power of ten are exact, so their quotient is rounded once. */
 const EXACT_DIGITS = 15;
 const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS + 1 }, (_, n) => Number(`1e${n}`));
-const DAYS_CACHED_MAX = 65_536;
+const DAY_SLOTS = 2 ** 14;
 
 /** Returns what `fromText` would, or else undefined. It accepts only a field that starts with a digit. */
 export type Shortcut<T = unknown> = (
@@ -61,27 +61,33 @@ function plainDate(bytes: Uint8Array, start: number, end: number): Date | undefi
 }
 
 interface Day {
+  readonly digits: number;
   readonly text: string;
   readonly time: number;
 }
 
-/** Each valid `YYYY-MM-DD` so far, by its digits. */
-const days = new Map<number, Day>();
+/** A direct-mapped cache of valid days, without collisions within 44 years. */
+const days = Array.from<Day | undefined>({ length: DAY_SLOTS });
 
 function plainDay(bytes: Uint8Array, start: number, end: number): Day | undefined {
   if (end - start !== 'YYYY-MM-DD'.length) return undefined;
   if (bytes[start + 4] !== MINUS || bytes[start + 7] !== MINUS) return undefined;
-  let digits = 0;
-  for (let at = 0; at < 'YYYY-MM-DD'.length; at++) {
-    if (at === 4 || at === 7) continue;
-    const digit = bytes[start + at]! - ZERO;
-    if (digit < 0 || digit > 9) return undefined;
-    digits = digits * 10 + digit;
-  }
-  const known = days.get(digits);
-  if (known !== undefined || days.size === DAYS_CACHED_MAX) return known;
+  const year = 100 * twoDigits(bytes, start) + twoDigits(bytes, start + 2);
+  const month = twoDigits(bytes, start + 5);
+  const day = twoDigits(bytes, start + 8);
+  if ((year | month | day) < 0) return undefined;
+  const digits = 10_000 * year + 100 * month + day;
+  const slot = (372 * year + 31 * month + day) & (DAY_SLOTS - 1);
+  const known = days[slot];
+  if (known?.digits === digits) return known;
   const text = String.fromCharCode(...bytes.subarray(start, end));
   const time = DATE.fromText(text)?.getTime();
-  if (time !== undefined) days.set(digits, { text, time });
-  return days.get(digits);
+  return time === undefined ? undefined : (days[slot] = { digits, text, time });
+}
+
+/** Unless both bytes are digits, returns a number so low that a year with these two digits is negative. */
+function twoDigits(bytes: Uint8Array, at: number): number {
+  const tens = bytes[at]! - ZERO;
+  const ones = bytes[at + 1]! - ZERO;
+  return (tens | ones | (9 - tens) | (9 - ones)) < 0 ? -20_000 : 10 * tens + ones;
 }

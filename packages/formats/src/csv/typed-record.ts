@@ -1,6 +1,6 @@
 // Converts the fields of a CSV row to the values of a schema.
 import type { FormatContext } from '@lisping/core';
-import { createToObject } from '../compile.ts';
+import { compile, createToObject, objectLiteral } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
 import { locateColumn, mismatchOf } from '../schema/read-row.ts';
 import { copyOfConstant } from '../schema/vectors.ts';
@@ -9,7 +9,7 @@ import type { CheckedCsvOptions, CsvColumn } from './options.ts';
 import { textOfRow } from './parser.ts';
 import type { CsvFields } from './rows.ts';
 import type { ScannedRecord } from './scanner.ts';
-import { shortcutOf } from './shortcuts.ts';
+import { shortcutOf, type Shortcut } from './shortcuts.ts';
 
 /** Converts the rows of one file. */
 export interface TypedRecords {
@@ -17,6 +17,16 @@ export interface TypedRecords {
   fromFields(row: CsvFields, offset: number): Record<string, unknown> | undefined;
   /** Takes a row with all of the file's columns. Returns undefined if it is left to `fromFields`. */
   fromScanned(row: ScannedRecord): Record<string, unknown> | undefined;
+}
+
+/** Reads one column. Both functions return undefined for a field that they do not accept. */
+interface FieldReader {
+  readonly column: CsvColumn;
+  /** The position of the field, or -1 if the file lacks the column, which then has the value `constant`. */
+  readonly index: number;
+  readonly constant: unknown;
+  readonly parse: (text: string, row: Omit<CsvFields, 'fields'>) => unknown;
+  readonly shortcut: Shortcut | null;
 }
 
 /** `names` are the columns of the file, and `columns` those to read. */
@@ -37,7 +47,7 @@ export function createTypedRecords(
     escape !== false &&
     spelling.includes(escape) &&
     nulls.includes(spelling);
-  const readers = columns.map((column) => {
+  const readers = columns.map((column): FieldReader => {
     const { index, constant } = locateColumn(column, { input, names }, context);
     const { fromText, isText = false } = column.type;
     const parse = (text: string, row: Omit<CsvFields, 'fields'>): unknown => {
@@ -73,19 +83,34 @@ export function createTypedRecords(
       }
       return toObject(values);
     },
-    fromScanned(row) {
-      for (let at = 0; at < readers.length; at++) {
-        const { column, index, constant, parse, shortcut } = readers[at]!;
-        let value = index < 0 ? copyOfConstant(column, constant) : undefined;
-        if (index >= 0) {
-          if (shortcut !== null && !row.isQuoted(index))
-            value = shortcut(row.bytes, row.start(index), row.end(index));
-          value ??= parse(row.field(index), row);
-          if (value === undefined) return undefined;
-        }
-        values[at] = value;
-      }
-      return toObject(values);
-    },
+    fromScanned: compileFromScanned(readers) ?? (() => undefined),
   };
+}
+
+/** Generates `fromScanned` with separate calls for each column, so that V8 can inline them. */
+function compileFromScanned(
+  readers: readonly FieldReader[],
+): TypedRecords['fromScanned'] | undefined {
+  const statements = readers.map(({ index, shortcut }, at) => {
+    if (index < 0) return `const value${at} = constant${at}();`;
+    const fromBytes = `row.isQuoted(${index}) ? undefined : shortcut${at}(row.bytes, row.start(${index}), row.end(${index}))`;
+    const fromText = `parse${at}(row.field(${index}), row)`;
+    return `const value${at} = ${shortcut === null ? fromText : `(${fromBytes}) ?? ${fromText}`};
+      if (value${at} === undefined) return undefined;`;
+  });
+  const parameters = readers.map((_, at) => `[shortcut${at}, parse${at}, constant${at}]`);
+  const bind = compile<
+    TypedRecords['fromScanned'],
+    unknown
+  >(`(([${parameters.join(', ')}]) => (row) => {
+    ${statements.join('\n')}
+    return ${objectLiteral(readers.map(({ column }, at) => [column.name, `value${at}`]))};
+  })(values)`);
+  return bind?.(
+    readers.map(({ column, constant, parse, shortcut }) => [
+      shortcut,
+      parse,
+      () => copyOfConstant(column, constant),
+    ]),
+  );
 }
