@@ -28,7 +28,8 @@ export function buildDictionary(values: PlainValues): Dictionary | null {
   if (layout.type === 'BOOLEAN' || count < 2) return null;
   const entries = new ByteWriter();
   const indexes = new Uint16Array(count);
-  const size = indexValues(values, entries, indexes);
+  const hasWords = layout.width === WORD_BYTES || layout.width === 2 * WORD_BYTES;
+  const size = (hasWords ? indexWords : indexValues)(values, entries, indexes);
   if (size === null) return null;
   const bitWidth = Math.max(1, 32 - Math.clz32(size - 1));
   if (entries.length + (count * bitWidth) / 8 > bytes.length / 2) return null;
@@ -70,6 +71,46 @@ function indexValues(
     if (index !== previous) runs++;
     previous = index;
   }
+  return size;
+}
+
+/** Does what `indexValues` does for values of 4 or 8 bytes, which it can compare as two integers. */
+function indexWords(
+  { layout, count, bytes }: PlainValues,
+  entries: ByteWriter,
+  indexes: Uint16Array,
+): number | null {
+  const sizeMax = Math.min(ENTRIES_MAX, count >> 1);
+  // This is 1 for 8 bytes. For 4 bytes it is 0, and a value's only word serves as both `low` and `high`.
+  const wide = layout.width >> 3;
+  const words = new Int32Array(bytes.buffer, 0, count << wide);
+  entries.reserve(sizeMax * layout.width);
+  const known = new Int32Array(entries.bytes.buffer, 0, sizeMax << wide);
+  const shift = Math.clz32(sizeMax) - 1;
+  const slots = new Uint16Array(1 << (32 - shift));
+  let size = 0;
+  let runs = 0;
+  for (let at = 0, previous = -1; at < count; at++) {
+    const low = words[at << wide]!;
+    const high = words[(at << wide) + wide]!;
+    let slot = Math.imul(low ^ Math.imul(high, 0x85eb_ca6b), 0x9e37_79b1) >>> shift;
+    let index = slots[slot]! - 1;
+    while (index >= 0 && (known[index << wide] !== low || known[(index << wide) + wide] !== high)) {
+      slot = (slot + 1) & (slots.length - 1);
+      index = slots[slot]! - 1;
+    }
+    if (index < 0) {
+      if (size === sizeMax || (size === TRIAL_ENTRIES && runs < TRIAL_RUNS)) return null;
+      index = size++;
+      slots[slot] = size;
+      known[index << wide] = low;
+      known[(index << wide) + wide] = high;
+    }
+    indexes[at] = index;
+    if (index !== previous) runs++;
+    previous = index;
+  }
+  entries.length = size * layout.width;
   return size;
 }
 

@@ -86,6 +86,19 @@ export class LeafWriter {
     return 2 * (this.#plain.bytes.length + levels);
   }
 
+  /** The bytes of its entries. */
+  get bytes(): number {
+    return this.#plain.length + (this.#definitions?.length ?? 0) + (this.#repetitions?.length ?? 0);
+  }
+
+  /** Removes the entries, and keeps the buffers. */
+  clear(): void {
+    for (const out of [this.#plain, this.#definitions, this.#repetitions]) {
+      if (out !== null) out.length = 0;
+    }
+    this.#count = 0;
+  }
+
   pushValue(value: PhysicalValue, repetition: number): void {
     this.#definitions?.writeByte(this.#leaf.levels.definition);
     this.#repetitions?.writeByte(repetition);

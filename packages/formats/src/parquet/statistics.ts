@@ -47,7 +47,7 @@ export function findBounds(values: PlainValues): Bounds | null {
     case 'INT32':
       return findRange(new Int32Array(bytes.buffer, 0, count));
     case 'INT64':
-      return boundsBy(values, compareInt64s, (at) => view.getBigInt64(8 * at, true));
+      return int64Bounds(new Int32Array(bytes.buffer, 0, 2 * count), view);
     case 'FIXED_LEN_BYTE_ARRAY':
       return boundsBy(values, compareBigEndian, (at) => bigintOf(bytesAt(values, at)));
     case 'BYTE_ARRAY':
@@ -88,11 +88,19 @@ function boundsBy(values: PlainValues, compare: Compare, read: (at: number) => B
   return { min: read(min), max: read(max) };
 }
 
-function compareInt64s({ view }: PlainValues, a: number, b: number): number {
-  const aHigh = view.getInt32(8 * a + 4, true);
-  const bHigh = view.getInt32(8 * b + 4, true);
-  if (aHigh !== bHigh) return aHigh < bHigh ? -1 : 1;
-  return view.getUint32(8 * a, true) - view.getUint32(8 * b, true);
+/** Compares the low and high word of each value, since reading it as a bigint would allocate. */
+function int64Bounds(words: Int32Array, view: DataView): Bounds {
+  const isLess = (a: number, b: number): boolean =>
+    words[a + 1] === words[b + 1]
+      ? words[a]! >>> 0 < words[b]! >>> 0
+      : words[a + 1]! < words[b + 1]!;
+  let min = 0;
+  let max = 0;
+  for (let at = 2; at < words.length; at += 2) {
+    if (isLess(max, at)) max = at;
+    if (isLess(at, min)) min = at;
+  }
+  return { min: view.getBigInt64(4 * min, true), max: view.getBigInt64(4 * max, true) };
 }
 
 /** Only the first byte has a sign. */
