@@ -34,6 +34,9 @@ interface CsvSplitting {
 
 const UNDIVIDED: CsvSplitting = { scans: false, tentativeInputs: new Set() };
 const TASK_BYTES_MIN = 4 * 1024 * 1024;
+/** Each task of a join builds its own broadcast table, and each thread compiles the code, so smaller tasks would not pay. */
+const PART_INPUT_BYTES_MIN = 24 * 1024 * 1024;
+const SMALL_PARTS_MAX = 16;
 /** The most splits that a pass may have, since the driver holds them all in memory. */
 const SPLITS_MAX = 10_000_000;
 
@@ -63,7 +66,7 @@ export async function planMapTasks(
   const mapsWriteOutput = !outline.hasReduce && outline.directory !== null;
   if (mapsWriteOutput) {
     // Each task writes a part, which must not depend on the engine or on the block size of the input.
-    const taskBytes = requested ?? BLOCK_BYTES_DEFAULT;
+    const taskBytes = requested ?? inputBytesPerPart(files);
     const ranges = await divide(program, outline, files, taskBytes, UNDIVIDED);
     const splits = packSplits(ranges, files, { taskBytes, keepsOrder });
     return { files, splits, splitBytes: taskBytes };
@@ -104,6 +107,19 @@ export function usefulSlots(
   { parallelism = 1, taskBytesMin = TASK_BYTES_MIN }: Capacity,
 ): number {
   return Math.max(1, Math.min(parallelism, Math.floor(bytes / taskBytesMin)));
+}
+
+/**
+ * Returns the size of a map task that writes a part. An input from 48 MiB to 2 GiB is divided evenly into 2, 4, 8 or 16
+ * tasks, so that several cores get work. For example, 60 MiB give two tasks of 30 MiB.
+ */
+function inputBytesPerPart(files: readonly InputFile[]): number {
+  const bytes = bytesOf(files);
+  const parts = Math.min(2 ** Math.floor(Math.log2(bytes / PART_INPUT_BYTES_MIN)), SMALL_PARTS_MAX);
+  if (parts < 2) return BLOCK_BYTES_DEFAULT;
+  // `packSplits` charges a task for each further file that it opens.
+  const cost = bytes + (files.length - 1) * OPEN_COST_BYTES;
+  return Math.min(Math.ceil(cost / parts), BLOCK_BYTES_DEFAULT);
 }
 
 /** Returns a task size that divides `bytes` into full waves over the useful slots, or null if one slot is enough. */
