@@ -1,7 +1,8 @@
 // The number of parts of an output, and how a sort fills them.
-import { csv, jsonLines, lines } from '@lisping/formats';
-import { describe, expect, test } from 'vitest';
+import { csv, jsonLines, lines, parquet } from '@lisping/formats';
+import { describe, expect, test, vi } from 'vitest';
 import { outputs, read, tryRead } from '../src/index.ts';
+import { parquetFile } from './support/parquet-file.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const text = read('t', lines());
@@ -50,6 +51,27 @@ describe('a sort into 8 parts', () => {
       );
     },
   );
+
+  test('samples a few rows of Parquet, whatever the splits and the optimizer', async () => {
+    const rows = Array.from({ length: 16_000 }, (_, id) => ({ id, phase: id % 5 }));
+    const schema = { id: 'int', phase: 'int' } as const;
+    const inputs = {
+      t: [parquetFile(rows, schema, { groupRows: 4000, pageBytes: 4000, inDictionary: [] })],
+    };
+    const map = vi.fn((row: (typeof rows)[number]) => row);
+    const program = read('t', parquet({ schema }))
+      .map((row) => map(row))
+      .sortBy('phase');
+    const { parts } = await runInMemory(program, inputs, { parts: 8 });
+    expect(map.mock.calls.length).toBeLessThan(20_000);
+    expect(Math.max(...rowsOf(parts))).toBeLessThan(2400);
+    const other = await runInMemory(program, inputs, {
+      parts: 8,
+      optimize: true,
+      splitBytes: 9000,
+    });
+    expect(other.parts).toEqual(parts);
+  });
 
   test('gives a frequent row a part of its own, and balances the others', async () => {
     const inputs = { t: linesOf(4000, (at) => (at < 350 ? `a${at}` : 'frequent')) };

@@ -1,6 +1,7 @@
 // Compares random programs on random rows with a reference implementation, and with themselves on
 // other engines, with and without the optimizer. LISPING_DATASET_RUNS sets the number of cases of the long test.
 import { crc32 } from 'node:zlib';
+import { decimal } from '@lisping/core';
 import type { OperatorSummary } from '@lisping/driver';
 import { csv, jsonLines, parquet } from '@lisping/formats';
 import fc from 'fast-check';
@@ -74,6 +75,18 @@ const ORDERS: ('k' | 's' | 'n' | { descending: 'k' | 's' | 'n' } | ((r: Row) => 
   [(r) => desc([r.s, r.k].slice(r.hash % 3)), 'n'],
   [(r) => [desc(r.k), r.s]],
   [],
+];
+/** Keys within a block of 64, at its ends, in far blocks and in none. Several are equal to others. */
+const BLOCK_KEYS = [
+  ...[0, 63, 64, 2 ** 32 + 64, 2 ** 53 - 1].flatMap((n) => [n, BigInt(n), decimal(n)]),
+  -0,
+  1,
+  65,
+  -1,
+  0.5,
+  2n ** 53n,
+  '64',
+  null,
 ];
 const allAggregates = (a: Aggregators<Row, null>) => ({
   count: a.count(),
@@ -185,6 +198,17 @@ const OPERATORS = {
   aggregate: ({ rows }) => rows.aggregate(allAggregates).map((row) => rowFrom(row, row)),
   byColumns: ({ rows }) =>
     rows.groupBy('s', 'k').aggregate((a) => ({ n: a.sum('n'), hash: a.count() })),
+  byOneColumn: ({ rows, pick }) =>
+    rows
+      .flatMap((row) =>
+        [0, 1, 2].map((at) => ({
+          ...row,
+          id: BLOCK_KEYS[hashOf([row, at]) % BLOCK_KEYS.length] ?? null,
+        })),
+      )
+      .groupBy(pick(['id', 'id', 'k'] as const))
+      .aggregate((a) => ({ n: a.mean('n'), s: a.min('s'), hash: a.count() }))
+      .map((row) => rowFrom(row, row)),
   byFunction: ({ rows, pick, counted }) =>
     rows
       .groupBy(pick(KEYS))
@@ -377,7 +401,7 @@ const beginnings = fc.array(
 );
 /** Most operators need whole rows, so many programs end with some that do not. */
 const endings = fc
-  .shuffledSubarray(['odd', 'spread', 'narrow', 'byColumns'] as const)
+  .shuffledSubarray(['odd', 'spread', 'narrow', 'byOneColumn', 'byColumns'] as const)
   .map((names) =>
     names.map((operator): Step => ({ operator, from: 0, other: 0, variant: 0, body: [] })),
   );

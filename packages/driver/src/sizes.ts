@@ -129,7 +129,12 @@ export class OutputSizer {
     const keys = SAMPLE_KEYS_PER_PART * parts;
     const { min, max, ofAllTasks } = SAMPLE_KEY_LENGTH;
     const share = Math.floor(ofAllTasks / Math.max(parts, tasksFor(bytes)));
-    return { keys, rate: Math.min(1, keys / rows), keyLength: Math.min(Math.max(share, min), max) };
+    return {
+      keys,
+      rate: Math.min(1, keys / rows),
+      keysPerByte: keys / Math.max(1, bytes),
+      keyLength: Math.min(Math.max(share, min), max),
+    };
   }
 
   /** Estimates the size of a pass's input. A loop variable is assumed to keep the size of its initial value. */

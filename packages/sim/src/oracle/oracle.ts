@@ -48,7 +48,7 @@ class TaskFailure extends Error {
  * @throws LISPING_E_RECORD if an input file cannot be parsed.
  */
 export function expectedOutput(run: OracleInput): Expected {
-  const tasks = readTasks(run.job, run.inputs, run.splits);
+  const tasks = readTasks(run);
   if (run.reduces === 0) {
     return collectParts(
       tasks.map((input, task) => () => mapOnlyTask(forTask(run, task), task, input)),
@@ -123,7 +123,7 @@ export type KeyGroup = Place[];
 /** Returns, for each key, the records that emit it. A task that fails is cut short. */
 export function recordsByKey(run: OracleInput): KeyGroup[] {
   const groups = new Map<string, KeyGroup>();
-  const tasks = readTasks(run.job, run.inputs, run.splits).map((input, task) => () => {
+  const tasks = readTasks(run).map((input, task) => () => {
     mapRecords(forTask(run, task), task, input, (key, _value, place) => {
       const { wire } = encode(run.job.key, key, 'key');
       const group = groups.get(wire);

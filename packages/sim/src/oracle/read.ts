@@ -7,6 +7,7 @@
  *   where a chunk ends, the outputs differ.
  */
 import {
+  instructionsIn,
   runParser,
   SOURCE_FILE,
   type AnyJob,
@@ -16,6 +17,7 @@ import {
 } from '@lisping/core';
 import { inputFormatOf } from '@lisping/formats';
 import { readsOnlySource } from '../workload/job-workload.ts';
+import type { OracleInput } from './input.ts';
 
 const LF = 0x0a;
 const CR = 0x0d;
@@ -45,11 +47,8 @@ export interface TaskInput {
  *
  * @throws LISPING_E_RECORD if a file cannot be parsed.
  */
-export function readTasks(
-  job: AnyJob,
-  inputs: readonly InputBytes[],
-  splits: readonly Split[],
-): TaskInput[] {
+export function readTasks({ job, inputs, splits, parameters }: OracleInput): TaskInput[] {
+  const context = { ...FORMAT_CONTEXT, sampleSize: instructionsIn(parameters).sampleSize };
   if (readsOnlySource(job)) return [drain(job.source!)];
   const rangesOfTasks = splits.map((split) =>
     [split, ...(split.rest ?? [])].map((range) => ({ range, records: [] as OracleRecord[] })),
@@ -64,7 +63,7 @@ export function readTasks(
     const belongs = format.splittable && format.planSplits === undefined ? owns : contains;
     const isWhole = !format.splittable && own.length === 1;
     runParser(input.path, () => {
-      for (const read of readFile(mapper, input))
+      for (const read of readFile(mapper, input, context))
         own.find(({ range }) => isWhole || belongs(range, read.offset))?.records.push(read);
     });
   });
@@ -123,12 +122,16 @@ function contains({ start, length }: Split, offset: number): boolean {
   return start <= offset && offset < start + length;
 }
 
-function readFile(job: AnyJob, { path, place, bytes }: InputBytes): OracleRecord[] {
+function readFile(
+  job: AnyJob,
+  { path, place, bytes }: InputBytes,
+  context = FORMAT_CONTEXT,
+): OracleRecord[] {
   const records: OracleRecord[] = [];
   const parser = inputFormatOf(job).open(
     { file: path, fileSize: bytes.length, start: 0, length: bytes.length },
     (record, offset) => records.push({ record, offset }),
-    { ...FORMAT_CONTEXT, place },
+    { ...context, place },
   );
   for (let range; (range = parser.nextRange?.());)
     parser.write(bytes.subarray(range.start, range.start + range.length));

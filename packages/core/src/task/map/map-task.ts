@@ -122,12 +122,13 @@ export function beginMapTask(
     emitPart(bytes, start, end, value);
   };
   attachRangeEmitter(emit, emitRange);
-  const { rewrittenInputs = [] } = instructionsIn(config.parameters);
+  const { rewrittenInputs = [], sampleSize } = instructionsIn(config.parameters);
 
   return {
     config,
     formatContext: {
       decode,
+      sampleSize,
       isRewrite: rewrittenInputs.includes(job.selectedInput ?? 0),
       count: (counter, n) => counters.add(counter, n),
       warn: (kind, describe) => counters.warn(kind, describe),
