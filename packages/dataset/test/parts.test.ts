@@ -1,4 +1,5 @@
 // The number of parts of an output, and how a sort fills them.
+import { createHash } from 'node:crypto';
 import { csv, jsonLines, lines, parquet } from '@lisping/formats';
 import { describe, expect, test, vi } from 'vitest';
 import { outputs, read, tryRead } from '../src/index.ts';
@@ -52,32 +53,35 @@ describe('a sort into 8 parts', () => {
     },
   );
 
-  test('samples a few rows of Parquet, whatever the splits and the optimizer', async () => {
-    const rows = Array.from({ length: 16_000 }, (_, id) => ({ id, phase: id % 5 }));
-    const schema = { id: 'int', phase: 'int' } as const;
-    const inputs = {
-      t: [parquetFile(rows, schema, { groupRows: 4000, pageBytes: 4000, inDictionary: [] })],
-    };
-    const map = vi.fn((row: (typeof rows)[number]) => row);
-    const program = read('t', parquet({ schema }))
-      .map((row) => map(row))
-      .sortBy('phase');
-    const { parts } = await runInMemory(program, inputs, { parts: 8 });
-    expect(map.mock.calls.length).toBeLessThan(20_000);
-    expect(Math.max(...rowsOf(parts))).toBeLessThan(2400);
-    const other = await runInMemory(program, inputs, {
-      parts: 8,
-      optimize: true,
-      splitBytes: 9000,
-    });
-    expect(other.parts).toEqual(parts);
-  });
-
   test('gives a frequent row a part of its own, and balances the others', async () => {
     const inputs = { t: linesOf(4000, (at) => (at < 350 ? `a${at}` : 'frequent')) };
     const { parts } = await runInMemory(sorted, inputs, { parts: 8 });
     expect(rowsOf(parts)).toEqual([50, 50, 50, 50, 50, 50, 50, 3650]);
   });
+});
+
+test('a sort samples the same few rows of wide and narrow Parquet files on any engine', async () => {
+  const fileOf = (first: number, textBytes: number) => {
+    const rows = Array.from({ length: 4000 }, (_, at) => ({
+      id: first + at,
+      text: createHash('shake128', { outputLength: textBytes }).update(`${at}`).digest('hex'),
+    }));
+    return parquetFile(
+      rows,
+      { id: 'int', text: 'string' },
+      { groupRows: 1000, pageBytes: 1e6, inDictionary: [] },
+    );
+  };
+  const inputs = { t: [fileOf(0, 1), fileOf(4000, 200)] };
+  const map = vi.fn((row: { id: number }) => row);
+  const program = read('t', parquet({ schema: { id: 'int' } }))
+    .map((row) => map(row))
+    .sortBy('id');
+  const { parts } = await runInMemory(program, inputs, { parts: 2 });
+  expect(map.mock.calls.length).toBeLessThan(10_000);
+  expect(Math.max(...rowsOf(parts))).toBeLessThan(4600);
+  const other = await runInMemory(program, inputs, { parts: 2, optimize: true, splitBytes: 9000 });
+  expect(other.parts).toEqual(parts);
 });
 
 test('`parts` adds a shuffle to an output without one', async () => {

@@ -132,7 +132,6 @@ export class OutputSizer {
     return {
       keys,
       rate: Math.min(1, keys / rows),
-      keysPerByte: keys / Math.max(1, bytes),
       keyLength: Math.min(Math.max(share, min), max),
     };
   }

@@ -17,15 +17,32 @@ export function watchLeftovers(): () => Promise<boolean> {
 
 /** Watches the properties of global objects, such as `console` and `Array`, and of their prototypes. */
 function trackBuiltIns(): () => boolean {
-  const objects = valuesOf(globalThis)
+  // These are behind getters or in a namespace, so they are not among the values of `globalThis`.
+  const hidden = [Buffer, crypto, performance, ...valuesOf(Intl)];
+  const objects = [...valuesOf(globalThis), ...hidden]
     .filter((value) => value !== globalThis)
     .flatMap((value): unknown[] => [value, typeof value === 'function' ? value.prototype : null])
     .filter((value): value is object => value === Object(value));
-  const before = objects.flatMap(valuesOf);
+  const snapshot = (): unknown[] => [
+    ...objects.flatMap(valuesOf),
+    ...objects.map((object) => Object.isExtensible(object)),
+    // Node itself changes the values of `process`, so only new properties count.
+    ...Reflect.ownKeys(process),
+    // Other new globals are deleted before the next job.
+    ...Reflect.ownKeys(globalThis).filter(isPermanentGlobal),
+    performance.getEntries().length,
+  ];
+  const before = snapshot();
   return () => {
-    const after = objects.flatMap(valuesOf);
+    const after = snapshot();
     return after.length !== before.length || after.some((value, i) => !Object.is(value, before[i]));
   };
+}
+
+/** Lisping's own list of declarations does not count, since each evaluation of a program replaces its content. */
+function isPermanentGlobal(key: string | symbol): boolean {
+  if (key === Symbol.for('lisping.declarations')) return false;
+  return Object.getOwnPropertyDescriptor(globalThis, key)?.configurable === false;
 }
 
 /** Calls no getter, because Node's getters load modules. */

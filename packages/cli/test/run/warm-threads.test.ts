@@ -84,6 +84,10 @@ test('a reused thread has only the variables of its call', async () => {
 test.each([
   ['prototype', '(Array.prototype.seen = 1)', ''],
   ['global', '(globalThis.escape = 1)', ''],
+  ['constant', "(Object.defineProperty(globalThis, 'c', { value: 1 }), 1)", ''],
+  ['method', '(Buffer.prototype.seen = 1)', ''],
+  ['frozen object', '(Object.freeze(JSON), 1)', ''],
+  ['property', '(process.seen = 1)', ''],
   ['timer', '1', 'setInterval(() => {}, 1000).unref();'],
   ['listener', '1', "process.on('exit', () => {});"],
   [

@@ -1,5 +1,6 @@
 // The oracle runs a pass without the engine's readers and tables, and must still expect the bytes of their fast paths.
 // @module-tag long
+import { createHash } from 'node:crypto';
 import { fromRows, parquet, read, run, simulate } from 'lisping';
 import { afterAll, expect, test } from 'vitest';
 import { createSandbox } from '../support/lisping.ts';
@@ -8,10 +9,14 @@ const sandbox = createSandbox({});
 afterAll(() => sandbox.remove());
 
 test('a thinned sample and blocks of keys pass a simulation', async () => {
-  const format = parquet({ schema: { id: 'int' } });
-  const rows = Array.from({ length: 3000 }, (_, at) => ({ id: (at * 7919) % 1500 }));
+  // The text makes the file large enough to be thinned.
+  const format = parquet({ schema: { id: 'int', text: 'string' } });
+  const rows = Array.from({ length: 3000 }, (_, at) => ({
+    id: (at * 7919) % 1500,
+    text: createHash('shake128', { outputLength: 150 }).update(`${at}`).digest('hex'),
+  }));
   await run(fromRows(rows).write(format), { output: sandbox.file('t') });
-  const table = read('t', format);
+  const table = read('t', format).select('id');
   const counts = table.groupBy('id').aggregate((a) => ({ n: a.count() }));
   for (const program of [table.sortBy('id'), counts.sortBy('id')]) {
     const result = await simulate(program, {

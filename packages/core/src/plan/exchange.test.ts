@@ -12,7 +12,7 @@ test('instructions travel beside the parameters of the user, and never count as 
   const instructions = {
     analysis: '[]',
     quota: { bytes: 0 },
-    sampleSize: { keys: 5, rate: 0.5, keysPerByte: 0.5, keyLength: 9 },
+    sampleSize: { keys: 5, rate: 0.5, keyLength: 9 },
   };
   const parameters = withInstructions({ day: '1' }, instructions);
   expect(instructionsIn(parameters)).toEqual(instructions);

@@ -17,8 +17,6 @@ export interface SampleSize {
   readonly keys: number;
   /** The fraction of the distinct rows to sample, which is expected to yield `keys` keys. */
   readonly rate: number;
-  /** `keys` divided by the estimated size of the rows, for a reader that chooses the rows itself. */
-  readonly keysPerByte: number;
   /** Sampled keys are truncated to this many characters. */
   readonly keyLength: number;
 }

@@ -36,7 +36,7 @@ export function createAddRow(targets: readonly Target[]): AddRow {
     `((${parameters.join(', ')}) => (numbers, start, group, row) => {
       ${targets.map(blockOf).join('\n')}
     })(...values)`,
-    functions.join(),
+    functions.join(), // their source text, so that other aggregates get other machine code
   );
   return bind?.(functions) ?? interpretedAddRow(targets);
 }

@@ -240,8 +240,8 @@ class BlockMerger {
     return groups;
   }
 
-  #addEntries({ block, start, end }: Span, byPlace: (Totals | undefined)[]): void {
-    const { bytes } = block;
+  #addEntries({ block: buffer, start, end }: Span, byPlace: (Totals | undefined)[]): void {
+    const { bytes } = buffer;
     for (let at = start; at < end;) {
       let stop = at + 1;
       while (stop < end && bytes[stop] !== SEPARATOR_BYTE) stop++;
@@ -252,7 +252,7 @@ class BlockMerger {
         stop,
         'value',
         NATIVE_TEXT.decode,
-        block,
+        buffer,
       ) as Totals;
       const before = byPlace[this.place];
       byPlace[this.place] = before === undefined ? totals : this.#fold.merge(before, totals);

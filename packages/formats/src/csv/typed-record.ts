@@ -83,6 +83,7 @@ export function createTypedRecords(
       }
       return toObject(values);
     },
+    // Where Node forbids generated code, every row is left to `fromFields`.
     fromScanned: compileFromScanned(readers) ?? (() => undefined),
   };
 }

@@ -5,14 +5,17 @@
 import { mix32 } from '@lisping/core';
 import type { Group } from './footer.ts';
 
+/** The driver chooses the share for rows of a typical size. A larger row counts as several, or hardly any would be read. */
+const ROW_BYTES_MAX = 4096;
+
 /** Returns a mask with 1 for each row to skip. `deleted` is such a mask too, and its rows stay skipped. */
 export function thinRows(
   group: Group,
-  rowsPerByte: number,
+  share: number,
   deleted: Uint8Array | null,
 ): Uint8Array | null {
   const { rows } = group;
-  const runs = Math.ceil(group.length * rowsPerByte);
+  const runs = Math.ceil(share * Math.max(rows, group.length / ROW_BYTES_MAX));
   if (runs >= rows) return deleted;
   const skipped = new Uint8Array(rows).fill(1);
   const seed = mix32(group.start + group.length);

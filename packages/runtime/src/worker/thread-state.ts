@@ -16,7 +16,7 @@ export function resetVariables(parent: NodeJS.ProcessEnv): void {
   process.env = Object.assign(variables, parent);
 }
 
-/** Call before a run. Call the result after its asynchronous work has settled. It resolves to whether the thread is clean. */
+/** Call before a run. Call the result after its asynchronous work has settled. It deletes the run's new globals, and resolves to whether the thread is clean. */
 export function watchThreadState(): () => Promise<boolean> {
   const globals = Object.entries(Object.getOwnPropertyDescriptors(globalThis)).filter(
     ([, { writable }]) => writable === true,
