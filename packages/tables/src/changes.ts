@@ -4,6 +4,7 @@ import type { DataFile, Table } from './table.ts';
 
 type ChangeCounts = Omit<TableCommit, 'version' | 'isDuplicate'>;
 
+/** Counts the files, and their rows, that `after` has gained and lost in comparison with `before`. */
 export async function countChangesBetween(before: Table, after: Table): Promise<ChangeCounts> {
   const added = filesOnlyIn(after, before);
   const removed = filesOnlyIn(before, after);
@@ -20,7 +21,7 @@ function filesOnlyIn(table: Table, other: Table): DataFile[] {
   return table.files.filter(({ identity }) => !identities.has(identity));
 }
 
-/** Returns null if the metadata does not have the rows of every file. */
+/** Counts the rows of `files` that are not deleted. Returns null if the metadata lacks the count of any file. */
 export async function countRows(files: readonly DataFile[]): Promise<number | null> {
   return sumIfKnown(await requestAll(files, (file) => file.countRows()));
 }

@@ -1,4 +1,5 @@
-// The exports of @lisping/tables. Import it dynamically, so that a run without tables does not load it.
+// Reads and writes lake tables: those of Delta Lake and Iceberg. Import this package dynamically, so that a run without
+// a lake table does not spend time on importing it.
 export { catalogFileSystem } from './catalog/file-system.ts';
 export type { TableCommitter } from './write/committer.ts';
 export { TableOutput, type TablePlan, type TableOutputOptions } from './write/output.ts';

@@ -8,13 +8,19 @@ import { deltaStore } from './delta/store.ts';
 import { icebergStore } from './iceberg/store.ts';
 import type { Table, TableStore } from './table.ts';
 
-/** `environment` has the variables that name a catalog. */
+/**
+ * Returns an Iceberg store for `table://NAMESPACE.NAME`, and a Delta Lake store for any other location. `environment`
+ * has the variables that configure the catalog, such as LISPING_CATALOG.
+ */
 export function storeAt(files: FileSystem, location: string, environment: Variables): TableStore {
   if (!isTableName(location)) return deltaStore(files, location);
   return icebergStore(files, restTable(new RestClient(environment), location));
 }
 
-/** Without an exclusive create, a commit to Delta Lake could replace another writer's. */
+/**
+ * Throws if the file system cannot hold a Delta Lake table safely. A commit creates the next file of the log, and must
+ * fail if that file exists. An S3 server that ignores this condition would let one commit overwrite another.
+ */
 export async function assertCanCommit(files: FileSystem, { kind, root }: Table): Promise<void> {
   if (kind !== 'Delta Lake' || (await files.probeExclusiveCreate?.(root)) !== false) return;
   const message = `Cannot write the Delta Lake table ${root}: its server ignores the header If-None-Match`;

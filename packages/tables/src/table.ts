@@ -1,4 +1,8 @@
-// The interfaces that Delta Lake and Iceberg both implement. Everything outside `delta` and `iceberg` uses only these.
+// The interfaces of a lake table: a set of Parquet files, and metadata that lists the files of each version. Delta Lake
+// and Iceberg both implement them, so the code that scans, commits, restores and vacuums is written once.
+//
+// A "location" is a local path, or a URL in HDFS or S3. An "append name" is the NAME of `--append NAME`. The table
+// records it with the commit, so that a repeated run does not add its rows twice.
 import type { ColumnRange, ColumnTexts, PartitionField, TableColumn, Warning } from '@lisping/core';
 import type { ColumnStatistics } from '@lisping/formats/tables';
 import type { PartitionValues } from '@lisping/io';
@@ -26,7 +30,7 @@ export interface Table {
 
 /** The versions of a table. Its methods throw `LISPING_E_INPUT_MISSING` for a version that the table does not have. */
 export interface TableHistory {
-  /** Stands for the table in errors. */
+  /** The name of the table in error messages. */
   readonly name: string;
   /** Returns a version, by default the current one. */
   open(version?: string): Promise<Table>;
@@ -34,7 +38,7 @@ export interface TableHistory {
   openAppended(since: string, until?: string): Promise<Table>;
   /** Returns the version that was current at a time in milliseconds since 1970, or null if the table has none. */
   versionAt(time: number): Promise<string | null>;
-  /** Newest first. */
+  /** Returns the versions that the metadata still records, newest first. */
   list(): Promise<TableVersion[]>;
 }
 
@@ -63,13 +67,13 @@ export interface DataFile {
   readonly location: string;
   /** In bytes. */
   readonly size: number;
-  /** Identifies the file together with its deleted rows, in every version of the table that has both unchanged. */
+  /** A key for comparing the files of two versions. It is equal if the file and its deleted rows are the same. */
   readonly identity: string;
   /** The values of the columns that are the same in all rows, because they are partition columns. */
   readonly constants: ColumnTexts;
   /** The file's value for each of `TableWriter.partitions`. Null if the table was partitioned otherwise at the time. */
   readonly partition: PartitionValues | null;
-  /** Returns the ranges that the metadata has for some top-level columns, by name. */
+  /** Returns the minimum and maximum of each of these top-level columns, by name, if the metadata has them. */
   rangesOf(columns: readonly TableColumn[]): Map<string, ColumnRange>;
   /** Returns the number of rows that are not deleted, or null if the metadata does not say. */
   countRows(): Promise<number | null>;
@@ -90,6 +94,7 @@ export interface TableDefinition {
   readonly partitionBy: readonly string[];
 }
 
+/** The current version of a lake table, with the operations that change the table. */
 export interface WritableTable extends Table {
   /**
    * Returns the writer of the next version. `removesFiles` says whether the commit may remove any.
@@ -98,8 +103,8 @@ export interface WritableTable extends Table {
    */
   writer(options: { readonly removesFiles: boolean }): TableWriter;
   /**
-   * Returns the table with the columns and struct fields that only `written` has. Its writer commits those along with
-   * the files. Returns null if the table has them all.
+   * Returns the table extended by the columns and struct fields that `written` has and the table lacks, or null if it
+   * lacks none. Nothing is committed yet: the result's writer commits the new schema together with the files.
    */
   withColumnsOf(written: readonly TableColumn[]): WritableTable | null;
   readonly history: TableHistory;
@@ -109,9 +114,9 @@ export interface WritableTable extends Table {
   retention(): Retention;
 }
 
-/** Decides which versions a vacuum keeps. */
+/** Decides which versions a vacuum keeps. A vacuum deletes the files that only the other versions need. */
 export interface Retention {
-  /** The table's own setting in milliseconds, or else 7 days. */
+  /** How long to keep versions if the user does not say: the table's own setting, or else 7 days. */
   readonly defaultMs: number;
   /** Retains the versions that were created or current since `cutoff`. Both are milliseconds since 1970. */
   planExpiry(times: { readonly cutoff: number; readonly now: number }): Promise<Expiry>;
@@ -119,6 +124,7 @@ export interface Retention {
   findOtherTable(): Promise<string | null>;
 }
 
+/** The plan of a vacuum: the versions that stay, and the files that they need. */
 export interface Expiry {
   /** Newest first. */
   readonly retained: readonly RetainedVersion[];
@@ -140,7 +146,7 @@ export interface RetainedVersion {
   readonly reason: string;
 }
 
-/** A level of partitions, with the type of its column. */
+/** One level of a table's partitioning, such as the month of a timestamp, with the type of its source column. */
 export interface TypedPartitionField extends PartitionField {
   readonly type: string;
 }
@@ -152,7 +158,7 @@ export interface TableWriter {
   /** The columns that a new file may have. */
   readonly storedColumns: readonly TableColumn[];
   readonly partitions: readonly TypedPartitionField[];
-  /** Returns true if the table has a change with this `appendName`. */
+  /** Returns true if the table already has a commit with this append name. */
   hasAppend(name: string): boolean;
   /** Writes whatever a commit needs beforehand. Readers see none of it. */
   prepare(change: Change): Promise<PreparedCommit>;
@@ -170,16 +176,17 @@ export interface PreparedCommit {
   finish?(): Promise<Warning[]>;
 }
 
+/** The content of one commit. */
 export interface Change {
   /** Identifies the run, so that the writer can recognize its own commit. */
   readonly runId: string;
-  /** For the table's history. */
+  /** The name of the job file, which is recorded for the table's history. */
   readonly program: string | undefined;
   readonly mode: CommitMode;
   readonly removedRows: number | null;
   readonly appendName: string | undefined;
   readonly added: readonly NewFile[];
-  /** Files of the writer's version. */
+  /** The files to remove. They belong to the version for which the writer was created. */
   readonly removed: readonly DataFile[];
 }
 

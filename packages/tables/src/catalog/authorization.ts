@@ -24,10 +24,13 @@ export interface Authorization {
 
 /** Captures the service and the region of a catalog that AWS runs. */
 const AWS_HOST = /^(glue|s3tables)\.([\w-]+)\.amazonaws\.com$/;
-/** Node's error about any other header would quote it. */
+/** Matches a token that is safe in a header. We test this first, since Node's own error would quote the token. */
 const HEADER_VALUE = /^[!-~]+$/;
 
-/** Chooses the method by the variables that are set. `fetchToken` posts a form to OAuth's endpoint, and returns the token. */
+/**
+ * Chooses how to authorize requests. It takes the first that applies: a fixed token, OAuth's client credentials, a
+ * signature if AWS runs the catalog, or nothing. `fetchToken` posts a form to OAuth's endpoint, and returns the token.
+ */
 export function authorizationFor(
   catalog: URL,
   environment: Variables,
@@ -82,6 +85,7 @@ function withClientCredentials(
     client_secret: secret,
     scope,
   });
+  // An error reply may quote the secret as the form has encoded it, so that spelling is redacted too.
   const secrets = [secret, new URLSearchParams({ '': secret }).toString().slice('='.length)];
   let token: string | undefined;
   return {
@@ -94,7 +98,7 @@ function withClientCredentials(
       }
       return { ...headers, authorization: bearer(token, "The catalog's token") };
     },
-    // A token may expire while the passes run.
+    // A token may expire during a long run. Dropping it makes the next request fetch a new one.
     renew() {
       token = undefined;
       return true;

@@ -6,13 +6,13 @@ import * as v from 'valibot';
 import { CommitRefusedError } from '../errors.ts';
 import type { RestClient } from './rest-client.ts';
 
-/** The updates to make, and what must be true of the table for that. */
+/** An atomic change to a table. The catalog applies the `updates` only if all `requirements` hold. */
 export interface CommitRequest {
   readonly requirements: readonly object[];
   readonly updates: readonly object[];
 }
 
-/** A name in a catalog, which may or may not be a table's. */
+/** A table's name in a catalog, with the operations on it. The table need not exist yet. */
 export interface CatalogTable {
   /** Such as `table://shop.sales`. */
   readonly name: string;
@@ -30,10 +30,10 @@ export interface CatalogTable {
 
 const NOT_FOUND = 404;
 const CONFLICT = 409;
-/** The catalog has looked at the request, and has rejected it. */
+/** The statuses after which a commit has certainly not happened. After another, such as 500, it may have. */
 const REFUSALS = [400, 401, 403, NOT_FOUND, 422];
 
-/** The reply also has a `config`, which may hold credentials. */
+/** The part of the catalog's reply about a table that we keep. Its `config` is dropped, as it may hold credentials. */
 const LoadedTable = v.object({
   metadata: v.custom<object>((value) => typeof value === 'object' && value !== null),
 });

@@ -11,7 +11,7 @@ import { RestClient } from './rest-client.ts';
 /** @throws `LISPING_E_CONFIG` if the variables name no catalog. */
 export function catalogFileSystem(environment: Variables): FileSystem {
   const client = new RestClient(environment);
-  /** The metadata that `status` has seen, by its version. */
+  /** The metadata that `status` has fetched, by its hash. `read` serves these bytes without another request. */
   const contents = new Map<string, Buffer>();
   const refuse = async (location: string): Promise<never> => {
     throw new LispingError(

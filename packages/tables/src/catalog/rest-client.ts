@@ -94,6 +94,7 @@ export class RestClient {
     );
   }
 
+  /** Converts an unsuccessful reply to an error, with secrets removed from the catalog's message. */
   errorOf(reply: Reply): LispingError {
     const json = jsonOf(reply);
     const message = shorten(
@@ -133,7 +134,7 @@ export class RestClient {
 
   async #send({ url, method, headers, body }: CatalogRequest): Promise<Reply> {
     try {
-      // A redirect could take the credentials to another host.
+      // Redirects are refused, since following one could send the credentials to another host.
       const options = {
         method,
         headers,
@@ -162,7 +163,7 @@ export class RestClient {
   }
 }
 
-/** The error does not quote the value, which may hold a password. */
+/** Parses the URL in an environment variable. Its error does not quote the value, which may hold a password. */
 function parseUrl(environment: Variables, variable: string): URL {
   const text = environment[variable]?.trim() ?? '';
   if (/^https?:\/\/[^@?#]+$/i.test(text) && URL.canParse(text)) return new URL(text);

@@ -9,13 +9,14 @@ import { Count, Long, mapOf, parseJsonAs, validate, type Schema } from '../metad
 type Optional<T> = T | null | undefined;
 type TextMap = ReadonlyMap<string, string | null>;
 
-/** Says where the deleted rows of a file are. */
+/** Says where a deletion vector is stored: a bitmap of the rows of one data file that count as deleted. */
 export interface VectorDescriptor {
   /** `i` is inline, `u` is a file with a UUID in the table's directory, and `p` is a file at an absolute path. */
   readonly storageType: 'i' | 'u' | 'p';
   readonly pathOrInlineDv: string;
   readonly offset?: Optional<number>;
   readonly sizeInBytes: number;
+  /** The number of deleted rows. */
   readonly cardinality: number;
 }
 
@@ -28,7 +29,10 @@ export interface FileAction {
   readonly dataChange: boolean;
 }
 
-/** After its commit, it stays in checkpoints as a tombstone, which tells a vacuum when the file was last current. */
+/**
+ * Removes a file from the table, but not from storage. Later checkpoints keep the action as a "tombstone", which tells
+ * a vacuum when the file was last current.
+ */
 export interface RemoveAction extends FileAction {
   readonly deletionTimestamp: number;
   readonly extendedFileMetadata?: Optional<boolean>;
@@ -36,7 +40,7 @@ export interface RemoveAction extends FileAction {
   readonly partitionValues: TextMap;
 }
 
-/** The progress of an application, such as a stream or one of Lisping's named appends. */
+/** A marker with which a writer avoids committing twice, such as a stream's last batch or an `--append NAME`. */
 export interface Transaction {
   readonly appId: string;
   readonly version: bigint;
@@ -52,7 +56,7 @@ export interface DomainMetadata {
 
 export interface AddAction extends FileAction {
   readonly size: number;
-  /** By the stored name of each partition column. */
+  /** The file's partition values, by each column's physical name, which differs from its name under column mapping. */
   readonly partitionValues: TextMap;
   /** The statistics, as JSON. */
   readonly stats?: Optional<string>;
@@ -78,7 +82,7 @@ export interface Metadata {
   readonly configuration: TextMap;
 }
 
-/** Delta Live Tables creates a table without a schema, and sets the schema in a later commit. */
+/** Metadata as the log has it. The schema may be absent, since Delta Live Tables sets it in a later commit. */
 export interface MetadataAction extends Omit<Metadata, 'schemaString'> {
   readonly schemaString?: Optional<string>;
 }
@@ -95,7 +99,7 @@ export interface Action {
   readonly txn?: Optional<Transaction>;
   /** Names a file with more actions of a checkpoint. */
   readonly sidecar?: Optional<{ readonly path: string }>;
-  /** It may hold anything. */
+  /** A description of the commit, such as its time and its writer. The protocol allows any JSON here. */
   readonly commitInfo?: unknown;
 }
 

@@ -1,6 +1,8 @@
 // Writes the checkpoints of a Delta Lake table. A checkpoint is a Parquet file with the table's whole state at one
-// version, so that a reader need not replay the commits before it. Other tools then delete those commits, so the
-// checkpoint must also keep what only they use, such as the progress of a stream.
+// version. With a checkpoint of version 10, a reader of version 12 reads that file and the commits 11 and 12.
+//
+// Other tools delete the commits that a checkpoint covers. So the checkpoint must also keep the state that only those
+// tools use, such as the progress of a stream.
 import { createWarning, errorMessage, type Warning } from '@lisping/core';
 import { mapOf, nullable, parquet, type Schema } from '@lisping/formats';
 import { contentOf, type FileSystem } from '@lisping/io';
@@ -84,12 +86,13 @@ export async function writeCheckpointIfDue(
 async function writeCheckpoint(files: FileSystem, snapshot: Snapshot): Promise<void> {
   const { root, version } = snapshot;
   const actions = actionsOf(snapshot);
-  // Another writer may have checkpointed this version, and a reader may be using that file.
+  // Never overwrite a checkpoint: another writer may have made one of this version, and a reader may be using it.
   if (!(await files.createExclusive(checkpointLocation(root, version), encode(actions)))) return;
   const pointer = JSON.stringify({ version, size: actions.length });
   await files.create(`${logDirectoryOf(root)}/_last_checkpoint`, contentOf(pointer));
 }
 
+/** Returns the rows of a checkpoint. It records a removed file only until the table's retention has passed. */
 function actionsOf(snapshot: Snapshot): Action[] {
   const { protocol, metadata, transactions, domains, files, tombstones } = snapshot;
   const cutoff = Date.now() - retentionMsOf(snapshot);

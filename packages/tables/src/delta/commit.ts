@@ -1,4 +1,5 @@
-// Commits to a Delta Lake table, by creating the next file of its log. Of several writers, only one can create it.
+// Commits to a Delta Lake table, by creating the next file of its log. If two writers have both read version 4, both
+// try to create `_delta_log/00000000000000000005.json`. The create is exclusive, so only one of them succeeds.
 import type { FileSystem } from '@lisping/io';
 import * as v from 'valibot';
 import { stringifyExactJson } from '../metadata/json.ts';
@@ -38,7 +39,8 @@ export function prepareCommit(
       } catch (error) {
         if ((await files.status(location)) === null) throw error;
       }
-      // A request whose response was lost may have created the file, so its content decides.
+      // The file exists, but it may be our own: a request can succeed although its response is lost. The run id in the
+      // file tells which writer has created it.
       const OwnInfo = v.object({ txnId: v.literal(runId) });
       const found = await readActions(files, location);
       return found.some((action) => v.is(OwnInfo, action.commitInfo)) ? String(version) : null;
@@ -47,7 +49,10 @@ export function prepareCommit(
   };
 }
 
-/** The action must repeat the file's deletion vector, or it would remove nothing. */
+/**
+ * Returns the action that removes a file. The log identifies a file by its path and its deletion vector together, so
+ * the action must repeat the vector, or it would remove nothing.
+ */
 export function removeAction({ path, size, partitionValues, deletionVector }: AddAction): Action {
   const vector = deletionVector
     ? { ...deletionVector, offset: deletionVector.offset ?? undefined }
@@ -63,7 +68,10 @@ export function removeAction({ path, size, partitionValues, deletionVector }: Ad
   };
 }
 
-/** Records the name of an append as a transaction. The log cannot delete one, so the version -1 means that it is free. */
+/**
+ * Returns the `txn` action that marks the NAME of an `--append NAME` as taken, so that a repeated run is skipped. A
+ * restore that undoes the append frees the name. The log cannot delete a `txn`, so its version -1 stands for "free".
+ */
 export function appendNameAction(name: string, state: 'taken' | 'free'): Action {
   const version = state === 'taken' ? 0n : -1n;
   return { txn: { appId: APPEND_PREFIX + name, version, lastUpdated: BigInt(Date.now()) } };

@@ -5,7 +5,10 @@ import type { Snapshot } from './log.ts';
 import { parseSchema } from './schema.ts';
 
 const WRITER_VERSION_MAX = 7;
-/** The features that ask nothing of a writer of whole files, unless `findObstacle` sees them in use. */
+/**
+ * The writer features that a table's protocol may list. Some ask nothing of a writer that only adds and removes whole
+ * files. The others, such as `checkConstraints`, matter only if the table uses them, which `assertWritable` checks.
+ */
 const WRITER_FEATURES = [
   'allowColumnDefaults',
   'appendOnly',

@@ -64,7 +64,11 @@ export function readCommits(
   });
 }
 
-/** Returns the oldest checkpoint that covers all commits which the log has lost, or null if it has lost none. */
+/**
+ * Reads the earliest version from which the log is complete, if old commits have been deleted. If the commits 0 to 14
+ * are gone, and 10, 20 and 30 have checkpoints, that is version 20. Returns null if no commit is missing, or if no
+ * checkpoint covers the missing ones.
+ */
 export async function readBase(
   files: ReadableFiles,
   root: string,
@@ -118,12 +122,13 @@ export class DeltaHistory implements TableHistory {
     const commits = await requestAll(locations, (location) => readActions(this.#files, location));
     const added = new Map<string, AddAction>();
     for (const [at, actions] of commits.entries()) {
-      // A compaction changes no data. Its files mix old rows with new ones, so the original files are read.
+      // Actions without `dataChange` come from a compaction, and are ignored. A compacted file may mix rows from before
+      // `since` with later ones, so we read the files that the appends originally added.
       if (actions.some(({ remove }) => remove?.dataChange))
         throw notAppendedError(root, since, `version ${first + 1 + at} removes or changes rows`);
       for (const { add } of actions) if (add?.dataChange) added.set(fileKeyOf(root, add), add);
     }
-    // A commit may add a current file again, for example with new statistics.
+    // A commit may add a file that the table already had, for example to update its statistics. Its rows are not new.
     for (const old of await filesIfReadable(this.#files, root, first))
       added.delete(fileKeyOf(root, old));
     return { ...deltaTable(this.#files, { ...last, files: [...added.values()] }), since };

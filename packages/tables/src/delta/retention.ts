@@ -1,8 +1,10 @@
-// Finds the files that the recent versions of a Delta Lake table need, for a vacuum.
+// Finds the files that the recent versions of a Delta Lake table need, so that a vacuum does not delete them.
 //
-// Say the retention is 7 days, and the versions 4, 5 and 6 are 20, 2 and 1 days old. Version 4 was current until two days
-// ago, so all three are retained. Each of their files is either current, or was removed by commit 5 or 6. The commits
-// decide that, since a checkpoint has only the tombstones of the table's own retention, and the user may ask for more.
+// Say the retention is 7 days, and the versions 4, 5 and 6 are 20, 2 and 1 days old. Version 4 was current until two
+// days ago, so all three are retained. Each of their files is either current, or was removed by commit 5 or 6.
+//
+// We find the removed files by reading those commits. A checkpoint also lists removed files, as "tombstones", but only
+// for the table's own retention, and the user may ask for a longer one.
 import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
 import { parseInterval, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
@@ -52,7 +54,8 @@ async function planExpiry(
   const { root } = current;
   const log = await listWholeLog(files, root);
   const commits = await readCommits(files, root, log.commits);
-  // Clocks differ, so all commits after a recent one count as recent.
+  // Each writer stamps its commit with its own clock, so times may go backward. To be safe, all commits after the first
+  // recent one count as recent.
   const firstRecent = commits.findIndex(
     ({ version, time }) => time >= cutoff || version > current.version,
   );
@@ -84,7 +87,7 @@ async function planExpiry(
     })),
     needed,
     listed: new Set([...needed, ...locate(tombstones), ...locationsIn(root, old)]),
-    // The log keeps its old commits.
+    // Delta Lake has no step that expires versions: the old commits stay in the log.
     commit: async () => needed,
   };
 }
@@ -100,7 +103,10 @@ function locationsIn(root: string, commits: readonly Commit[]): string[] {
     });
 }
 
-/** Refuses a log that has lost its end, as an incomplete copy may have. The newest files would look like orphans. */
+/**
+ * Lists the log, and throws if it ends before the version that `_last_checkpoint` names, as an incomplete copy may. The
+ * files of the missing commits would seem to belong to no version, and the vacuum could delete them.
+ */
 async function listWholeLog(files: ReadableFiles, root: string): Promise<LogListing> {
   const pointer = `${logDirectoryOf(root)}/_last_checkpoint`;
   if ((await files.status(pointer)) === null) return await listLog(files, root);

@@ -79,7 +79,7 @@ const Nested = v.variant('type', [
 type ColumnMapping = 'none' | 'name' | 'id';
 
 interface DeltaSchema {
-  /** Each has exactly one of `storedNames`, under which the log has its partition values and statistics. */
+  /** The columns. Each has one entry in `storedNames`: the name that the log uses in partitions and statistics. */
   readonly columns: readonly TableColumn[];
   readonly partitionColumns: readonly TableColumn[];
   readonly mapping: ColumnMapping;
@@ -146,7 +146,8 @@ function columnMappingOf({ root, metadata, protocol }: Snapshot): ColumnMapping 
     throw unsupportedError(root, 'read', `the column mapping "${mode}"`);
   if (protocol.minReaderVersion === 2 || protocol.readerFeatures?.includes('columnMapping'))
     return mode;
-  // Readers disagree on whether the mapping then applies.
+  // The table sets a mapping mode, but its protocol lacks the feature. Other readers disagree on whether the mapping
+  // then applies, so we do not guess.
   throw unsupportedError(root, 'read', 'a column mapping that its protocol does not enable');
 }
 
@@ -155,7 +156,7 @@ export function formatSchema(columns: readonly TableColumn[]): string {
   return stringifyExactJson(formatStruct(columns));
 }
 
-/** Returns the `schemaString` with the fields that only `written` has, or null if there are none. */
+/** Returns the table's `schemaString` with the fields of `written` that it lacks, or null if it lacks none. */
 export function extendSchema(
   { root, metadata }: Snapshot,
   written: readonly TableColumn[],
@@ -165,7 +166,10 @@ export function extendSchema(
   return extended === stringifyExactJson(struct) ? null : extended;
 }
 
-/** `written` are the parts that the program gives the type. The old fields keep their comments and other metadata. */
+/**
+ * Adds to a nested type the struct fields that it lacks, at any depth. `written` are the children of the same type in
+ * the program's output. Existing fields keep their comments and other metadata.
+ */
 function extendType(type: DeltaType, written: readonly TableColumn[] = []): DeltaType {
   if (typeof type === 'string') return type;
   const extendPart = (name: string, part: DeltaType): DeltaType =>

@@ -1,4 +1,8 @@
-// Reads and writes the statistics of a file in a Delta Lake table. They hold times only to the millisecond.
+// Reads and writes the statistics of a data file in a Delta Lake table, by which readers skip files. They are JSON:
+//
+//   {"numRecords":3,"minValues":{"id":1},"maxValues":{"id":9},"nullCount":{"id":0}}
+//
+// Rows hold times to the microsecond, but statistics only to the millisecond, so the maximum of a time needs care.
 import type { ColumnRange, TableColumn } from '@lisping/core';
 import { parseExactJson, stringifyExactJson } from '../metadata/json.ts';
 import { canonicalText, hasRanges, integerText, isTime } from '../metadata/values.ts';
@@ -20,7 +24,7 @@ export function parseRanges(
     const min = boundText(type, find('minValues'));
     const max = boundText(type, find('maxValues'));
     if (min === undefined || max === undefined) continue;
-    // Most writers round the maximum down.
+    // Most writers truncate a time to milliseconds, so the true maximum may be up to 999 microseconds later.
     ranges.set(name, {
       min,
       max: max.replace(MICROSECONDS, '999'),
@@ -66,7 +70,8 @@ export function formatStatistics({ rows, statistics }: NewFile): string {
     nullCount.set(name, nulls);
     if (bounds === null) continue;
     minValues.set(name, formatBound(type, bounds.min));
-    // Rounding the maximum up makes it right also for a reader that adds nothing to it.
+    // `formatBound` truncates a time to milliseconds. Adding 999 microseconds first rounds the maximum up, so that it
+    // is an upper bound even for a reader that does not allow for truncation.
     maxValues.set(name, formatBound(type, isTime(type) ? bounds.max + 999n : bounds.max));
   }
   return stringifyExactJson({ numRecords: rows, minValues, maxValues, nullCount });

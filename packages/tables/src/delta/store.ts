@@ -46,7 +46,7 @@ export function deltaStore(files: FileSystem, root: string): TableStore {
       await assertVacant(files, root);
       return null;
     },
-    // The first commit creates the table.
+    // This writes nothing, since the first commit creates the table.
     create: async (definition) => open(emptySnapshot(root, definition), { setsSchema: true }),
   };
 }
@@ -96,7 +96,10 @@ function hasDatetime({ type, children = [] }: TableColumn): boolean {
   return type === 'datetime' || children.some(hasDatetime);
 }
 
-/** Lisping never upgrades the protocol of a table, since that can lock out the table's other readers. */
+/**
+ * Throws unless the table's protocol already allows a `datetime` column. Lisping never upgrades a protocol, since that
+ * can lock out the table's other readers.
+ */
 function assertAllowsDatetime({ root, protocol }: Snapshot): void {
   if (protocol.writerFeatures?.includes('timestampNtz')) return;
   const message = `Cannot add a datetime to the table ${root}: its protocol lacks the feature timestampNtz`;

@@ -12,7 +12,7 @@ import { parseSchema } from './schema.ts';
 import { parseRanges, parseRowCount } from './statistics.ts';
 
 const READER_VERSION_MAX = 3;
-/** A column of the type `variant` cannot be read, but the others can. */
+/** The reader features that Lisping accepts. It cannot read a `variant` column, but can read the columns beside it. */
 const READER_FEATURES = [
   'columnMapping',
   'deletionVectors',
@@ -103,7 +103,7 @@ function createPartitionReader(
   const convert = (text: string): string => {
     const converted =
       type === 'bytes' ? Buffer.from(text).toString('base64') : canonicalText(type, text);
-    // A value that schemas cannot hold, such as NaN, is an error only for a program that reads it.
+    // A value that Lisping's types cannot hold, such as NaN, keeps its text. Only a program that reads it then fails.
     known.set(text, converted ?? text);
     return converted ?? text;
   };

@@ -1,8 +1,10 @@
-// Records the names of appends in an Iceberg table, and restores them with a snapshot.
+// Records the names of appends in an Iceberg table. A run with `--append NAME` "takes" its name, and a later run with a
+// taken name is skipped. Restoring an old snapshot must reset the taken names to those of that snapshot and its
+// ancestors, so that an append which was undone can run again.
 //
-// A snapshot has the names of its ancestors. Those expire, but their names must stay taken, so all that a restore needs
-// is kept in properties of the table. Say the appends `a` and `b` have the sequence numbers 1 and 2, then 1 is
-// restored, and then `c` is appended as 3:
+// Ancestors expire, but their names must stay taken. So the names, and the points where a restore has forked the
+// history, are kept in properties of the table. Say the appends `a` and `b` create the snapshots ID1 and ID2, with the
+// sequence numbers 1 and 2. Then 1 is restored, and then `c` is appended as 3:
 //
 //   lisping.append.a = ID1,1     taken
 //   lisping.append.c = ID3,3
@@ -50,7 +52,10 @@ export function restoreAppendNames(metadata: Metadata, target: Snapshot): object
   return removals.length === 0 ? [setting] : [setting, { action: 'remove-properties', removals }];
 }
 
-/** Returns the appends of a snapshot and its ancestors. The forks are needed only beyond the oldest one that is left. */
+/**
+ * Returns the origin of each append that `target` or an ancestor has made, by name. Ancestors that still exist are
+ * found by their parent ids. Beyond the oldest of them, ancestry is inferred from sequence numbers and forks.
+ */
 function appendsUpTo(metadata: Metadata, target: Snapshot): Map<string, string> {
   const lineage = lineageOf(metadata, target['snapshot-id']);
   const ids = new Set(lineage.map((snapshot) => String(snapshot['snapshot-id'])));

@@ -8,7 +8,7 @@ export const SUMMARY = {
   program: 'lisping.program',
   mode: 'lisping.mode',
   appendName: 'lisping.append',
-  /** Unlike Iceberg's `deleted-records`, it leaves out the rows that were deleted before. */
+  /** The rows that the commit removes. Unlike Iceberg's `deleted-records`, it omits rows that were already deleted. */
   removedRows: 'lisping.removed-rows',
 } as const;
 
@@ -27,7 +27,10 @@ export function requireUnchanged({
   ];
 }
 
-/** Returns the update that makes a snapshot current. It replaces the branch, so it repeats the branch's retention. */
+/**
+ * Returns the update that points the main branch at a snapshot, which makes the snapshot current. The update replaces
+ * the branch's whole definition, so it must repeat the branch's retention settings.
+ */
 export function moveMainTo({ refs }: Metadata, snapshotId: bigint): object {
   const retention = Object.entries(refs.get(MAIN_BRANCH) ?? {}).filter(
     ([, value]) => value !== null,
@@ -42,8 +45,11 @@ export function moveMainTo({ refs }: Metadata, snapshotId: bigint): object {
 }
 
 /**
- * Sends a request, and returns false if another commit has come first. `isApplied` recognizes the request's effect. It
- * decides after an error, and even after a conflict, which may answer a proxy that has repeated a successful request.
+ * Sends a commit to the catalog. Returns true if it took effect, and false if another commit has come first.
+ *
+ * A commit that seems to fail may have succeeded: its reply may be lost, or a proxy may repeat the request and pass on
+ * the conflict that the repetition causes. In both cases we fetch the metadata again, and `isApplied` tells whether it
+ * shows the commit.
  */
 export async function sendCommit(
   catalog: CatalogTable,

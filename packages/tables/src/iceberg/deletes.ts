@@ -1,5 +1,9 @@
-// Finds the delete files that apply to each data file of an Iceberg snapshot, by the rules under "Scan Planning" in the
-// specification, and reads their positions.
+// Finds the deleted rows of each data file in an Iceberg snapshot ("Scan Planning" in the specification).
+//
+// Iceberg can delete rows without rewriting their data file, by adding a delete file. Position deletes name a data file
+// and row numbers. Equality deletes name column values, and Lisping detects but cannot read them. Each commit has a
+// sequence number, and a delete never applies to later data: position deletes with the number 5 may apply to the data
+// files of their partition with numbers up to 5, but not to one with the number 6.
 import { parquet } from '@lisping/formats';
 import { DeletedRowsEncoder, encodeDeletedRows, mergeDeletedRows } from '@lisping/formats/tables';
 import { corruptError, unsupportedError } from '../errors.ts';
@@ -21,6 +25,7 @@ export interface PartitionedEntry {
 /** The deleted positions as the text of `DeletedRowsEncoder`, by the path of their data file. */
 type Positions = ReadonlyMap<string, string>;
 
+/** The delete files of a snapshot, indexed by their scope: one data file, one partition, or the whole table. */
 export class DeleteIndex {
   readonly #files: ReadableFiles;
   readonly #table: string;
@@ -28,6 +33,7 @@ export class DeleteIndex {
   readonly #byDataFile = new Map<string, ManifestEntry[]>();
   readonly #byPartition = new Map<string, ManifestEntry[]>();
   readonly #global: ManifestEntry[] = [];
+  /** The content of the delete files read so far. One of them may apply to many data files. */
   readonly #positions = new Map<ContentFile, Promise<Positions>>();
   readonly #budget = new MetadataBudget();
 
@@ -52,7 +58,7 @@ export class DeleteIndex {
       ...(this.#byPartition.get(partitionKey) ?? []),
       ...this.#global,
     ];
-    // Only positions can delete rows of their own commit.
+    // A delete applies to the data of earlier commits. A position delete also applies to that of its own commit.
     const applies = ({
       sequence_number: sequence,
       data_file: { content },
@@ -62,7 +68,7 @@ export class DeleteIndex {
     return candidates.filter(applies).map(({ data_file: file }) => file);
   }
 
-  /** Reads the positions that the result of `deletesOf` has for a data file. */
+  /** Returns the deleted positions of a data file, run-length encoded. `deletes` is what `deletesOf` gave for it. */
   async readPositions(deletes: readonly ContentFile[], dataFile: string): Promise<string> {
     let all = '';
     for (const file of deletes) {
@@ -118,7 +124,10 @@ export class DeleteIndex {
   }
 }
 
-/** Encodes positions as they arrive. The specification sorts them, but a position that is out of order counts too. */
+/**
+ * Collects the deleted positions of one data file. The specification requires ascending order, so they can be encoded
+ * as they arrive. Any that are out of order are set aside, and merged in at the end.
+ */
 class PositionSet {
   readonly #ascending = new DeletedRowsEncoder();
   readonly #outOfOrder: number[] = [];
@@ -135,7 +144,10 @@ class PositionSet {
   }
 }
 
-/** Returns the path of the data file, if a file has positions for only one. */
+/**
+ * Returns the path of the only data file to which a delete file applies, if the manifest shows that there is just one:
+ * it names the file, or gives equal bounds for the column `file_path`.
+ */
 function onlyDataFileOf(file: ContentFile): string | undefined {
   if (file.content !== CONTENT.positionDeletes) return undefined;
   if (typeof file.referenced_data_file === 'string') return file.referenced_data_file;

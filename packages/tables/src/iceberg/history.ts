@@ -48,7 +48,8 @@ export class IcebergHistory implements TableHistory {
     let { manifests: before } = await this.#reader.readManifests(first);
     for (const snapshot of lineage.slice(0, lineage.indexOf(first)).reverse()) {
       const { manifests: after } = await this.#reader.readManifests(snapshot);
-      // A compaction changes no data. Its files mix old rows with new ones, so the original files are read.
+      // The operation `replace` is a compaction, and is skipped. A compacted file may mix rows from before `since` with
+      // later ones, so we read the files that the appends originally added.
       if (snapshot.summary.get('operation') !== 'replace') {
         const added = entriesOnlyIn(after, before);
         const addsDeletes = added.some(({ listed }) => listed.content !== CONTENT.data);
@@ -80,8 +81,9 @@ export class IcebergHistory implements TableHistory {
   }
 
   /**
-   * Some catalogs remove only the expired snapshots from the log. An older one that a tag keeps then seems to have been
-   * current in their place. The gap shows in the sequence numbers.
+   * Returns true if a snapshot between two neighbors in the snapshot log may have expired. Say 1, 2 and 3 were current
+   * in turn, a tag keeps 1, and 2 expires. Some catalogs then leave 1 and 3 in the log, as if 1 had been current until
+   * 3. The gap in the sequence numbers reveals the missing snapshot.
    */
   #hasExpiredBetween(earlier: Snapshot, later: Snapshot): boolean {
     if (lineageOf(this.#metadata, later['snapshot-id']).includes(earlier)) return false;
@@ -123,7 +125,10 @@ export class IcebergHistory implements TableHistory {
   }
 }
 
-/** Returns the manifests with only the entries whose files `others` lack. A commit may move a file to another manifest. */
+/**
+ * Returns `manifests`, reduced to the entries of files that `others` do not list. Comparing the manifests' locations
+ * would not be enough, since a commit may move a file to another manifest.
+ */
 function entriesOnlyIn(manifests: readonly Manifest[], others: readonly Manifest[]): Manifest[] {
   const paths = new Set(
     manifestsOnlyIn(others, manifests).flatMap(({ entries }) =>
@@ -143,7 +148,10 @@ function manifestsOnlyIn(manifests: readonly Manifest[], others: readonly Manife
   return manifests.filter(({ location }) => !locations.has(location));
 }
 
-/** A summary leaves out the counts that are 0. If it has no totals either, its writer does not count. */
+/**
+ * Describes a commit from its snapshot's summary. Writers omit a count that is 0. But if `total-records` is absent too,
+ * we assume that the writer records no counts, and an absent count is unknown.
+ */
 function describeCommit({ summary }: Snapshot): Description {
   const countOf = (key: string): number | null => {
     const count = Number(summary.get(key) ?? (summary.has('total-records') ? 0 : Number.NaN));

@@ -1,5 +1,6 @@
-// Encodes the manifests and the manifest list of a new snapshot, in format version 2. The field ids are those under
-// "Manifests" and "Manifest Lists" in the specification.
+// Encodes the manifests and the manifest list of a new Iceberg snapshot, in format version 2. Both are Avro files. A
+// manifest lists data files with their partitions and statistics, and the manifest list names a snapshot's manifests.
+// The numbers in the schemas below are the field ids under "Manifests" and "Manifest Lists" in the specification.
 import { assert } from '@lisping/core';
 import { stringifyExactJson } from '../metadata/json.ts';
 import type { NewFile } from '../table.ts';
@@ -43,7 +44,7 @@ function list(elementId: number, items: AvroType): AvroType {
   return { type: 'array', items, 'element-id': elementId };
 }
 
-/** A map from field ids to values. The id of its value follows that of its key. */
+/** The Avro type of a statistic: a map from a column's id to a value. The value's own field id is `keyId + 1`. */
 function byFieldId(keyId: number, type: AvroType): AvroType {
   const fields = [required(keyId, 'key', 'int'), required(keyId + 1, 'value', type)];
   return { type: 'array', logicalType: 'map', items: record(`k${keyId}_v${keyId + 1}`, fields) };
@@ -139,7 +140,7 @@ export function encodeManifest(
   { specId, levels, entries }: NewManifest,
   metadata: Metadata,
 ): Buffer {
-  // Readers find a partition's fields by their ids. A level's own name may not be valid in Avro.
+  // A partition field whose name is invalid in Avro gets another. That is safe, since readers find fields by id.
   const names = levels.map(({ name, id }) => (/^[a-z_]\w*$/i.test(name) ? name : `_${id}`));
   const fields = levels.map((level, at) => {
     const { avro, logical } = typeOf(level);
@@ -215,7 +216,7 @@ export function encodeManifestList(
     'snapshot-id': String(snapshot.id),
     'sequence-number': String(snapshot.sequenceNumber),
   };
-  // Older writers have other names for the counts of files.
+  // A record copied from an older writer's list may have `added_data_files_count` for `added_files_count`, and so on.
   const records = manifests.map((listed) => ({
     ...Object.fromEntries(
       STATUSES.map((status) => [`${status}_files_count`, listed[`${status}_data_files_count`]]),

@@ -13,7 +13,7 @@ export const STATUS = { existing: 0, added: 1, deleted: 2 } as const;
 
 type Optional<T> = T | null | undefined;
 
-/** A record of a manifest list. It also has the members that are only copied into the next list. */
+/** A record of a manifest list, which describes one manifest. Other members are kept, to be copied to the next list. */
 export interface ListedManifest {
   readonly [member: string]: unknown;
   readonly manifest_path: string;
@@ -41,10 +41,10 @@ export interface ContentFile {
   readonly content_size_in_bytes?: Optional<number>;
 }
 
-/** A file of a snapshot, with the numbers that it may have inherited from its manifest. */
+/** A file of a snapshot. Where the stored entry omits a number, the entry may inherit that of its manifest. */
 export interface ManifestEntry {
   readonly snapshot_id: bigint | null;
-  /** Orders the rows of the file relative to deletes. */
+  /** The position of the file's content in the order of commits. A delete never applies to a greater number. */
   readonly sequence_number: bigint;
   readonly file_sequence_number: bigint | null;
   readonly data_file: ContentFile;
@@ -53,11 +53,11 @@ export interface ManifestEntry {
 export interface Manifest {
   readonly location: string;
   readonly listed: ListedManifest;
-  /** Without the entries of deleted files. */
+  /** The files in the manifest, except those whose status is `deleted`. */
   readonly entries: readonly ManifestEntry[];
 }
 
-/** Format version 1 has no sequence numbers and no delete files. */
+/** Validates a `ListedManifest`. The defaults are for format version 1, which has no sequence numbers or deletes. */
 const Listed: Schema<ListedManifest> = v.looseObject({
   manifest_path: v.string(),
   partition_spec_id: Count,
@@ -88,7 +88,7 @@ const Entry = v.object({
   }),
 });
 
-/** Reads manifests. They never change, so it reads each only once, for however many snapshots. */
+/** Reads and caches manifests. A manifest never changes, and consecutive snapshots share most of theirs. */
 export class ManifestReader {
   readonly #files: ReadableFiles;
   readonly #known = new Map<string, Manifest>();
@@ -105,7 +105,8 @@ export class ManifestReader {
       const listed = validate(Listed, record, list);
       const location = locate(listed.manifest_path);
       const known = this.#known.get(location);
-      // A list may repeat a manifest, and the table then has its entries that many times.
+      // A cached manifest counts against the memory limit too. A list may name one manifest many times, and each time
+      // adds all its entries to the table.
       if (known !== undefined) budget.charge(known.entries, location);
       const manifest = known ?? {
         location,

@@ -42,10 +42,11 @@ export interface Metadata {
   readonly refs: ReadonlyMap<string, SnapshotRef>;
 }
 
+/** One field of a partition spec: a transform, such as `identity` or `month`, of a source column. */
 export interface SpecField {
   readonly name: string;
   readonly transform: string;
-  /** Absent for a transform of several columns. */
+  /** The field id of the source column. Absent for a transform of several columns. */
   readonly 'source-id'?: number | undefined;
   readonly 'field-id': number;
 }
@@ -57,12 +58,12 @@ export interface Snapshot {
   readonly 'sequence-number': bigint;
   readonly 'timestamp-ms': number;
   readonly summary: ReadonlyMap<string, unknown>;
-  /** Only the earliest writers have omitted it. */
+  /** The URL of the file that lists the snapshot's manifests. Only the earliest writers have omitted it. */
   readonly 'manifest-list'?: string | null | undefined;
   readonly 'schema-id'?: number | null | undefined;
 }
 
-/** A commit must repeat the other members of a branch, which say how long its snapshots are kept. */
+/** A branch or a tag: a name for a snapshot, with optional settings for how long snapshots are kept. */
 interface SnapshotRef {
   readonly 'snapshot-id': bigint;
   readonly type: 'branch' | 'tag';
@@ -200,7 +201,7 @@ export function specOf({ specs, source }: Metadata, id: number): readonly SpecFi
   return spec;
 }
 
-/** Returns a snapshot and its ancestors, from the newest, up to the first one that has expired. */
+/** Returns a snapshot and its ancestors, from the newest. The list ends before the first ancestor that has expired. */
 export function lineageOf({ snapshots }: Metadata, id: bigint | null): Snapshot[] {
   const unvisited = new Map<unknown, Snapshot>(
     snapshots.map((each) => [each['snapshot-id'], each]),

@@ -1,4 +1,6 @@
-// Converts the partition values of an Iceberg table between Avro and text.
+// Converts the partition values of an Iceberg table between the Avro of its manifests and the text that Lisping uses.
+// For example, a table partitioned by `month(at)` stores March 2026 as 674, the months since 1970. Its text is
+// `2026-03`.
 import { assert, isDate, type PartitionTransform, type TableColumn } from '@lisping/core';
 import { convertValue, parseScalar, periodOf } from '@lisping/formats/tables';
 import type { PartitionValues } from '../table.ts';
@@ -10,7 +12,7 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const EPOCH_YEAR = 1970;
 
-/** Iceberg stores a period as its number since 1970. */
+/** Converts between the start of a period and its ordinal, which Iceberg stores: the number of periods since 1970. */
 const PERIODS: Readonly<
   Record<Period, { start(ordinal: number): number; ordinal(start: Date): number }>
 > = {
@@ -72,7 +74,7 @@ export function partitionText({ transform, column }: Level, value: unknown): str
   return text ?? plainText(value);
 }
 
-/** Returns the canonical text of a value, or undefined if no schema has its type or the value does not fit. */
+/** Returns the canonical text of a value, or undefined if Lisping lacks its type or the value does not fit the type. */
 function typedText(type: string, stored: unknown): string | undefined {
   const scalar = parseScalar(type, '')?.type;
   if (scalar === undefined) return undefined;
@@ -126,8 +128,9 @@ const STORED_TYPES: ReadonlyMap<string, StoredType> = new Map<string, StoredType
 ]);
 
 /**
- * Returns the type in which a manifest stores a level, or undefined if Lisping cannot write that. New files never
- * have a bucket or a truncation, but a rewritten manifest of an earlier spec may.
+ * Returns the type in which a manifest stores a level's values, or undefined if Lisping cannot write that type. Lisping
+ * never computes `bucket` or `truncate` for a new file, but it copies such values when it rewrites a manifest of an
+ * earlier partition spec.
  */
 export function storedTypeOf({ transform, column }: Level): StoredType | undefined {
   if (transform === 'day') return STORED_TYPES.get('day');

@@ -7,7 +7,10 @@ import { moveMainTo, requireUnchanged, sendCommit } from './commit.ts';
 import type { Metadata } from './metadata.ts';
 import { findSnapshot } from './table.ts';
 
-/** A restore creates no snapshot whose summary could describe it, so this property, with the snapshot's id, does. */
+/**
+ * The prefix of the table property `lisping.restored.ID`, which tells the history that this snapshot was restored.
+ * Other commits are described in their snapshot's summary, but a restore creates no snapshot.
+ */
 const RESTORED = 'lisping.restored.';
 
 export function wasRestored({ properties }: Metadata, snapshotId: bigint): boolean {

@@ -1,5 +1,8 @@
-// Expires the old snapshots of an Iceberg table, for a vacuum. See "Snapshot Retention Policy" in the specification.
-// Lisping keeps more than that asks: every tag and branch, and an old snapshot that was still current within the retention.
+// Expires the old snapshots of an Iceberg table, so that a vacuum can delete their files.
+//
+// Say the retention is 7 days, and the snapshots A, B and C are 30, 20 and 2 days old. C is current, and B was current
+// until two days ago, so only A expires. That keeps more than "Snapshot Retention Policy" in the specification, which
+// goes by a snapshot's own age. Lisping also keeps every tag and branch, however old.
 import { LispingError } from '@lisping/core';
 import type { CatalogTable } from '../catalog/catalog.ts';
 import { corruptError, unsupportedError } from '../errors.ts';
@@ -54,7 +57,10 @@ export function icebergRetention(
   };
 }
 
-/** A renamed table stays in its directory, and many catalogs put a new table with the old name there too. */
+/**
+ * Returns the location of metadata in the table's directory that may be another table's, or null. Two tables can share
+ * a directory: a renamed table stays where it is, and many catalogs put a new table with the old name there too.
+ */
 async function findOtherTable(
   files: ReadableFiles,
   { location, uuid }: Metadata,
@@ -109,7 +115,8 @@ function findRetained(metadata: Metadata, cutoff: number, now: number): Map<unkn
         reasons.set(snapshot['snapshot-id'], `${ref.type} ${name}`);
   }
 
-  // A snapshot was current until its child was created, or until the next entry of the log.
+  // Keep the snapshots that were current at some time since the cutoff. A snapshot was current until its child was
+  // created, or until the next entry of the snapshot log, so the predecessor of a recent snapshot is kept too.
   for (const snapshot of snapshots.filter((each) => each['timestamp-ms'] >= cutoff)) {
     reasons.set(snapshot['snapshot-id'], RECENT);
     reasons.set(snapshot['parent-snapshot-id'], RECENT);
@@ -136,7 +143,10 @@ async function locationsOf(
   return locations;
 }
 
-/** Returns false if a branch or a tag has moved meanwhile, perhaps to one of these snapshots. */
+/**
+ * Asks the catalog to remove the expired snapshots. Returns false, and removes none, if the table has changed
+ * meanwhile: a branch or a tag that has moved may now need one of them.
+ */
 function removeSnapshots(
   catalog: CatalogTable,
   metadata: Metadata,

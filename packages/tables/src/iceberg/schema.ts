@@ -160,7 +160,10 @@ function scalarTypeOf(name: string): string {
   return TYPE_NAMES.find(([iceberg]) => iceberg === name)?.[1] ?? name.replaceAll(' ', '');
 }
 
-/** Returns the text of a default. That of a nested column fits no schema, so a program that needs it fails. */
+/**
+ * Returns the text of a field's default for the files that were written before the field existed. The default of a
+ * nested column becomes JSON, which Lisping cannot read as a value, so a program that needs it fails.
+ */
 function initialValueOf({
   type,
   'initial-default': value = null,
@@ -172,7 +175,7 @@ function initialValueOf({
   return isBinary ? Buffer.from(value, 'hex').toString('base64') : value;
 }
 
-/** Converts `HH:MM:SS.ffffff` to the text of an integer, as which a time is read. */
+/** Converts `HH:MM:SS.ffffff` to the microseconds since midnight, which is how Lisping reads Iceberg's type `time`. */
 function microsecondsOfDay(time: string): string {
   const seconds = time.split(':').reduce((sum, part) => sum * 60 + Number(part), 0);
   return String(Math.round(seconds * 1e6));
@@ -192,7 +195,7 @@ export class SchemaBuilder {
     this.lastId = lastId;
   }
 
-  /** Returns the fields of a struct, with those that only `written` has, at any depth. */
+  /** Returns the fields of a struct, extended at any depth by the fields of `written` that the struct lacks. */
   extendFields(fields: readonly IcebergField[], written: readonly TableColumn[]): IcebergField[] {
     const added = written.filter(({ name }) => fields.every((field) => field.name !== name));
     const firstId = this.lastId + 1;
@@ -211,7 +214,7 @@ export class SchemaBuilder {
     ];
   }
 
-  /** Extends the type of the part `name`, if the program writes that part among `siblings`. */
+  /** Extends the nested type of the field `name`. `siblings` are the columns that the program writes at its depth. */
   #extendType(type: IcebergType, name: string, siblings: readonly TableColumn[]): IcebergType {
     const written = siblings.find((column) => column.name === name)?.children;
     if (typeof type === 'string' || written === undefined) return type;

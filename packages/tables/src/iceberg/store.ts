@@ -42,7 +42,8 @@ export function icebergStore(files: FileSystem, catalog: CatalogTable): TableSto
   };
   return {
     load,
-    // Not every catalog can stage a table and create it with its first commit. Amazon S3 Tables cannot.
+    // This creates an empty table at once. The protocol can also defer the creation to the first commit, but some
+    // catalogs, such as Amazon S3 Tables, do not support that.
     async create(definition) {
       await catalog.create(creationOf(definition));
       const table = await load();
@@ -75,6 +76,7 @@ function extendSchema(metadata: Metadata, written: readonly TableColumn[]): Meta
   };
 }
 
+/** Returns the body of the request that creates a table in the catalog. */
 function creationOf({ columns, partitionBy }: TableDefinition): object {
   const schema = newSchema(columns);
   const fields = partitionBy.map((name, at) => ({

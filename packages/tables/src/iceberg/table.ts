@@ -29,7 +29,10 @@ interface IcebergFile extends DataFile {
 }
 
 interface ReadOptions {
-  /** Where the table was found. A copy has the absolute paths of its original, but must read its own files. */
+  /**
+   * The directory in which the table was found. The metadata of a copied table still has the absolute paths of the
+   * original, so those are redirected to this directory.
+   */
   readonly root?: string | undefined;
   readonly manifestReader?: ManifestReader;
 }
@@ -127,7 +130,7 @@ function createLocator(tableUrl: string, root: string): (url: string) => string 
       : toLocation(url, root);
 }
 
-/** Returns null for the current version of a table without a commit. */
+/** Finds a snapshot by its id, tag or branch, by default the current one. Returns null if there is no current one. */
 export function findSnapshot(metadata: Metadata, version: string | undefined): Snapshot | null {
   const id =
     version === undefined
@@ -150,6 +153,7 @@ function describeVersions({ refs, currentSnapshotId }: Metadata): string {
 interface ListedEntry extends PartitionedEntry {
   readonly levels: readonly Level[];
   readonly values: PartitionValues;
+  /** True if the file was written with the table's current partition spec. */
   readonly hasDefaultSpec: boolean;
 }
 
@@ -215,7 +219,8 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
     partition: hasDefaultSpec ? values : null,
     rangesOf: (columns) => rangesOf(file, columns),
     async countRows() {
-      // A commit can remove a file whose deletes Lisping cannot read, such as equality deletes.
+      // Deletes that Lisping cannot read, such as equality deletes, only make the count unknown. A commit counts the
+      // rows of the files that it removes, and must not fail for that.
       const deleted = await deletes.readPositions(applying, url).catch(() => null);
       return deleted === null ? null : file.record_count - countDeletedRows(deleted);
     },
@@ -226,7 +231,8 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
 function rangesOf(file: ContentFile, columns: readonly TableColumn[]): Map<string, ColumnRange> {
   const ranges = new Map<string, ColumnRange>();
   for (const { id, name, type, storedNames } of columns) {
-    // Without a name in the name mapping, a column may be read as null, whatever the file holds.
+    // A column that the table's name mapping omits may be read as null, whatever the file holds. Its bounds would then
+    // not describe the values that the program sees.
     if (!hasRanges(type) || storedNames?.length === 0) continue;
     const min = boundText(type, statisticOf(file['lower_bounds'], id));
     const max = boundText(type, statisticOf(file['upper_bounds'], id));
@@ -236,7 +242,10 @@ function rangesOf(file: ContentFile, columns: readonly TableColumn[]): Map<strin
   return ranges;
 }
 
-/** A bound has the bytes of the type that its column had at the time, which may have been narrower. */
+/**
+ * Decodes a column's minimum or maximum, a little-endian integer. Its length decides how, since the column may have had
+ * a narrower type when the file was written.
+ */
 function boundText(type: string, bound: unknown): string | undefined {
   if (!(bound instanceof Uint8Array)) return undefined;
   const view = new DataView(bound.buffer, bound.byteOffset, bound.length);

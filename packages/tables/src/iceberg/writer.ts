@@ -1,5 +1,9 @@
-// Commits to an Iceberg table of format version 2. It writes the manifests of a snapshot, and asks the catalog to make
-// that snapshot current, provided that the table has not changed.
+// Commits to an Iceberg table of format version 2. A snapshot has a manifest list, which names manifests, which list
+// data files. None of these files ever changes, so a commit writes new ones.
+//
+// Say the manifest M1 lists the files A and B, M2 lists C, and a run replaces B by D. The writer stores a manifest for
+// D, a copy of M1 that marks B as deleted, and a list of these two and M2. It then asks the catalog to make that
+// snapshot current, provided that the table has not changed.
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { TableColumn } from '@lisping/core';
 import { contentOf, requestAll, type FileSystem } from '@lisping/io';
@@ -29,6 +33,7 @@ import { isPeriod, levelsOf, storedTypeOf, storedValues, type Level } from './pa
 import { partitionOf, type IcebergTable } from './table.ts';
 
 const FORMAT_VERSION = 2;
+/** The schema id that stands for the schema which the same request has just added. */
 const LAST_ADDED_SCHEMA = -1;
 
 interface WriterOptions {
@@ -64,7 +69,8 @@ export class IcebergWriter implements TableWriter {
     this.partitions = this.#levelsOf(metadata.defaultSpecId).map((level) =>
       this.#toPartitionField(level),
     );
-    // Removing a file rewrites its manifest, with the partitions of all other files in it.
+    // Removing a file rewrites its manifest, with the partition values of all files in it. A manifest may have an
+    // earlier partition spec, so check that Lisping can encode the values of every spec in use.
     const rewritten = removesFiles
       ? manifests.filter(
           ({ listed, entries }) => listed.content === CONTENT.data && entries.length > 0,
@@ -131,6 +137,7 @@ export class IcebergWriter implements TableWriter {
     return { send: () => this.#send(request, snapshot.id, written) };
   }
 
+  /** Sends the commit. If another has come first, deletes the `written` manifests and their list, and returns null. */
   async #send(
     request: CommitRequest,
     snapshotId: bigint,
@@ -157,7 +164,10 @@ export class IcebergWriter implements TableWriter {
     return { specId: metadata.defaultSpecId, levels, entries };
   }
 
-  /** Rewrites a manifest. Each file keeps its statistics, and its sequence number, which decides the deletes that apply. */
+  /**
+   * Returns a copy of a manifest that marks the `removed` files as deleted. Each file keeps its statistics, and its
+   * sequence number, which decides the delete files that apply to it.
+   */
   #without(
     { location, listed, entries }: Manifest,
     removed: ReadonlySet<string>,
@@ -200,7 +210,8 @@ export class IcebergWriter implements TableWriter {
     const requirements = requireUnchanged(this.#committed);
     const updates: object[] = [];
     if (currentSchemaId !== this.#committed.currentSchemaId) {
-      // The new files have the new field ids already, so no other writer may have used those.
+      // The commit adds columns, whose field ids are already written into the new data files. So it must fail if
+      // another writer has assigned those ids meanwhile.
       requirements.push({
         type: 'assert-last-assigned-field-id',
         'last-assigned-field-id': this.#committed.lastColumnId,
@@ -236,7 +247,10 @@ export class IcebergWriter implements TableWriter {
   }
 }
 
-/** A new file has field ids, so a change to the name mapping does not concern it. */
+/**
+ * Drops the names that come from the table's name mapping, which is only for files without field ids. New files have
+ * ids, so a concurrent change to the mapping must not count as a change to their schema.
+ */
 function withoutStoredNames({ storedNames: _, children, ...column }: TableColumn): TableColumn {
   return { ...column, ...(children && { children: children.map(withoutStoredNames) }) };
 }

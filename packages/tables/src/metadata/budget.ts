@@ -16,7 +16,7 @@ export const JSON_BYTES_MAX: number = Math.min(
   constants.MAX_STRING_LENGTH,
 );
 
-/** Counts what is kept of a set of files, such as all manifests of a snapshot. */
+/** Adds up the memory for the values decoded from a set of files, such as a snapshot's manifests, up to a limit. */
 export class MetadataBudget {
   readonly #bytesMax: number;
   #bytes = 0;

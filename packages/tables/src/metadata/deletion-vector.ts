@@ -1,11 +1,16 @@
-// Decodes deletion vectors, which have the same bytes in Delta Lake and in Iceberg 3: a 64-bit Roaring bitmap in the
-// portable format of RoaringBitmap/RoaringFormatSpec, after a magic number.
+// Decodes a deletion vector: the positions of the deleted rows in one data file. Delta Lake and Iceberg 3 both store it
+// as a magic number and a 64-bit Roaring bitmap, in the portable format of RoaringBitmap/RoaringFormatSpec.
+//
+// The high 32 bits of a position select a bitmap, the next 16 a container in it, and the container stores the low 16.
+// So position 70,000 is the value 4,464 in container 1 of bitmap 0. A container is a sorted array, a bitset, or a list
+// of runs of consecutive values.
 import { crc32 } from 'node:zlib';
 import { errorMessage } from '@lisping/core';
 import { Cursor, DeletedRowsEncoder } from '@lisping/formats/tables';
 import { corruptError } from '../errors.ts';
 
 const MAGIC = 1_681_511_377;
+/** A bitmap starts with a "cookie", which tells whether its containers may be lists of runs. */
 const COOKIE_WITHOUT_RUNS = 12_346;
 const COOKIE_WITH_RUNS = 12_347;
 /** A container holds the positions that differ only in their lowest 16 bits. */
@@ -29,7 +34,11 @@ export function unframe(framed: Buffer, file: string): Buffer {
   return vector;
 }
 
-/** Returns the `count` positions in a vector, as the text of `DeletedRowsEncoder`. @throws `LISPING_E_TABLE_FORMAT` if it has others. */
+/**
+ * Returns the positions in a vector, in the run-length encoding of `DeletedRowsEncoder`.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT` if the vector is malformed, or does not have exactly `count` positions.
+ */
 export function decodeDeletionVector(vector: Buffer, count: number, file: string): string {
   try {
     return new VectorReader(vector, count).read();

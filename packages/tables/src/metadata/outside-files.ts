@@ -1,9 +1,12 @@
-// Warns of files outside the directory of their table. Both formats allow them, as for a shallow clone. But they also let
-// the writer of a table make its readers copy any Parquet file to which they have access.
+// Warns if a lake table lists files outside its directory. Delta Lake and Iceberg allow that, as for a shallow clone.
+// But a malicious writer could list any Parquet file to which a reader has access, and so make the reader copy it.
 import { compareStrings, createWarning, plural, type Warning } from '@lisping/core';
 import { canonical } from '@lisping/io';
 
-/** Returns one warning if any location lies outside `root`. One HDFS cluster has many names, so only its paths count. */
+/**
+ * Returns one warning if any location lies outside `root`. In HDFS only the paths are compared, and not the hosts,
+ * since one cluster can have many names.
+ */
 export function warnOfOutsideFiles(root: string, locations: readonly string[]): Warning[] {
   const canonicalRoot = canonical(root);
   // The first test saves a system call for each ordinary file.

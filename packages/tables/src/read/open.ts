@@ -13,14 +13,19 @@ import type { Table, TableHistory } from '../table.ts';
 /** A version of a table that a run reads. */
 export interface TableSource {
   readonly table: Table;
-  /** False if the user has asked for a particular version. The run may then mean to restore that. */
+  /**
+   * False if the input names a version, as in `sales@3`. A run that writes such rows back to the table may mean to undo
+   * later commits, so those commits do not count as conflicts.
+   */
   readonly isCurrent: boolean;
 }
 
 /**
- * Opens `TABLE`, `TABLE@A`, `TABLE@A..B` or `TABLE@A..`, where A and B are versions or times.
+ * Opens `TABLE`, `TABLE@A`, `TABLE@A..B` or `TABLE@A..`, where A and B are versions or times. A range has only the rows
+ * that were appended after A, up to B or the current version.
  *
- * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_NOT_APPENDED`, `LISPING_E_TABLE_FORMAT`, or `LISPING_E_CONFIG` for a catalog.
+ * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_NOT_APPENDED`, `LISPING_E_TABLE_FORMAT`, or `LISPING_E_CONFIG` for a
+ * catalog.
  */
 export async function openTable(files: ReadableFiles, location: TableLocation): Promise<Table> {
   const history = await openHistory(files, location);
@@ -34,9 +39,9 @@ export async function openTable(files: ReadableFiles, location: TableLocation): 
   );
 }
 
-/** Returns the version that was current at a time. Any text that is not a time names a version already. */
+/** Resolves the text after `@`. A time gives the version that was current then. Other text is returned unchanged. */
 export async function resolveVersion(history: TableHistory, text: string): Promise<string> {
-  // A day alone may be the name of a tag.
+  // Only text with a time of day counts as a time, since a date such as 2026-03-01 may be the name of a tag.
   const time = text.includes(':') ? parseTime(text) : undefined;
   if (time === undefined) return text;
   if (!time.hasZone) {
@@ -51,6 +56,7 @@ export async function resolveVersion(history: TableHistory, text: string): Promi
   throw missingVersionError(history.name, `at ${text}`, choices);
 }
 
+/** Opens the history of a Delta Lake directory, of an Iceberg metadata file, or of a table in a catalog. */
 export async function openHistory(
   files: ReadableFiles,
   { kind, location }: TableLocation,
@@ -69,7 +75,8 @@ export async function openHistory(
       hint: 'Check the namespace and the name, and that LISPING_CATALOG and LISPING_CATALOG_WAREHOUSE select the right catalog.',
     });
   }
-  // Each status is a request to the catalog, so the metadata is read with the one that is known.
+  // `files` presents a table in a catalog as a file with its metadata, and each `status` is a request to the catalog.
+  // Reusing the status from above saves a second request.
   const metadata = await readMetadata(
     { status: async () => status, read: (file, range) => files.read(file, range) },
     location,

@@ -10,7 +10,7 @@ import type { ReadableFiles } from '../metadata/files.ts';
 import type { Table } from '../table.ts';
 import { scanTable } from './scan.ts';
 
-/** Returns the table's own schema, so a table without files has one too, and up to `count` rows. */
+/** Returns the table's schema and up to `count` rows. The schema comes from the metadata, so an empty table has one. */
 export async function previewTable(
   files: ReadableFiles,
   table: Table,
@@ -20,7 +20,7 @@ export async function previewTable(
   if (Object.keys(stored).length === 0)
     throw unsupportedError(table.root, 'read', 'only columns of other types');
   const found = await firstRows(files, table, stored, count);
-  // A column of 64 bits becomes an `int`, which is a number, unless a value is known that does not fit.
+  // Suggest `int`, a JavaScript number, for a 64-bit column, unless one of its known values needs a `bigint`.
   const safe = safeIntegerColumns(table, found);
   const schema = schemaOf(
     table.columns.map((column) => (safe.has(column) ? { ...column, type: 'int' } : column)),
@@ -45,7 +45,7 @@ export async function previewTable(
 
 type Row = Preview['rows'][number];
 
-/** Leaves out the columns that no type holds. */
+/** Returns the schema that a program would declare for these columns, without those whose type Lisping lacks. */
 function schemaOf(columns: readonly TableColumn[]): Schema {
   return Object.fromEntries(
     columns.flatMap((column) => {

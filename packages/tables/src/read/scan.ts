@@ -1,4 +1,8 @@
-// Turns a table into the ordinary files that a run reads. Each file carries all that a task needs to know of the table.
+// Turns a lake table into the list of Parquet files that a run reads. Each file carries the table's columns, its
+// partition values and its deleted rows, so a task never reads the table's metadata.
+//
+// Files that cannot pass the program's filters are left out. For example, a filter on `id > 100` skips a file whose
+// statistics give a maximum `id` of 80.
 import { compareStrings, type InputDirectory, type TableFile } from '@lisping/core';
 import { requestAll, splitOrigin, type FileRef } from '@lisping/io';
 import { MetadataBudget } from '../metadata/budget.ts';
@@ -7,9 +11,9 @@ import type { DataFile, Table } from '../table.ts';
 
 /** A program's filters on one input. */
 export interface FileFilter {
-  /** The columns whose ranges can help it. */
+  /** The columns that the filters compare, whose minimum and maximum in a file may therefore rule the file out. */
   readonly comparedColumns: readonly string[];
-  /** Returns for each item whether the program drops all its rows. */
+  /** Returns for each item, which describes a partition or a file, whether the filters drop all its rows. */
   rejects(items: readonly InputDirectory[]): Promise<readonly boolean[]>;
 }
 
@@ -44,7 +48,10 @@ function rootPathOf({ root }: Table): string {
   return `${splitOrigin(root)[1]}/`;
 }
 
-/** Asks the filter once for each partition, and then once for each remaining file that has ranges. */
+/**
+ * Returns the files that may have rows which pass the filter. It tests each partition once, by its values, and then
+ * each remaining file by the ranges of its columns.
+ */
 async function selectFiles(table: Table, filter: FileFilter): Promise<DataFile[]> {
   const root = rootPathOf(table);
   const describe = ({ constants }: DataFile): InputDirectory => ({

@@ -1,4 +1,5 @@
-// Lists what a vacuum may consider below the root of a table. It enters no link, no nested table and no Delta Lake log.
+// Lists the files in a lake table's directory, from which a vacuum chooses those to delete. It skips symbolic links,
+// nested tables and Delta Lake's log. An "orphan" is a data file that no version lists, such as one of a failed run.
 import { isSymbolicLink, requestAll, type DirectoryEntry, type FileSystem } from '@lisping/io';
 import { listIcebergMetadata } from '../metadata/files.ts';
 import { isRunDirectory } from '../run-directory.ts';
@@ -14,7 +15,7 @@ interface StoredEntry {
 
 interface StoredFile extends StoredEntry {
   readonly size: number;
-  /** True if its name and its place are those of a table's file. It is then an orphan unless a version lists it. */
+  /** True if the file is named and placed like data or a deletion vector. No other file is ever taken for an orphan. */
   readonly mayBeOrphan: boolean;
 }
 
@@ -61,12 +62,16 @@ export async function listTable(files: FileSystem, root: string): Promise<TableL
   return listing;
 }
 
-/** Hidden directories belong to other tools, such as the state of a stream. */
+/**
+ * Returns true if a subdirectory may hold the table's data files. Most hidden directories do not: they belong to other
+ * tools, and hold such things as the state of a stream.
+ */
 function mayHoldData(name: string): boolean {
   if (name === '_change_data' || name.startsWith('.lisping-')) return true;
   return name !== 'metadata' && !/^[._]/.test(name);
 }
 
+/** Returns true if a directory is the root of a table of Delta Lake, Iceberg, Hudi or a Spark stream. */
 async function isTable(
   files: FileSystem,
   directory: string,

@@ -20,7 +20,7 @@ export interface RestoreResult {
   readonly warnings: readonly Warning[];
 }
 
-/** `wanted` is a version or a time. */
+/** Makes `wanted`, a version or a time, current again, after checking that its files exist and fit the schema. */
 export async function restore(table: KeptTable, wanted: string): Promise<RestoreResult> {
   const { name, files } = table;
   const current = await loadCurrent(table);
@@ -41,7 +41,10 @@ export async function restore(table: KeptTable, wanted: string): Promise<Restore
   };
 }
 
-/** Unlike a load, a restore is not repeated after a lost race, since it would undo a commit that the user has not seen. */
+/**
+ * Sends the commit once. A run that writes rows retries if another writer commits first. A restore fails instead, since
+ * a retry would undo a commit that the user has not seen.
+ */
 async function send(prepared: PreparedCommit, name: string): Promise<string> {
   const hint =
     'Look at `lisping table history TABLE`. Repeating the restore also undoes the commits that have arrived meanwhile.';
@@ -78,7 +81,10 @@ function findMisfit(
   return undefined;
 }
 
-/** Iceberg, whose columns have ids, widens a type without rewriting the files, so all its readers convert these. */
+/**
+ * Returns true if Iceberg allows a column to change from the type `stored` to `type` without rewriting its files. Every
+ * Iceberg reader converts such values, so the old files still fit.
+ */
 function isWidening(stored: string, type: string): boolean {
   if (stored === 'int32') return type === 'bigint';
   if (stored === 'float32') return type === 'number';

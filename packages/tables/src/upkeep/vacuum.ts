@@ -1,8 +1,11 @@
-// Deletes the files that no retained version of a table needs (ADR 93). That cannot be undone, so the order matters:
+// Vacuums a lake table: deletes the files that no retained version needs (ADR 93). With a retention of 7 days, a file
+// that a commit replaced 10 days ago is deleted, and one that was replaced yesterday stays.
+//
+// A load (a run that writes to the table) may be in progress, and a deletion cannot be undone, so the order matters:
 //
 // 1. List the files. Only those can be deleted, so a load that publishes its files later is safe.
-// 2. Load the table. A load that has committed before then has its files in a version.
-// 3. A file that no version lists may belong to a load that has yet to commit, so it stays until it is a week old.
+// 2. Read the table's metadata. A load that has committed before then has its files in a version.
+// 3. Keep an "orphan", a file that no version lists, for at least a week. Its load may have yet to commit.
 // 4. Expire the old versions in the metadata, and only then delete their files.
 import { posix } from 'node:path';
 import { compareStrings, LispingError } from '@lisping/core';
@@ -12,7 +15,7 @@ import type { RetainedVersion, Table } from '../table.ts';
 import { listTable, pruneDirectory, type TableListing } from './listing.ts';
 import { loadCurrent, type KeptTable } from './open.ts';
 
-/** No load is expected to take this long between writing a file and committing it. */
+/** The minimum age of an orphan to delete. No load should take this long between writing a file and committing it. */
 const ORPHAN_AGE_MIN_MS = RETENTION_DEFAULT_MS;
 const ATTEMPTS_MAX = 5;
 
@@ -41,7 +44,7 @@ export interface VacuumResult {
   readonly deletedBytes: number;
   /** The number of data files that no version lists, but that were kept, since a running load may have written them. */
   readonly youngOrphans: number;
-  /** Present if all files that no version lists were kept, since they may belong to the table with this metadata. */
+  /** The location of metadata that may be another table's. If present, all files that no version lists were kept. */
   readonly otherTable?: string;
 }
 
@@ -55,10 +58,11 @@ export async function vacuum(table: KeptTable, rules: VacuumRules): Promise<Vacu
   );
 }
 
-/** Returns null, and has deleted nothing, if another commit interferes. */
+/** Makes one attempt at a vacuum. Returns null, and has deleted nothing, if another commit interferes. */
 async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumResult | null> {
   const now = Date.now();
-  // This first load finds the root, and refuses a mistake before the listing, which may take long.
+  // The metadata is read twice. This first read finds the root, and rejects an invalid retention before the listing,
+  // which may take long. The second decides what is deleted.
   const before = await loadCurrent(table);
   chooseRetention(table.name, before.retention().defaultMs, rules);
   const listing = await listTable(table.files, before.root);
@@ -102,7 +106,7 @@ async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumRe
   };
 }
 
-/** Returns milliseconds. @throws `LISPING_E_USAGE` */
+/** Returns the retention in milliseconds. @throws `LISPING_E_USAGE` if it is invalid, or too short without `force`. */
 function chooseRetention(name: string, defaultMs: number, { retain, force }: VacuumRules): number {
   const retainMs = retain === undefined ? defaultMs : parseDuration(retain);
   if (retainMs === undefined) {
@@ -117,7 +121,7 @@ function chooseRetention(name: string, defaultMs: number, { retain, force }: Vac
   });
 }
 
-/** Returns a test for being one of these files, however a location is spelled, and through whichever link. */
+/** Returns a function that tests whether a location is among `locations`, even if spelled otherwise or via a link. */
 function createMatcher(locations: readonly string[]): (location: string) => boolean {
   const known = new Set(Array.from(new Set(locations), canonical));
   return (location) => known.has(canonical(location));

@@ -1,6 +1,9 @@
-// Commits the files of one run to a table. They are published in a directory of their own, which no reader looks at, and
-// then one commit adds them all. Concurrency is optimistic: the commit is repeated on top of any other that has not
-// touched what this run replaces (ADR 86).
+// Commits the files of one run to a lake table (ADR 86). The files are first moved to a directory of their own within
+// the table. Readers see only the files that the metadata lists, so one commit then makes them all visible at once.
+//
+// There is no lock. Say a run replaces the partition `day=2026-03-01` of version 4, and another writer commits version
+// 5 first. If version 5 has changed only other days, the run commits on top of it, as version 6. If it has changed that
+// day or the schema, the run fails and deletes its files.
 import { posix } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -49,14 +52,14 @@ import type {
 } from '../table.ts';
 import type { Replacement } from './replacement.ts';
 
-/** Each lost race means that another writer has succeeded, so only a very busy table needs this many. */
+/** The limit of attempts to commit. A retry follows only another writer's commit, so few tables need this many. */
 const ATTEMPTS_MAX = 30;
 const BACKOFF_STEP_MS = 50;
 
 export interface CommitOptions extends OverwriteRules {
   /** The name of the program, for the table's history. */
   readonly program?: string | undefined;
-  /** The table's name in `outputs()`, with which the names of its partitions start. */
+  /** The table's name in `outputs()`, if the run writes several. A partition is then named `MEMBER/COLUMN=VALUE`. */
   readonly member?: string | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Waits after the given number of lost races. [default: a random time, which grows with that number] */
@@ -73,9 +76,13 @@ interface Job {
   readonly table: WritableTable;
   /** The columns that the program writes. */
   readonly columns: readonly TableColumn[];
-  /** The versions in which the files that the run replaces must be the same as at the commit. */
+  /**
+   * The versions on which the run's rows are based: those that it has read as current, or else the one at its start.
+   * The commit fails unless the files that it replaces are the same in each of these as in the latest version.
+   */
   readonly bases: readonly Table[];
   readonly layouts: readonly OutputLayout[];
+  /** Decides which existing files the commit removes. */
   readonly replacement: Replacement;
   /** True if the run reads the table and replaces rows of it. */
   readonly isRewrite: boolean;
@@ -95,7 +102,7 @@ type CommitPlan =
       readonly removed: readonly DataFile[];
     };
 
-/** Returns what the tasks that write for a writer need to know. */
+/** Returns the columns and the partitioning with which tasks must write the table's new files. */
 export function targetOf({ storedColumns, partitions }: TableWriter): TableTarget {
   return { columns: storedColumns, partitions };
 }
@@ -116,6 +123,7 @@ export class TableCommitter implements Committer {
   readonly runId: string;
   /** The location of the directory that gets the run's files. */
   readonly location: string;
+  /** The outcome of `commitJob`. Undefined until that has succeeded. */
   commit: TableCommit | undefined;
   warnings: readonly Warning[] = [];
   readonly #job: Job;
@@ -174,6 +182,7 @@ export class TableCommitter implements Committer {
     }
   }
 
+  /** Removes the staging area, and the run's files unless a commit may list them. It is safe after a commit too. */
   async abortJob(): Promise<void> {
     if (this.#published !== undefined && !this.#mayBeCommitted)
       await this.#job.files.delete(this.location).catch(() => undefined);
@@ -219,7 +228,7 @@ export class TableCommitter implements Committer {
     return values;
   }
 
-  /** Loads the current version, and checks that the run may commit on top of it. */
+  /** Reads the current version, and checks that the run may commit on top of it. */
   async #planCommit(added: readonly NewFile[]): Promise<CommitPlan> {
     const { replacement, options, columns } = this.#job;
     const current = await this.#loadCurrent();
@@ -247,7 +256,8 @@ export class TableCommitter implements Committer {
     const { table, writer, removed } = plan;
     const addedRows = added.reduce((sum, { rows }) => sum + rows, 0);
     const removedRows = await countRows(removed);
-    // A load may run before its input has arrived. Its name must stay free for the run that has the rows.
+    // An append without rows does not record its name. It may have run before its input arrived, and a recorded name
+    // would make the later run, which has the rows, be skipped as a duplicate.
     const prepared = await writer.prepare({
       runId,
       program,
@@ -272,7 +282,11 @@ export class TableCommitter implements Committer {
     return replacement.summarize(table, added, removed);
   }
 
-  /** @throws `LISPING_E_OUTPUT_TAKEN` if the current version differs from those of the run in a way that matters to it. */
+  /**
+   * Checks the current version, `table`, against the versions that the run has seen.
+   *
+   * @throws `LISPING_E_OUTPUT_TAKEN` if the schema, the partitioning, or files on which the run depends have changed.
+   */
   #assertNoConflict(table: Table, writer: TableWriter, added: readonly NewFile[]): void {
     const { replacement } = this.#job;
     if (

@@ -54,6 +54,7 @@ interface Misfit {
   readonly hint?: string;
 }
 
+/** Finds a column that other tools would reject: a name that differs from another only in case, or too many digits. */
 function findUnreadable(columns: readonly TableColumn[]): Required<Misfit> | undefined {
   const seen = new Set<string>();
   for (const { name, type, children = [] } of columns) {
@@ -95,7 +96,8 @@ export function assertFits(
   const { name, replacesWritten } = options;
   const subject = `The ${table.kind} table ${name}`;
   const sources = writer.partitions.map(({ column }) => column);
-  // A program that names its partitions relies on them to decide which old rows it replaces.
+  // A program with `partitionBy` expects to replace only the values that it writes. If it partitions by `day`, and the
+  // table by `month(day)`, then writing one day would delete the rest of that month.
   const mayDiffer = replacesWritten && writer.partitions.some(isCoarse);
   if (
     written.partitionBy.length > 0 &&
@@ -139,7 +141,7 @@ export function assertFits(
   });
 }
 
-/** Returns true if one partition of a level holds several values of its column. */
+/** Returns true if one partition holds several values of its column, as with the month of a date. */
 function isCoarse({ transform, type }: TypedPartitionField): boolean {
   return transform !== 'identity' && !(transform === 'day' && type === 'day');
 }
@@ -148,7 +150,10 @@ function describeLevel({ transform, column }: TypedPartitionField): string {
   return transform === 'identity' ? column : `${transform}(${column})`;
 }
 
-/** Returns false for a type that a schema can only read, such as `short` or `uuid`. A nested field may be left out. */
+/**
+ * Returns false for a type that Lisping can read but not write, such as `short` or `uuid`. A nested column always
+ * passes, since the program may leave out its fields of such types.
+ */
 function isWritable({ type, children }: TableColumn): boolean {
   return children !== undefined || parseScalar(type, '') !== undefined;
 }
@@ -182,6 +187,7 @@ function findMisfit(
   return undefined;
 }
 
+/** Says why the table's column `old` cannot hold the written column of the same name, if it cannot. */
 function findMisfitOfOld(
   { type, isNullable, children = [] }: TableColumn,
   old: TableColumn,

@@ -1,8 +1,8 @@
-// Writes each member of `outputs()` to a table of its own. With `--output lake`, the members `raw` and `rejected` are the
-// tables `lake/raw` and `lake/rejected`.
+// Writes each "member" of `outputs()`, a named output of the program, to a lake table of its own. With `--output lake`,
+// the members of `outputs({ raw, rejected })` become the tables `lake/raw` and `lake/rejected`.
 //
 // No commit spans several tables. So all checks come first, and then each table commits, in the order of the names. If
-// the run dies in between, repeating it completes the load: an append is skipped in the tables that have its name.
+// the run dies in between, repeating it completes the work: `--append NAME` skips each table that has recorded NAME.
 import { randomUUID } from 'node:crypto';
 import {
   assert,
@@ -90,7 +90,7 @@ export class MemberTables {
     return this.#members.filter(({ output }) => output.isNew).map(({ location }) => location);
   }
 
-  /** The result of the run, if every table already has its append. The run then need not start. */
+  /** The result of the run if every table has already recorded its `--append NAME`, so it need not start. Else null. */
   get duplicates(): Record<string, TableCommit> | null {
     const found = this.#members.flatMap(({ name, output: { duplicate } }) =>
       duplicate ? [[name, duplicate] as const] : [],
@@ -112,7 +112,8 @@ export class MemberTables {
         },
       );
     }
-    // Planning creates a new table in its catalog, so all that can refuse the run comes first.
+    // Planning a new Iceberg table creates it in the catalog. A refused run should leave no empty table behind, so the
+    // new tables are checked first, and planned last.
     for (const { output, layouts } of this.#members) output.assertCreatable(layouts);
     const existingFirst = this.#members.toSorted(
       (a, b) => Number(a.output.isNew) - Number(b.output.isNew),
@@ -203,7 +204,7 @@ class MembersCommitter implements Committer {
     }
   }
 
-  /** The first staging area may have created the directory that holds the others, so it is removed last. */
+  /** Aborts the members in reverse, since the first one's staging area may have created the parent of the others. */
   async abortJob(): Promise<void> {
     for (const member of [...this.members.values()].reverse()) await member.abortJob();
   }

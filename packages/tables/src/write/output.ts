@@ -24,16 +24,16 @@ export interface TableOutputOptions extends CommitOptions {
   readonly environment: Variables;
 }
 
-/** What a run will write to a table that it fits. */
+/** How a run will write to a lake table, once its output has been checked against the table. */
 export interface TablePlan {
   /** The location of the table's directory. */
   readonly root: string;
-  /** What the writing tasks need to know. */
+  /** The columns and the partitioning with which tasks write the files. */
   readonly target: TableTarget;
   readonly warnings: readonly Warning[];
   /** Returns true if the commit may replace the rows of this input file. */
   readonly mayReplace: (file: FileRef) => boolean;
-  /** Makes the commit of an update keep these files. */
+  /** Tells the commit of an `--update` to keep these files, whose rows the run does not change. */
   readonly keep: (files: readonly DataFile[]) => void;
   /** Returns the committer of a run. A resumed run passes the `runId` of the first. */
   createCommitter(runId?: string): TableCommitter;
@@ -55,7 +55,7 @@ export class TableOutput {
   readonly #opened: WritableTable | null;
 
   /**
-   * Loads the table, if it exists. Changes nothing.
+   * Reads the table's current version, if the table exists. Changes nothing.
    *
    * @throws `LISPING_E_OUTPUT_EXISTS` if the flags allow no commit, `LISPING_E_TABLE_FORMAT`, `LISPING_E_USAGE`, or
    * `LISPING_E_CONFIG` for a catalog.
@@ -123,7 +123,7 @@ export class TableOutput {
     return this.#opened !== null && sourcesOf(this.#opened, [source]).length > 0;
   }
 
-  /** The result of the run, if the table already has its append. The run then need not start. */
+  /** The result of the run if the table has already recorded its `--append NAME`, so it need not start. Else null. */
   get duplicate(): TableCommit | null {
     const { append } = this.#options;
     const table = this.#opened;
@@ -132,7 +132,10 @@ export class TableOutput {
     return { ...noCommit(table), isDuplicate: true };
   }
 
-  /** Checks the output for a new table. A catalog creates that at once, so a run that will be refused must not get so far. */
+  /**
+   * Checks that a new table can be created for this output. It must precede the creation, since a catalog creates a
+   * table at once, and a refused run would leave it behind.
+   */
   assertCreatable(layouts: readonly OutputLayout[]): void {
     if (!this.isNew) return;
     assertCreatable(definitionOf(layouts, this.#name).columns, this.#name);
@@ -170,7 +173,8 @@ export class TableOutput {
     });
     const table = (addColumns ? existing.withColumnsOf(definition.columns) : null) ?? existing;
     await assertCanCommit(this.#files, table);
-    // The commit must not remove a file that the run has not seen, in any version from which it has computed its rows.
+    // The commit must not remove a file that the run has not seen. So it will compare the files that it replaces with
+    // those in `bases`: the current versions that the run reads, or else the table as it was opened.
     const read = own.filter(({ isCurrent }) => isCurrent).map((source) => source.table);
     const bases = read.length > 0 ? read : [this.#opened ?? { ...table, files: [] }];
     const job = {
@@ -195,7 +199,7 @@ export class TableOutput {
     return {
       root: table.root,
       target: targetOf(table.writer({ removesFiles: false })),
-      // A run that reads the table has its warnings already.
+      // If the table is also an input, its warnings were already reported for the input.
       warnings: own.length > 0 ? [] : table.warnings,
       mayReplace: ({ location }) => atStake.has(location),
       keep: (files) => replacement.keep(files),
@@ -203,7 +207,7 @@ export class TableOutput {
     };
   }
 
-  /** Checks that the flags and the table's features allow a commit. */
+  /** Returns the rules for which files to replace, after checking that the flags and the table allow a commit. */
   #replacementFor(table: WritableTable): Replacement {
     const replacement = new Replacement(
       this.#name,
@@ -212,7 +216,8 @@ export class TableOutput {
       this.#options.member,
     );
     replacement.assertAllowed(table);
-    // An update may only add rows, so its commit checks this.
+    // Creating this writer throws if the table forbids removing files, so an overwrite fails before any task runs. An
+    // update might turn out to remove none, so for an update the check waits until the commit.
     const { append, isUpdate = false } = this.#options;
     if (append === undefined && !isUpdate && table.version !== null)
       table.writer({ removesFiles: true });

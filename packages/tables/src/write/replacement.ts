@@ -1,4 +1,12 @@
-// Applies the rules of a load, which `@lisping/io` has, to the files that a lake table lists.
+// Decides which files of a lake table a run's commit removes. Say the table has the partitions `day=1` and `day=2`, and
+// the run writes rows of `day=2`:
+//
+//   --append NAME                     removes nothing
+//   --overwrite-partitions written    removes the files of day=2, since that partition gets rows
+//   --overwrite-partitions day=2      removes the files of day=2, even if the run writes no row
+//   --overwrite-partitions all        removes all files
+//
+// The rules for these flags are in `@lisping/io`, since plain directories follow them too.
 import {
   assertMayChange,
   countChanges,
@@ -15,7 +23,7 @@ import {
 import { canonicalText } from '../metadata/values.ts';
 import type { DataFile, NewFile, Table, TypedPartitionField } from '../table.ts';
 
-/** The spellings of the periods, as `periodOf` gives them. */
+/** The text of a partition value under each of Iceberg's time transforms. */
 const PERIODS = {
   year: { pattern: /^\d{4}$/, example: '2026' },
   month: { pattern: /^\d{4}-\d\d$/, example: '2026-03' },
@@ -25,7 +33,7 @@ const PERIODS = {
 
 export class Replacement {
   readonly partitioning: Partitioning;
-  /** Null unless the mode is `named`. */
+  /** The partitions that `--overwrite-partitions COLUMN=VALUE` names, or null if the flag names none. */
   readonly named: NamedPartitions | null;
   readonly #name: string;
   readonly #rules: OverwriteRules;
@@ -74,11 +82,12 @@ export class Replacement {
     this.#kept = new Set(files.map(({ identity }) => identity));
   }
 
-  /** Returns the files of a version that a commit may remove, depending on the rows that the run writes. */
+  /** Returns the files of a version that the flags allow the commit to remove, before the run's rows are known. */
   filesAtStake({ files }: Table): readonly DataFile[] {
     const { named } = this;
     if (this.#rules.append !== undefined) return [];
-    // As in a directory, a member without partitions is replaced whole.
+    // The named partitions may be those of another table in `outputs()`. A table without partitions is then replaced
+    // whole, as a plain directory would be.
     return named === null || this.partitioning.levels.length === 0
       ? files
       : files.filter(({ partition }) => named.includes(partition ?? []));
