@@ -1,4 +1,7 @@
 // Decides which of the paths that the user gave belong to which input of a program.
+//
+// For example, a program reads `sales` and `shops`, and gets `--input sales=2026.csv --input data`. The first argument
+// binds `sales` by name. `shops` is still unbound, so it is looked up as `data/shops` or `data/shops.*`.
 import { LispingError, withSite, type PassOutline, type ProgramOutline } from '@lisping/core';
 import { escapeName } from '@lisping/io';
 import { chooseReading, splitName, type InputRequest, type InputSource } from './input-request.ts';
@@ -118,7 +121,7 @@ function entryGlob(directory: string, name: string): string {
   return `${directory}/{${escapeName(name)},${escapeName(name)}.*}`;
 }
 
-/** Returns the names of the inputs that a program reads. */
+/** Returns the names of the inputs that a program reads. The only input of a `job()` has the name ''. */
 export function inputNamesOf(passes: readonly PassOutline[]): string[] {
   return [
     ...new Set(passes.flatMap(({ inputs }) => inputs.flatMap(({ origin }) => origin?.input ?? []))),

@@ -1,5 +1,9 @@
-// Turns the parts of a run into the files of its output. Archives are unpacked and text is compressed here, and not in
-// the tasks, so that tasks write the same bytes for any output.
+// Turns the parts of a run into the files of its output. A part is the one file that a task writes. If the task's rows
+// belong in several files, as in a partitioned output, its part is an archive of those files. For example, the archive
+// of task 3 may become `day=1/part-00003.parquet` and `day=2/part-00003.parquet`.
+//
+// Archives are unpacked and text is compressed here, and not in the tasks, so that tasks write the same bytes for any
+// output.
 import { createHash } from 'node:crypto';
 import { pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
@@ -28,7 +32,7 @@ import { asOutputFile } from './empty-file.ts';
 import type { TaskPart } from './engine.ts';
 import type { PassOutput } from './run-passes.ts';
 
-/** The size of Node's thread pool, in which zlib runs. */
+/** The number of files to commit at once. It is the default size of Node's thread pool, in which zlib runs. */
 const CONCURRENCY = 4;
 const CHUNK_BYTES = 1024 * 1024;
 
@@ -47,7 +51,10 @@ export interface CommitResult<P> extends TableCommits {
   readonly warnings: readonly Warning[];
 }
 
-/** Commits the staged `parts`. The result leaves out those of a table that already had the run's append. */
+/**
+ * Publishes the staged `parts`. A lake table that has already received this run's append does not commit it again, so
+ * the result omits the parts of such a table.
+ */
 export async function commitJob<P extends { readonly name: string }>(
   committer: Committer,
   parts: readonly P[],
@@ -107,7 +114,7 @@ export async function commitPart(
       CONCURRENCY,
       archived,
       ({ directory: inner, suffix, records, ranges }) => {
-        // A binary format compresses its own blocks.
+        // Only text files, which have no suffix in the archive, get gzip. A binary format compresses its own blocks.
         const how = suffix === '' ? { ...options, compress } : options;
         return copy(file, ranges, { name: nameIn(inner, suffix), records }, how);
       },

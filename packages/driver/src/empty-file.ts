@@ -12,7 +12,7 @@ export interface EmptyFile {
 
 /**
  * Returns the file to commit if a pass writes no rows. Returns null for text, whose tasks write empty parts, for a
- * partitioned output, which has no partition to hold the file, and for a table whose metadata has the schema.
+ * partitioned output, which has no partition to hold the file, and for a lake table, whose metadata has the schema.
  */
 export function emptyFileOf(
   { fileFormat, partitionBy = [], target }: Pick<PassPlan, 'fileFormat' | 'partitionBy' | 'target'>,

@@ -1,5 +1,5 @@
-// The interface between the driver, which plans every pass, and the engines, which run its tasks:
-// local threads, a live cluster, Hadoop and the simulator.
+// The interface between the driver, which plans every pass (one MapReduce job of a program), and the engines, which run
+// its tasks: local threads, a live cluster, Hadoop and the simulator.
 import type {
   CountedBroadcast,
   Counters,
@@ -22,8 +22,8 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   /** The number of passes that have run before this one. Unlike `index`, it differs in each round of a loop. */
   readonly step: number;
   /**
-   * Identifies the pass in errors and progress reports. An auxiliary pass is identified as its main pass. Absent if the
-   * program has no other pass.
+   * Identifies the pass in errors and progress reports. An auxiliary pass, such as the one that samples keys for a
+   * sort, is identified as the main pass that it serves. Absent if the program has no other pass.
    */
   readonly pass?: PassRef | undefined;
   /** The files of all active inputs. An input that reads a `source` has one empty placeholder file. */
@@ -38,15 +38,20 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   readonly limit?: number | undefined;
   /** Present if the pass writes the files of a Delta Lake or Iceberg table. */
   readonly target?: TableTarget | undefined;
-  /** True if a split may begin within a quoted field of a CSV file. See `Engine.runsTentativePasses`. */
+  /**
+   * True if a CSV file was divided at arbitrary offsets, so that a split may begin within a quoted field. If a task of
+   * such a tentative pass fails, the driver repeats the pass with the file undivided. See `tentative.ts`.
+   */
   readonly isTentative?: boolean;
-  /** The memory that a map task needs for the tables that the driver has chosen to broadcast, if known. */
+  /**
+   * The memory that a map task needs for the broadcast tables and Bloom filters that the driver has chosen, if known.
+   */
   readonly tableBytes?: number | undefined;
   /** The user's parameters, and the `TaskInstructions`. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly environment: JobEnvironment;
   readonly sideFiles: Readonly<Record<string, FileRef>>;
-  /** The counted broadcast joins that the pass runs, with the rows of the dataset that each loads. */
+  /** The pass's broadcast joins whose rows the summary reports, each with the row count of its broadcast dataset. */
   readonly broadcasts: readonly (CountedBroadcast & { readonly rows: number })[];
 }
 
@@ -107,11 +112,17 @@ export interface Engine {
   readonly parallelism?: number | undefined;
   /** The smallest input for which another task is worth its startup cost. [default: 4 MiB] */
   readonly taskBytesMin?: number | undefined;
-  /** The memory that each task has for data. If absent, the driver broadcasts only within the fixed limit. */
+  /**
+   * The memory that each task has for data. If absent, the driver broadcasts only within the size limit that is the
+   * same on every engine (the fixed limit of `joins/chooser.ts`).
+   */
   readonly taskMemoryBytes?: number | undefined;
   /** True if the next pass may get only a part of the rows of a real run, as in a test on a sample. */
   readonly lacksRows?: boolean | undefined;
-  /** True if the engine returns `DISCARDED` for the errors for which `isDiscardable` is true. */
+  /**
+   * True if the engine can run a pass that `isTentative`. For an error that `isDiscardable`, the engine must then
+   * return `DISCARDED` instead of throwing.
+   */
   readonly runsTentativePasses?: boolean | undefined;
   /**
    * Runs the tasks of a pass. The driver runs one pass at a time, and none after an error. A returned part can be an

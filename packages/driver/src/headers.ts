@@ -1,4 +1,5 @@
-// Compares the headers of the CSV files of each input, which no single task can do (ADR 54).
+// Warns if the CSV files of one input have different columns, as when `jan.csv` has `id,price` and `feb.csv` has
+// `id,cost`. A task sees only its own files, so the driver compares the headers (ADR 54).
 import {
   createWarning,
   shorten,
@@ -26,9 +27,11 @@ export async function sampleHeaders(program: Program, plan: PassPlan): Promise<r
 }
 
 /**
- * Returns the warnings of a pass's tasks, and one more if the headers of its files differ. A job that reads
- * `context.input` may join several tables, so two of its files are compared only if they share most of their columns.
- * If the job does join tables, the warnings about missing columns are removed.
+ * Returns the warnings of a pass's tasks, and one more if the headers of its files differ.
+ *
+ * A job that reads its file's name from `context.input` may be a hand-written join, whose files differ on purpose. Two
+ * of its files are therefore compared only if they share most of their columns. If some files do not, the job counts as
+ * a join, and its tasks' warnings about missing columns are removed.
  */
 export function warningsWithHeaders(counters: Counters, headers: readonly Header[]): Warning[] {
   const taskWarnings = warningsIn(counters);

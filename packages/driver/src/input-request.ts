@@ -13,19 +13,26 @@ export type InputArgument = InputSource | NamedSource;
 interface NamedSource {
   readonly name: string;
   readonly source: InputSource;
-  /** Another reading of all arguments, which applies if the program has an input with one of its names. */
+  /**
+   * An alternative to the whole list of arguments, which `chooseReading` may select. Only the first argument has it.
+   */
   readonly named?: NamedReading;
 }
 
-/** An option such as `{ lines: [...] }`, read as inputs by name. It has an `error` if its rows are invalid. */
+/**
+ * The second meaning of an ambiguous `input` option. `{ lines: [...] }` usually describes one file in memory, but if
+ * the program has an input called `lines`, it gives the rows of that input. If they are not valid rows, the `error` is
+ * kept, and thrown only if this meaning applies.
+ */
 export type NamedReading = { readonly names: readonly string[] } & (
   { readonly inputs: readonly InputArgument[] } | { readonly error: ErrorReport }
 );
 
 /**
- * Returns the arguments as a program with the inputs `names` must read them.
+ * Resolves an ambiguous `input` option, now that the `names` of the program's inputs are known. Returns the arguments
+ * of the `NamedReading` if it names one of those inputs, and otherwise `given`.
  *
- * @throws `LISPING_E_RECORD` if that reading has an invalid row.
+ * @throws `LISPING_E_RECORD` if the `NamedReading` applies and has an invalid row.
  */
 export function chooseReading(
   given: readonly InputArgument[],
@@ -57,7 +64,7 @@ export interface InputRequest extends LockOptions {
   readonly outputLocation?: string;
   /** The opened output, if the run may also read it. */
   readonly outputTarget?: OutputKind | undefined;
-  /** The versions of the tables that an earlier client of the run has read. [default: the current ones] */
+  /** For a resumed run: the versions of the lake tables that the run read at first. [default: the current versions] */
   readonly tableVersions?: TableVersions | undefined;
   /** Resolves a path to its location. [default: a plain path is local] */
   readonly locate?: (path: string) => string;

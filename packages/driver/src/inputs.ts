@@ -1,4 +1,8 @@
-// Resolves the paths of a run's inputs and side files to versions of files.
+// Resolves the paths of a run's inputs and side files to lists of files, each with its size and version.
+//
+// For example, with `--input sales=data` and a filter that keeps only day 2, the input `sales` gets the files in
+// `data/day=2`, and `data/day=1` is recorded as skipped. If `data` is a lake table (Delta Lake or Iceberg), the files
+// come from its metadata, and not from a listing.
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import {
@@ -42,10 +46,11 @@ export interface ResolvedInputs {
   readonly sideFiles: Readonly<Record<string, FileRef>>;
   /** The skipped partitions of each input that has any. */
   readonly skipped?: readonly SkippedPartitions[];
-  /** For each input whose filters have skipped no partition: the most telling reason. */
+  /** Why the filters of an input have skipped no partition, by the name of the input. */
   readonly obstacles?: ReadonlyMap<string, SkipObstacle>;
   /** What each input reads of Delta Lake and Iceberg tables. */
   readonly tables?: readonly TableScan[];
+  /** The input paths that are read as empty, because they name an output that this run will create. */
   readonly newTables?: readonly NewTable[];
   readonly warnings?: readonly Warning[];
   /** The inputs in the form that the committer needs to protect a table that the run reads. */
@@ -64,8 +69,9 @@ export interface InputProgram extends ProgramOutline {
 }
 
 /**
- * Returns a program whose filters skip partitions only if they answer as in tasks on another machine. That needs the
- * time zone of those tasks.
+ * Prepares a program whose tasks run on other machines. To skip partitions, the driver calls the program's filters in
+ * this process. If the tasks have another time zone, a filter on dates could reject a partition here that it would
+ * accept there. In that case the returned program skips nothing.
  */
 export function withFiltersOfTasks(program: InputProgram, { env }: RunSettings): InputProgram {
   const isOtherZone = otherTimeZone(env['TZ'] ?? 'UTC') !== null;
@@ -242,7 +248,7 @@ class InputSearch {
   }
 }
 
-/** Finds the files of a comma-separated list, in which each item may be a table. */
+/** Finds the files of a comma-separated list of paths, each of which may be a lake table. */
 async function findInList(
   list: string,
   scanTable: (location: string) => Promise<readonly FileRef[] | null>,
@@ -275,7 +281,9 @@ export function hasSkipped({ skipped = [], tables = [] }: ResolvedInputs): boole
   return skipped.length > 0 || tables.some(({ table, files }) => files.length < table.files.length);
 }
 
-/** Returns the files that a pass reads of an input of the run. */
+/**
+ * Returns the files that a pass reads of an input. With `onlyChanged`, these are the files that `--update` rewrites.
+ */
 export function inputFilesOf(
   { input, onlyChanged }: { readonly input: string; readonly onlyChanged?: boolean },
   { inputs, output }: ReadRequest,

@@ -82,7 +82,8 @@ export function inputsOf(input: Input | undefined): InputArgument[] {
   if (!isInMemoryFile(input) && !isFileList(input)) return encodeByName(input);
   if ('content' in input && typeof input.content !== 'string')
     return new Encoder().sourcesOf('input', input);
-  // `{ lines: [...] }` is a file, unless the program has an input called `lines`. Only the driver knows that.
+  // `{ lines: [...] }` is a file, unless the program has an input called `lines`. The program's inputs are not known
+  // yet, so encode both meanings, and let `chooseReading` select one later.
   const byName = { ...input } as Readonly<Record<string, InputData>>; // each property is a string or an array
   const named = readByName(byName);
   try {
@@ -110,6 +111,7 @@ export function separateStreams(input: RunInput | undefined): {
   return { others: encodeByName(others), streams };
 }
 
+/** Encodes each property as the input of that name. An invalid row is returned as an error, and not thrown. */
 function readByName(input: Readonly<Record<string, InputData>>): NamedReading {
   const names = Object.keys(input);
   try {

@@ -1,4 +1,6 @@
-// Lets a program that merges rows into a table read that table before it exists. On the first run, the input is empty.
+// Lets a program that merges rows into its own output read that output before it exists. For example, a daily run with
+// `--input orders=db/orders --output db/orders --update` finds nothing at `db/orders` on its first day. The input is
+// then empty, where a missing path is normally an error. A new table may be a plain directory or a lake table.
 import { splitPathList, type PassOutline } from '@lisping/core';
 import {
   canonical,
@@ -21,7 +23,7 @@ export interface NewTable {
 
 /** Recognizes the input paths that name a table which the run writes, and which has no files yet. */
 export class NewTables {
-  /** What `removeFrom` has removed. */
+  /** The paths that `removeFrom` has removed so far. */
   readonly removed: NewTable[] = [];
   readonly #finder: InputFinder;
   readonly #locate: (path: string) => string;

@@ -1,4 +1,7 @@
-// Adds up the rows that the tasks have counted for each operator of a dataset (ADR 88).
+// Adds up the rows that the tasks have counted for each operator of a dataset, for the summary of a run (ADR 88).
+//
+// Most counts are plain sums over tasks and passes. A broadcast join is the exception: if 4 tasks each build a
+// broadcast table of the same 100 shops, the counters say 400 rows, and the summary must say 100.
 import {
   createWarning,
   failedRowsCounterOf,
@@ -25,8 +28,8 @@ export interface OperatorSummary {
   /** For an `expect()` with a `maxFailed`, the rows that have failed its test. They are among `rowsOut`. */
   readonly failed?: number;
   /**
-   * For a join, the rows without a match: those of its first dataset, and for an inner or full join also those of its second.
-   * `rows` is null if it is unknown: with `droppedEarly`, or if several tasks have loaded that dataset for a broadcast.
+   * For a join, the rows without a match: those of its first dataset, and for an inner or full join also those of its
+   * second. `rows` is null if it is unknown: with `droppedEarly`, or if that dataset was broadcast to several tasks.
    */
   readonly unmatched?: readonly { readonly dataset: string; readonly rows: number | null }[];
   /**
@@ -41,7 +44,7 @@ interface CountedPass {
   readonly result: PassResult;
 }
 
-/** Returns the summaries of the operators. It leaves out an operator whose counts a pass has lost. */
+/** Returns the summaries of the operators. An operator is omitted if a pass that ran it has incomplete counters. */
 export function summarizeOperators(
   operators: readonly CountedOperator[],
   passes: readonly CountedPass[],
@@ -53,7 +56,9 @@ export function summarizeOperators(
   });
 }
 
-/** Returns null if no verdict has tested a row, as in a run on a part of the input. */
+/**
+ * Summarizes an `expect()`. Returns null if no rows were checked against its limit, as in a run on a part of the input.
+ */
 function summarizeExpectation(
   { kind, name, where }: CountedOperator,
   index: number,
@@ -87,7 +92,7 @@ export function allRejectedWarnings(
   });
 }
 
-/** Returns an operator's counts in each pass that has counted it, or null if there is none or one has lost them. */
+/** Returns an operator's counts in each pass that counts it, or null if no pass does or any counts are incomplete. */
 function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | null {
   const all = passes.flatMap(({ plan, result }) => {
     const position = plan.operators?.counted.indexOf(index) ?? -1;
@@ -100,7 +105,10 @@ function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | 
   return all.length > 0 && all.every((each) => each !== null) ? all : null;
 }
 
-/** Adds the rows of a broadcast dataset that no task has loaded and counted. That happens if the streamed dataset is empty. */
+/**
+ * Adds the rows of a broadcast dataset if no task has counted them. A task counts those rows when it builds its
+ * broadcast table, and no task builds one if the join's other dataset is empty.
+ */
 function addUnloadedRows(counts: RowCounts, { side, rows }: PassPlan['broadcasts'][number]): void {
   if (counts.loads > 0 || counts.secondLoads > 0) return;
   if (side === 'left') counts.in += rows;
@@ -140,7 +148,10 @@ interface Side {
   readonly matched: number | null;
 }
 
-/** Each task that loads a broadcast dataset counts all its rows, and knows only its own matches. */
+/**
+ * Corrects the counts of a dataset that was broadcast to several tasks. Each task has counted all its rows, so the sum
+ * is divided by the number of tasks. Several tasks may have matched the same row, so the matched rows are unknown.
+ */
 function sideOf(rows: number, matched: number, loads: number): Side {
   return loads > 1 ? { rows: rows / loads, matched: null } : { rows, matched };
 }

@@ -40,7 +40,11 @@ import {
 export interface OutputTarget extends OutputKind {
   /** The result of the run, if all its lake tables already have its append. The run then need not start. */
   readonly duplicate: TableCommits | null;
-  /** @throws `ReloadRequest`, or an error if the program does not fit the output. */
+  /**
+   * Plans how the program writes this output, once the inputs are known.
+   *
+   * @throws `ReloadRequest`, or an error if the program does not fit the output.
+   */
   plan(inputs: ResolvedInputs): Promise<OutputPlan>;
 }
 
@@ -50,7 +54,7 @@ export interface OutputPlan {
   readonly root: string;
   /** For lake tables: what the writing tasks need to know, by the name of the member, or by '' for a single table. */
   readonly targets?: Readonly<Record<string, TableTarget>>;
-  /** The locations of the directories of those tables. */
+  /** The locations of the lake tables' directories. */
   readonly tableRoots?: readonly string[];
   readonly warnings: readonly Warning[];
   /** The names of the inputs with a file that the commit may replace. */
@@ -58,7 +62,7 @@ export interface OutputPlan {
   readonly update?: UpdateSummary;
   /** Present if an update rewrites only these files, and keeps the table's others. */
   readonly changedFiles?: ChangedFiles;
-  /** A resumed run passes the `runId` of the first. */
+  /** Creates the committer that publishes the output. A resumed run passes the `runId` of the run that it continues. */
   createCommitter(runId?: string): Committer;
 }
 
@@ -68,13 +72,14 @@ interface OpenOptions
     Omit<CommitterOptions, keyof OverwriteRules>,
     Pick<TableOutputOptions, 'environment'> {
   readonly settings: RunSettings;
-  /** Throws a host's own form of an error about a plain directory. */
+  /** Called if a plain directory cannot be opened, so that the caller can throw its own error instead. */
   readonly onDirectoryError?: ((error: unknown) => never) | undefined;
 }
 
 /**
- * Opens an output. Call it before the inputs are resolved: it may repair a directory that the run also reads, and a lake
- * table's conflicts count from the version that it loads.
+ * Opens an output. Call this before resolving the inputs, since the run may also read its output. Opening a directory
+ * may repair an interrupted commit, which changes its files. Opening a lake table fixes the version after which the
+ * commits of other writers are checked for conflicts.
  *
  * @throws The errors of `OutputCommitter.open` and `TableOutput.open`, or `LISPING_E_USAGE`.
  */
@@ -208,8 +213,9 @@ function planDirectory(
   const plan = { root, warnings: [], rewrittenInputs, createCommitter: () => committer };
   if (rules.isUpdate !== true) return plan;
 
-  // An input counts as reading the directory also if that is new, or if the filters skip all its files.
-  // The committer checks that the inputs cover all of it.
+  // `--update` requires an input that reads the output directory. Such an input has no files if the directory is new or
+  // the filters skip all its partitions, but it still counts. The committer checks that the inputs cover the whole
+  // directory.
   const { skipped = [], newTables = [] } = inputs;
   const relativize = createRelativizer(root);
   const skipping = skipped.filter(({ locations }) =>
@@ -244,7 +250,10 @@ async function assertNoVersion(files: FileSystem, location: string): Promise<voi
   }
 }
 
-/** A path that cannot be examined is left to the committer of directories, which reports the error. */
+/**
+ * Returns true if `location` has a Delta Lake log. A path that cannot be examined counts as a plain directory, whose
+ * committer then reports the error.
+ */
 async function isDeltaTable(files: FileSystem, location: string): Promise<boolean> {
   return (await files.status(childOf(location, '_delta_log')).catch(() => null)) !== null;
 }

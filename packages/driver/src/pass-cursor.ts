@@ -1,5 +1,9 @@
-// Tracks the position of a run: the next pass, the round of each loop, the choice for each join, and the intermediate
-// output that is still needed.
+// Tracks the position of a run among its passes (MapReduce jobs): the next pass, the round of each `iterate()` loop,
+// the strategy of each join, and the intermediate output that is still needed.
+//
+// For example, if passes 1 and 2 of four form a loop with two rounds, the cursor visits the indexes 0, 1, 2, 1, 2, 3,
+// as the steps 0 to 5. In the second round, the loop reads its own result from the first round in place of its initial
+// value. After each pass, the cursor deletes the output that no remaining pass reads.
 import {
   LispingError,
   partName,
@@ -48,9 +52,13 @@ export function storedOutput(step: number, result: PassResult): Stored {
 /** Called after each round that does not complete its loop. Returns true to end the loop anyway, without an error. */
 export type EndsLoop = (after: { readonly round: number; readonly isLast: boolean }) => boolean;
 
+/** The pass whose output an input reads. After a loop's first round, the input reads the pass `carried` instead. */
 type PassOrigin = { readonly pass: number; readonly carried?: number };
 
-/** The most passes that prepare one join: two trials for each side, and then a merge or a filter. */
+/**
+ * The most passes that prepare one join: two that measure each side, and one that merges a side or builds a Bloom
+ * filter.
+ */
 const PREPARING_PASSES_MAX = 5;
 
 /** Returns the most passes that a run can take. */
@@ -78,13 +86,13 @@ export class PassCursor {
   readonly #rounds = new Map<PassLoop, number>();
   /** The latest output of each pass, by its index. */
   readonly #latest = new Map<number, Stored>();
-  /** For each running loop, the output of its `next` pass in the previous round, by the index of that pass. */
+  /** The result of the previous round of each running loop, by the index of the pass that wrote it (`loop.next`). */
   readonly #carried = new Map<number, Stored>();
   /** The intermediate outputs that have not been deleted yet. */
   readonly #stored = new Set<Stored>();
   /** The passes that stored no output the last time that the cursor passed them. */
   readonly #skipped = new Set<number>();
-  /** What the tasks of each join load, by the index of its pass. */
+  /** The side that each join broadcasts or filters by, if any, by the index of the join's pass. */
   readonly #choices = new Map<number, Loaded>();
 
   constructor(passes: readonly PassOutline[]) {
@@ -95,6 +103,7 @@ export class PassCursor {
     return this.#index === this.#passes.length;
   }
 
+  /** The description of the current pass. It must not be read once `isAtEnd` is true. */
   get outline(): PassOutline {
     return this.#passes[this.#index]!;
   }
@@ -137,7 +146,8 @@ export class PassCursor {
   }
 
   /**
-   * Returns true if an input is read under the join choices made so far.
+   * Returns true if an input is read under the join choices made so far. A pass lists the inputs for every strategy
+   * that its joins could use, and reads only those of the chosen strategies.
    *
    * @param assumed - Assumes this choice for the join of the current pass, to inspect a side before it is chosen.
    */

@@ -1,4 +1,6 @@
-// Plans a pass: its input files, its splits and its number of reduce tasks.
+// Plans a pass, which is one MapReduce job of a program. The compiler's outline of a pass says, for example, "read
+// `sales`, and group it by shop". The plan adds what depends on this run: the files of `sales`, their splits, the
+// number of reduce tasks, and the parameters and side files of the tasks.
 import {
   assert,
   LispingError,
@@ -26,7 +28,7 @@ export interface PlanRequest extends Pick<PassPlan, 'environment' | 'limit'> {
   readonly output?: OutputPlan | undefined;
 }
 
-/** A placeholder file for the records of a `source`, so that they get one map task. It is never opened. */
+/** A placeholder file that gives one map task to a job whose `source` generates its records. It is never opened. */
 const SOURCE: FileRef = { path: SOURCE_FILE, location: '', size: 0, version: '' };
 
 /** Returns true if a file of a plan is the placeholder for a `source`. */
@@ -36,10 +38,11 @@ export function isSource({ location }: FileRef): boolean {
 
 /**
  * Returns the number of reduce tasks of each pass. `wanted` is the value of `--reduces`, which applies only to passes
- * that do not set `reduces`. `sized` is the default for a pass that is `independentOfSplits`.
+ * that do not set `reduces`. `sized` is the default for a pass of a dataset (`independentOfSplits`), which the caller
+ * derives from the size of the data.
  *
- * @throws `LISPING_E_USAGE` if `wanted` is positive for a single map-only job, or is 0 for a pass that is
- * `independentOfSplits` and does not set `reduces`.
+ * @throws `LISPING_E_USAGE` if `wanted` is positive for a single map-only job, or is 0 for a pass of a dataset that
+ * does not set `reduces`.
  */
 export function reducesOf(
   passes: readonly PassOutline[],
@@ -70,7 +73,7 @@ function reducesOfPass(
   throw new LispingError('LISPING_E_USAGE', message, { hint });
 }
 
-/** Returns the files of an active input of a pass. */
+/** Returns the files of an input of a pass. The input must be active, that is, belong to the chosen join strategies. */
 export function filesOf(
   { origin }: InputOutline,
   cursor: PassCursor,
@@ -87,7 +90,7 @@ export function filesOf(
 interface RunState {
   readonly cursor: PassCursor;
   readonly sizer: OutputSizer;
-  /** The inputs whose remote CSV files may be divided tentatively. */
+  /** The inputs whose remote CSV files may be divided at arbitrary offsets. See `tentative.ts`. */
   readonly tentativeInputs: ReadonlySet<string>;
 }
 
@@ -117,7 +120,8 @@ export async function planPass(
       });
 
   const wanted = isOutput ? (settings.parts ?? settings.reduces) : settings.reduces;
-  // An ordering stand-in gets as many parts as its join would have written as a shuffle.
+  // After a broadcast, `orderingStandIn` writes the output in place of the join's own pass. The number of parts must
+  // not depend on the strategy, so it is estimated from the join's own pass.
   const estimated = outline === cursor.outline.join?.orderingStandIn ? cursor.outline : outline;
   const sized = isOutput
     ? sizer.partsOf(estimated)
@@ -145,7 +149,7 @@ export async function planPass(
   };
 }
 
-/** Returns the counted broadcasts of a pass, except those of a join strategy that was not chosen. */
+/** Returns the broadcasts of a pass whose rows the summary reports, except those of a strategy that was not chosen. */
 function activeBroadcastsOf(outline: PassOutline, cursor: PassCursor): PassPlan['broadcasts'] {
   return (outline.operators?.broadcasts ?? []).flatMap((broadcast) => {
     const input = broadcast.input === null ? undefined : outline.inputs[broadcast.input];

@@ -1,4 +1,5 @@
-// The driver's view of the user's code, which may be loaded in another thread.
+// The driver's view of the user's program: a description as plain data, and the few calls into its filters and formats
+// that planning needs. The calls are asynchronous, since the job file may have been evaluated in another thread.
 import {
   assert,
   isLispingError,
@@ -72,7 +73,9 @@ export interface SplitRequest {
   readonly files: readonly { readonly file: FileRef; readonly splitBytes: number }[];
 }
 
-/** Returns the `Program` for code that is loaded on this thread. All programs of one run must share a `cache`. */
+/**
+ * Returns the `Program` for a job file that was evaluated on this thread. All programs of one run must share a `cache`.
+ */
 export function programOf(
   compiled: CompiledProgram,
   files: Pick<FileSystem, 'read'>,

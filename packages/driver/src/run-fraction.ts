@@ -1,4 +1,5 @@
-// Estimates how much of a pass is done. The cursor turns that into the fraction of the whole run.
+// Estimates how much of a pass is done, for progress reports. For example, a pass that is halfway through its reduce
+// phase is 0.6 + 0.4 / 2 = 80% done. `PassCursor.fractionOfRun` turns that into the fraction of the whole run.
 import type { OnProgress, PassPlan } from './engine.ts';
 import { doesMainWork } from '@lisping/core';
 
@@ -6,7 +7,7 @@ type PhaseProgress = Parameters<OnProgress>[0];
 
 /** The share of the map phase in a pass that also has a reduce phase. */
 const MAP_SHARE = 0.6;
-/** The share of a pass that the passes which prepare it may fill, such as the trial of a join. */
+/** The most progress that a pass shows while an auxiliary pass prepares it, such as one that measures a join's side. */
 const PREPARING_SHARE = 0.25;
 
 /** Returns the completed fraction of a pass. `plan` is that pass, or an auxiliary pass that prepares it. */

@@ -1,5 +1,10 @@
-// The loop over the passes of a program. It gives each plan to an engine, deletes intermediate
-// output, and collects the results.
+// The driver's main loop. It plans each pass (one MapReduce job) of a program, gives the plan to an engine, deletes
+// intermediate output, and collects the results.
+//
+// Depending on the size of the data, auxiliary passes may precede or replace a main pass. For example, a program that
+// joins `sales` with a small `shops` and writes the result has one main pass, a shuffle. The driver first runs a trial,
+// which stores `shops` and shows that it fits in memory. It then replaces the shuffle by a stand-in, a pass that joins
+// `sales` with a broadcast of `shops`.
 import {
   isOptimized,
   isLispingError,
@@ -87,6 +92,7 @@ function assertSideFilesBound({ facts }: Program, { inputs }: RunRequest): void 
   throw new LispingError('LISPING_E_SIDE_FILE', message, { hint: `Pass \`${flags}\`.` });
 }
 
+/** The state of one call of `runPasses`. */
 class Run {
   /** The passes that have run, in order, without the discarded ones. */
   readonly finished: FinishedPass[] = [];
@@ -101,7 +107,10 @@ class Run {
   readonly #cursor: PassCursor;
   readonly #chooser: JoinChooser;
   readonly #sizer: OutputSizer;
-  /** The inputs whose remote CSV files are divided tentatively, until a pass that reads them is discarded. */
+  /**
+   * The inputs whose remote CSV files are divided at arbitrary offsets, which may fall within a quoted field. If a task
+   * then fails, its pass is discarded and repeated, and the input moves to `#discardedInputs`. See `tentative.ts`.
+   */
   readonly #tentativeInputs: Set<string>;
   readonly #discardedInputs = new Set<string>();
   /** The largest fraction of the run that has been reported. */
@@ -140,7 +149,8 @@ class Run {
       for (const outline of outlines) {
         const result = await this.#runPass(outline);
         if (result.parts === null) return false;
-        // The output of a search is not stored, and so never discarded: a resumed run reads it again.
+        // A search is the pass of `--update` that lists the files to rewrite. A resumed run must read that list again,
+        // so the list is not given to the cursor, which would delete it.
         if (outline.isSearch) await this.#request.output?.changedFiles?.readSearch(result.parts);
         else stored = this.#keep(outline, { ...result, parts: result.parts });
       }

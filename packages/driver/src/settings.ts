@@ -70,7 +70,10 @@ export interface RunSettings {
   readonly optimize: boolean;
   readonly strict: boolean;
   readonly allow: readonly WarningCode[];
-  /** The start of the run, and its seed. It is no option. A run that continues an earlier one takes it over. */
+  /**
+   * The start time and the random seed with which the job file is evaluated. The user cannot set them. A run that
+   * continues an earlier one uses the values of that run.
+   */
   readonly loading: LoadConditions;
 }
 
@@ -99,8 +102,9 @@ const SETTINGS: { readonly [Name in SettingName]: Setting<RunSettings[Name]> } =
 const NAMES = Object.keys(SETTINGS) as SettingName[]; // the keys of a literal
 
 /**
- * The settings that are not part of a run's identity. `recursive` and `files` only select files, and the identity
- * includes the files themselves. `strict` and `allow` do not change the output.
+ * The settings that are not part of a run's identity, the values that decide whether two runs are the same, as
+ * `--resume` requires. `recursive` and `files` only select files, and the identity includes the files themselves.
+ * `strict` and `allow` do not change the output.
  */
 const NOT_IDENTIFYING = ['recursive', 'files', 'strict', 'allow'] as const;
 
@@ -139,8 +143,8 @@ function assertWarningCode(code: string): void {
 }
 
 /**
- * Thrown before the first pass if the program must be loaded with other settings. The caller applies `changes`, and
- * starts the run again.
+ * Thrown before the first pass if the job file must be evaluated again with other settings. The caller applies
+ * `changes`, and starts the run again.
  */
 export class ReloadRequest extends Error {
   readonly changes: Partial<RunSettings>;

@@ -1,4 +1,7 @@
 // Decides how many reduce tasks a pass of a dataset gets, and so how many parts an output has (ADR 71).
+//
+// A pass gets one reduce task per 256 MiB that it is estimated to shuffle. A small output gets smaller parts, so that
+// several cores have work. For example, outputs of 200 MiB, 2 GiB and 10 GiB get 4, 16 and 40 parts.
 import {
   LispingError,
   compressionOf,
@@ -26,7 +29,8 @@ const COMPRESSION_RATIO = 4;
 /** The assumed size of an encoded row, for estimating bytes from a row count, or a row count from bytes. */
 const ROW_BYTES = { min: 32, typical: 100, max: 4096 } as const;
 /**
- * An aggregate that is estimated to write more parts than this first stores its groups, so that they can be counted.
+ * The most parts that an aggregate writes on the basis of an estimate. The size of its input says little about the
+ * number of groups, so a larger aggregate first stores its groups, and the parts are then chosen from their count.
  */
 const UNCOUNTED_PARTS_MAX = 16;
 /** Keys to sample per part. With 100, the largest of a few thousand parts is about 1.4 times the mean. */
@@ -86,11 +90,13 @@ interface Estimate {
 }
 
 /**
- * Chooses the number of parts of each output. It uses only statistics that do not depend on the host, the join
- * strategies or the optimizer: the input size, and the row counts of passes other than adaptive joins.
+ * Chooses the number of parts of each output. The output must be the same bytes on every engine, with any join
+ * strategy, and with or without the optimizer. So the sizer uses only statistics that depend on none of these: the
+ * input size, and the row counts of passes other than the joins whose strategy the driver chooses.
  */
 export class OutputSizer {
   readonly #request: SizeRequest;
+  /** The estimated output of each intermediate pass, by its index. */
   readonly #stored = new Map<number, Estimate>();
 
   constructor(request: SizeRequest) {
@@ -123,6 +129,7 @@ export class OutputSizer {
     return (parts ?? reduces) === null && this.partsOf(outline) > UNCOUNTED_PARTS_MAX;
   }
 
+  /** Returns how many keys, and of what length, the pass `sample` collects to find the part boundaries of a sort. */
   sampleSizeOf(sample: PassOutline): SampleSize {
     const { bytes, rows } = this.#estimate(sample);
     const parts = this.partsOf(sample);

@@ -1,4 +1,5 @@
-// Finds the files of an input, without the `column=value` directories that the program's filters reject.
+// Finds the files of an input, without the `column=value` directories that the program's filters reject. For example,
+// with `filter((row) => row.year === 2026)`, the directory `sales/year=2025` is skipped without being listed.
 import { posix, resolve, sep } from 'node:path';
 import { isTableFile, isUrl, type InputDirectory, type SkipObstacle } from '@lisping/core';
 import { canonical, type FileRef, type PartitionSkipper } from '@lisping/io';
@@ -13,18 +14,21 @@ export interface SkippedPartitions {
   readonly parametersRead: readonly string[];
 }
 
-/** The filters of one input, which run where the program is loaded. */
+/** The filters of one input. They run in the thread that has evaluated the job file. */
 export interface InputFilter extends Pick<Program, 'filterPartitions'> {
   readonly input: string;
+  /** The columns for which the filters can be tested against a file's minimum and maximum values. */
   readonly comparedColumns: readonly string[];
 }
 
-/** Asks the filters of an input, and remembers what their answers have shown. */
+/**
+ * Asks the filters of an input which directories to skip, and records the parameters read and why a directory was kept.
+ */
 export class InputJudge {
   readonly comparedColumns: readonly string[];
   /** The parameters that the program and its filters have read. */
   parametersRead: readonly string[] = [];
-  /** The most telling reason for which something was not skipped. */
+  /** Why a directory was kept. A filter that could not decide is reported in preference to one that has accepted it. */
   obstacle: SkipObstacle | undefined;
   readonly #filter: InputFilter;
 
@@ -33,11 +37,13 @@ export class InputJudge {
     this.comparedColumns = filter.comparedColumns;
   }
 
+  /** Returns, for each directory, whether the filters reject all its rows. */
   async rejects(directories: readonly InputDirectory[]): Promise<boolean[]> {
     const { filterPartitions, input } = this.#filter;
     const { verdicts, parametersRead } = await filterPartitions({ input, directories });
     this.parametersRead = parametersRead;
-    // Directories are listed from the top down, and a filter may need the column of a deeper one.
+    // Directories are listed from the top down. A filter on `day` cannot decide at `year=2026`, but can at the level
+    // below. So the reason from a later call replaces the earlier one.
     const obstacles = verdicts.filter((verdict) => verdict !== 'skip');
     this.obstacle =
       obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0] ?? this.obstacle;
@@ -88,6 +94,7 @@ export interface InputPartitions {
   readonly read: number;
   /** The number of skipped directories. Each counts once, however many partitions are below it. */
   readonly skipped: number;
+  /** The locations of the first few skipped directories, as examples. */
   readonly firstSkipped: readonly string[];
 }
 

@@ -1,5 +1,8 @@
-// Divides the files of a pass among its map tasks. A `job()` gets Hadoop's splits. The tasks of a
-// dataset may be sized for the engine, and share small files (ADR 67).
+// Divides the files of a pass into splits, one for each map task (ADR 67).
+//
+// The output of a `job()` may depend on its splits, so it gets exactly Hadoop's. The rows of a dataset do not, so its
+// splits may be sized for the engine, and may combine small files. For example, a text file of 80 MiB is one split for
+// a `job()`, but eight splits of 10 MiB for a dataset that groups it on eight cores.
 import {
   BLOCK_BYTES_DEFAULT,
   compressionOf,
@@ -24,17 +27,22 @@ type PassFile = PassPlan['files'][number];
 /** The properties of an engine that determine how many tasks it can use. */
 export type Capacity = Pick<Engine, 'parallelism' | 'taskBytesMin'>;
 
-/** Which files can be divided although their fields may contain line breaks. */
+/** Which CSV files can be divided, although a quoted field may contain a line break that does not end a record. */
 interface CsvSplitting {
   /** True if local files are scanned for the ends of their records. */
   readonly scans: boolean;
-  /** The inputs whose remote files are divided tentatively. */
+  /**
+   * The inputs whose remote files are divided at arbitrary offsets, at the risk of a repeated pass (`tentative.ts`).
+   */
   readonly tentativeInputs: ReadonlySet<string>;
 }
 
 const UNDIVIDED: CsvSplitting = { scans: false, tentativeInputs: new Set() };
 const TASK_BYTES_MIN = 4 * 1024 * 1024;
-/** Each task of a join builds its own broadcast table, and each thread compiles the code, so smaller tasks would not pay. */
+/**
+ * The least input for a map task that writes a part. Each task of a join builds its own broadcast table, and each
+ * thread compiles the code, so smaller tasks would not pay.
+ */
 const PART_INPUT_BYTES_MIN = 24 * 1024 * 1024;
 const SMALL_PARTS_MAX = 16;
 /** The most splits that a pass may have, since the driver holds them all in memory. */
@@ -122,7 +130,10 @@ function inputBytesPerPart(files: readonly InputFile[]): number {
   return Math.min(Math.ceil(cost / parts), BLOCK_BYTES_DEFAULT);
 }
 
-/** Returns a task size that divides `bytes` into full waves over the useful slots, or null if one slot is enough. */
+/**
+ * Returns a task size, of at most one block, that gives every useful slot the same number of tasks. For example, 600
+ * MiB on four slots give eight tasks of 75 MiB. Returns null if one slot is enough.
+ */
 function evenShare(bytes: number, capacity: Capacity): number | null {
   const slots = usefulSlots(bytes, capacity);
   if (slots === 1) return null;

@@ -31,7 +31,10 @@ export interface PassSummary extends PassRef {
   readonly counters: Counters;
   /** The duration of the pass, including its planning. */
   readonly wallMilliseconds: number;
-  /** The outcome of a `trial`. The counters of an abandoned trial are empty, since its rows are read again. */
+  /**
+   * For a pass that has measured one side of a join: whether the join has used the stored rows. The counters of an
+   * abandoned trial are empty, since its rows are read again.
+   */
   readonly trial?: 'collected' | 'abandoned';
 }
 
@@ -53,7 +56,10 @@ export interface RunSummary {
   readonly passes: readonly PassSummary[];
   /** How each join of a dataset has run. */
   readonly joins: readonly JoinSummary[];
-  /** The rows into and out of each read, filter, join, grouping and `expect()` with a `maxFailed` of a dataset, each after those that it reads. */
+  /**
+   * The rows into and out of each read, filter, join, grouping and `expect()` with a `maxFailed` of a dataset. An
+   * operator is listed after the operators whose rows it reads.
+   */
   readonly operators: readonly OperatorSummary[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;
@@ -75,7 +81,9 @@ export interface RunHistory {
   readonly finished: readonly FinishedPass[];
   /** The joins whose strategy the driver has chosen. */
   readonly joins: readonly JoinSummary[];
-  /** The warnings from loading the job file, listing the inputs and planning, as opposed to the warnings of tasks. */
+  /**
+   * The warnings from evaluating the job file, listing the inputs and planning, as opposed to the warnings of tasks.
+   */
   readonly warnings: readonly Warning[];
 }
 
@@ -105,7 +113,7 @@ export function summarize(
   };
 }
 
-/** Returns the summary of a run that has not started, since its table already has its rows. */
+/** Returns the summary of a run that was skipped, because its lake table has already received the same append. */
 export function summarizeSkippedRun({ facts }: ProgramOutline): RunSummary {
   const nothing = {
     inputFiles: 0,
@@ -163,8 +171,8 @@ function collectWarnings(
 }
 
 /**
- * Returns true if a warning about the whole run is already in `earlier`. Every pass loads the same job file on the same
- * hosts, so every pass reports such a warning.
+ * Returns true if a warning about the whole run is already in `earlier`. Every pass evaluates the same job file on the
+ * same hosts, so every pass reports such a warning.
  */
 function isRepeated({ code, message }: Warning, earlier: readonly Warning[]): boolean {
   return (
@@ -177,7 +185,8 @@ function inPass(warning: Warning, { pass }: PassPlan): Warning {
 }
 
 function taskWarnings({ result, headers }: FinishedPass): Warning[] {
-  // Skip the header comparison for a pass that ended early: its counters do not show whether it joins tables.
+  // Different headers are expected in a hand-written join, which is recognized by its counters. A pass that ended early
+  // has incomplete counters, so its headers are not compared.
   const compared = result.parts === null ? [] : headers;
   return [
     ...warningsWithHeaders(sumCounters([result.counters]), compared),

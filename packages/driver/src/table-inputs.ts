@@ -1,5 +1,6 @@
-// Finds the files of the inputs that are Delta Lake or Iceberg tables. A run reads one version of each table, however
-// often it names the table or repeats its search.
+// Finds the files of the inputs that are lake tables (Delta Lake or Iceberg). Another writer may commit at any time, so
+// each path is opened only once. If two inputs both name `sales`, or the run lists its inputs again, they get the same
+// version.
 import type { SkipObstacle } from '@lisping/core';
 import type { FileRef, FileSystems, InputFinder, TableLocation } from '@lisping/io';
 import type { Table, TableKind, TableSource } from '@lisping/tables';
@@ -23,7 +24,7 @@ export interface TableSummary {
 /** The version or the range of versions that each input path has selected. For example, `sales@3..` may give `3..7`. */
 export type TableVersions = Readonly<Record<string, string>>;
 
-/** What one input of a program reads of a table. */
+/** The files that one input of a program reads of a lake table. */
 export interface TableScan extends TableSource {
   readonly input: string;
   /** The path of the input, with any text after `@`. */
@@ -42,13 +43,15 @@ export class TableInputs {
   readonly #tables = new Map<string, Promise<Table>>();
   readonly #scans = new Map<string, TableScan>();
 
-  /** `pinned` has the versions that count as current, because an earlier client of the run has read them. */
+  /** `pinned` has the versions that a resumed run read at first. They are read in place of the current versions. */
   constructor(files: FileSystems, pinned: TableVersions = {}) {
     this.#files = files;
     this.#pinned = pinned;
   }
 
-  /** Returns null unless `given` is the location of a table. */
+  /**
+   * Returns the files of the lake table at `given` that `filter` does not reject, or null if it is not a lake table.
+   */
   async scan(
     finder: InputFinder,
     given: string,
@@ -86,7 +89,8 @@ export class TableInputs {
   async #open(found: TableLocation, pinned: string | undefined): Promise<Table> {
     const { openTable } = await import('@lisping/tables');
     const table = await openTable(this.#files, found);
-    // The current snapshot of an Iceberg table may have a newer schema than it has as a past one.
+    // An Iceberg snapshot that is selected by id has the schema of its time, while the current snapshot has the table's
+    // latest schema. So select the pinned version by id only if it is no longer the current one.
     const isAsPinned = pinned === undefined || selectorOf(table) === pinned;
     return isAsPinned ? table : await openTable(this.#files, { ...found, version: pinned });
   }
@@ -104,7 +108,7 @@ export function summarizeScan({ location, table, files }: TableScan): TableSumma
   };
 }
 
-/** Returns the versions with which another client finds the same inputs. */
+/** Returns the version that each path has selected, so that a resumed run can read the same rows. */
 export function versionsOf(scans: readonly TableScan[] = []): TableVersions {
   const entries = scans.flatMap(({ given, table }) => {
     const selector = selectorOf(table);

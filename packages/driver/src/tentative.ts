@@ -6,9 +6,9 @@ import { MEMORY, type FileRef } from '@lisping/io';
 import type { PassPlan, PassResult } from './engine.ts';
 import type { ResolvedInputs } from './inputs.ts';
 
-/** No smaller file is divided, unless its blocks or `--split-bytes` are smaller. */
+/** The size above which a file may be divided. A smaller block size lowers it, and `--split-bytes` replaces it. */
 const DIVIDED_BYTES_MIN = 4 * 1024 * 1024;
-/** These errors have the exit code of a failed task, but another cause. */
+/** The errors that have exit code 1, like a failed task, but that a badly placed split cannot have caused. */
 const NOT_OF_A_TASK: readonly ErrorCode[] = ['LISPING_E_CANCELLED', 'LISPING_E_OUTPUT_TAKEN'];
 
 /** The result of a tentative pass in which a task has failed. */

@@ -1,5 +1,9 @@
-// The driver's part of `--update` (ADR 91): it checks that the program reads its table, decides whether files can be
-// kept, and hands the result of the search to the later passes and to the commit.
+// The driver's part of `--update`, with which a program reads a table and replaces it by its result (ADR 91).
+//
+// For example, `orders.merge(changes, 'id', 'id')` may change rows in only 3 of a lake table's 1,000 files. An extra
+// pass, the search, lists those 3 files. The later passes read and rewrite only them, and the commit keeps the other
+// 997. This file checks that the program reads the table that it writes, decides whether a search is possible, and
+// hands the result of the search to the later passes and to the commit.
 import {
   assert,
   instructionsIn,
@@ -22,7 +26,7 @@ import type { TableScan } from './table-inputs.ts';
 export interface UpdateSummary {
   /** True if the run could not keep the files that it does not change. */
   readonly rewritesAll: boolean;
-  /** Why it could not, such as "the table's rows pass through map()". Otherwise null. */
+  /** Why all files were rewritten, such as "the table's rows pass through map()". Null unless `rewritesAll` is true. */
   readonly reason: string | null;
 }
 
@@ -55,7 +59,10 @@ export function updateOfMembersError(): LispingError {
   });
 }
 
-/** A user who writes `orders.filter(isToday).merge(changes)` means to narrow the merge, and not to delete all other days. */
+/**
+ * Returns the error for a program such as `orders.filter(isToday).merge(changes)`. Its result replaces the table, so it
+ * would delete all other days, although the user probably meant only to narrow the merge.
+ */
 function selectionError(
   { method, site, before }: NonNullable<UpdateFacts['selection']>,
   output: string,
@@ -66,10 +73,11 @@ function selectionError(
 }
 
 /**
- * Chooses the input of a lake table to search, or says why all files must be rewritten.
+ * Chooses the input whose files are searched for changes. If the result has an `obstacle`, no search is possible, and
+ * all files must be rewritten.
  *
- * @throws `ReloadRequest` if the program was compiled without that search. Only the bound inputs show which of them is
- * the table, and binding them needs a compiled program.
+ * @throws `ReloadRequest` if the program must be compiled again, with the search. The first compilation cannot include
+ * it: which input is the lake table is known only once paths are bound to inputs, and that needs a compiled program.
  */
 export function chooseSearch(
   { facts }: ProgramOutline,
@@ -157,6 +165,7 @@ export class ChangedFiles {
     this.#keepOthers();
   }
 
+  /** Tells the commit to keep every scanned file that is not known to change. */
   #keepOthers(): void {
     const locations = new Set(this.kept.map(({ location }) => location));
     this.#plan.keep(

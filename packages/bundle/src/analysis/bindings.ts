@@ -1,9 +1,13 @@
-// What a script's source guarantees about its variables.
+// Decides what the source of a script guarantees about its variables. The analysis of a user's function follows
+// variables by name, which is valid only if no code can read or change them in another way.
+//
+// For example, after `let net = (row) => row.price`, a call of `net` certainly reaches that function, unless the
+// variable's scope contains another assignment to `net`, an `eval` or a `with`.
 import type { Scope, Variable } from 'eslint-scope';
 import type { Function as FunctionNode } from 'estree';
 import { isFunction, someScope, type SourceFunction } from './script.ts';
 
-/** Returns true if a function can reach its parameters without naming them. */
+/** Returns true if a function may reach its parameters without naming them, through `arguments`, `eval` or `with`. */
 export function isOpaque({ node, script }: SourceFunction): boolean {
   const scope = script.scopes.acquire(node);
   return scope === null || someScope(scope, (each) => isDynamic(each) || uses(each, 'arguments'));
@@ -18,8 +22,8 @@ export function isDeclaredIn(variable: Variable, node: FunctionNode): boolean {
 }
 
 /**
- * Returns the only function that a variable can hold. A computed value does not count, because a task
- * on another machine may compute another one.
+ * Returns the function that a variable is declared with, if nothing can assign another one. A computed value, as in
+ * `const f = choose()`, does not count, because a task on another machine may compute another function.
  */
 export function fixedFunctionOf(variable: Variable): FunctionNode | undefined {
   const node = declaredFunctionOf(variable);
@@ -29,6 +33,7 @@ export function fixedFunctionOf(variable: Variable): FunctionNode | undefined {
   return isAssigned || someScope(variable.scope, mayBeReplaced) ? undefined : node;
 }
 
+/** Returns the function of a variable whose only declaration has the form `function f() {}` or `const f = () => {}`. */
 function declaredFunctionOf({ defs: [definition, ...others] }: Variable): FunctionNode | undefined {
   if (others.length > 0) return undefined;
   if (definition?.type === 'FunctionName') return definition.node;
@@ -37,12 +42,16 @@ function declaredFunctionOf({ defs: [definition, ...others] }: Variable): Functi
   return id.type === 'Identifier' && init && isFunction(init) ? init : undefined;
 }
 
-/** Outside strict mode, a function that is declared in a block is also assigned to a variable outside it. */
+/**
+ * Returns true if `scope` is a block outside strict mode that declares a function called `name`. JavaScript then also
+ * assigns that function to the variable of the same name outside the block, although the source shows no assignment.
+ */
 function hoists(scope: Scope, name: string): boolean {
   if (scope.isStrict || scope.variableScope === scope) return false;
   return scope.set.get(name)?.defs.some(({ node }) => node.type === 'FunctionDeclaration') ?? false;
 }
 
+/** Returns true if a scope uses `with` or `eval`, so that its source does not show which variables it accesses. */
 function isDynamic(scope: Scope): boolean {
   return scope.type === 'with' || uses(scope, 'eval');
 }

@@ -1,5 +1,9 @@
-// Finds the columns that a filter only compares. A probe can then pass a stand-in for a whole range of values, and know
-// that the filter cannot tell it from a real value, as it could with `===` or `typeof`.
+// Finds the columns that a filter only compares by order, tests for null, or reads a property of. For
+// `(row) => row.day >= '2026-03-01' && row.shop === 'a'`, the result is `['day']`.
+//
+// A lake table records the minimum and maximum of a column in each file. To decide whether a file can be skipped,
+// Lisping calls the filter with an object that stands for that whole range. An object can intercept `>=`, which
+// converts it to a primitive, but not `===` or `typeof`. So this is safe only for the columns found here.
 import type { Node } from 'estree';
 import { isOpaque } from './bindings.ts';
 import { nameOf } from './comparisons.ts';
@@ -14,7 +18,7 @@ interface Use {
   readonly value: Node;
 }
 
-/** Implements `SourceAnalyzer.comparedColumnsOf`. */
+/** Returns the columns of its first argument that `f` only compares. Implements `SourceAnalyzer.comparedColumnsOf`. */
 export function comparedColumnsOf(f: object): string[] {
   const parsed = parseFunction(f);
   const row = parsed?.node.params[0];
@@ -57,6 +61,7 @@ function findUses(row: Node, script: Script, parents: ReadonlyMap<Node, Node>): 
   return uses;
 }
 
+/** Returns true if `parent` compares `value` by order, tests it for null, or reads one of its properties. */
 function isCompared(value: Node, parent: Node | undefined): boolean {
   if (parent?.type === 'MemberExpression') return parent.object === value;
   if (parent?.type !== 'BinaryExpression') return false;

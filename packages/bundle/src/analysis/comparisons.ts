@@ -1,5 +1,8 @@
-// Finds the comparisons of a function's first argument with constant strings. It looks only at the function's own
-// text, and leaves out whatever it is unsure of.
+// Finds where a user's function compares a part of its row (its first argument) with a constant, so that Lisping can
+// warn of a mistake such as a misspelled timestamp. For `(row) => '2026-03-01' <= row.order.at`, the result is `{ path:
+// ['order', 'at'], operator: '>=', constant: '2026-03-01' }`.
+//
+// The search does not follow calls into other functions. It omits any doubtful case, to avoid false warnings.
 import { types } from 'node:util';
 import { EXAMPLE_RESULT, type Comparison } from '@lisping/core';
 import type { Variable } from 'eslint-scope';
@@ -7,6 +10,7 @@ import type { MemberExpression, Node, Property } from 'estree';
 import { inspectFunction, type InspectedFunction } from './inspector.ts';
 import { childrenOf, parseFunction, type Script } from './script.ts';
 
+/** The property names and array indexes that lead from the row to one of its parts. */
 type Path = readonly string[];
 type Operator = Comparison['operator'];
 
@@ -22,13 +26,14 @@ const OPERATORS: Readonly<Record<string, readonly [Operator, Operator] | undefin
   '>=': ['>=', '<='],
 };
 
+/** A comparison that is reported if `part` turns out to be a part of the row, and `other` a constant. */
 interface Candidate {
   readonly part: Node;
   readonly operator: Operator;
   readonly other: Node;
 }
 
-/** Implements `SourceAnalyzer.comparisonsIn`. */
+/** Returns the comparisons that `f` makes of the wanted parts of its row. Implements `SourceAnalyzer.comparisonsIn`. */
 export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Comparison[] {
   const parsed = parseFunction(f);
   const [row] = parsed?.node.params ?? [];
@@ -82,7 +87,10 @@ function propertyOf(owner: unknown, name: string | undefined): unknown {
   return Object.getOwnPropertyDescriptor(owner, name)?.value;
 }
 
-/** Returns an example of a call's result, if all its results are spelled alike. `value` is the callee, if known. */
+/**
+ * Returns an example of a call's result, if all results of the function have one format, as those of `toISOString()`
+ * and `timestamp()` do. `value` is the function that `callee` refers to, if known.
+ */
 function exampleResultOf(
   callee: Node,
   value: unknown,
@@ -110,7 +118,7 @@ function candidatesAt(node: Node): Candidate[] {
   return [{ part: node.callee.object, operator: 'startsWith', other: prefix }];
 }
 
-/** The variables that hold a part of the row. */
+/** Tracks the variables that hold a part of the row. After `const { at } = row.order`, `at` holds `['order', 'at']`. */
 class RowParts {
   readonly #script: Script;
   readonly #paths = new Map<Variable | undefined, Path>();
@@ -137,6 +145,7 @@ class RowParts {
     }
   }
 
+  /** Returns the path of an expression such as `row.order.at`, or undefined if it is not a known part of the row. */
   pathOf(node: Node): Path | undefined {
     if (node.type === 'Identifier') return this.#paths.get(this.#script.variables.get(node));
     if (node.type === 'ChainExpression') return this.pathOf(node.expression);

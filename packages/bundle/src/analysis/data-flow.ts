@@ -1,9 +1,16 @@
-// Finds the parts of an argument that a function can observe, as in Hueske et al., "Opening the Black
-// Boxes in Data Flow Optimization" (VLDB 2012). Demands flow backward, from the result to the parameters.
+// Finds the parts of an argument that a function can observe, so that the optimizer can drop the other columns. The
+// method follows Hueske et al., "Opening the Black Boxes in Data Flow Optimization" (VLDB 2012).
 //
-// The analysis ignores the order of statements: a variable's demand is the union over all of its reads,
-// and applies to every value that is assigned to it. A value that is stored anywhere else, such as in a
-// property or an outer variable, is needed whole. So mutation and aliases cannot hide a read.
+// The demand on a value is the set of its parts that later code can observe. Demands flow backward, from the result of
+// a function to its parameters. Suppose that the caller of this function reads only `city`:
+//
+//   (row) => { const to = row.address; return { city: to.city, id: row.id }; }
+//
+// The demand on `to` is then `city`, and the demand on `row` is `address.city`. The column `id` is not needed.
+//
+// The analysis ignores the order of statements: a variable's demand is the union over all of its reads, and applies to
+// every value that is assigned to it. A value that is stored anywhere else, such as in a property or an outer variable,
+// is needed whole. So mutation and aliases cannot hide a read.
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Function as FunctionNode, Identifier } from 'estree';
 import { isOpaque } from './bindings.ts';
@@ -14,10 +21,12 @@ import { visitFunction, type Demands, type Subject } from './visitor.ts';
 /** Returns the function that a call by this name always reaches, if it is known. */
 export type CalleeResolver = (name: Identifier, script: Script) => SourceFunction | undefined;
 
-/** The number of syntax nodes and properties to visit, over all rounds. */
+/** The most syntax nodes and properties to visit, over all rounds. Beyond that, the whole argument counts as needed. */
 const STEPS_MAX = 50_000;
 
-/** Returns what `f` can observe of its first argument, if its caller observes `result`. */
+/**
+ * Returns what `f` can observe of its first argument, if the caller observes the parts `result` of what `f` returns.
+ */
 export function projectionOfArgument(
   f: SourceFunction,
   result: Projection,
@@ -28,7 +37,10 @@ export function projectionOfArgument(
   return tested(solver.demandOnArgument(f.node, 0));
 }
 
-/** Visits a function and its callees until no demand grows. All calls of a function share its demands. */
+/**
+ * Visits a function and its callees in rounds, until no demand grows. A function that is called in several places has
+ * one set of demands, which is the union over those calls.
+ */
 class Solver implements Demands {
   readonly resolveCallee: CalleeResolver;
   readonly #demands = new Map<Subject, Demand>();
@@ -40,7 +52,7 @@ class Solver implements Demands {
     this.resolveCallee = resolveCallee;
   }
 
-  /** Returns false if the demands do not converge in time. */
+  /** Computes the demands. Returns false if they do not converge within `STEPS_MAX` steps. */
   solve(): boolean {
     do {
       this.#hasGrown = false;

@@ -26,7 +26,7 @@ export function createAnalyzer(): SourceAnalyzer {
   };
 }
 
-/** Deeply nested code can overflow the stack. */
+/** Returns the result of `analyze`, or `worstCase` if it throws, as when deeply nested code overflows the stack. */
 function orElse<T>(worstCase: T, analyze: () => T): T {
   try {
     return analyze();
@@ -35,6 +35,7 @@ function orElse<T>(worstCase: T, analyze: () => T): T {
   }
 }
 
+/** Returns what `f` can observe of its first argument, including through the functions that it calls by name. */
 function projectionOf(f: object, result: Projection, locator: Locator): Projection {
   const alone = parseFunction(f);
   if (alone === undefined) return WHOLE;
@@ -44,7 +45,9 @@ function projectionOf(f: object, result: Projection, locator: Locator): Projecti
   };
   const worst = projectionOfArgument(alone, result, resolve);
 
-  // Finding the script takes milliseconds. It is useless unless an outer function could need less.
+  // `worst` comes from the text of `f` alone, so it assumes that a function declared outside `f` reads all of its
+  // arguments. To know better we must find and parse the whole script, which takes milliseconds. So first assume the
+  // best case, in which those functions read nothing. If the answer is the same, the script cannot improve it.
   const best = projectionOfArgument(alone, result, (name, script) =>
     script.variables.has(name) || isGlobalFunction(name.name)
       ? resolve(name, script)
@@ -57,21 +60,28 @@ function projectionOf(f: object, result: Projection, locator: Locator): Projecti
 
 const IGNORES_ARGUMENTS: SourceFunction | undefined = parseFunction(() => {});
 
-/** Reads the descriptor, because some globals have a getter that loads a module. */
+/**
+ * Returns true if `name` is a global function, such as `parseInt`. It reads the property's descriptor and not its
+ * value, because some globals have a getter that imports a module.
+ */
 function isGlobalFunction(name: string): boolean {
   return typeof Object.getOwnPropertyDescriptor(globalThis, name)?.value === 'function';
 }
 
+/** Returns false only if `f` can never use its second argument, which is the task's context. */
 function mayUseContext(f: object): boolean {
   const parsed = parseFunction(f);
   if (parsed === undefined || isOpaque(parsed)) return true;
   const { params } = parsed.node;
   if (params.some(({ type }) => type === 'RestElement')) return true;
   const [, context] = params;
-  // A pattern is not a variable.
+  // A destructured parameter, such as `{ input }`, has no entry in `variables`, and so counts as used.
   return context !== undefined && parsed.script.variables.get(context)?.references.length !== 0;
 }
 
+/**
+ * Returns true if `f` may assign to an outer variable or to a property of one, as in `count++` or `seen[id] = true`.
+ */
 function assignsOutside(f: object): boolean {
   const parsed = parseFunction(f);
   if (parsed === undefined) return true;

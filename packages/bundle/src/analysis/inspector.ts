@@ -1,4 +1,5 @@
-// Asks V8 where a function was declared. Each question has its own session, which stays within this
+// Asks V8's inspector for what JavaScript does not reveal about a function: where it was declared, which variables it
+// has captured, and the source of its script. Each request has its own inspector session, which stays within this
 // thread, opens no port, and replies synchronously.
 import type { Debugger, Session } from 'node:inspector';
 
@@ -16,10 +17,15 @@ export interface InspectedFunction {
 
 export type InspectedScript = Debugger.ScriptParsedEventDataType & { readonly source: string };
 
-/** The inspector can exchange objects with this module only through a global variable. */
+/**
+ * The name of a temporary global variable. The inspector's protocol carries only JSON and object ids, so the function
+ * is passed in, and its scopes are passed out, through this variable.
+ */
 const SLOT = 'lisping.inspected';
 
-/** Returns undefined if the inspector is unavailable, or `f` has no source. */
+/**
+ * Returns the position and captured scopes of `f`, or undefined if the inspector is unavailable or `f` has no source.
+ */
 export function inspectFunction(f: object): InspectedFunction | undefined {
   return withSession((session) => {
     const slot: { f: object; scopes: CapturedScope[] } = { f, scopes: [] };
@@ -46,7 +52,7 @@ export function inspectFunction(f: object): InspectedFunction | undefined {
   });
 }
 
-/** Returns the id of the resulting object. */
+/** Evaluates an expression in the global scope, and returns the inspector's id for the resulting object. */
 function evaluate(session: Session, expression: string): string | undefined {
   let objectId: string | undefined;
   session.post('Runtime.evaluate', { expression, silent: true }, (error, reply) => {
@@ -55,7 +61,10 @@ function evaluate(session: Session, expression: string): string | undefined {
   return objectId;
 }
 
-/** Only the debugger has a script's source. It is enabled until the session ends. */
+/**
+ * Returns the source, URL and position of a script. Only V8's debugger provides them, so it is enabled until the
+ * session ends. When enabled, the debugger sends a `scriptParsed` event for every existing script.
+ */
 export function inspectScript(scriptId: string): InspectedScript | undefined {
   return withSession((session) => {
     let details: Debugger.ScriptParsedEventDataType | undefined;

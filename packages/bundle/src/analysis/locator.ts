@@ -1,4 +1,8 @@
-// Finds a function in the script that declares it, and the functions that it calls by name.
+// Finds a function in the script that declares it, so that the analysis can follow its calls to other functions.
+//
+// For example, the text of `(item) => netPrice(item)` does not show which columns `netPrice` reads. The locator asks V8
+// for the script and the position of the arrow function, parses that script, and finds the declaration of `netPrice`
+// there, or in the module from which the script imports it.
 import type { Variable } from 'eslint-scope';
 import type { ImportDeclaration } from 'estree';
 import { fixedFunctionOf } from './bindings.ts';
@@ -10,21 +14,22 @@ import {
 } from './inspector.ts';
 import { functionAt, parseScript, textOf, type Script, type SourceFunction } from './script.ts';
 
-/** Parsing takes about a second for a script of this many characters. */
+/** The length of the longest script to parse, in characters. Parsing that many takes about a second. */
 const SCRIPT_LENGTH_MAX = 4_000_000;
 
+/** A whole script that V8 has evaluated, as opposed to the text of one function that was parsed alone. */
 interface LoadedScript extends Script {
   readonly inspected: InspectedScript;
-  /** The values of the top-level variables that functions use. Empty if those are global. */
+  /** The values of the top-level variables that functions capture. Empty if the top-level variables are global. */
   readonly topLevel: ReadonlyMap<string, unknown>;
 }
 
-/** Parses each script once. Its methods return undefined where they are unsure. */
+/** Finds functions and their callees, and parses each script only once. A method returns undefined if it is unsure. */
 export class Locator {
   readonly #scriptsById = new Map<string, LoadedScript | undefined>();
   readonly #callees = new WeakMap<Variable, SourceFunction | undefined>();
 
-  /** Returns `f` as a part of its script. */
+  /** Returns the syntax node of `f` within its whole script, where the outer variables of `f` can be resolved. */
   locate(f: object): SourceFunction | undefined {
     const inspected = inspectFunction(f);
     const script = inspected && this.#scriptOf(inspected);
@@ -45,7 +50,7 @@ export class Locator {
 
   #resolve(variable: Variable, script: Script): SourceFunction | undefined {
     if (isLoaded(script) && variable.scope.block.type === 'Program') {
-      // Any other script can assign a global variable.
+      // A top-level variable that is not in `topLevel` may be global, and any other script could then assign it.
       if (!script.topLevel.has(variable.name)) return undefined;
       if (variable.defs[0]?.type === 'ImportBinding') return this.#imported(variable, script);
     }
@@ -53,6 +58,7 @@ export class Locator {
     return node && { node, script };
   }
 
+  /** Returns the function behind `import { name }`, if the imported module declares it and never reassigns it. */
   #imported({ name, defs: [binding] }: Variable, from: LoadedScript): SourceFunction | undefined {
     const value = from.topLevel.get(name);
     if (binding?.type !== 'ImportBinding' || typeof value !== 'function') return undefined;
@@ -87,6 +93,7 @@ function loadScript({ location, scopes }: InspectedFunction): LoadedScript | und
   return script && { ...script, inspected, topLevel };
 }
 
+/** Converts the line and column of a function to an offset in the source of its script. */
 function offsetOf({ location }: InspectedFunction, script: InspectedScript): number {
   const { lineNumber, columnNumber = 0 } = location;
   if (lineNumber === script.startLine) return columnNumber - script.startColumn;
@@ -95,7 +102,10 @@ function offsetOf({ location }: InspectedFunction, script: InspectedScript): num
   return lineBreak.lastIndex + columnNumber;
 }
 
-/** A module in between could choose among several functions. A loader may change the extension. */
+/**
+ * Returns true if the import names `module` itself. We do not follow re-exports, which could supply another function.
+ * Extensions are ignored, since a loader may map `.ts` to `.js`.
+ */
 function importsDirectly(
   { source }: ImportDeclaration,
   importer: LoadedScript,

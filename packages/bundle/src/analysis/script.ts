@@ -9,16 +9,19 @@ export interface Script {
   readonly variables: ReadonlyMap<object, Variable>;
 }
 
+/** The syntax tree of a function, and the parsed script in which its identifiers are resolved. */
 export interface SourceFunction {
   readonly node: FunctionNode;
   readonly script: Script;
 }
 
-/** Returns undefined for a syntax error. */
+/** Parses a script and resolves its identifiers. Returns undefined for a syntax error. */
 export function parseScript(source: string, isModule: boolean): Script | undefined {
   const program = parseProgram(source, isModule);
   if (program === undefined) return undefined;
-  // The library resolves nothing near `eval` or at the top of a classic script. bindings.ts checks both cases.
+  // By default, eslint-scope does not resolve identifiers in a scope with `eval` or at the top of a classic script,
+  // since other code may change those variables. These options make it resolve them anyway. In return, `bindings.ts`
+  // checks for `eval`, and `locator.ts` for global variables.
   const scopes = analyze(program, {
     ecmaVersion: 2026,
     sourceType: isModule ? 'module' : 'commonjs',
@@ -37,7 +40,8 @@ export function parseScript(source: string, isModule: boolean): Script | undefin
 
 function parseProgram(source: string, isModule: boolean): Program | undefined {
   try {
-    // acorn has its own types for the same tree. A function's text may be out of its context.
+    // The source may be one function without its module or class, so the options allow `import.meta`, `super` and
+    // private fields anywhere. The cast is safe, since acorn's types and ESTree's describe the same tree.
     return parse(source, {
       ecmaVersion: 'latest',
       sourceType: isModule ? 'module' : 'commonjs',
@@ -63,10 +67,14 @@ export function parseFunction(f: object): SourceFunction | undefined {
     const script = parseScript(before + text + after, false);
     return script && functionAt(script, before.length, before.length + text.length);
   };
+  // The text of a method, such as `map(row) {}`, is not an expression, so it is parsed inside an object literal.
   return parseBetween('(', ')') ?? parseBetween('({', '})');
 }
 
-/** Returns the function whose text has this range. The node of a method starts after its name. */
+/**
+ * Returns the function whose text spans `start` to `end`. Only the end must match exactly, because the text of a method
+ * includes its name, while its syntax node starts after the name.
+ */
 export function functionAt(script: Script, start: number, end: number): SourceFunction | undefined {
   const node = script.scopes.scopes
     .map((scope): Node => scope.block)

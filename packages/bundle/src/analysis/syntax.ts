@@ -14,7 +14,10 @@ function constantOf(node: Node): string | undefined {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
 }
 
-/** A getter or setter can see all of its object, and so can one that is inherited. */
+/**
+ * Returns true if a property of an object literal is a plain value with a known name. A getter or setter is not, since
+ * it can read any other property through `this`. Nor is `__proto__`, from which the object could inherit a getter.
+ */
 export function isDataProperty(node: Property): boolean {
   return node.kind === 'init' && nameOf(node) !== undefined;
 }

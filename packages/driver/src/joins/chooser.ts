@@ -1,18 +1,28 @@
-// Chooses the strategy of each adaptive join from measured sizes: a broadcast, a shuffle with a runtime filter, or a plain
-// shuffle (ADRs 66 and 83). A side is loaded only after it has been measured, so a wrong estimate costs only time.
+// Chooses how to run each join for which the user has set no strategy (ADRs 66 and 83).
+//
+// For example, in `sales.join(shops, ...)` with a large `sales`, the driver first runs an extra pass that stores the
+// rows of `shops` and measures them. There are three outcomes:
+// - Broadcast: `shops` fits in a task's memory. Each map task of `sales` joins its own rows, and nothing is shuffled.
+// - Filter: only a Bloom filter of the keys of `shops` fits. The map tasks of `sales` use it to drop rows that have no
+//   match, and the remaining rows are shuffled.
+// - Shuffle: neither fits, and all rows of both datasets are shuffled.
+//
+// A dataset is broadcast only after it has been measured, so a wrong estimate costs only time.
 //
 // Terms:
-// - Table: the rows of one side, which every map task of the other side loads into memory.
-// - Filter: a Bloom filter of the keys of one side, with which the map tasks of the other side drop rows.
-// - Trial: an extra pass that tries to store one side. Each map task stops at a quota. The driver abandons the trial if
-//   the side exceeds the limit, and may then try the other side.
-// - Quick trial: a trial whose tasks also give up early, if the side would exceed the limit at their rate.
+// - Side: one of the two datasets. Above, `sales` is the side `left`, and `shops` is the side `other`.
+// - Broadcast table: the hash table that each map task builds from one side. "Table" has no other meaning in this file.
+// - Trial: the extra pass that tries to store one side. Each map task stops at a quota. The driver abandons the trial
+//   if the side exceeds the limit, and may then try the opposite side.
+// - Quick trial: a trial whose tasks also stop early, if their first rows predict that the side will exceed the limit.
+//   The side is then "doubtful" if those rows may not be typical, and can still get a full trial.
+// - Host: where the program runs, such as a laptop or Hadoop. Every host must write the same output bytes.
 // - Host limit: a limit on the table's size that is derived from the task memory of this host, so hosts may choose
 //   differently. It applies if a later shuffle keeps the choice from affecting the output.
 // - Fixed limit: a limit on the table's size that is the same on every host. It applies if the joined rows may reach an
 //   output without another shuffle, since the strategy then determines their order and their parts.
 // - Exact trial: the trial of a join with a fixed limit. Its result depends only on the rows and the limit, and not on
-//   the splits or on counters: it writes the whole table if the table fits, and otherwise nothing.
+//   the splits or on counters: it writes the whole side if its table fits, and otherwise nothing.
 import {
   BLOCK_BYTES_DEFAULT,
   oppositeOf,
@@ -50,37 +60,50 @@ export interface Choice {
 const MIB = 1024 * 1024;
 /** A side whose input exceeds this many times the host limit gets no trial, unless one of its steps may drop rows. */
 const HOPELESS_RATIO = 8;
-/** A task of a quick trial judges its rate once it has collected this share of the limit. */
+/** The share of the limit that a quick trial collects before its tasks predict the size of the whole side. */
 const QUICK_SHARE = 1 / 64;
-/** Shuffling a byte of input takes about as long as loading this many bytes of a table. */
+/** Shuffling a byte of input takes about as long as building this many bytes of a broadcast table. */
 const SHUFFLE_COST = 8;
-/** Shuffling a table takes about as long as loading it in this many tasks. */
+/** Shuffling a side takes about as long as building its broadcast table in this many tasks. */
 const FREE_LOADS = 4;
-/** A row takes about this much in a table at least, and about 4 bytes in a filter. */
+/** About the least memory that a row takes in a broadcast table. In a Bloom filter, a row takes about 4 bytes. */
 const ROW_BYTES_MIN = 128;
-/** So a side can give a filter if its table would take this many times the host limit. */
+/**
+ * A Bloom filter is about 32 times smaller than a broadcast table, so a side of up to 32 times the host limit can still
+ * supply one.
+ */
 const FILTER_RATIO = ROW_BYTES_MIN / 4;
-/** A filter has at most 16 MiB, which would pass too many keys for a side with a larger table than this. */
+/**
+ * The largest side that may supply a Bloom filter, measured as a broadcast table. A filter has at most 16 MiB, so with
+ * more keys it would have too many false positives.
+ */
 const FILTER_LIMIT_MAX = 4096 * MIB;
-/** A side that keeps all its rows is stored for a filter only if the opposite side has this many times its input. */
+/**
+ * Storing a side for a Bloom filter costs a pass, which pays only if there is enough to filter. Unless the side's own
+ * steps may drop rows, the opposite side's input must be at least this many times as large.
+ */
 const FILTERED_RATIO_MIN = 2;
 /** A loop repeats an abandoned trial only once the side's input has shrunk to this fraction of its size then. */
 const RETRY_SHARE = 1 / 2;
-/** The most parts that tasks load directly, each as a side file. A side with more parts is merged first. */
+/** The most parts that a broadcast sends to the tasks, each as a side file. A side with more parts is merged first. */
 const SIDE_FILES_MAX = 32;
 /** The fixed limit. The joins of a chain such as `a.join(b).join(c)` share it equally. */
 const FIXED_TABLE_BYTES = 64 * MIB;
 /** A side with more input than this gets no exact trial, since each of its many tasks might collect the whole limit. */
 const EXACT_TRIAL_BYTES_MAX = 512 * MIB;
 
-/** A side that may be loaded, with the host limits for its table and for a table from which a filter can be built. */
+/** A side that may be broadcast or supply a Bloom filter. Both limits apply to its size as a broadcast table. */
 interface Candidate extends Side {
+  /** The host limit, up to which the side may be broadcast. */
   readonly tableLimit: number;
-  /** 0 if a filter is impossible, or not worth storing the side. */
+  /** The size up to which the side may supply a filter, or 0 if a filter is impossible or not worth its cost. */
   readonly filterLimit: number;
 }
 
-/** A stored side, and what of it fits in a task. A side whose table fits but cannot be broadcast gives a filter. */
+/**
+ * A stored side, and whether a task has room for its broadcast table or only for its Bloom filter. If the table fits
+ * but the kind of join does not allow broadcasting this side, the side supplies a filter.
+ */
 interface Fit {
   readonly side: JoinSide;
   readonly rows: Stored;
@@ -98,6 +121,7 @@ export interface ChooserOptions {
   readonly run: RunAuxiliary;
 }
 
+/** Chooses the strategies for the joins of one run. Earlier choices reduce the memory that is left for later ones. */
 export class JoinChooser {
   readonly #cursor: PassCursor;
   readonly #request: PlanRequest;
@@ -125,8 +149,8 @@ export class JoinChooser {
   }
 
   /**
-   * Chooses the strategy for the join of the current pass, prepares what its tasks load, and records both in the cursor.
-   * Returns null if the engine has ended the run.
+   * Chooses the strategy for the join of the current pass, stores the side or the Bloom filter that its tasks need, and
+   * records both in the cursor. Returns null if the engine has ended the run.
    */
   async choose(join: Join): Promise<Choice | null> {
     const { index } = this.#cursor.outline;
@@ -171,6 +195,7 @@ export class JoinChooser {
     return this.#bytesLoadedBy(inputs.filter((input) => this.#cursor.isActive(input)));
   }
 
+  /** Records the strategy that follows from `fit`, and runs the passes that merge the side or build its filter. */
   async #apply(join: Join, fit: Fit | null): Promise<Choice> {
     const cursor = this.#cursor;
     const { index, name } = cursor.outline;
@@ -200,6 +225,7 @@ export class JoinChooser {
     return { summary: { name, pass: index, strategy, loaded }, storedAt: rows.step };
   }
 
+  /** Returns a stored side to broadcast or to filter by, or null if the join must be a plain shuffle. */
   async #findFit(join: Join): Promise<Fit | null> {
     if (!this.#options.isOptimized) return null;
     const candidates = this.#candidatesOf(join);
@@ -207,7 +233,8 @@ export class JoinChooser {
     const fit = await this.#fitFixedLimit(join, join.fixed, candidates);
     const source = this.#filterSourceAmong(candidates);
     if (fit !== null || source === undefined) return fit;
-    // A filter does not affect the output, so hosts may differ in it. A broadcast by the host limit would.
+    // No side can be broadcast, so try a Bloom filter. It drops only rows without a match, so the output is the same
+    // whether or not a host uses one. A broadcast could change the output, so use a filter even if the table fits here.
     const stored = await this.#storeForFilter(join, source);
     return stored && { ...stored, fits: 'filter' };
   }
@@ -241,7 +268,7 @@ export class JoinChooser {
         if (filter?.fits === 'table') return filter;
         continue;
       }
-      // A side that cannot be broadcast would only give another filter.
+      // Once one side supplies a filter, a trial of the opposite side pays only if that side can be broadcast.
       const mayGain = filter === null || canBroadcast(join, side.name);
       if (!mayGain || !doubtful.includes(side)) continue;
       const outcome = await this.#measure(join, side, 'table', { bytes: side.tableLimit });
@@ -250,12 +277,13 @@ export class JoinChooser {
     return filter;
   }
 
-  /** Returns the rows of a side if it takes little work to see that its table fits. */
+  /** Returns the stored rows of a side if an earlier pass or a quick trial shows that its broadcast table fits. */
   async #tryQuickly(join: Join, side: Candidate): Promise<Stored | Abandoned> {
     if (side.stored?.tableBytes !== undefined) return side.stored;
     if (!this.#options.hasCheapPasses) return 'doubtful';
     const bytes = side.tableLimit;
-    // Giving up cannot save much on a side that is collected in a moment.
+    // Stopping early saves little on a small side, so collect at least `SMALL_BYTES`, or half the limit if that is
+    // less.
     const judgedAfterBytes = Math.max(bytes * QUICK_SHARE, Math.min(bytes / 2, SMALL_BYTES));
     return await this.#measure(join, side, 'table', { bytes, judgedAfterBytes });
   }
@@ -274,6 +302,7 @@ export class JoinChooser {
     return { side: name, rows, fits: fitsTable ? 'table' : 'filter' };
   }
 
+  /** Runs a trial of a side, and remembers a failure so that the trial is not repeated in vain. */
   async #measure(
     join: Join,
     side: Side,
@@ -364,7 +393,8 @@ export class JoinChooser {
    */
   #hostLimitFor({ inputs, bytes, tasks }: Side): number {
     const free = (this.#options.taskMemoryBytes ?? 0) * TABLE_SHARE - this.#bytesLoadedBy(inputs);
-    // Every task loads the whole table, so with many small tasks a shuffle is faster.
+    // Every task builds the whole table, so a broadcast of a table of size T costs `tasks * T`. A shuffle of both sides
+    // costs `SHUFFLE_COST * bytes + FREE_LOADS * T`. `worthwhile` is the T at which the two costs are equal.
     const worthwhile =
       tasks <= FREE_LOADS ? Infinity : (SHUFFLE_COST * bytes) / (tasks - FREE_LOADS);
     return Math.min(free, Math.max(worthwhile, SMALL_BYTES));
@@ -396,11 +426,12 @@ export class JoinChooser {
       if (filterLimit <= 0 || !this.#hasCounters) return false;
       if (stored === undefined)
         return !this.#wasTooLarge(side, 'filter') && (mayDropRows || bytes <= filterLimit);
-      // Without counters, the stored rows have not been counted.
+      // `records` is also 0 if the engine has reported no counters, so 0 does not prove that the side is small.
       return stored.records > 0 && stored.records * ROW_BYTES_MIN <= filterLimit;
     });
   }
 
+  /** Returns true if an earlier trial found the side too large, and its input has not shrunk enough to try again. */
   #wasTooLarge(side: Side, goal: Fit['fits']): boolean {
     const bytesThen = this.#abandoned.get(this.#keyOf(side, goal));
     return bytesThen !== undefined && side.bytes > bytesThen * RETRY_SHARE;
@@ -411,6 +442,10 @@ export class JoinChooser {
   }
 }
 
+/**
+ * Returns true if the kind of join allows broadcasting `side`. A left join, for example, must emit the left rows that
+ * have no match, and a task that sees only a part of the other side cannot tell which those are.
+ */
 function canBroadcast({ isSymmetric }: Join, side: JoinSide): boolean {
   return side === 'other' || isSymmetric;
 }

@@ -1,12 +1,19 @@
-// Describes the two sides of a join before either has been measured.
+// Describes the two sides of a join by the sizes of their input files. In `sales.join(shops, ...)`, `sales` is the side
+// `left`, and `shops` is the side `other`. `chooser.ts` uses this to decide which side gets the first trial: an extra
+// pass that measures whether the side is small enough to broadcast.
 import type { AdaptiveJoin, InputOutline, JoinSide, PassOutline } from '@lisping/core';
 import type { PassCursor, Stored } from '../pass-cursor.ts';
 import { filesOf, type PlanRequest } from '../plan.ts';
 import { bytesOf, estimateTasks, withoutEmptyParts } from '../splits.ts';
 
-/** Sizes below this are negligible: smaller sides count as equal, and a smaller table is always worth broadcasting. */
+/**
+ * Sizes below this are negligible: smaller sides count as equal, and a smaller broadcast table is always worthwhile.
+ */
 export const SMALL_BYTES: number = 1024 * 1024;
-/** A left side that can only filter the other side saves less than a broadcast, so it counts this many times its size. */
+/**
+ * If a join is not symmetric, its left side cannot be broadcast, and can at best supply a Bloom filter. That saves less
+ * time, so the left side's size is multiplied by this factor when the sides are ordered.
+ */
 const FILTER_PENALTY = 4;
 
 export type Join = AdaptiveJoin<PassOutline>;
@@ -15,6 +22,7 @@ export type Join = AdaptiveJoin<PassOutline>;
 export interface Side {
   readonly name: JoinSide;
   readonly inputs: readonly InputOutline[];
+  /** The total size of the side's input files. */
   readonly bytes: number;
   /** The estimated number of map tasks that read the side. */
   readonly tasks: number;

@@ -1,4 +1,11 @@
-// Runs the auxiliary passes of a join, and interprets their results. `chooser.ts` defines the terms.
+// Runs the extra passes that prepare a join, and interprets their results for `chooser.ts`.
+//
+// A trial is a pass that stores one side of a join, to learn whether the side fits a memory limit. Each map task stops
+// at a quota, so that a trial of a huge side ends soon. For example, with a limit of 100 MiB and 10 tasks, each task
+// may collect 40 MiB. The side fits if no task has stopped, and the total is at most 100 MiB.
+//
+// That result depends on how the rows are divided among the tasks. Where the choice affects the output, the chooser
+// uses an exact trial instead, whose result depends only on the rows and the limit.
 import { statisticsOf, type JoinSide, type PassOutline, type TrialQuota } from '@lisping/core';
 import type { PassResult } from '../engine.ts';
 import { storedOutput, type PassCursor, type Stored } from '../pass-cursor.ts';
@@ -13,19 +20,28 @@ export type RunAuxiliary = (pass: PassOutline, quota?: Quota) => Promise<PassRes
 
 /** The allowance for skew in a trial that is not exact: its tasks' quotas total at most this many times the limit. */
 const QUOTA_SKEW = 4;
-/** If at least this many tasks of a trial have all given up early, the side's rows are spread over its input. */
+/**
+ * A task stops early if its first rows predict that the side is too large. If all tasks do, and there are at least this
+ * many, the rows are taken to be spread over the whole input, and the prediction is accepted.
+ */
 const SPREAD_TASKS_MIN = 3;
 
-/** The limits of a trial that is not exact, in bytes of table memory. */
+/** The limits of a trial that is not exact, in bytes of memory of a broadcast table. */
 export interface TrialLimits {
   readonly bytes: number;
-  /** If present, a task that has collected this much gives up if the side would exceed `bytes` at the task's rate. */
+  /**
+   * If present, each task extrapolates the size of the side once it has collected its share of this many bytes, and
+   * stops early if the result exceeds `bytes`.
+   */
   readonly judgedAfterBytes?: number | undefined;
 }
 
 /**
- * Why a trial was abandoned. With `doubtful`, some tasks gave up early, but the rows that they collected may lie close
- * together in the input. With `unmeasured`, the engine has reported no counters.
+ * Why a trial was abandoned:
+ * - `too large`: the side exceeds the limit, or a task has exceeded its quota.
+ * - `doubtful`: some tasks predicted that the side is too large. But the rows that a filter keeps may be concentrated
+ *   in the input that those tasks read, so a full trial may still succeed.
+ * - `unmeasured`: the engine has reported no counters, or partial ones.
  */
 export type Abandoned = 'too large' | 'doubtful' | 'unmeasured';
 
@@ -73,7 +89,7 @@ export class Trials {
     return 'too large';
   }
 
-  /** Runs a pass that reads the stored side, and returns its output. */
+  /** Runs the pass that merges the stored side or builds its Bloom filter, and returns the output. */
   async prepare(pass: PassOutline): Promise<Stored> {
     return (await this.#runPass(pass)).output;
   }
