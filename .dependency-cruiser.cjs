@@ -23,7 +23,7 @@ const tables = built('tables');
 const host = built('host');
 /** What `sim` and `check` both use to control a job's code. */
 const instruments = '^packages/host/dist/instruments\\.';
-const bundle = '^packages/bundle/dist/(index|analysis/index|load/index|load-analyzer)\\.';
+const bundle = '^packages/bundle/dist/(index|analysis/index|evaluate/index|load-analyzer)\\.';
 const builtin =
   '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `(^|/)node_modules/(@types/)?(${names.join('|')})/`;

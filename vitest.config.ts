@@ -24,7 +24,10 @@ export default defineConfig(({ mode }) => ({
   resolve: {
     alias: [
       { find: /^@lisping\/([\w-]+)$/, replacement: source('$1/src/index') },
-      { find: /^@lisping\/bundle\/(load|analysis)$/, replacement: source('bundle/src/$1/index') },
+      {
+        find: /^@lisping\/bundle\/(evaluate|analysis)$/,
+        replacement: source('bundle/src/$1/index'),
+      },
       { find: /^@lisping\/bundle\/([\w-]+)$/, replacement: source('bundle/src/$1') },
       { find: /^@lisping\/host\/instruments$/, replacement: source('host/src/instruments') },
       { find: /^@lisping\/runtime\/task$/, replacement: source('runtime/src/task/index') },

@@ -1,10 +1,10 @@
 // The exports of @lisping/bundle.
 export type { ModuleOptions } from './build-module.ts';
 export { evict, privateDirectory } from './cache-directory.ts';
-export { bundleJob, type RunningCopy } from './load/bundle.ts';
-export { findJobFile } from './load/job-file.ts';
-export { compileJobModule, toAsyncFactory, type JobModule } from './load/job-module.ts';
-export { loadJob, type LoadedJob } from './load/load-job.ts';
+export { bundleJob, type RunningCopy } from './evaluate/bundle.ts';
+export { findJobFile } from './evaluate/job-file.ts';
+export { compileJobModule, toAsyncFactory, type JobModule } from './evaluate/job-module.ts';
+export { evaluateJob, type EvaluatedJob } from './evaluate/evaluate-job.ts';
 export { buildPortableBundle } from './portable-bundle.ts';
 export type { PortableBundle, PortableBundleOptions } from './portable-bundle.ts';
 export { sha256Of } from './sha256.ts';

@@ -1,6 +1,6 @@
 // Checks a program on the calling thread. A dataset is audited while it runs on its input. A job or a pipeline
 // runs many times on a sample.
-import { withJobDirectory } from '@lisping/bundle/load';
+import { withJobDirectory } from '@lisping/bundle/evaluate';
 import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
   hasSkipped,

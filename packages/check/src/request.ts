@@ -37,10 +37,10 @@ export interface CheckSettings {
 /** The thread on which a check runs. An exception from `progress` stops the check. */
 export interface CheckHost extends Pick<SubjectOptions, 'locate' | 'progress' | 'onLate'> {
   readonly fileSystems: FileSystems;
-  /** Those of the thread that has loaded the job file. */
+  /** Those of the thread that has evaluated the job file. */
   readonly watchers: Watchers;
   /** Evaluates the job file again. It is needed if the program has no synchronous `instantiate`. */
-  readonly loadInstance?: (() => Promise<CompiledProgram>) | undefined;
+  readonly evaluateInstance?: (() => Promise<CompiledProgram>) | undefined;
 }
 
 /** A program with its resolved inputs. */

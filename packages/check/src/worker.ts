@@ -1,5 +1,5 @@
-// The worker thread of `lisping check`. It loads the job file in a task's environment and checks it.
-import { loadJob } from '@lisping/bundle';
+// The worker thread of `lisping check`. It evaluates the job file in a task's environment and checks it.
+import { evaluateJob } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/host';
 import { watchForAsyncWork, workerMain } from '@lisping/runtime';
 import type { CheckRequest } from './check-in-worker.ts';
@@ -9,16 +9,16 @@ import type { CheckProgress, CheckResult } from './result.ts';
 import { sharedStateWarnings } from './shared-state.ts';
 
 await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progress, side) => {
-  const loaded = await loadJob(request.job, request.running, {
+  const evaluated = await evaluateJob(request.job, request.running, {
     ...request.run,
     host: {
       environment: jobEnvironment(request.run.env, process.env),
       patch: interceptSideEffects,
     },
   });
-  const { compiled, locator, watchers } = loaded;
-  const sharedState = loaded.isIsolated ? [] : sharedStateWarnings(request.job, compiled);
-  const warnings = [...(request.warnings ?? []), ...loaded.warnings, ...sharedState];
+  const { compiled, locator, watchers } = evaluated;
+  const sharedState = evaluated.isIsolated ? [] : sharedStateWarnings(request.job, compiled);
+  const warnings = [...(request.warnings ?? []), ...evaluated.warnings, ...sharedState];
   const late = watchForAsyncWork();
   const result = await checkProgram(
     compiled,
@@ -26,7 +26,7 @@ await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progr
     {
       locate: (error) => locator.find(error),
       watchers,
-      loadInstance: () => loaded.instantiate(),
+      evaluateInstance: () => evaluated.instantiate(),
       progress,
       onLate: late.onLate,
       fileSystems: side.fileSystems,

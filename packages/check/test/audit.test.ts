@@ -43,7 +43,7 @@ function audit(program: () => unknown, options: Options = {}): Promise<CheckResu
   return checkProgram(
     options.isAsync ? instantiate() : { ...instantiate(), instantiate },
     { inputs, seed: 's', run: resolveSettings(), limit: { rows: options.rows ?? 1e9 } },
-    { loadInstance: async () => instantiate() },
+    { evaluateInstance: async () => instantiate() },
   );
 }
 

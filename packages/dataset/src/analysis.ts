@@ -1,6 +1,6 @@
 // Passes the client's analysis of the user's functions to every task (ADR 65). Tasks have no analyzer, yet all tasks
 // must drop the same columns. So the client records the analyzer's answers, and each task replays them after
-// verifying that it has loaded the same program.
+// verifying that it has evaluated the same program.
 import {
   hashText,
   assert,

@@ -19,7 +19,7 @@ import {
   inParallel,
   isWithin,
   respell,
-  runReading,
+  runRangeReader,
   type FileRef,
   type FileSystem,
   type Committer,
@@ -109,7 +109,7 @@ export async function commitPart(
       .filter(Boolean)
       .join('/');
   if (writesArchives) {
-    const archived = await runReading(files, file, listArchive(file.size));
+    const archived = await runRangeReader(files, file, listArchive(file.size));
     return await inParallel(
       CONCURRENCY,
       archived,

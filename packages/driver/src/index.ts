@@ -5,7 +5,7 @@ export {
   type IdentifyingSettings,
   environmentOf,
   identityOfSettings,
-  ReloadRequest,
+  ReevaluationRequest,
   resolveSettings,
   type RunSettings,
   type SettingFlag,

@@ -99,7 +99,7 @@ function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | 
     if (position < 0) return [];
     const counts = result.isPartial === true ? null : rowCountsIn(result.counters, position);
     const broadcast = plan.broadcasts.find(({ operator }) => operator === index);
-    if (counts !== null && broadcast !== undefined) addUnloadedRows(counts, broadcast);
+    if (counts !== null && broadcast !== undefined) addUncountedRows(counts, broadcast);
     return [counts];
   });
   return all.length > 0 && all.every((each) => each !== null) ? all : null;
@@ -109,8 +109,8 @@ function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | 
  * Adds the rows of a broadcast dataset if no task has counted them. A task counts those rows when it builds its
  * broadcast table, and no task builds one if the join's other dataset is empty.
  */
-function addUnloadedRows(counts: RowCounts, { side, rows }: PassPlan['broadcasts'][number]): void {
-  if (counts.loads > 0 || counts.secondLoads > 0) return;
+function addUncountedRows(counts: RowCounts, { side, rows }: PassPlan['broadcasts'][number]): void {
+  if (counts.builds > 0 || counts.secondBuilds > 0) return;
   if (side === 'left') counts.in += rows;
   else counts.secondIn += rows;
 }
@@ -119,8 +119,10 @@ function summarize(
   { kind, name, where, sides }: CountedOperator,
   counts: readonly RowCounts[],
 ): OperatorSummary {
-  const firsts = counts.map((each) => sideOf(each.in, each.matched, each.loads));
-  const seconds = counts.map((each) => sideOf(each.secondIn, each.secondMatched, each.secondLoads));
+  const firsts = counts.map((each) => sideOf(each.in, each.matched, each.builds));
+  const seconds = counts.map((each) =>
+    sideOf(each.secondIn, each.secondMatched, each.secondBuilds),
+  );
   const rowsIn = sumOf(firsts, ({ rows }) => rows);
   const canReject = kind === 'read' || kind === 'tryMap';
   const droppedEarly = sumOf(counts, (each) => each.droppedEarly);
@@ -152,8 +154,8 @@ interface Side {
  * Corrects the counts of a dataset that was broadcast to several tasks. Each task has counted all its rows, so the sum
  * is divided by the number of tasks. Several tasks may have matched the same row, so the matched rows are unknown.
  */
-function sideOf(rows: number, matched: number, loads: number): Side {
-  return loads > 1 ? { rows: rows / loads, matched: null } : { rows, matched };
+function sideOf(rows: number, matched: number, builds: number): Side {
+  return builds > 1 ? { rows: rows / builds, matched: null } : { rows, matched };
 }
 
 function unmatchedOf(passes: readonly Side[]): number | null {

@@ -43,7 +43,7 @@ export interface OutputTarget extends OutputKind {
   /**
    * Plans how the program writes this output, once the inputs are known.
    *
-   * @throws `ReloadRequest`, or an error if the program does not fit the output.
+   * @throws `ReevaluationRequest`, or an error if the program does not fit the output.
    */
   plan(inputs: ResolvedInputs): Promise<OutputPlan>;
 }

@@ -13,7 +13,7 @@ import {
   statisticsOf,
   withSite,
   type InputOutline,
-  type Loaded,
+  type JoinBuild,
   type PassLoop,
   type PassOutline,
   type PassRef,
@@ -93,7 +93,7 @@ export class PassCursor {
   /** The passes that stored no output the last time that the cursor passed them. */
   readonly #skipped = new Set<number>();
   /** The side that each join broadcasts or filters by, if any, by the index of the join's pass. */
-  readonly #choices = new Map<number, Loaded>();
+  readonly #choices = new Map<number, JoinBuild>();
 
   constructor(passes: readonly PassOutline[]) {
     this.#passes = passes;
@@ -141,7 +141,7 @@ export class PassCursor {
   }
 
   /** Records the choice for the join of the current pass. */
-  choose(loaded: Loaded): void {
+  choose(loaded: JoinBuild): void {
     this.#choices.set(this.#index, loaded);
   }
 
@@ -151,9 +151,9 @@ export class PassCursor {
    *
    * @param assumed - Assumes this choice for the join of the current pass, to inspect a side before it is chosen.
    */
-  isActive({ origin, alternative }: InputOutline, assumed?: Loaded): boolean {
+  isActive({ origin, alternative }: InputOutline, assumed?: JoinBuild): boolean {
     if (origin?.pass !== undefined && this.#skipped.has(origin.pass)) return false;
-    const chosenFor = (join: number): Loaded | undefined =>
+    const chosenFor = (join: number): JoinBuild | undefined =>
       join === this.#index && assumed !== undefined ? assumed : this.#choices.get(join);
     return (alternative?.choices ?? []).every(({ join, loaded }) => chosenFor(join) === loaded);
   }

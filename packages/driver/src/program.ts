@@ -16,7 +16,7 @@ import {
 } from '@lisping/core';
 import { firstRecords } from '@lisping/formats/first-records';
 import { observingImpureSources } from '@lisping/host';
-import { requestAll, runReading, type FileRef, type FileSystem } from '@lisping/io';
+import { requestAll, runRangeReader, type FileRef, type FileSystem } from '@lisping/io';
 import { ReadCache } from './read-cache.ts';
 
 export interface Program extends ProgramOutline {
@@ -94,7 +94,7 @@ export function programOf(
     planSplits: ({ pass, files: given }) =>
       requestAll(given, ({ file, splitBytes }) => {
         const { input } = withInput(passAt(compiled, pass), file.input);
-        return runReading(
+        return runRangeReader(
           cache,
           file,
           input!.planSplits?.(file, splitBytes) ?? input!.csv!.scanSplits!(file, splitBytes),
@@ -113,7 +113,7 @@ export function programOf(
       const { output } = passAt(compiled, pass);
       const binary = isOutputFormat(output) ? (output.archived ?? output).binary : undefined;
       assert(binary !== undefined, 'the pass writes binary files');
-      return runReading(files, file, binary.countRecords(file.size));
+      return runRangeReader(files, file, binary.countRecords(file.size));
     },
   };
 }
@@ -128,7 +128,7 @@ async function readHeader(job: AnyJob, cache: ReadCache, file: FileRef): Promise
     () => {},
   );
   try {
-    const [row] = (await runReading(cache, file, first)) as string[][]; // see `CsvInput.columns`
+    const [row] = (await runRangeReader(cache, file, first)) as string[][]; // see `CsvInput.columns`
     return row ? { file, names: row.filter((name) => !columns.optional.includes(name)) } : null;
   } catch (error) {
     if (isLispingError(error)) return null; // the task that reads the file reports the error

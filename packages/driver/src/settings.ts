@@ -11,9 +11,9 @@ import {
 } from '@lisping/core';
 import {
   jobEnvironment,
-  newLoadConditions,
+  newEvaluationConditions,
   type JobEnvironment,
-  type LoadConditions,
+  type EvaluationConditions,
 } from '@lisping/host';
 
 type Named = Readonly<Record<string, string>>;
@@ -74,7 +74,7 @@ export interface RunSettings {
    * The start time and the random seed with which the job file is evaluated. The user cannot set them. A run that
    * continues an earlier one uses the values of that run.
    */
-  readonly loading: LoadConditions;
+  readonly loading: EvaluationConditions;
 }
 
 type SettingName = keyof SettingOptions;
@@ -130,7 +130,7 @@ export function resolveSettings(options: SettingOptions | Partial<RunSettings> =
     throw new LispingError('LISPING_E_USAGE', message, { hint: 'Choose another name.' });
   }
   for (const code of settings.allow) assertWarningCode(code);
-  const loading = ('loading' in options ? options.loading : undefined) ?? newLoadConditions();
+  const loading = ('loading' in options ? options.loading : undefined) ?? newEvaluationConditions();
   return { ...settings, env: jobEnvironment(settings.env, {}).passed, loading };
 }
 
@@ -146,7 +146,7 @@ function assertWarningCode(code: string): void {
  * Thrown before the first pass if the job file must be evaluated again with other settings. The caller applies
  * `changes`, and starts the run again.
  */
-export class ReloadRequest extends Error {
+export class ReevaluationRequest extends Error {
   readonly changes: Partial<RunSettings>;
 
   constructor(changes: Partial<RunSettings>) {

@@ -3,7 +3,7 @@
 // version.
 import type { SkipObstacle } from '@lisping/core';
 import type { FileRef, FileSystems, InputFinder, TableLocation } from '@lisping/io';
-import type { Table, TableKind, TableSource } from '@lisping/tables';
+import type { LakeTable, TableKind, TableSource } from '@lisping/tables';
 import { InputJudge, type InputFilter } from './skipped-partitions.ts';
 
 /** A table that a run has read. `LOCATION@VERSION` reads the same rows again. */
@@ -40,7 +40,7 @@ export interface TableScan extends TableSource {
 export class TableInputs {
   readonly #files: FileSystems;
   readonly #pinned: TableVersions;
-  readonly #tables = new Map<string, Promise<Table>>();
+  readonly #tables = new Map<string, Promise<LakeTable>>();
   readonly #scans = new Map<string, TableScan>();
 
   /** `pinned` has the versions that a resumed run read at first. They are read in place of the current versions. */
@@ -86,7 +86,7 @@ export class TableInputs {
     return scan;
   }
 
-  async #open(found: TableLocation, pinned: string | undefined): Promise<Table> {
+  async #open(found: TableLocation, pinned: string | undefined): Promise<LakeTable> {
     const { openTable } = await import('@lisping/tables');
     const table = await openTable(this.#files, found);
     // An Iceberg snapshot that is selected by id has the schema of its time, while the current snapshot has the table's
@@ -118,6 +118,6 @@ export function versionsOf(scans: readonly TableScan[] = []): TableVersions {
 }
 
 /** Returns the text after `@` that always selects these rows. */
-function selectorOf({ since, version }: Table): string | null {
+function selectorOf({ since, version }: LakeTable): string | null {
   return since === undefined ? version : `${since}..${version}`;
 }

@@ -19,7 +19,7 @@ import { readAll, type FileRef, type FileSystem } from '@lisping/io';
 import type { TablePlan } from '@lisping/tables';
 import type { TaskPart } from './engine.ts';
 import type { ResolvedInputs } from './inputs.ts';
-import { ReloadRequest, type RunSettings } from './settings.ts';
+import { ReevaluationRequest, type RunSettings } from './settings.ts';
 import type { TableScan } from './table-inputs.ts';
 
 /** How a run with `update` has treated the files of its table. */
@@ -76,7 +76,7 @@ function selectionError(
  * Chooses the input whose files are searched for changes. If the result has an `obstacle`, no search is possible, and
  * all files must be rewritten.
  *
- * @throws `ReloadRequest` if the program must be compiled again, with the search. The first compilation cannot include
+ * @throws `ReevaluationRequest` if the program must be compiled again, with the search. The first compilation cannot include
  * it: which input is the lake table is known only once paths are bound to inputs, and that needs a compiled program.
  */
 export function chooseSearch(
@@ -97,7 +97,7 @@ export function chooseSearch(
   const searchedInput = chosen.obstacle === null ? chosen.input : undefined;
   if (searchedInput === compiledFor) return chosen;
   if (compiledFor === undefined)
-    throw new ReloadRequest({ parameters: withInstructions(parameters, { searchedInput }) });
+    throw new ReevaluationRequest({ parameters: withInstructions(parameters, { searchedInput }) });
   throw new LispingError(
     'LISPING_E_INPUT_CHANGED',
     `The input "${compiledFor}" changed while the run was planned`,

@@ -16,7 +16,7 @@ import {
   type LispingError,
   type ProgramHost,
 } from '@lisping/core';
-import { takeImpureSource } from './load-conditions.ts';
+import { takeImpureSource } from './evaluation-conditions.ts';
 import { watchCallbacks } from './pending-work.ts';
 import { warmUpSpread } from './slow-spread.ts';
 import { createSpillFile, readBlocks } from './task-files.ts';
@@ -73,16 +73,16 @@ export function dataBytesOf(heapBytes: number): number {
 }
 
 /**
- * Calls `load`, which evaluates one job file and compiles it. The program then knows the inputs and side files that this
+ * Calls `evaluate`, which evaluates one job file and compiles it. The program then knows the inputs and side files that this
  * file has declared, and none of any other program in the process.
  */
-export function withOwnDeclarations<T>(load: () => T): T {
+export function withOwnDeclarations<T>(evaluate: () => T): T {
   if (!(DECLARATION_SCOPE in globalThis))
     Object.defineProperty(globalThis, DECLARATION_SCOPE, { value: new AsyncLocalStorage() });
   const scope = Reflect.get(globalThis, DECLARATION_SCOPE) as AsyncLocalStorage<Declarations>;
   return scope.run(
     { inputs: new Set(), sideFiles: new Set(), unusedExpectations: new Map() },
-    load,
+    evaluate,
   );
 }
 

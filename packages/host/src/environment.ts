@@ -3,7 +3,7 @@
 // not import esbuild.
 import { CounterSet, LispingError, type Counters } from '@lisping/core';
 import { replaceDefaultLocale } from './default-locale.ts';
-import type { LoadConditions } from './load-conditions.ts';
+import type { EvaluationConditions } from './evaluation-conditions.ts';
 
 type Variables = Record<string, string | undefined>;
 /** Finds the position in the user's source at which an error was created. */
@@ -15,8 +15,8 @@ export interface JobEnvironment {
   readonly passed: Readonly<Record<string, string>> & { readonly TZ: string };
   /** The names of the other variables of the user's machine. Their values never leave it. */
   readonly unpassed: readonly string[];
-  /** The conditions under which the program is loaded. Absent in `check`, which varies them. */
-  readonly loading?: LoadConditions | undefined;
+  /** The conditions under which the program is evaluated. Absent in `check`, which varies them. */
+  readonly loading?: EvaluationConditions | undefined;
 }
 
 /** Adds a warning to `counters` if the job has read unpassed variables since the last call. */

@@ -8,7 +8,7 @@ import {
   type JobEnvironment,
   type ReportReads,
 } from './environment.ts';
-import { observeCrypto } from './load-conditions.ts';
+import { observeCrypto } from './evaluation-conditions.ts';
 import { printSynchronously } from './pending-work.ts';
 import { watchUnbundled, type UnbundledWatcher } from './unbundled.ts';
 
@@ -35,7 +35,7 @@ export const NO_WATCHERS: Watchers = {
 
 /**
  * Enters the environment of the job's tasks, and starts the watchers. Call it once, before any of the
- * job's code runs. `loadProgram` does so.
+ * job's code runs. `evaluateProgram` does so.
  *
  * @param jobFile - Null in a portable bundle.
  */

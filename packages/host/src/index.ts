@@ -30,11 +30,11 @@ export {
 } from './host.ts';
 export { intercept, replaceCalls } from './intercept.ts';
 export {
-  Load,
-  type LoadConditions,
-  newLoadConditions,
+  Evaluation,
+  type EvaluationConditions,
+  newEvaluationConditions,
   observingImpureSources,
-} from './load-conditions.ts';
+} from './evaluation-conditions.ts';
 export { waitUntilIdle, watchCallbacks, watchPendingWork, watchTask } from './pending-work.ts';
 export {
   decodeSourceName,

@@ -1,6 +1,6 @@
 // The interface to every place that holds input or output, after Hadoop's FileSystem. A location is
 // a local path or a URL. The contract suites in test/support state the same rules as tests.
-import { runParser, type ByteRange, type InputFile, type Reading } from '@lisping/core';
+import { runParser, type ByteRange, type InputFile, type RangeReader } from '@lisping/core';
 import { splitOrigin } from './location.ts';
 
 export interface FileStatus {
@@ -121,15 +121,15 @@ export async function readAll(
 }
 
 /** Performs the reads of a computation on a file, and returns its result. */
-export async function runReading<T>(
+export async function runRangeReader<T>(
   files: Pick<FileSystem, 'read'>,
   file: FileRef,
-  reading: Reading<T>,
+  reader: RangeReader<T>,
 ): Promise<T> {
-  let step = runParser(file.path, () => reading.next());
+  let step = runParser(file.path, () => reader.next());
   while (step.done !== true) {
     const bytes = await readAll(files, file, step.value);
-    step = runParser(file.path, () => reading.next(bytes));
+    step = runParser(file.path, () => reader.next(bytes));
   }
   return step.value;
 }

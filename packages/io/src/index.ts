@@ -10,7 +10,7 @@ export {
   contentOf,
   fileAt,
   readAll,
-  runReading,
+  runRangeReader,
   type Content,
   type DirectoryEntry,
   type FileRef,

@@ -5,7 +5,7 @@ import { FileSystems } from '@lisping/io';
 import type { SimulationResult } from '@lisping/sim';
 import { assert, beforeAll, expect, test } from 'vitest';
 import { simulatePasses, type PassesResult } from './engine.ts';
-import type { LoadedSimulation } from './load.ts';
+import type { PreparedSimulation } from './prepare.ts';
 import { sumResults } from './totals.ts';
 
 const counting = (name: string): AnyJob =>
@@ -20,7 +20,7 @@ const counting = (name: string): AnyJob =>
     },
   });
 
-function load(): LoadedSimulation {
+function load(): PreparedSimulation {
   const compiled = compileJobs(pipeline(['one', 'two', 'three'].map(counting)));
   const fileSystems = new FileSystems(() => expect.unreachable());
   return {

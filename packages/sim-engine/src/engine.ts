@@ -23,7 +23,7 @@ import { jobEnvironment } from '@lisping/host';
 import { simulate, type SimulationOptions, type SimulationResult } from '@lisping/sim';
 import { faultOptions, type SimFaults } from './faults.ts';
 import { FileStore } from './file-store.ts';
-import type { LoadedSimulation } from './load.ts';
+import type { PreparedSimulation } from './prepare.ts';
 import { withoutPool, type WithPool } from './pool/pool.ts';
 
 /** A simulated task has no limit. The driver chooses its broadcasts as for a typical real one. */
@@ -83,12 +83,12 @@ export interface PassesResult {
 
 /** Simulates the passes in order, until one fails or produces no output in any schedule. */
 export async function simulatePasses(
-  loaded: LoadedSimulation,
+  prepared: PreparedSimulation,
   options: EngineOptions,
 ): Promise<PassesResult> {
-  const store = new FileStore(loaded);
-  const engine = new SimEngine(loaded, options, store);
-  const { program, settings, share } = loaded;
+  const store = new FileStore(prepared);
+  const engine = new SimEngine(prepared, options, store);
+  const { program, settings, share } = prepared;
   const request = {
     // The reply drops the warnings that a part of the input has caused.
     settings: { ...settings, strict: settings.strict && share === 1 },
@@ -105,7 +105,7 @@ class SimEngine implements Engine {
   readonly taskBytesMin = TASK_BYTES_MIN;
   readonly parallelism: number | undefined;
   readonly lacksRows: boolean;
-  readonly #loaded: LoadedSimulation;
+  readonly #prepared: PreparedSimulation;
   readonly #options: EngineOptions;
   readonly #store: FileStore;
   readonly #copies: LocalCopies;
@@ -114,15 +114,15 @@ class SimEngine implements Engine {
   readonly #ended = new Set<number>();
   #lastSchedule = 0;
 
-  constructor(loaded: LoadedSimulation, options: EngineOptions, store: FileStore) {
-    this.#loaded = loaded;
+  constructor(prepared: PreparedSimulation, options: EngineOptions, store: FileStore) {
+    this.#prepared = prepared;
     this.#options = options;
     this.#store = store;
-    this.lacksRows = loaded.share < 1;
-    this.#copies = new LocalCopies(loaded.fileSystems, options.directory);
+    this.lacksRows = prepared.share < 1;
+    this.#copies = new LocalCopies(prepared.fileSystems, options.directory);
     // A pass that runs alone repeats a minimized failure, so it keeps the splits of that.
     const { replicas, slots } = options.shared;
-    this.parallelism = loaded.isAlone ? undefined : Math.min(replicas * slots, PARALLELISM_MAX);
+    this.parallelism = prepared.isAlone ? undefined : Math.min(replicas * slots, PARALLELISM_MAX);
   }
 
   async runPass(plan: PassPlan): Promise<PassResult> {
@@ -165,11 +165,11 @@ class SimEngine implements Engine {
 
   /** Otherwise, the schedule to trace is known only after the last pass. */
   get #tracesAtOnce(): boolean {
-    return this.#options.shared.schedules === 1 || this.#loaded.compiled.passes.length === 1;
+    return this.#options.shared.schedules === 1 || this.#prepared.compiled.passes.length === 1;
   }
 
   async #optionsFor(plan: PassPlan): Promise<SimulationOptions> {
-    const job = passAt(this.#loaded.compiled, plan.index);
+    const job = passAt(this.#prepared.compiled, plan.index);
     const sideFiles = { ...plan.sideFiles, ...this.#store.earlierOutputs };
     return {
       ...this.#options.shared,
@@ -188,7 +188,7 @@ class SimEngine implements Engine {
 
   /** Adds the warnings about the variables and files that the job has read on this thread. */
   #withWatchedReads(counters: Counters, { files }: SimulationOptions): Counters {
-    const { watchers, locator } = this.#loaded;
+    const { watchers, locator } = this.#prepared;
     const locate = (read: Error) => locator?.find(read);
     return watchers.reportUnbundled(watchers.reportReads(counters, locate), locate, files ?? {});
   }

@@ -13,7 +13,7 @@ import {
   type WorkloadSize,
 } from '@lisping/sim';
 import { readFaultsFile } from './files/faults.ts';
-import type { LoadedSimulation } from './load.ts';
+import type { PreparedSimulation } from './prepare.ts';
 import type { SimRequest } from './messages.ts';
 import { parseKnobs, type FaultList, type ReplayRecord } from './replay/record.ts';
 import { replayOf } from './subject.ts';
@@ -37,7 +37,7 @@ export type SimFaults =
   | ({ readonly kind: 'list'; readonly mayBeFatal: boolean } & ParsedList)
   | { readonly kind: 'drawn'; readonly passes: readonly ParsedList[] };
 
-export function faultsOf(request: SimRequest, loaded: LoadedSimulation): SimFaults {
+export function faultsOf(request: SimRequest, prepared: PreparedSimulation): SimFaults {
   const { faults, failRate, replicas, subject } = request;
   const recorded = replayOf(subject)?.record.generator;
   if (recorded !== undefined) return recordedFaults(recorded, replicas);
@@ -50,7 +50,7 @@ export function faultsOf(request: SimRequest, loaded: LoadedSimulation): SimFaul
     case 'list':
       return { ...faults, faults: parseFaults(faults.faults, replicas), knobs };
     case 'file': {
-      const parsed = parseFaults(readFaultsFile(faults.path), replicas, numberedIn(loaded));
+      const parsed = parseFaults(readFaultsFile(faults.path), replicas, numberedIn(prepared));
       return { kind: 'list', faults: parsed, knobs, mayBeFatal: false };
     }
   }
@@ -79,7 +79,7 @@ function numberedIn({
   program,
   inputs,
   settings: { splitBytes, reduces },
-}: LoadedSimulation): WorkloadSize {
+}: PreparedSimulation): WorkloadSize {
   // The driver has yet to size the passes of a dataset.
   if (job === undefined || job.independentOfSplits)
     return { jobs: 1, maps: Infinity, reduces: Infinity };

@@ -4,7 +4,7 @@ import type { InputBytes } from '@lisping/core';
 import { isSource, type PassPlan, type ResolvedInputs, type TaskPart } from '@lisping/driver';
 import type { FileRef, FileSystems } from '@lisping/io';
 import { SIDE_FILE_PREFIX } from './inputs.ts';
-import type { LoadedSimulation } from './load.ts';
+import type { PreparedSimulation } from './prepare.ts';
 
 export class FileStore {
   readonly inputs: ResolvedInputs;
@@ -13,7 +13,7 @@ export class FileStore {
   readonly #memory: FileSystems['memory'];
   readonly #contents = new Map<string, Pick<InputBytes, 'bytes' | 'compressedSize'>>();
 
-  constructor({ fileSystems, inputs, sideFiles }: LoadedSimulation) {
+  constructor({ fileSystems, inputs, sideFiles }: PreparedSimulation) {
     this.#memory = fileSystems.memory;
     const files = new Map<string, FileRef[]>();
     for (const { name, blockSize, ...input } of inputs) {

@@ -50,7 +50,7 @@ export interface SimInput extends InputBytes {
   readonly limit?: number | undefined;
 }
 
-export interface LoadedInputs {
+export interface PreparedInputs {
   readonly inputs: readonly SimInput[];
   /** The share of the input's bytes that `inputs` have, from 0 to 1. */
   readonly share: number;
@@ -104,13 +104,13 @@ function isSideFile(input: InputArgument): input is { name: string; source: Inpu
   return typeof input === 'object' && 'name' in input && input.name.startsWith(SIDE_FILE_PREFIX);
 }
 
-export async function loadInputs(
+export async function prepareInputs(
   request: SimRequest,
   compiled: CompiledProgram,
   program: Program,
   fileSystems: FileSystems,
   onNotice?: OnNotice,
-): Promise<LoadedInputs> {
+): Promise<PreparedInputs> {
   const replay = replayOf(request.subject);
   if (replay !== undefined) assertReplayable(request, replay);
   const recorded = request.inputs.length === 0 ? replay?.record.inputs : undefined;
@@ -182,7 +182,7 @@ async function hashSideFiles(
   request: SimRequest,
   resolved: ResolvedInputs,
   fileSystems: FileSystems,
-): Promise<LoadedInputs['sideFiles']> {
+): Promise<PreparedInputs['sideFiles']> {
   const replay = replayOf(request.subject);
   const sideFiles: Record<string, HashedFile & { file: FileRef }> = {};
   for (const [name, file] of Object.entries(resolved.sideFiles)) {

@@ -114,7 +114,7 @@ export interface SimReply extends Omit<
   readonly passes: readonly (PassSummary & Readonly<Record<'maps' | 'reduces', number>>)[];
   /** The rows into and out of each operator of a dataset, as in a run. Empty unless the schedules have passed. */
   readonly operators: readonly OperatorSummary[];
-  /** Wall-clock time of the simulation, excluding start-up, loading and bundling. */
+  /** Wall-clock time of the simulation, excluding start-up, evaluation and bundling. */
   readonly simulationMilliseconds: number;
   /** The number of output records, and the SHA-256 of the concatenated parts in hexadecimal. */
   readonly output: { readonly records: number; readonly sha256: string };

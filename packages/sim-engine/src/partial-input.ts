@@ -14,7 +14,7 @@ import {
 import { bytesOf, type PassPlan, type ResolvedInputs } from '@lisping/driver';
 import { inputFormatOf } from '@lisping/formats';
 import { readFileStart, type FileStart } from '@lisping/formats/file-start';
-import { runReading, type FileRef, type FileSystems } from '@lisping/io';
+import { runRangeReader, type FileRef, type FileSystems } from '@lisping/io';
 
 /** The sequential run holds the records of a pass as objects, which take up to 50 times their text. */
 const INPUT_BYTES_MAX = 16 * 2 ** 20;
@@ -60,7 +60,7 @@ export async function readStart(
   limit: number,
   fileSystems: FileSystems,
 ): Promise<ReadFile> {
-  const start = await runReading(fileSystems, file, readFileStart(format, file, limit));
+  const start = await runRangeReader(fileSystems, file, readFileStart(format, file, limit));
   return start.storedBytes < file.size ? { ...start, limit } : start;
 }
 

@@ -9,7 +9,7 @@ import {
 } from '@lisping/check';
 import { errorCode, mainPassesOf, passAt, type CompiledProgram } from '@lisping/core';
 import type { Check } from '@lisping/sim';
-import type { LoadedSimulation } from './load.ts';
+import type { PreparedSimulation } from './prepare.ts';
 import type { SimReply, SimRequest } from './messages.ts';
 import { combineChecks } from './totals.ts';
 
@@ -27,10 +27,10 @@ const PROPERTIES: readonly PropertyName[] = [
 /** Returns null if there is nothing to check: for a replay, one pass cut out of its program, a built-in job or an empty input. */
 export async function checkProperties(
   request: SimRequest,
-  loaded: LoadedSimulation,
+  prepared: PreparedSimulation,
   onProgress: () => void,
 ): Promise<CheckResult | null> {
-  const { compiled, loadInstance, isBuiltIn, isAlone, fileSystems, locator } = loaded;
+  const { compiled, evaluateInstance, isBuiltIn, isAlone, fileSystems, locator } = prepared;
   if (isBuiltIn || isAlone || request.subject.kind === 'replay') return null;
   // A hand-written pass with several inputs exists only in Lisping's own tests, and `check` does not support it.
   if (compiled.passes.some(({ mappers, kind }) => mappers !== undefined && kind === 'job'))
@@ -39,12 +39,17 @@ export async function checkProperties(
   onProgress();
   const scope = { limit: { rows: SIM_ROW_LIMIT }, only: PROPERTIES, allowsSideEffects: true };
   try {
-    // Without `instantiate`, the schedules have changed the program's module-level variables, so load it again.
-    const needsReload = compiled.instantiate === undefined && loadInstance !== undefined;
+    // Without `instantiate`, the schedules have changed the program's module-level variables, so evaluate it again.
+    const needsReevaluation = compiled.instantiate === undefined && evaluateInstance !== undefined;
     return await checkProgram(
-      needsReload ? await loadInstance() : compiled,
-      { ...scope, seed, sample, run: settings, inputs: loaded.wholeInput },
-      { fileSystems, loadInstance, locate: (error) => locator?.find(error), progress: onProgress },
+      needsReevaluation ? await evaluateInstance() : compiled,
+      { ...scope, seed, sample, run: settings, inputs: prepared.wholeInput },
+      {
+        fileSystems,
+        evaluateInstance,
+        locate: (error) => locator?.find(error),
+        progress: onProgress,
+      },
     );
   } catch (error) {
     // The schedules have run with the same options, so this can only say that there are no records.

@@ -4,7 +4,7 @@ import { passAt, type ErrorReport, type LispingError } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from './faults.ts';
-import type { LoadedProgram, LoadedSimulation } from './load.ts';
+import type { EvaluatedProgram, PreparedSimulation } from './prepare.ts';
 import type { SimHeader, SimReply, SimRequest } from './messages.ts';
 import type { PassesResult } from './engine.ts';
 import { inconclusiveError, isCertain, needsWholeInput } from './partial-input.ts';
@@ -15,7 +15,7 @@ import { sumResults } from './totals.ts';
 
 export function titleOf(
   request: SimRequest,
-  { compiled, program, settings }: LoadedSimulation,
+  { compiled, program, settings }: PreparedSimulation,
   faults: SimFaults,
 ): SimHeader {
   return {
@@ -48,7 +48,7 @@ function titleFaults(source: SimFaults): SimHeader['faults'] {
 /** Returns the reply about the schedules. It has no properties yet. */
 export function replyOf(
   request: SimRequest,
-  loaded: LoadedSimulation,
+  prepared: PreparedSimulation,
   faults: SimFaults,
   run: PassesResult,
 ): Omit<SimReply, 'simulationMilliseconds'> {
@@ -56,9 +56,9 @@ export function replyOf(
   const { output, error, resolved: _, ...figures } = sumResults(run);
   const outputAt = (step: number): SimulationResult['output'] =>
     passes[step]?.result.output ?? output;
-  const named = error === undefined ? null : located(error, loaded);
+  const named = error === undefined ? null : located(error, prepared);
   const report = named && reportOf(named, request);
-  const isPartial = loaded.share < 1;
+  const isPartial = prepared.share < 1;
   const isInconclusive =
     isPartial &&
     figures.verdict === 'failed' &&
@@ -67,7 +67,7 @@ export function replyOf(
   return {
     ...figures,
     verdict: isInconclusive ? 'inconclusive' : figures.verdict,
-    title: titleOf(request, loaded, faults),
+    title: titleOf(request, prepared, faults),
     counters: summary.counters,
     operators: figures.verdict === 'passed' ? summary.operators : [],
     passes: passes.map(({ plan }, step) => ({
@@ -76,7 +76,7 @@ export function replyOf(
       reduces: plan.reduces,
     })),
     output: summarize(outputs?.map(({ step }) => outputAt(step)) ?? [output]),
-    ...(loaded.isBuiltIn === true && { commonWords: commonWordsIn(output) }),
+    ...(prepared.isBuiltIn === true && { commonWords: commonWordsIn(output) }),
     outputs: (request.withOutput ? outputs : null)?.map((each) => ({
       ...each,
       parts: outputAt(each.step).parts,
@@ -87,12 +87,12 @@ export function replyOf(
     error: isInconclusive ? inconclusiveError(report).toJSON() : report,
     stack: named?.stack ?? '',
     shrunk: null,
-    replay: encodeReplayId(recordOf(request, loaded, faults, run)),
+    replay: encodeReplayId(recordOf(request, prepared, faults, run)),
     properties: [],
-    inputShare: loaded.share,
+    inputShare: prepared.share,
     warnings: summary.warnings.filter((warning) => !(isPartial && needsWholeInput(warning))),
     isSplittable:
-      loaded.inputs.length > 0 && (passAt(loaded.compiled, 0).input?.splittable ?? true),
+      prepared.inputs.length > 0 && (passAt(prepared.compiled, 0).input?.splittable ?? true),
   };
 }
 
@@ -124,6 +124,6 @@ function reportOf(error: LispingError, { inputs, subject }: SimRequest): ErrorRe
   return { ...report, record: { ...report.record, input } };
 }
 
-export function located(error: LispingError, { locator }: LoadedProgram): LispingError {
+export function located(error: LispingError, { locator }: EvaluatedProgram): LispingError {
   return error.with({ where: locator?.find(error) });
 }

@@ -1,9 +1,9 @@
 // Simulates job objects, which cannot be sent to a worker.
 import type { CompiledProgram } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
-import { loadJobObjects } from './load.ts';
+import { fromJobObjects } from './prepare.ts';
 import type { SimProgress, SimReply, SimRequest } from './messages.ts';
-import { simulateLoaded } from './simulate-loaded.ts';
+import { simulateEvaluated } from './simulate-evaluated.ts';
 
 /** Runs on the calling thread. An exception in `onProgress` ends the simulation. */
 export async function simulateInThread(
@@ -12,7 +12,7 @@ export async function simulateInThread(
   fileSystems: FileSystems,
   onProgress: (progress: SimProgress) => void,
 ): Promise<SimReply> {
-  return await simulateLoaded(request, loadJobObjects(request, compiled), {
+  return await simulateEvaluated(request, fromJobObjects(request, compiled), {
     fileSystems,
     ports: [],
     progress: (event) =>

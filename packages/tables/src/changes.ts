@@ -1,11 +1,14 @@
 // Counts what differs between two versions of a table.
 import { requestAll, type TableCommit } from '@lisping/io';
-import type { DataFile, Table } from './table.ts';
+import type { DataFile, LakeTable } from './lake-table.ts';
 
 type ChangeCounts = Omit<TableCommit, 'version' | 'isDuplicate'>;
 
 /** Counts the files, and their rows, that `after` has gained and lost in comparison with `before`. */
-export async function countChangesBetween(before: Table, after: Table): Promise<ChangeCounts> {
+export async function countChangesBetween(
+  before: LakeTable,
+  after: LakeTable,
+): Promise<ChangeCounts> {
   const added = filesOnlyIn(after, before);
   const removed = filesOnlyIn(before, after);
   return {
@@ -16,7 +19,7 @@ export async function countChangesBetween(before: Table, after: Table): Promise<
   };
 }
 
-function filesOnlyIn(table: Table, other: Table): DataFile[] {
+function filesOnlyIn(table: LakeTable, other: LakeTable): DataFile[] {
   const identities = new Set(other.files.map(({ identity }) => identity));
   return table.files.filter(({ identity }) => !identities.has(identity));
 }

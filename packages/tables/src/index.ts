@@ -6,7 +6,7 @@ export { TableOutput, type TablePlan, type TableOutputOptions } from './write/ou
 export { openTable, type TableSource } from './read/open.ts';
 export { previewTable } from './read/preview.ts';
 export { scanTable, type FileFilter } from './read/scan.ts';
-export type { Table, TableKind, TableVersion } from './table.ts';
+export type { LakeTable, TableKind, TableVersion } from './lake-table.ts';
 export { listVersions, openToChange } from './upkeep/open.ts';
 export { restore, type RestoreResult } from './upkeep/restore.ts';
 export { vacuum, type VacuumResult, type VacuumRules } from './upkeep/vacuum.ts';

@@ -6,7 +6,7 @@ import { restTable } from './catalog/catalog.ts';
 import { RestClient } from './catalog/rest-client.ts';
 import { deltaStore } from './delta/store.ts';
 import { icebergStore } from './iceberg/store.ts';
-import type { Table, TableStore } from './table.ts';
+import type { LakeTable, TableStore } from './lake-table.ts';
 
 /**
  * Returns an Iceberg store for `table://NAMESPACE.NAME`, and a Delta Lake store for any other location. `environment`
@@ -21,7 +21,7 @@ export function storeAt(files: FileSystem, location: string, environment: Variab
  * Throws if the file system cannot hold a Delta Lake table safely. A commit creates the next file of the log, and must
  * fail if that file exists. An S3 server that ignores this condition would let one commit overwrite another.
  */
-export async function assertCanCommit(files: FileSystem, { kind, root }: Table): Promise<void> {
+export async function assertCanCommit(files: FileSystem, { kind, root }: LakeTable): Promise<void> {
   if (kind !== 'Delta Lake' || (await files.probeExclusiveCreate?.(root)) !== false) return;
   const message = `Cannot write the Delta Lake table ${root}: its server ignores the header If-None-Match`;
   throw new LispingError('LISPING_E_TABLE_FORMAT', message, {

@@ -16,8 +16,8 @@ import { deltaStore } from '../src/delta/store.ts';
 import { parseMetadata } from '../src/iceberg/metadata.ts';
 import { icebergStore } from '../src/iceberg/store.ts';
 import { SnapshotReader } from '../src/iceberg/table.ts';
-import { openTable, TableOutput, type Table, type TableSource } from '../src/index.ts';
-import type { TableStore } from '../src/table.ts';
+import { openTable, TableOutput, type LakeTable, type TableSource } from '../src/index.ts';
+import type { TableStore } from '../src/lake-table.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
 import { readRows, stageRows, type Row } from './support/rows.ts';
 
@@ -85,10 +85,10 @@ class Lake {
   }
 
   /** Returns every version, from the first to the last. */
-  async history(): Promise<Table[]> {
+  async history(): Promise<LakeTable[]> {
     if (this.#format === 'Iceberg') {
       const json = await this.catalog.load();
-      const at = (version: string): Promise<Table> =>
+      const at = (version: string): Promise<LakeTable> =>
         new SnapshotReader(this.files, parseMetadata(json, 'catalog')).open(version);
       return await Promise.all(
         this.catalog.snapshots.map((snapshot) => at(snapshot['snapshot-id'])),

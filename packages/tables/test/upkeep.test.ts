@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { deltaStore } from '../src/delta/store.ts';
 import { icebergStore } from '../src/iceberg/store.ts';
 import { restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
-import type { TableKind, TableStore } from '../src/table.ts';
+import type { TableKind, TableStore } from '../src/lake-table.ts';
 import { listTable } from '../src/upkeep/listing.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
 import { readRows, stageRows, type Row } from './support/rows.ts';

@@ -13,7 +13,7 @@ import {
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { loadJob } from '@lisping/bundle';
+import { evaluateJob } from '@lisping/bundle';
 import { programOf, resolveSettings, withSettings } from '@lisping/driver';
 import { localFile, localFileSystem } from '@lisping/io';
 import {
@@ -283,7 +283,7 @@ function runSimulated(job: AnyJob, testCase: Case, input: string): Outcome {
 /** Loads a job from `jobs`. */
 export async function loadCase(name: string): Promise<{ job: AnyJob; file: string }> {
   const file = join(JOBS, `${name}.ts`);
-  const { compiled } = await loadJob(file, RUNNING, { ...resolveSettings(), host: null });
+  const { compiled } = await evaluateJob(file, RUNNING, { ...resolveSettings(), host: null });
   return { job: passAt(compiled, 0), file };
 }
 

@@ -3,7 +3,7 @@ import { runInThisContext } from 'node:vm';
 import { NOTHING, projectionOnto, unionOf, WHOLE, type Projection } from '@lisping/core';
 import { buildSync } from 'esbuild';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { loadSource } from '../../test/support/load-source.ts';
+import { evaluateSource } from '../../test/support/evaluate-source.ts';
 import { createAnalyzer } from './index.ts';
 
 /** Reads paths such as `a b.c d?`. A path with `?` keeps only the type. `*` is the whole value. */
@@ -131,7 +131,7 @@ describe('calls of outer functions', () => {
   // The inspector is slow in a process with many scripts, so the cases share one.
   test('follows only a variable whose function the source fixes', () => {
     const scopes = DECLARATIONS.map(([text]) => `(() => { ${text} ${F} return f; })()`);
-    const { all } = loadSource<{ all: object[] }>({
+    const { all } = evaluateSource<{ all: object[] }>({
       'job.mjs': `export const all = [${scopes.join(',\n')}];`,
     });
     expect(all.map((f, i) => [DECLARATIONS[i]?.[0], analyzer.projectionOf(f, WHOLE)])).toEqual(
@@ -140,7 +140,7 @@ describe('calls of outer functions', () => {
   });
 
   test('resolves names in the scopes of the function, among copies of its text', () => {
-    const { f, g, ofParameter } = loadSource<Record<'f' | 'g' | 'ofParameter', object>>({
+    const { f, g, ofParameter } = evaluateSource<Record<'f' | 'g' | 'ofParameter', object>>({
       'job.mjs': `const h = ${H};
         export const g = (r) => h(r);
         export const f = (() => { const h = (x) => x.b; return (r) => h(r); })();
@@ -152,7 +152,7 @@ describe('calls of outer functions', () => {
   });
 
   test('finds every kind of function in its script', () => {
-    const { all } = loadSource<{ all: object[] }>({
+    const { all } = evaluateSource<{ all: object[] }>({
       'job.mjs': `const h = ${H};
         export const all = [
           async (r) => h(r),
@@ -169,7 +169,7 @@ describe('calls of outer functions', () => {
     [`var h = ${H}; exports.f = (r) => { { function h(x) { return x.b; } } return h(r); };`, '*'],
     [`var h = ${H}; with ({ h: String }) exports.f = (r) => h(r);`, '*'],
   ])('in CommonJS, %s needs "%s"', (source, expected) => {
-    expectProjection(loadSource({ 'job.cjs': source }).f, expected);
+    expectProjection(evaluateSource({ 'job.cjs': source }).f, expected);
   });
 
   test('does not follow a global variable, which another script can assign', () => {
@@ -190,7 +190,7 @@ describe('calls of outer functions', () => {
     [`const g = ${H}; export const price = process.env.A ? String : g;`, 'row'],
     [`import { price as p } from './other.mjs'; export let price = p;`, 'row'],
   ])('with an import of %s, the caller needs "%s"', (library, expected) => {
-    const { f } = loadSource({
+    const { f } = evaluateSource({
       'job.mjs': `import { price as h } from './library.mjs'; export ${F}`,
       'library.mjs': library,
       'other.mjs': `export const price = ${H};`,
@@ -210,12 +210,12 @@ describe('calls of outer functions', () => {
       }`;
     const stdin = { contents, loader: 'ts' } as const;
     const { outputFiles } = buildSync({ stdin, bundle: true, format: 'esm', minify, write: false });
-    const { f } = loadSource({ 'job.mjs': outputFiles.map(({ text }) => text).join('') });
+    const { f } = evaluateSource({ 'job.mjs': outputFiles.map(({ text }) => text).join('') });
     expectProjection(f, '0.price 0.discount 0.tax 1.date 1.key', 'key charge');
   });
 
   test('without the inspector, needs the arguments whole', () => {
-    const { f } = loadSource({ 'job.mjs': `const h = ${H}; export ${F}` });
+    const { f } = evaluateSource({ 'job.mjs': `const h = ${H}; export ${F}` });
     vi.spyOn(Session.prototype, 'connect').mockImplementation(() => {
       throw new Error('Access to this API has been restricted');
     });
@@ -233,7 +233,7 @@ describe('calls of outer functions', () => {
     session.connect();
     try {
       session.post('Debugger.enable');
-      expectProjection(loadSource({ 'job.mjs': `const h = ${H}; export ${F}` }).f, 'row.a');
+      expectProjection(evaluateSource({ 'job.mjs': `const h = ${H}; export ${F}` }).f, 'row.a');
       const onPause = vi.fn<() => void>();
       session.on('Debugger.paused', onPause);
       runInThisContext('debugger');

@@ -3,7 +3,7 @@
 import { NOTHING, projectionAt, WHOLE, type Projection } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { loadSource } from '../../test/support/load-source.ts';
+import { evaluateSource } from '../../test/support/evaluate-source.ts';
 import { createAnalyzer } from './index.ts';
 
 const RUNS = Number(process.env['LISPING_ANALYZER_RUNS'] ?? 200);
@@ -248,7 +248,7 @@ test('a function behaves the same on a projected row', { tags: 'long' }, async (
   let pruned = 0;
   const property = fc.asyncProperty(batches, fc.boolean(), async (batch, isModule) => {
     const list = `programs = [${batch.map(({ source }) => source).join(',\n')}];`;
-    const { programs } = loadSource<{ programs: Program[] }>(
+    const { programs } = evaluateSource<{ programs: Program[] }>(
       isModule ? { 'batch.mjs': `export const ${list}` } : { 'batch.cjs': `exports.${list}` },
     );
     const analyzer = createAnalyzer();

@@ -379,7 +379,7 @@ async function programFor(
   if (isPlain) return programOf(recompile(check.compiled, options), check.fileSystems);
   if (change === undefined) return check.program;
   await instances.prepare(change, 1);
-  const instance = await monitor.load(change, async () => instances.take(options, change));
+  const instance = await monitor.evaluate(change, async () => instances.take(options, change));
   return programOf(instance, check.fileSystems);
 }
 

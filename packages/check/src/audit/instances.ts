@@ -25,16 +25,17 @@ export class Instances {
 
   /** False for a program that was passed as an object, of which there is only one instance. */
   get areFresh(): boolean {
-    const { compiled, loadInstance } = this.#check;
-    return compiled.instantiate !== undefined || loadInstance !== undefined;
+    const { compiled, evaluateInstance } = this.#check;
+    return compiled.instantiate !== undefined || evaluateInstance !== undefined;
   }
 
   /** Loads instances under changed conditions, until `count` are unused. @throws The errors of loading. */
   async prepare(change: Change = {}, count: number = SPARES_PER_TASK): Promise<void> {
-    const { compiled, loadInstance } = this.#check;
-    if (compiled.instantiate !== undefined || loadInstance === undefined) return;
+    const { compiled, evaluateInstance } = this.#check;
+    if (compiled.instantiate !== undefined || evaluateInstance === undefined) return;
     const spares = this.#sparesOf(change);
-    while (spares.length < count) spares.push(await this.#monitor.load(change, loadInstance));
+    while (spares.length < count)
+      spares.push(await this.#monitor.evaluate(change, evaluateInstance));
   }
 
   /**
@@ -45,7 +46,7 @@ export class Instances {
     const { compiled } = this.#check;
     const monitor = this.#monitor;
     const instance =
-      monitor.runAs(monitor.usesOfLoad, () => compiled.instantiate?.()) ??
+      monitor.runAs(monitor.usesOfEvaluation, () => compiled.instantiate?.()) ??
       this.#sparesOf(change).pop() ??
       this.#sparesOf({}).pop() ??
       compiled;

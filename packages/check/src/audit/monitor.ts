@@ -53,7 +53,7 @@ export class Monitor implements Auditor {
   readonly meter: Meter;
   readonly usual: Conditions = usualConditions();
   /** The sources that the top-level code of the job file has read. */
-  readonly usesOfLoad: Uses = new Uses('top-level');
+  readonly usesOfEvaluation: Uses = new Uses('top-level');
   /** The stack of the first read of each environment variable that was not passed. */
   readonly variablesRead: ReadonlyMap<string, Error>;
   /** True if any code in a task, including a format, has read a source other than a timer. */
@@ -102,10 +102,10 @@ export class Monitor implements Auditor {
     return thenRestore(changes, () => this.#withoutSideEffects(run));
   }
 
-  /** Evaluates the job file between two tasks, under a change. What it reads is recorded in `usesOfLoad`. */
-  async load<T>(change: Change, evaluate: () => Promise<T>): Promise<T> {
+  /** Evaluates the job file between two tasks, under a change. What it reads is recorded in `usesOfEvaluation`. */
+  async evaluate<T>(change: Change, evaluate: () => Promise<T>): Promise<T> {
     const changes = [this.#watchVariables(), this.#control.install(), ...this.#apply(change)];
-    this.running = this.usesOfLoad;
+    this.running = this.usesOfEvaluation;
     try {
       return await evaluate();
     } finally {

@@ -84,7 +84,8 @@ export class FunctionAudit {
     }
     // Any call may depend on a source that the job file read at its top level. Try only one variation, to limit the
     // cost.
-    if (monitor.usesOfLoad.recent.size > 0) this.#vary(monitor.usesOfLoad, silence(invocation), 1);
+    if (monitor.usesOfEvaluation.recent.size > 0)
+      this.#vary(monitor.usesOfEvaluation, silence(invocation), 1);
     // The same holds for an environment variable, of which only the likeliest value is tried.
     if (monitor.variablesRead.size > 0)
       this.#reject(
@@ -166,7 +167,7 @@ export class FunctionAudit {
     const second = this.#probe(invocation);
     // Test the sources first: "depends on the clock" is a more useful message than "gave two results".
     this.#vary(this.#uses, invocation);
-    this.#vary(monitor.usesOfLoad, invocation);
+    this.#vary(monitor.usesOfEvaluation, invocation);
     this.#uses.recent.clear();
     if (differ(first, second)) {
       this.#fail('purity', monitor.where(), {

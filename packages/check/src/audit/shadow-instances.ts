@@ -59,7 +59,7 @@ export class ShadowInstances {
   /** Prepares the shadow instances that must be loaded under a change, because the job file's top level reads it. */
   async prepare(functions: readonly UserFunction[]): Promise<void> {
     const variations = [
-      ...[...this.#monitor.usesOfLoad.recent].flatMap((source) => this.#variationsOf(source)),
+      ...[...this.#monitor.usesOfEvaluation.recent].flatMap((source) => this.#variationsOf(source)),
       ...functions.flatMap(({ source }) => this.#variationsOfVariables(source)),
     ];
     for (const { instance, change } of variations) {
@@ -132,7 +132,7 @@ export class ShadowInstances {
   #call(name: string, change: Change, id: number, invocation: Invocation): ProbeResult | null {
     const monitor = this.#monitor;
     const functions =
-      this.#instances.get(name) ?? monitor.withChange(change, () => this.#load(change));
+      this.#instances.get(name) ?? monitor.withChange(change, () => this.#evaluate(change));
     this.#instances.set(name, functions);
     const shadow = functions[id];
     if (shadow === undefined) return null;
@@ -141,7 +141,7 @@ export class ShadowInstances {
     );
   }
 
-  #load(change: Change): readonly UserFunction[] {
+  #evaluate(change: Change): readonly UserFunction[] {
     try {
       return this.#supply.take({ auditor: this.#monitor }, change).functions;
     } catch (error) {

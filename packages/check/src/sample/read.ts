@@ -34,7 +34,7 @@ interface Budget {
 type Quota = Budget & { readonly strideMax?: number };
 
 /** The records that were read, in input order. */
-export interface Reading {
+export interface SampleRead {
   readonly records: readonly InputRecord[];
   readonly isWhole: boolean;
   /** The counters and warnings of the input format. */
@@ -61,7 +61,7 @@ export function readRecords(
   files: readonly FileRef[],
   budget: Budget & { readonly files: number },
   onShare: (share: number) => void,
-): Reading {
+): SampleRead {
   const { job } = reader;
   if (job.source !== null)
     return collect(SOURCE_FILE, { ...budget, strideMax: STRIDE_MAX }, (onRecord) =>
@@ -71,13 +71,13 @@ export function readRecords(
     files.toSorted((a, b) => a.size - b.size),
     budget.files,
   );
-  const readings = new Map<FileRef, Reading>();
+  const sampleReads = new Map<FileRef, SampleRead>();
   divide(budget, bySize, (file, share) => {
-    onShare(readings.size / bySize.length);
-    readings.set(file, readFile(reader, file, share));
-    return readings.get(file)!;
+    onShare(sampleReads.size / bySize.length);
+    sampleReads.set(file, readFile(reader, file, share));
+    return sampleReads.get(file)!;
   });
-  const all = concatenate(files.flatMap((file) => readings.get(file) ?? []));
+  const all = concatenate(files.flatMap((file) => sampleReads.get(file) ?? []));
   return { ...all, isWhole: all.isWhole && bySize.length === files.length };
 }
 
@@ -101,29 +101,29 @@ function sizeOf(value: unknown): number {
 function divide<T>(
   budget: Budget,
   items: readonly T[],
-  read: (item: T, share: Budget) => Reading,
-): Reading[] {
+  read: (item: T, share: Budget) => SampleRead,
+): SampleRead[] {
   let { records, bytes } = budget;
   return items.map((item, index) => {
     const left = items.length - index;
     // Every record of a format such as wholeFiles() may exceed its share.
     if (bytes <= 0 && index > 1) return { records: [], isWhole: false, counters: {} };
-    const reading = read(item, { records: records / left, bytes: bytes / left });
-    records -= reading.records.length;
-    bytes -= bytesOf(reading.records);
-    return reading;
+    const sampleRead = read(item, { records: records / left, bytes: bytes / left });
+    records -= sampleRead.records.length;
+    bytes -= bytesOf(sampleRead.records);
+    return sampleRead;
   });
 }
 
-function concatenate(readings: readonly Reading[]): Reading {
+function concatenate(sampleReads: readonly SampleRead[]): SampleRead {
   return {
-    records: readings.flatMap(({ records }) => records),
-    isWhole: readings.every(({ isWhole }) => isWhole),
-    counters: sumCounters(readings.map(({ counters }) => counters)),
+    records: sampleReads.flatMap(({ records }) => records),
+    isWhole: sampleReads.every(({ isWhole }) => isWhole),
+    counters: sumCounters(sampleReads.map(({ counters }) => counters)),
   };
 }
 
-function readFile(reader: Reader, file: FileRef, share: Budget): Reading {
+function readFile(reader: Reader, file: FileRef, share: Budget): SampleRead {
   const { size } = file;
   const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
   const format = inputFormatOf(reader.job);
@@ -169,7 +169,7 @@ function sampleRange(
   start: number,
   end: number,
   quota: Quota,
-): Reading {
+): SampleRead {
   const { path } = file;
   const split = { start, length: end - start };
   return collect(path, quota, (onRecord, counters) => {
@@ -191,7 +191,7 @@ function collect(
   file: string,
   quota: Quota,
   read: (onRecord: (value: unknown, offset: number) => void, counters: CounterSet) => void,
-): Reading {
+): SampleRead {
   return guarded((tracker) => {
     const counters = new CounterSet();
     let records: InputRecord[] = [];

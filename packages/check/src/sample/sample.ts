@@ -11,7 +11,7 @@ import {
   type Subject,
   type SubjectOptions,
 } from '../harness.ts';
-import { readRecords, spread, type Reading } from './read.ts';
+import { readRecords, spread, type SampleRead } from './read.ts';
 import { RECORDS_MIN, select, survey, type Survey } from './select.ts';
 
 const scanLimits = (scale: number) => ({
@@ -74,21 +74,21 @@ export function samplePass(
 ): Sample {
   const limits = scanLimits(options.sample === 'all' ? Infinity : (options.scale ?? 1));
   const onShare = (share: number): void => options.progress({ kind: 'sampling', share });
-  let reading = readRecords(options, files, limits, onShare);
+  let sampleRead = readRecords(options, files, limits, onShare);
   for (;;) {
-    const canShrink = reading.records.length > RECORDS_MIN;
+    const canShrink = sampleRead.records.length > RECORDS_MIN;
     const budget = canShrink ? options.budget?.part(SCAN_SHARE) : undefined;
-    const subject = createSubject({ ...options, records: reading.records });
+    const subject = createSubject({ ...options, records: sampleRead.records });
     subject.history.budget = budget;
     try {
-      return sampleOf(options, surveyed(subject, reading, limits.pairs), isInputWhole);
+      return sampleOf(options, surveyed(subject, sampleRead, limits.pairs), isInputWhole);
     } catch (error) {
       if (!isOutOfBudget(error)) throw error;
     } finally {
       subject.history.budget = undefined;
     }
-    const count = Math.max(RECORDS_MIN, Math.floor(reading.records.length / SLOW_JOB_DIVISOR));
-    reading = { ...reading, records: spread(reading.records, count), isWhole: false };
+    const count = Math.max(RECORDS_MIN, Math.floor(sampleRead.records.length / SLOW_JOB_DIVISOR));
+    sampleRead = { ...sampleRead, records: spread(sampleRead.records, count), isWhole: false };
   }
 }
 
@@ -139,7 +139,7 @@ export function selectsAll({ isWhole, scanned, selected }: Sample): boolean {
 /** Maps the records that were read, and thins them out if they give too many pairs. */
 function surveyed(
   subject: Subject,
-  { records, counters, isWhole }: Reading,
+  { records, counters, isWhole }: SampleRead,
   pairsMax: number,
 ): Scan {
   const first = survey(subject, pairsMax);

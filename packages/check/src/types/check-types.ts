@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { bundleJob, findJobFile, type RunningCopy } from '@lisping/bundle';
-import { displayPath, withJobDirectory } from '@lisping/bundle/load';
+import { displayPath, withJobDirectory } from '@lisping/bundle/evaluate';
 import { errorMessage, plural } from '@lisping/core';
 import { passed, skipped, type Finding } from '../properties/invariance.ts';
 import type { PropertyResult } from '../result.ts';

@@ -1,5 +1,5 @@
-// Implements `lisping explain`: loads a program, and describes its passes as plain data.
-import type { SourceLocator } from '@lisping/bundle/load';
+// Implements `lisping explain`: evaluates a program, and describes its passes as plain data.
+import type { SourceLocator } from '@lisping/bundle/evaluate';
 import {
   isOptimized,
   errorAt,
@@ -50,7 +50,7 @@ export async function explainJob(
 ): Promise<Outcome> {
   const options = withSettings(given);
   enterTimeZone(options.settings.env);
-  const { outline, locator, warnings, inputs } = await loadOutline(path, options, io);
+  const { outline, locator, warnings, inputs } = await evaluateOutline(path, options, io);
   const { passes } = outline;
   const reduces = explainReduces(outline, inputs, options);
   const explanation: Explanation = {
@@ -182,14 +182,14 @@ function explainPass(
   };
 }
 
-async function loadOutline(
+async function evaluateOutline(
   path: string,
   options: Explain,
   io: CommandIO,
 ): Promise<PlannedJob & { readonly inputs: ResolvedInputs | null }> {
   const planner = new Planner();
   try {
-    const job = await planner.load(path, RUNNING_COPY, { ...options, jobOutput: io.jobOutput });
+    const job = await planner.evaluate(path, RUNNING_COPY, { ...options, jobOutput: io.jobOutput });
     return {
       ...job,
       inputs: options.input.length === 0 ? null : await findInputs(job, options, io),

@@ -12,7 +12,7 @@ import {
   findFiles,
   isTableName,
   locateTable,
-  runReading,
+  runRangeReader,
   type TableLocation,
 } from '@lisping/io';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
@@ -98,7 +98,7 @@ async function readFirstFile(
     byKind.set(kind, createWarning(kind, message, hint));
   };
   const paths = files.map(({ path }) => path);
-  const found = await runReading(fileSystems, file, preview(file, paths, rows, warn));
+  const found = await runRangeReader(fileSystems, file, preview(file, paths, rows, warn));
   return {
     file: isUrl(file.location) ? file.location : file.path,
     ...found,

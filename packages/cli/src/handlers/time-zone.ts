@@ -1,4 +1,4 @@
-// Threads share their process's time zone, so a command that loads a job file sets it first.
+// Threads share their process's time zone, so a command that evaluates a job file sets it first.
 import { jobEnvironment } from '@lisping/host';
 
 /** Gives this process the time zone of the tasks. `env` has the variables of `--env`. */

@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { isVerdict, LispingError, type Counters } from '@lisping/core';
 import type { JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/protocol';
 import type { OnProgress, PassPlan } from '@lisping/driver';
-import { displayPath } from '@lisping/bundle/load';
+import { displayPath } from '@lisping/bundle/evaluate';
 import type { EngineContext } from '@lisping/runtime';
 import type { ConnectionOptions } from './connection.ts';
 import type { TransferContext } from './transfers.ts';

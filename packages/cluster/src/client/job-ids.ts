@@ -1,12 +1,12 @@
 // The ids of a run's jobs: `DIGEST-START`, or `DIGEST-START-1`, `-2` and so on if it may have several. The
 // digest covers everything that determines the output, so that a client can attach only with the
-// same command. START is the time at which the run started and some random digits, so that such a client can load
+// same command. START is the time at which the run started and some random digits, so that such a client can evaluate
 // the program as the first one did (ADR 85). In the second form, START ends with the most jobs that the run may have, so the id
 // of any job gives those of the others (ADR 40). Many runs need fewer, so that number is not set apart.
 import { createHmac, randomBytes } from 'node:crypto';
 import { sha256Of } from '@lisping/bundle';
 import { formatCount, LispingError } from '@lisping/core';
-import type { LoadConditions } from '@lisping/host';
+import type { EvaluationConditions } from '@lisping/host';
 import { jobId, type JobId } from '@lisping/protocol';
 import { tooLargeError } from '../manifest.ts';
 import type { Secret } from '../transport/secret.ts';
@@ -32,7 +32,7 @@ export function startOfRun(attach: string | undefined): string {
 }
 
 /** Returns the conditions of a run. Its seed depends on the cluster's secret, since the ids of jobs are not secret. */
-export function loadConditionsOf(start: string, { key }: Secret): LoadConditions {
+export function evaluationConditionsOf(start: string, { key }: Secret): EvaluationConditions {
   const seed = createHmac('sha256', key).update(`load ${start}`).digest('hex');
   return { time: Number.parseInt(start.slice(0, TIME_LENGTH), 16), seed };
 }

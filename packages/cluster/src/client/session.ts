@@ -26,7 +26,7 @@ import {
   type PassResult,
   type TableVersions,
 } from '@lisping/driver';
-import { NODE_MAJOR, type LoadConditions } from '@lisping/host';
+import { NODE_MAJOR, type EvaluationConditions } from '@lisping/host';
 import { isS3, localFile, type FileRef, type FileSystemSettings } from '@lisping/io';
 import {
   capturesResults,
@@ -42,7 +42,7 @@ import { readSecret } from '../transport/secret.ts';
 import { requestCancel } from './cancel.ts';
 import { Connection, type ConnectionOptions } from './connection.ts';
 import { follow, outcomeOf } from './follow.ts';
-import { loadConditionsOf, passIds, startOfRun } from './job-ids.ts';
+import { evaluationConditionsOf, passIds, startOfRun } from './job-ids.ts';
 import { keepSendingKeys } from './send-keys.ts';
 import {
   downloadOutput,
@@ -112,8 +112,8 @@ class Session implements ClusterSession {
     this.#start = startOfRun(options.attach);
   }
 
-  loadConditions(): LoadConditions {
-    return loadConditionsOf(this.#start, readSecret(this.#options.secretFile));
+  evaluationConditions(): EvaluationConditions {
+    return evaluationConditionsOf(this.#start, readSecret(this.#options.secretFile));
   }
 
   async tableVersions({

@@ -2,7 +2,7 @@
 // one after the other, each with a fresh instance of the job's module.
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { loadProgram, type JobFactory } from '@lisping/bundle/load';
+import { evaluateProgram, type JobFactory } from '@lisping/bundle/evaluate';
 import {
   causesOf,
   compressionOf,
@@ -42,7 +42,7 @@ export async function main(file: string, api: object): Promise<never> {
     environment,
     settings: { parameters },
   } = order;
-  const factory = loadProgram({ file, url, api }, { parameters, host: { environment } });
+  const factory = evaluateProgram({ file, url, api }, { parameters, host: { environment } });
   for (;;) {
     await runAttempt(order, factory, () => late.settled());
     order = receiveOrder();
@@ -73,7 +73,7 @@ async function runAttempt(
   };
   const host: TaskHost = new TaskHost({ ...factory, instantiate }, openInput);
   const onExit = (code: number): void => {
-    const error = host.isLoading ? unexpectedExitError(code) : processExitError(code, host.where());
+    const error = host.isEvaluating ? unexpectedExitError(code) : processExitError(code, host.where());
     sendFailure(error.with({ where: factory.locator.find(error) }));
   };
   process.once('exit', onExit);

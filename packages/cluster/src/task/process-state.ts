@@ -2,7 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
-import { trackGlobals } from '@lisping/bundle/load';
+import { trackGlobals } from '@lisping/bundle/evaluate';
 import { watchLeftovers } from '@lisping/host';
 
 /** An attempt must not run out of memory because of what earlier instances have leaked. */

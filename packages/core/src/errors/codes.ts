@@ -21,7 +21,7 @@ export interface ErrorEntry {
  * ERRORS.LISPING_E_JOB_THREW.exit; // 1
  */
 export const ERRORS = {
-  // Loading the job file.
+  // Evaluating the job file.
   LISPING_E_NO_JOB: {
     exit: 2,
     title: 'Job file not found',

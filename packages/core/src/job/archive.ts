@@ -11,7 +11,7 @@ import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { utf8Length, writeUtf8 } from '../bytes/utf8-encode.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { parseJson } from '../strings.ts';
-import type { ByteRange, Reading } from '../input/format.ts';
+import type { ByteRange, RangeReader } from '../input/format.ts';
 import { isOutputFormat, type OutputFormat, type PartFormatter } from './output-format.ts';
 
 const FOOTER_BYTES = 10;
@@ -156,7 +156,7 @@ export interface ArchivedFile {
  *
  * @throws `LISPING_E_SEGMENT_CORRUPT` if its index is malformed.
  */
-export function* listArchive(size: number): Reading<ArchivedFile[]> {
+export function* listArchive(size: number): RangeReader<ArchivedFile[]> {
   if (size === 0) return [];
   const footer = Math.max(0, size - FOOTER_BYTES);
   const length = Number(decodeUtf8(yield { start: footer, length: size - footer }));

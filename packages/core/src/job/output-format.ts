@@ -1,6 +1,6 @@
 // The interface between the engine and output formats. The built-in ones are in @lisping/formats.
 import { describeValue } from '../errors/describe.ts';
-import type { InputFormat, Reading } from '../input/format.ts';
+import type { InputFormat, RangeReader } from '../input/format.ts';
 import type { TableTarget } from '../input/table-file.ts';
 
 /** Formats the pairs of one part. */
@@ -82,7 +82,7 @@ export interface OutputFormat<R = unknown> {
     /** Returns a file without records, which still declares its columns. */
     emptyFile(): Uint8Array;
     /** Returns the number of records in a file of `size` bytes. */
-    countRecords(size: number): Reading<number>;
+    countRecords(size: number): RangeReader<number>;
   };
   /** @internal Present if each part is an archive of files, which have this format. */
   readonly archived?: OutputFormat;

@@ -1,4 +1,4 @@
-// Validates a job definition when it is loaded, before any input is read.
+// Validates a job definition when it is evaluated, before any input is read.
 import { isCodec, type Codec } from '../codec/codec.ts';
 import { describeValue } from '../errors/describe.ts';
 import { LispingError } from '../errors/lisping-error.ts';

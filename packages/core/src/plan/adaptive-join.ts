@@ -12,12 +12,12 @@ export function oppositeOf(side: JoinSide): JoinSide {
  * What the map tasks of a join load into memory: the rows of one side for a broadcast, a filter of one side's keys
  * before a shuffle, or nothing for a plain shuffle.
  */
-export type Loaded = JoinSide | `${JoinSide}-keys` | 'nothing';
+export type JoinBuild = JoinSide | `${JoinSide}-keys` | 'nothing';
 
 /** The driver's choice for the join in pass `join`. */
 export interface JoinChoice {
   readonly join: number;
-  readonly loaded: Loaded;
+  readonly loaded: JoinBuild;
 }
 
 /** What the driver needs to know about an input of a pass in order to choose a join strategy. */

@@ -26,7 +26,7 @@ interface DeclarationScope {
   getStore(): Declarations | undefined;
 }
 
-/** Returns the declarations of the job file that is being loaded, or undefined if none is being loaded. */
+/** Returns the declarations of the job file that is being evaluated, or undefined if none is being evaluated. */
 export function declarations(): Declarations | undefined {
   // oxlint-disable-next-line no-restricted-globals -- read() has no other way to reach its loader
   return (globalThis as { [DECLARATION_SCOPE]?: DeclarationScope })[DECLARATION_SCOPE]?.getStore();

@@ -8,7 +8,7 @@ import type { RecompileOptions, UserFunction } from './audit.ts';
 import { asOnlyPass, isPipeline, type CompiledPass, type Pipeline } from './graph.ts';
 import type { ImpureSource, ProgramHost } from './program-host.ts';
 
-/** What loading a job file returns. `ProgramOutline` describes it as plain data. */
+/** What evaluating a job file returns. `ProgramOutline` describes it as plain data. */
 export type CompiledProgram = JobProgram | DatasetProgram;
 
 interface BaseProgram {
@@ -70,8 +70,8 @@ export interface ProgramFacts {
   readonly joins: readonly JoinRef[];
   /** The operators whose rows a run counts, each after those that it reads. */
   readonly operators: readonly CountedOperator[];
-  /** True if the job file has read the clock or drawn a random number while it was loaded. */
-  readonly usesLoadConditions?: boolean;
+  /** True if the job file has read the clock or drawn a random number while it was evaluated. */
+  readonly usesEvaluationConditions?: boolean;
 }
 
 /** What `--update` can do if an input of the program is the table that it writes. */

@@ -26,11 +26,11 @@ export class RowCounts {
   /** The rows of the first dataset of a join that have a match. */
   matched = 0;
   /** 1 if the task has loaded the first dataset for a broadcast. The sum over a pass says how often its rows were counted. */
-  loads = 0;
+  builds = 0;
   /** The next three counts are the same for the second dataset of a join. */
   secondIn = 0;
   secondMatched = 0;
-  secondLoads = 0;
+  secondBuilds = 0;
   /** The rows that a Parquet reader has dropped for several operators at once, one of which is this. The other counts lack them. */
   droppedEarly = 0;
 }

@@ -1,5 +1,5 @@
 // Finds the expectations whose results the program has dropped, as in the statement `sales.expect(…);`. No output
-// leads to such an expectation, so each call is noted in the `declarations()` of the job file that is being loaded.
+// leads to such an expectation, so each call is noted in the `declarations()` of the job file that is being evaluated.
 import { createWarning, declarations, type Warning } from '@lisping/core';
 import { describeExpectation } from '../logical/describe.ts';
 import type { Expectation } from '../logical/expressions.ts';

@@ -14,7 +14,7 @@ import { callError } from '../logical/call.ts';
 import type { BroadcastJoinNode, FilterNode, Node, RuntimeFilterNode } from '../logical/nodes.ts';
 import { isSemiOrAntiJoin } from '../logical/properties.ts';
 import type { FusedStep } from '../planner/pass.ts';
-import { keyColumnsOf, loadedSideOf } from './joins/matching.ts';
+import { keyColumnsOf, buildSideOf } from './joins/matching.ts';
 import { Probe, type ProbeHost } from './probe.ts';
 import type { Task } from './task.ts';
 
@@ -148,7 +148,7 @@ function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
 }
 
 function streamedColumnsOf(join: BroadcastJoinNode): readonly string[] | null {
-  return keyColumnsOf(join, oppositeOf(loadedSideOf(join)));
+  return keyColumnsOf(join, oppositeOf(buildSideOf(join)));
 }
 
 function isTestableFilter(node: Node): node is TestableFilter {

@@ -12,7 +12,7 @@ import type { MethodCall } from '../logical/call.ts';
 import { isGrouping, toleratesFailures } from '../logical/counted-operators.ts';
 import type { Node, ShuffleNode, StepNode } from '../logical/nodes.ts';
 import { branchesOf, type FusedStep, type Pass, type Source } from '../planner/pass.ts';
-import { loadedSideOf } from './joins/matching.ts';
+import { buildSideOf } from './joins/matching.ts';
 import type { Push } from './operator.ts';
 
 const COUNTED_STEPS: readonly StepNode['kind'][] = [
@@ -138,7 +138,7 @@ function isCountedShuffle(node: ShuffleNode): boolean {
 
 /** Returns true if a step gets the rows of the second dataset of a join, as a broadcast does that has loaded the first. */
 function takesSecond(node: StepNode): boolean {
-  if (node.kind === 'broadcastJoin') return loadedSideOf(node) === 'left';
+  if (node.kind === 'broadcastJoin') return buildSideOf(node) === 'left';
   return node.kind === 'runtimeFilter' && node.side === 'other';
 }
 

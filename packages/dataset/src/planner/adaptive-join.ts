@@ -6,7 +6,7 @@
 //   the rows of `left`   a step in the tasks of `other`                          an inner join
 //   the keys of a side   a shuffle, before which they filter the opposite side   a join that drops those rows
 //   nothing              a shuffle                                               every join
-import { oppositeOf, type JoinSide, type Loaded } from '@lisping/core';
+import { oppositeOf, type JoinSide, type JoinBuild } from '@lisping/core';
 import type { Join, JoinNode, StepNode } from '../logical/nodes.ts';
 import { keepsUnmatched } from '../logical/properties.ts';
 import { joinInput, projectionOfSide, validated } from './copies.ts';
@@ -45,7 +45,7 @@ export function planAlternatives(
   const isSymmetric = join.type === 'inner';
   const filteringSides = SIDES.filter((side) => !keepsUnmatched(join, oppositeOf(side)));
 
-  const when = (loaded: Loaded, branches: readonly Branch[]): Branch[] =>
+  const when = (loaded: JoinBuild, branches: readonly Branch[]): Branch[] =>
     branches.map((branch) => ({ ...branch, choices: [...branch.choices, { join, loaded }] }));
   const asJoinInput = (side: JoinSide, branches = sides[side]): Branch[] =>
     branches.map((branch) => joinInput(branch, join, side));

@@ -1,6 +1,6 @@
 // The physical plan. A pass reads branches, may shuffle them, and writes rows. Like the logical plan, it
 // is only data.
-import type { AdaptiveJoin, FinalShuffle, Loaded, PassRole } from '@lisping/core';
+import type { AdaptiveJoin, FinalShuffle, JoinBuild, PassRole } from '@lisping/core';
 import type {
   JoinNode,
   LoopNode,
@@ -55,7 +55,7 @@ export interface Branch {
   readonly source: Source;
   readonly steps: readonly FusedStep[];
   /** The branch runs only if the driver has made all these choices. */
-  readonly choices: readonly { readonly join: JoinNode; readonly loaded: Loaded }[];
+  readonly choices: readonly { readonly join: JoinNode; readonly loaded: JoinBuild }[];
 }
 
 /** Where a branch reads its rows: an input, an earlier pass or a loop variable. For `isRepeated`, see `FusedStep`. */

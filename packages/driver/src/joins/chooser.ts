@@ -130,7 +130,7 @@ export class JoinChooser {
   /** False once a trial has returned missing or partial counters. Only an exact trial can succeed after that. */
   #hasCounters = true;
   /** The size in memory of the latest table or filter of each join, by the index of its pass. */
-  readonly #loadedBytes = new Map<number, number>();
+  readonly #builtBytes = new Map<number, number>();
   /** The input size of each side that was too large, so that a loop does not repeat the trial in every round. */
   readonly #abandoned = new Map<string, number>();
   /** The joins whose table fits the fixed limit, and is therefore broadcast on every host. */
@@ -155,7 +155,7 @@ export class JoinChooser {
   async choose(join: Join): Promise<Choice | null> {
     const { index } = this.#cursor.outline;
     // Forget the previous round of a loop.
-    this.#loadedBytes.delete(index);
+    this.#builtBytes.delete(index);
     this.#cursor.store(join.trial.index, undefined);
     this.#cursor.store(join.filter.index, undefined);
     if (join.standIn === null) {
@@ -192,7 +192,7 @@ export class JoinChooser {
 
   /** Returns the most memory that a map task of a pass needs for the chosen tables and filters. */
   tableBytesOf({ inputs }: PassOutline): number {
-    return this.#bytesLoadedBy(inputs.filter((input) => this.#cursor.isActive(input)));
+    return this.#bytesBuiltBy(inputs.filter((input) => this.#cursor.isActive(input)));
   }
 
   /** Records the strategy that follows from `fit`, and runs the passes that merge the side or build its filter. */
@@ -213,12 +213,12 @@ export class JoinChooser {
     if (needsMerge) cursor.store(join.trial.index, await this.#trials.prepare(join.merge));
     if (isBroadcast) {
       cursor.choose(side);
-      this.#loadedBytes.set(index, rows.tableBytes ?? 0);
+      this.#builtBytes.set(index, rows.tableBytes ?? 0);
     } else {
       cursor.choose(`${side}-keys`);
       const filter = await this.#trials.prepare(join.filter);
       cursor.store(join.filter.index, filter);
-      this.#loadedBytes.set(index, bytesOf(filter.files));
+      this.#builtBytes.set(index, bytesOf(filter.files));
     }
     const loaded = { dataset: side === 'left' ? 'first' : 'second', rows: rows.records } as const;
     const strategy = isBroadcast ? 'broadcast' : 'filter';
@@ -392,7 +392,7 @@ export class JoinChooser {
    * fits in the memory of that side's tasks, and is faster to broadcast than to shuffle.
    */
   #hostLimitFor({ inputs, bytes, tasks }: Side): number {
-    const free = (this.#options.taskMemoryBytes ?? 0) * TABLE_SHARE - this.#bytesLoadedBy(inputs);
+    const free = (this.#options.taskMemoryBytes ?? 0) * TABLE_SHARE - this.#bytesBuiltBy(inputs);
     // Every task builds the whole table, so a broadcast of a table of size T costs `tasks * T`. A shuffle of both sides
     // costs `SHUFFLE_COST * bytes + FREE_LOADS * T`. `worthwhile` is the T at which the two costs are equal.
     const worthwhile =
@@ -401,12 +401,12 @@ export class JoinChooser {
   }
 
   /** Returns the most memory that the tables and filters chosen so far take in a map task of any of these inputs. */
-  #bytesLoadedBy(inputs: readonly InputOutline[]): number {
-    const loadedBy = ({ alternative }: InputOutline): number =>
+  #bytesBuiltBy(inputs: readonly InputOutline[]): number {
+    const builtBy = ({ alternative }: InputOutline): number =>
       (alternative?.choices ?? [])
         .filter(({ loaded }) => loaded !== 'nothing')
-        .reduce((sum, { join }) => sum + (this.#loadedBytes.get(join) ?? 0), 0);
-    return Math.max(0, ...inputs.map(loadedBy));
+        .reduce((sum, { join }) => sum + (this.#builtBytes.get(join) ?? 0), 0);
+    return Math.max(0, ...inputs.map(builtBy));
   }
 
   /** Returns false if a side's table is known or expected to exceed the host limit, or if nothing can measure it. */

@@ -1,5 +1,5 @@
 // The input format for Avro's object container files.
-import type { InputFormat, Reading } from '@lisping/core';
+import type { InputFormat, RangeReader } from '@lisping/core';
 import type { Cursor } from '../binary/cursor.ts';
 import type { Describe } from '../binary/description.ts';
 import {
@@ -123,7 +123,7 @@ function decompress(codec: BlockCodec | null, block: Buffer): Uint8Array {
 }
 
 /** Describes the columns of a file, for `lisping head`. */
-export function* avroColumns(path: string, size: number): Reading<[string, Describe][]> {
+export function* avroColumns(path: string, size: number): RangeReader<[string, Describe][]> {
   const { fields } = yield* parseStart(size, (cursor) => parseHeader(cursor, path));
   return fields.map(([name, { describe }]) => [name, describe]);
 }

@@ -10,7 +10,7 @@ import {
   type InputFormat,
   type OnRecord,
   type OpenSplit,
-  type Reading,
+  type RangeReader,
 } from '@lisping/core';
 
 export interface BinaryFormat<R> {
@@ -22,7 +22,7 @@ export interface BinaryFormat<R> {
   readonly compressionRatio?: number;
   readonly planSplits: NonNullable<InputFormat<R>['planSplits']>;
   /** Emits the records of the blocks that start in the split. */
-  readonly read: (split: OpenSplit, emit: OnRecord<R>, context: FormatContext) => Reading<void>;
+  readonly read: (split: OpenSplit, emit: OnRecord<R>, context: FormatContext) => RangeReader<void>;
 }
 
 /**
@@ -36,10 +36,10 @@ export function binaryFormat<R>({
   planSplits,
   read,
 }: BinaryFormat<R>): InputFormat<R> {
-  function* checked<T>(path: string, size: number, reading: Reading<T>): Reading<T> {
+  function* checked<T>(path: string, size: number, reader: RangeReader<T>): RangeReader<T> {
     const attempt = (bytes?: Uint8Array): IteratorResult<ByteRange, T> => {
       try {
-        const step = reading.next(bytes!);
+        const step = reader.next(bytes!);
         if (step.done || isInside(step.value, size)) return step;
         throw new Error('it is truncated, or a length in it is corrupt');
       } catch (cause) {
@@ -74,11 +74,11 @@ export function binaryFormat<R>({
         const hint = 'Decompress it. If only its blocks are compressed, remove the extension.';
         throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
       }
-      const reading = checked(file, fileSize, read(split, emit, context));
-      let step = fileSize === 0 ? undefined : reading.next();
+      const reader = checked(file, fileSize, read(split, emit, context));
+      let step = fileSize === 0 ? undefined : reader.next();
       return {
         nextRange: () => step?.value ?? null,
-        write: (bytes) => !(step = reading.next(bytes)).done,
+        write: (bytes) => !(step = reader.next(bytes)).done,
         end() {},
       };
     },

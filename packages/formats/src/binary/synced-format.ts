@@ -7,7 +7,7 @@ import {
   type FormatContext,
   type InputFormat,
   type OnRecord,
-  type Reading,
+  type RangeReader,
 } from '@lisping/core';
 import { decompressBlock, type BlockCodec } from '../compression/block.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
@@ -102,7 +102,7 @@ function emitBlock<R>(block: Block<R>, range: ByteRange, emit: OnRecord<R>): voi
 }
 
 /** Returns what `parse` makes of the start of a file. */
-export function parseStart<T>(size: number, parse: (cursor: Cursor) => T): Reading<T> {
+export function parseStart<T>(size: number, parse: (cursor: Cursor) => T): RangeReader<T> {
   return new Window(0, size, PROBE_BYTES).parse(parse);
 }
 
@@ -124,7 +124,7 @@ class Window {
     return this.#start + this.#cursor.at;
   }
 
-  *parse<T>(parse: (cursor: Cursor) => T): Reading<T> {
+  *parse<T>(parse: (cursor: Cursor) => T): RangeReader<T> {
     for (;;) {
       const { at } = this.#cursor;
       try {
@@ -139,7 +139,7 @@ class Window {
   }
 
   /** Returns the position of the first `marker` from `from` on, or the end. */
-  *find(marker: Uint8Array, from: number): Reading<number> {
+  *find(marker: Uint8Array, from: number): RangeReader<number> {
     while (from + marker.length <= this.#end) {
       const { bytes } = this.#cursor;
       const found = bytes.indexOf(marker, from - this.#start);
@@ -151,7 +151,7 @@ class Window {
   }
 
   /** Moves to `start`, and reads one piece beyond `end`. */
-  *#load(start: number, end: number): Reading<void> {
+  *#load(start: number, end: number): RangeReader<void> {
     const kept = this.#cursor.bytes.subarray(start - this.#start);
     const next = start + kept.length;
     const length = Math.min(this.#end, Math.max(end, next) + this.pieceBytes) - next;

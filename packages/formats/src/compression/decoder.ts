@@ -2,10 +2,13 @@
 // read by pulling, so a decoder is a generator that yields whenever it needs more input.
 
 /** A computation that suspends until more input has arrived. */
-export type Reading<T> = Generator<void, T, void>;
+export type Decoding<T> = Generator<void, T, void>;
 
 /** Decodes one member (a stream, frame or block), and throws if it is corrupt. */
-export type MemberDecoder = (input: ByteQueue, write: (bytes: Uint8Array) => void) => Reading<void>;
+export type MemberDecoder = (
+  input: ByteQueue,
+  write: (bytes: Uint8Array) => void,
+) => Decoding<void>;
 
 export const OUT_BYTES: number = 256 * 1024;
 export const TRUNCATED = 'unexpected end of file';
@@ -25,7 +28,7 @@ export class ByteQueue {
   }
 
   /** Returns all queued bytes, which are fewer than `length` only at the end of the file. */
-  *peek(length: number): Reading<Buffer> {
+  *peek(length: number): Decoding<Buffer> {
     while (this.#bytes.length < length && !this.#hasEnded) yield;
     return this.#bytes;
   }
@@ -36,7 +39,7 @@ export class ByteQueue {
   }
 
   /** Consumes exactly `length` bytes. */
-  *take(length: number): Reading<Buffer> {
+  *take(length: number): Decoding<Buffer> {
     const bytes = yield* this.peek(length);
     if (bytes.length < length) throw new Error(TRUNCATED);
     this.skip(length);
@@ -44,7 +47,7 @@ export class ByteQueue {
   }
 
   /** Consumes the zeros with which tapes and block devices pad a file. */
-  *skipPadding(): Reading<void> {
+  *skipPadding(): Decoding<void> {
     for (let bytes = yield* this.peek(1); bytes[0] === 0; bytes = yield* this.peek(1)) {
       const end = bytes.findIndex((byte) => byte !== 0);
       this.skip(end < 0 ? bytes.length : end);

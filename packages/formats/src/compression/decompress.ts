@@ -2,7 +2,7 @@
 // followed by zero padding. Memory use does not depend on the compression ratio.
 import { errorMessage, LispingError, type Compression, type RecordParser } from '@lisping/core';
 import { createBzip2Decoder } from './bzip2.ts';
-import { ByteQueue, type MemberDecoder, type Reading } from './decoder.ts';
+import { ByteQueue, type MemberDecoder, type Decoding } from './decoder.ts';
 import { createInflater } from './inflate.ts';
 import { createSnappyDecoder } from './snappy.ts';
 import { decodeZstdFrame } from './zstd.ts';
@@ -20,7 +20,7 @@ export function* decodeMembers(
   compression: Compression,
   input: ByteQueue,
   write: (bytes: Uint8Array) => void,
-): Reading<void> {
+): Decoding<void> {
   const decodeMember = DECODERS[compression]();
   while ((yield* input.peek(1)).length > 0) yield* decodeMember(input, write);
 }

@@ -1,7 +1,7 @@
 // Decodes Zstandard frames (RFC 8878). fzstd decodes the blocks, but it neither limits the window nor
 // verifies the size and checksum, so this module reads the frame around them.
 import { fzstd } from '../libraries.ts';
-import { ByteQueue, type Reading } from './decoder.ts';
+import { ByteQueue, type Decoding } from './decoder.ts';
 import { Xxh64 } from './xxh64.ts';
 
 const MAGIC = 0xfd2fb528;
@@ -17,7 +17,7 @@ const WINDOW_BYTES_MAX = 128 * 1024 * 1024;
 export function* decodeZstdFrame(
   input: ByteQueue,
   write: (bytes: Uint8Array) => void,
-): Reading<void> {
+): Decoding<void> {
   const magic = yield* input.take(4);
   if (magic.readUInt32LE() === MAGIC) yield* decodeDataFrame(input, magic, write);
   else if (magic.readUInt32LE() >>> 4 === SKIPPABLE_MAGIC_PREFIX) {
@@ -43,7 +43,7 @@ export function headerOfOnlyFrame(bytes: Uint8Array): FrameHeader | null {
   }
 }
 
-function* skipOnlyFrame(input: ByteQueue): Reading<FrameHeader | null> {
+function* skipOnlyFrame(input: ByteQueue): Decoding<FrameHeader | null> {
   if ((yield* input.take(4)).readUInt32LE() !== MAGIC) return null;
   const header = yield* readHeader(input);
   for (let isLast = false; !isLast;) ({ isLast } = yield* readBlock(input, header.hasChecksum));
@@ -54,7 +54,7 @@ function* decodeDataFrame(
   input: ByteQueue,
   magic: Buffer,
   write: (bytes: Uint8Array) => void,
-): Reading<void> {
+): Decoding<void> {
   const { header, contentSize, hasChecksum } = yield* readHeader(input);
   const hash = new Xxh64();
   let size = 0;
@@ -87,7 +87,7 @@ interface Block {
   readonly isLast: boolean;
 }
 
-function* readBlock(input: ByteQueue, hasChecksum: boolean): Reading<Block> {
+function* readBlock(input: ByteQueue, hasChecksum: boolean): Decoding<Block> {
   const header = yield* input.take(3);
   // From the lowest bit: the last-block flag (1 bit), the type (2 bits) and the size (21 bits).
   const fields = header.readUIntLE(0, 3);
@@ -110,7 +110,7 @@ interface FrameHeader {
  * Reads a frame header (section 3.1.1.1): a byte of flags, then the window descriptor, dictionary id
  * and content size. The flags give the length of each of these fields, which may be zero.
  */
-function* readHeader(input: ByteQueue): Reading<FrameHeader> {
+function* readHeader(input: ByteQueue): Decoding<FrameHeader> {
   const [flags = 0, windowDescriptor = 0] = yield* input.peek(2);
   const isSingleSegment = (flags & 0x20) !== 0; // the content size replaces the window descriptor
   const dictionaryAt = isSingleSegment ? 1 : 2;

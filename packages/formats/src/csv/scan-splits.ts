@@ -1,6 +1,6 @@
 // Finds the boundaries of records in CSV whose quoted fields may contain line breaks. In valid CSV,
 // a line break ends a record if the number of quotes before it is even.
-import { HEADER_BYTES_MAX, type ByteRange, type Reading } from '@lisping/core';
+import { HEADER_BYTES_MAX, type ByteRange, type RangeReader } from '@lisping/core';
 import { csvHeaderLength } from './header.ts';
 import type { CheckedCsvOptions } from './options.ts';
 
@@ -18,7 +18,7 @@ export function* scanSplits(
   options: CheckedCsvOptions,
   size: number,
   splitBytes: number,
-): Reading<ByteRange[]> {
+): RangeReader<ByteRange[]> {
   const quote = options.quote === false ? -1 : options.quote.charCodeAt(0);
   const starts = [0];
   const hasMore = (): boolean => size - starts.at(-1)! > splitBytes * 1.1;

@@ -1,5 +1,5 @@
 // Compares an output's columns with the header and the first row of a CSV file.
-import { plural, shorten, type FileSchema, type InputFile, type Reading } from '@lisping/core';
+import { plural, shorten, type FileSchema, type InputFile, type RangeReader } from '@lisping/core';
 import { csv } from '../csv/csv.ts';
 import { firstRecords } from '../preview/first-records.ts';
 import { isScalar, type Field } from '../types/column-type.ts';
@@ -18,7 +18,7 @@ export type CsvSchema = Extract<FileSchema, { format: 'csv' }>;
 export function readCsvStart(
   file: InputFile,
   { delimiter, quote, escape }: CsvSchema,
-): Reading<string[][]> {
+): RangeReader<string[][]> {
   const format = csv({ delimiter, quote, ...(escape !== false && { escape }), relaxQuotes: true });
   return firstRecords(format, file, { min: 2, max: 2, chunkBytes: 16_384 }, () => {});
 }
@@ -28,7 +28,7 @@ export function* compareCsv(
   schema: CsvSchema,
   columns: readonly Field[],
   comparison: Comparison,
-): Reading<Fit> {
+): RangeReader<Fit> {
   const [first, second] = yield* readCsvStart(file, schema);
   if (first === undefined) return 'unknown';
   if (!schema.hasHeader)

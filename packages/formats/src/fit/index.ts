@@ -9,7 +9,7 @@ import {
   type DeclaredColumns,
   type FileSchema,
   type InputFile,
-  type Reading,
+  type RangeReader,
 } from '@lisping/core';
 import { lines } from '../lines/lines.ts';
 import { parquet } from '../parquet/parquet.ts';
@@ -37,7 +37,7 @@ export function* compareWithFile(
   schema: FileSchema,
   file: InputFile,
   comparison: Comparison,
-): Reading<Fit> {
+): RangeReader<Fit> {
   const head = yield { start: 0, length: Math.min(file.size, HEAD_BYTES) };
   const signature = Buffer.from(head).toString('latin1');
   const written = FORMAT_NAMES[schema.format];
@@ -61,7 +61,7 @@ export function compareTypes(
   columns: DeclaredColumns,
   { size }: InputFile,
   names?: readonly string[],
-): Reading<Misfit | string[]> {
+): RangeReader<Misfit | string[]> {
   return compareParquetTypes(size, parseColumns(columns), names);
 }
 
@@ -69,7 +69,7 @@ function* compareText(
   schema: Exclude<FileSchema, { format: 'parquet' }>,
   file: InputFile,
   comparison: Comparison,
-): Reading<Fit> {
+): RangeReader<Fit> {
   const start = yield* readFirstLines(file);
   if (start.length === 0) return 'unknown';
   if (schema.format === 'text') return compareLines(file);
@@ -96,7 +96,7 @@ function compareLines({ path }: InputFile): Fit {
 }
 
 /** Returns the first lines that are not blank. One is not enough, since it may be malformed. */
-function* readFirstLines(file: InputFile): Reading<string[]> {
+function* readFirstLines(file: InputFile): RangeReader<string[]> {
   const found: string[] = [];
   yield* visitRecords(lines(), file, {
     chunkBytes: 16_384,
@@ -121,14 +121,17 @@ export function* visitColumns(
   schema: FileSchema,
   file: InputFile,
   onColumn: (name: string) => boolean,
-): Reading<void> {
+): RangeReader<void> {
   if (schema.format !== 'csv') return yield* visitPaths(file, onColumn);
   const [first = []] = yield* readCsvStart(file, schema);
   for (const at of first.keys()) if (!onColumn(String(at + 1))) return;
 }
 
 /** Returns the first row of a file that an output has written, as an error shows it. */
-export function* showFirstRow(schema: FileSchema, file: InputFile): Reading<string | undefined> {
+export function* showFirstRow(
+  schema: FileSchema,
+  file: InputFile,
+): RangeReader<string | undefined> {
   const count = schema.format === 'csv' && schema.hasHeader ? 2 : 1;
   const format = schema.format === 'parquet' ? parquet() : lines();
   const rows = yield* firstRecords<unknown>(format, file, { min: count, max: count }, () => {});

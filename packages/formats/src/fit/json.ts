@@ -1,5 +1,5 @@
 // Compares an output's columns with the properties in a file of JSON Lines.
-import { parseJson, shorten, type InputFile, type Reading } from '@lisping/core';
+import { parseJson, shorten, type InputFile, type RangeReader } from '@lisping/core';
 import { mapValuesOf } from '../lines/json-fields.ts';
 import { isWrittenAsObject } from '../lines/json-output.ts';
 import { lines } from '../lines/lines.ts';
@@ -22,7 +22,7 @@ export function* compareJson(
   file: InputFile,
   columns: readonly Field[],
   comparison: Comparison,
-): Reading<Fit> {
+): RangeReader<Fit> {
   const isWholeFile = comparison.fate === 'rewritten';
   const unseen = new Set(columns);
   const top = new Map(columns.map((column) => [column.name, column]));
@@ -43,7 +43,7 @@ export function* compareJson(
 }
 
 /** Passes the path of every property in a file, such as `stops[].name`, until `onPath` returns false. */
-export function visitPaths(file: InputFile, onPath: (path: string) => boolean): Reading<void> {
+export function visitPaths(file: InputFile, onPath: (path: string) => boolean): RangeReader<void> {
   const visit = (value: unknown, path: string): boolean => {
     if (Array.isArray(value)) return value.every((item) => visit(item, `${path}[]`));
     if (!isRow(value)) return true;
@@ -60,7 +60,7 @@ function visitObjects(
   file: InputFile,
   isWholeFile: boolean,
   onObject: (object: Record<string, unknown>) => boolean,
-): Reading<void> {
+): RangeReader<void> {
   return visitRecords(lines(), file, {
     chunkBytes: (isWholeFile ? 4096 : 64) * 1024,
     warn() {},

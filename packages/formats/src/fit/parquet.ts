@@ -1,5 +1,5 @@
 // Compares an output's columns with those in the footer of a Parquet file.
-import type { Reading } from '@lisping/core';
+import type { RangeReader } from '@lisping/core';
 import type { SchemaElement, SchemaTree } from 'hyparquet';
 import { describeLeaf, sizedKindOf } from '../parquet/describe.ts';
 import { readFooter } from '../parquet/footer.ts';
@@ -24,7 +24,7 @@ export function* compareParquet(
   size: number,
   columns: readonly Field[],
   comparison: Comparison,
-): Reading<Fit> {
+): RangeReader<Fit> {
   const stored = yield* readColumns(size);
   if (stored === null) return 'unknown';
   const inFile = stored.filter(({ element }) => !comparison.inPath.includes(element.name));
@@ -39,7 +39,7 @@ export function* compareParquetTypes(
   size: number,
   columns: readonly Field[],
   names: readonly string[] | undefined,
-): Reading<Misfit | string[]> {
+): RangeReader<Misfit | string[]> {
   const stored = (yield* readColumns(size)) ?? [];
   const wanted = names ?? stored.map(({ element }) => element.name);
   const undecided: string[] = [];
@@ -57,7 +57,7 @@ function hasNullType({ element, children }: SchemaTree): boolean {
 }
 
 /** Returns null for a corrupt file, which a load may replace. */
-function* readColumns(size: number): Reading<readonly SchemaTree[] | null> {
+function* readColumns(size: number): RangeReader<readonly SchemaTree[] | null> {
   const footer = readFooter(size);
   try {
     return (yield* footer).columns;

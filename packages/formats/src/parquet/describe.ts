@@ -1,5 +1,5 @@
 // Describes the columns of a Parquet file from its footer, for `lisping head` and for the check of a load.
-import type { Reading } from '@lisping/core';
+import type { RangeReader } from '@lisping/core';
 import type { ColumnMetaData, SchemaElement, SchemaTree } from 'hyparquet';
 import {
   decimalOf,
@@ -26,7 +26,7 @@ interface Evidence {
 export function* parquetColumns(
   size: number,
   isWholeTable: boolean,
-): Reading<{ columns: [string, Describe][]; rowCount: number }> {
+): RangeReader<{ columns: [string, Describe][]; rowCount: number }> {
   const { columns, groups } = yield* readFooter(size);
   const leaves = columns.flatMap(leavesOf);
   const chunks = groups.map((group) => group.chunks.flat());

@@ -1,5 +1,5 @@
 // Writes the footer of a Parquet file that has been cut after some of its row groups.
-import type { Reading } from '@lisping/core';
+import type { RangeReader } from '@lisping/core';
 import { hyparquet, hyparquetThrift, hyparquetWriter } from '../libraries.ts';
 import { readFooterBytes } from './footer.ts';
 
@@ -11,7 +11,7 @@ const STOP = 0;
  * Returns the footer for the first `length` bytes of a valid file, which end with a row group. It
  * copies the encoded fields, so that the schema stays exactly as it was. Its total of rows is stale.
  */
-export function* footerOfFirstGroups(size: number, length: number): Reading<Uint8Array> {
+export function* footerOfFirstGroups(size: number, length: number): RangeReader<Uint8Array> {
   const bytes = yield* readFooterBytes(size);
   const groups = hyparquet().parquetMetadata(bytes, { geoparquet: false }).row_groups;
   const kept = groups.filter(

@@ -1,5 +1,5 @@
 // Reads the footer of a Parquet file: its columns, and where their chunks are in each row group.
-import type { ByteRange, Reading } from '@lisping/core';
+import type { ByteRange, RangeReader } from '@lisping/core';
 import type { ColumnMetaData, RowGroup, SchemaTree } from 'hyparquet';
 import { hyparquet } from '../libraries.ts';
 
@@ -27,7 +27,7 @@ export interface Chunk extends ByteRange {
 }
 
 /** Returns the end of a file, from the start of its footer. */
-export function* readFooterBytes(size: number): Reading<Uint8Array> {
+export function* readFooterBytes(size: number): RangeReader<Uint8Array> {
   const last = (length: number): ByteRange => ({ start: size - length, length });
   const tail = yield last(Math.min(size, TAIL_BYTES));
   const trailer = Buffer.from(tail.subarray(-TRAILER_BYTES));
@@ -38,7 +38,7 @@ export function* readFooterBytes(size: number): Reading<Uint8Array> {
   return length > tail.length ? yield last(length) : tail.subarray(-length);
 }
 
-export function* readFooter(size: number): Reading<Footer> {
+export function* readFooter(size: number): RangeReader<Footer> {
   const tail = yield* readFooterBytes(size);
   const { length } = tail;
   const metadata = hyparquet().parquetMetadata(tail, { geoparquet: false });

@@ -6,7 +6,7 @@ import {
   type Compression,
   type InputFile,
   type InputFormat,
-  type Reading,
+  type RangeReader,
 } from '@lisping/core';
 import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
@@ -33,7 +33,7 @@ export function* readFileStart(
   format: InputFormat<unknown>,
   file: InputFile,
   limit: number,
-): Reading<FileStart> {
+): RangeReader<FileStart> {
   if (format.csv !== undefined || format.openNumbered !== undefined)
     return yield* firstLines(format, file, limit);
   const length = yield* lengthOfFirstBlocks(format, file, limit);
@@ -48,7 +48,7 @@ function* lengthOfFirstBlocks(
   format: InputFormat<unknown>,
   { path, size }: InputFile,
   limit: number,
-): Reading<number> {
+): RangeReader<number> {
   const hasMarkers = format.name === 'avro' || format.name === 'sequenceFile';
   const hasBlocks = hasMarkers || format.name === 'parquet';
   if (!hasBlocks || format.planSplits === undefined || compressionOf(path) !== null) return size;
@@ -61,7 +61,7 @@ function* firstLines(
   format: InputFormat<unknown>,
   file: InputFile,
   limit: number,
-): Reading<FileStart> {
+): RangeReader<FileStart> {
   for (let wanted = limit; ; wanted *= 2) {
     const { bytes, storedBytes } = yield* readText(file, wanted);
     if (storedBytes === file.size) return { bytes, storedBytes };
@@ -97,7 +97,7 @@ function startOfLastRecord(
 }
 
 /** Reads and decompresses a file until it ends or has given `limit` bytes. */
-function* readText(file: InputFile, limit: number): Reading<FileStart> {
+function* readText(file: InputFile, limit: number): RangeReader<FileStart> {
   const compression = compressionOf(file.path);
   if (compression !== null) return yield* readCompressed(file, compression, limit);
   const length = Math.min(file.size, limit);
@@ -108,7 +108,7 @@ function* readCompressed(
   { path, size }: InputFile,
   compression: Compression,
   limit: number,
-): Reading<FileStart> {
+): RangeReader<FileStart> {
   const pieces: Uint8Array[] = [];
   let length = 0;
   let storedBytes = 0;

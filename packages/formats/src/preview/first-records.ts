@@ -6,7 +6,7 @@ import {
   type FormatContext,
   type InputFile,
   type InputFormat,
-  type Reading,
+  type RangeReader,
 } from '@lisping/core';
 import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
@@ -25,7 +25,7 @@ export function* firstRecords<R>(
   file: InputFile,
   { min, max, chunkBytes = CHUNK_BYTES }: { min: number; max: number; chunkBytes?: number },
   warn: FormatContext['warn'],
-): Reading<R[]> {
+): RangeReader<R[]> {
   const records: R[] = [];
   let bytesRead = 0;
   let bytesAtRecord = 0;
@@ -63,7 +63,7 @@ export function* visitRecords<R>(
   format: InputFormat<R>,
   { path, size, place }: InputFile,
   visitor: RecordVisitor<R>,
-): Reading<void> {
+): RangeReader<void> {
   const { chunkBytes, warn } = visitor;
   const compression = compressionOf(path);
   const length = compression === null ? size : Infinity;

@@ -5,7 +5,7 @@ import {
   type FormatContext,
   type InputFile,
   type InputFormat,
-  type Reading,
+  type RangeReader,
 } from '@lisping/core';
 import { avro, avroColumns } from '../avro/avro.ts';
 import type { Describe, TypeNotes } from '../binary/description.ts';
@@ -58,7 +58,7 @@ interface Content extends Omit<Preview, 'columns'> {
 }
 
 /** Reads the first records. `warn` receives the warnings in place of the caller of `preview`. */
-type Read = <R>(format: InputFormat<R>, warn?: FormatContext['warn']) => Reading<R[]>;
+type Read = <R>(format: InputFormat<R>, warn?: FormatContext['warn']) => RangeReader<R[]>;
 
 /** `paths` are those of all the files of the table, whose directories show the types of partition columns. */
 export function* preview(
@@ -66,7 +66,7 @@ export function* preview(
   paths: readonly string[],
   count: number,
   warn: FormatContext['warn'],
-): Reading<Preview> {
+): RangeReader<Preview> {
   const wanted = { min: count + 1, max: Math.max(count + 1, SAMPLE_ROWS) }; // one may be a header
   const read: Read = (format, to = warn) => firstRecords(format, file, wanted, to);
   const content = yield* readContent(file, read, warn, paths.length === 1);
@@ -117,7 +117,7 @@ function* readContent(
   read: Read,
   warn: FormatContext['warn'],
   isWholeTable: boolean,
-): Reading<Content> {
+): RangeReader<Content> {
   const head = Buffer.from(yield { start: 0, length: Math.min(size, HEAD_BYTES) }).toString(
     'latin1',
   );
@@ -209,7 +209,7 @@ function hasMostlyObjects(values: readonly unknown[]): boolean {
   return 2 * values.filter(isRow).length > values.length;
 }
 
-function* jsonContent(texts: readonly string[], read: Read): Reading<Content> {
+function* jsonContent(texts: readonly string[], read: Read): RangeReader<Content> {
   const values = texts.map(parseLine);
   const content = { format: 'jsonLines', options: {} };
   if (!hasMostlyObjects(values)) {
@@ -232,7 +232,7 @@ function* csvContent(
   texts: readonly string[],
   read: Read,
   warn: FormatContext['warn'],
-): Reading<Content> {
+): RangeReader<Content> {
   // Hold the warnings back, since they do not apply if the file turns out not to be CSV.
   const warnings: Parameters<typeof warn>[] = [];
   const holdBack: typeof warn = (...warning) => {

@@ -6,7 +6,7 @@ import {
   shorten,
   type InputFile,
   type InputFormat,
-  type Reading,
+  type RangeReader,
 } from '@lisping/core';
 import { firstRecords } from './first-records.ts';
 
@@ -25,7 +25,7 @@ export function* findRejections(
   format: InputFormat<unknown>,
   file: InputFile,
   wanted: { min: number; max: number },
-): Reading<Rejections | null> {
+): RangeReader<Rejections | null> {
   const rejected: { text: string; reason: string }[] = [];
   const rejecting = adaptParsers(format, ({ emit, context }) => {
     const reject: typeof context.reject = (record) => {

@@ -1,5 +1,5 @@
 // Reads what a table's metadata records about a Parquet file that Lisping has written.
-import type { Reading } from '@lisping/core';
+import type { RangeReader } from '@lisping/core';
 import type { SchemaElement, Statistics } from 'hyparquet';
 import { hyparquet } from '../libraries.ts';
 import { readFooterBytes } from '../parquet/footer.ts';
@@ -19,7 +19,7 @@ export interface ColumnStatistics {
 /** The library's own parsers would round microseconds. */
 const UNPARSED = { dateFromDays: BigInt, timestampFromMicroseconds: BigInt };
 
-export function* readStatistics(size: number): Reading<FileStatistics> {
+export function* readStatistics(size: number): RangeReader<FileStatistics> {
   const footer = yield* readFooterBytes(size);
   const metadata = hyparquet().parquetMetadata(footer, { geoparquet: false, parsers: UNPARSED });
   const chunks = metadata.row_groups.flatMap((group) =>

@@ -1,9 +1,9 @@
-// Runs a `Reading` on a file in memory.
-import type { Reading } from '@lisping/core';
+// Runs a `RangeReader` on a file in memory.
+import type { RangeReader } from '@lisping/core';
 
-export function complete<T>(bytes: Uint8Array, reading: Reading<T>): T {
-  let step = reading.next();
+export function complete<T>(bytes: Uint8Array, reader: RangeReader<T>): T {
+  let step = reader.next();
   while (!step.done)
-    step = reading.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
+    step = reader.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
   return step.value;
 }

@@ -22,7 +22,7 @@ import {
 } from '@lisping/core';
 import {
   compileExport,
-  Load,
+  Evaluation,
   findPortableSourceLocation,
   NO_WATCHERS,
   NODE_MAJOR,
@@ -69,11 +69,11 @@ const inputFd = isolateInput();
 const output = new ByteOutput(isolateOutput());
 let settings: ChildSettings;
 let watchers = NO_WATCHERS;
-/** Ends the load, which lasts from `prepareChild` until the exported function has returned. */
-let endLoad = (): void => {};
+/** Ends the evaluation, which lasts from `prepareChild` until the exported function has returned. */
+let endEvaluation = (): void => {};
 let currentRecord = (): RecordRef | undefined => undefined;
 
-/** Must run before the job module is evaluated, so that load errors are reported too. */
+/** Must run before the job module is evaluated, so that errors of the evaluation are reported too. */
 export function prepareChild(): void {
   process.on('uncaughtException', (cause) => fail(wrapUncaught(cause)));
   process.on('exit', (code) => {
@@ -85,14 +85,14 @@ export function prepareChild(): void {
   Object.defineProperty(process, 'stdout', { configurable: true, get: () => process.stderr });
   settings = readSettings(readFileSync(program));
   watchers = prepareHost(null, { environment: settings.environment });
-  endLoad = new Load(settings.environment.loading).enter();
+  endEvaluation = new Evaluation(settings.environment.loading).enter();
 }
 
 /** Runs this task. `exported` is the default export of the job file. */
 export async function runChild(exported: unknown): Promise<void> {
   try {
     const job = jobOf(exported, settings);
-    endLoad();
+    endEvaluation();
     jobName = job.name;
     readsIntermediate = job.links.origins.every(({ pass }) => pass !== undefined);
     phase = 'running';
@@ -225,7 +225,7 @@ function exitOnClosedPipe(): never {
   process.exit(0);
 }
 
-/** Wraps an uncaught exception from loading the job, or from one of its timers or promises. */
+/** Wraps an uncaught exception from evaluating the job, or from one of its timers or promises. */
 function wrapUncaught(cause: unknown): LispingError {
   if (isLispingError(cause)) return cause;
   const detail = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);

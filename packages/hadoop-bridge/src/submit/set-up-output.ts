@@ -131,7 +131,7 @@ function describeRun(
     runId: randomUUID(),
     tableVersions: versionsOf(inputs.tables),
     taskMemoryBytes: dataBytesOfTask(memory),
-    loading: context.program.facts.usesLoadConditions === true ? settings.loading : undefined,
+    loading: context.program.facts.usesEvaluationConditions === true ? settings.loading : undefined,
     resume,
     resumeCommand,
     nameNode: route.nameNodes.join(),

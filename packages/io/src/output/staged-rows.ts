@@ -1,5 +1,5 @@
 // Refuses staged rows that belong to a partition which the user has not named, in a directory or a lake table.
-import { fileAt, runReading, type FileSystem, type StagingArea } from '../file-system.ts';
+import { fileAt, runRangeReader, type FileSystem, type StagingArea } from '../file-system.ts';
 import { otherPartitionError, type NamedPartitions } from '../load-rules/named-partitions.ts';
 import { childOf } from '../location.ts';
 import { layoutOf, type OutputLayout } from './partitions.ts';
@@ -23,7 +23,7 @@ export async function assertStagedInNamed(
   if (schema === undefined || status === null) throw otherPartitionError(others, undefined);
   const { showFirstRow } = await import('@lisping/formats/fit');
   const file = fileAt(location, status);
-  throw otherPartitionError(others, await runReading(files, file, showFirstRow(schema, file)));
+  throw otherPartitionError(others, await runRangeReader(files, file, showFirstRow(schema, file)));
 }
 
 interface StagedOutput {

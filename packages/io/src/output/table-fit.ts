@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { compareStrings, errorCode, LispingError, type FileSchema } from '@lisping/core';
 import type { Fate, Fit, Misfit } from '@lisping/formats/fit';
-import { runReading, type FileRef, type FileSystem } from '../file-system.ts';
+import { runRangeReader, type FileRef, type FileSystem } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';
 import { escapeName } from '../input/glob/name-pattern.ts';
 import { prefixesOf, splitOrigin } from '../location.ts';
@@ -101,7 +101,8 @@ export class TableFit {
     if (this.#schema.format !== 'parquet') return [];
     const { compareTypes } = await loadFormats();
     const comparison = compareTypes(this.#schema.columns, file, names);
-    const result = (await unlessReplaced(runReading(this.#files, file, comparison))) ?? names ?? [];
+    const result =
+      (await unlessReplaced(runRangeReader(this.#files, file, comparison))) ?? names ?? [];
     if ('problem' in result) throw this.#error(file, result);
     return result;
   }
@@ -166,7 +167,7 @@ export class TableFit {
       return unseen.size > 0;
     };
     for await (const file of written) {
-      await runReading(this.#files, file, visitColumns(this.#schema, file, onColumn));
+      await runRangeReader(this.#files, file, visitColumns(this.#schema, file, onColumn));
       if (unseen.size === 0) return;
     }
     const [first] = unseen;
@@ -231,7 +232,7 @@ export class TableFit {
       return this.#oldColumns.size < PROPERTIES_MAX;
     };
     if (schema.format === 'jsonLines') inOldPath.forEach(note);
-    await runReading(this.#files, ref, visitColumns(schema, ref, note));
+    await runRangeReader(this.#files, ref, visitColumns(schema, ref, note));
   }
 
   /**
@@ -271,7 +272,7 @@ export class TableFit {
     if (known !== undefined) return known;
     const { compareWithFile } = await loadFormats();
     const comparison = compareWithFile(this.#schema, file, { fate, inPath: this.#inPath });
-    const fit = await runReading(this.#files, file, comparison);
+    const fit = await runRangeReader(this.#files, file, comparison);
     this.#results.set(key, fit);
     return fit;
   }

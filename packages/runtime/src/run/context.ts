@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { passName, type TableTarget } from '@lisping/core';
 import type { Engine, PassPlan, ResolvedInputs, TableVersions } from '@lisping/driver';
-import type { LoadConditions } from '@lisping/host';
+import type { EvaluationConditions } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import { resultsPath } from '../task/result-capture.ts';
 import type { RunObserver } from './observer.ts';
@@ -37,8 +37,8 @@ export interface ClusterRun {
 
 /** A run's use of a cluster. It ends with one call of `release` or `abandon`. */
 export interface ClusterSession {
-  /** Returns the conditions under which the program must be loaded. A client that attaches gets those of the first. */
-  loadConditions(): LoadConditions;
+  /** Returns the conditions under which the program must be evaluated. A client that attaches gets those of the first. */
+  evaluationConditions(): EvaluationConditions;
   /** For a client that attaches: returns the versions of the tables that the first one has read. */
   tableVersions(
     context: Pick<EngineContext, 'signal' | 'onNotice'>,

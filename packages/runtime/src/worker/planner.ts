@@ -1,4 +1,4 @@
-// Loads a job file in a worker thread for the commands that plan its passes: `submit`, `explain` and
+// Evaluates a job file in a worker thread for the commands that plan its passes: `submit`, `explain` and
 // `doctor`. The worker is that of a local run, so the job sees its tasks' environment, and `submit` can
 // run small passes in it.
 import { compileJobModule, type JobModule, type RunningCopy } from '@lisping/bundle';
@@ -7,7 +7,7 @@ import {
   makeJobDirectory,
   withJobDirectory,
   type SourceLocator,
-} from '@lisping/bundle/load';
+} from '@lisping/bundle/evaluate';
 import { assert, type ProgramOutline } from '@lisping/core';
 import type { Engine, Program, RunSettings } from '@lisping/driver';
 import { FileSystems, removeQuietly, type FileSystem } from '@lisping/io';
@@ -22,7 +22,7 @@ export interface PlannerOptions {
   readonly jobOutput: NodeJS.WritableStream;
 }
 
-/** A job file that a planner has loaded. */
+/** A job file that a planner has evaluated. */
 export interface PlannedJob extends Pick<JobModule, 'file' | 'warnings'> {
   readonly outline: ProgramOutline;
   readonly locator: SourceLocator;
@@ -41,7 +41,7 @@ export class Planner {
   #previous: Promise<unknown> = Promise.resolve();
 
   /** Call it once. Throws the errors of `compileJobModule` and `JobFactory.instantiate`. */
-  load(path: string, running: RunningCopy, options: PlannerOptions): Promise<PlannedJob> {
+  evaluate(path: string, running: RunningCopy, options: PlannerOptions): Promise<PlannedJob> {
     const { settings, jobOutput } = options;
     let connected: FileSystem | undefined;
     const files = new FileSystems(async () => {
@@ -109,7 +109,7 @@ export class Planner {
   }
 }
 
-/** Describes a program that `worker` has loaded. */
+/** Describes a program that `worker` has evaluated. */
 export function programIn(worker: Pick<TaskWorker, 'call'>, outline: ProgramOutline): Program {
   return {
     ...outline,

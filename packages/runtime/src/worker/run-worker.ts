@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import type { JobModule } from '@lisping/bundle';
-import { loadProgram } from '@lisping/bundle/load';
+import { evaluateProgram } from '@lisping/bundle/evaluate';
 import { loadAnalyzer } from '@lisping/bundle/load-analyzer';
 import { assert } from '@lisping/core';
 import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
@@ -67,7 +67,7 @@ async function serveRun(
   { module, settings, environment }: RunStart,
   first: ToWorker['request'],
 ): Promise<void> {
-  const factory = loadProgram(module, {
+  const factory = evaluateProgram(module, {
     parameters: settings.parameters,
     host: { environment },
     watchers,
@@ -77,7 +77,7 @@ async function serveRun(
   const host = new TaskHost(factory, files.open, createRecordWriter(data.sharedRecord));
   const handleRequest = createRequestHandler(host, files);
   context.onExit((code) => {
-    if (host.isLoading) return null;
+    if (host.isEvaluating) return null;
     const error = processExitError(code, host.where());
     return error.with({ where: factory.locator.find(error) });
   });

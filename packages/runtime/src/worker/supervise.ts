@@ -2,7 +2,7 @@
 // and terminate an infinite loop. Every path that the worker may create is known in advance (see
 // `OutputCommitter` and `makeJobDirectory`), so the main thread can clean up after it.
 import { Worker, type MessagePort, type ResourceLimits } from 'node:worker_threads';
-import { removeJobDirectories } from '@lisping/bundle/load';
+import { removeJobDirectories } from '@lisping/bundle/evaluate';
 import {
   errorCode,
   LispingError,

@@ -1,6 +1,6 @@
 // Decides whether a task thread can serve another run, which must see nothing of the last one.
 import type { EventEmitter } from 'node:events';
-import { trackGlobals } from '@lisping/bundle/load';
+import { trackGlobals } from '@lisping/bundle/evaluate';
 import { watchLeftovers } from '@lisping/host';
 import { collectGarbage, usedBytes } from './release-buffers.ts';
 

@@ -1,4 +1,4 @@
-// Keeps the threads of a successful run for a later run of the same program (ADR 95). To start a thread and load the
+// Keeps the threads of a successful run for a later run of the same program (ADR 95). To start a thread and evaluate the
 // engine costs far more than a small run does, which matters to a service that calls `run()` for each request.
 import { availableParallelism } from 'node:os';
 import type { JobModule } from '@lisping/bundle';

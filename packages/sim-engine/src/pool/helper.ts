@@ -3,28 +3,29 @@ import { on } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import { workerMain } from '@lisping/runtime';
 import { runAhead, swarmFaults, swarmKnobs, type RunAhead } from '@lisping/sim';
-import { loadSubject, type LoadedProgram } from '../load.ts';
+import { evaluateSubject, type EvaluatedProgram } from '../prepare.ts';
 import type { SimRequest } from '../messages.ts';
 import { Claims } from './claims.ts';
 import type { HelperReply, HelperTask } from './pool.ts';
 
-function runnerFor(task: HelperTask, loaded: LoadedProgram): RunAhead {
+function runnerFor(task: HelperTask, evaluated: EvaluatedProgram): RunAhead {
   const { options, pass, isSwarm, jobHash } = task;
   const swarm = isSwarm ? { faults: swarmFaults, knobs: swarmKnobs } : {};
-  const job = loaded.compiled.passes[pass];
-  if (job === undefined || loaded.jobHash !== jobHash) throw new Error('The job file has changed');
+  const job = evaluated.compiled.passes[pass];
+  if (job === undefined || evaluated.jobHash !== jobHash)
+    throw new Error('The job file has changed');
   return runAhead({ ...options, ...swarm, job });
 }
 
 await workerMain<{ request: SimRequest; port: MessagePort }, never, void>(
   async ({ request, port }) => {
-    // Only the job is loaded. Input comes with each task, since a pipe cannot be read twice.
-    const loaded = await loadSubject(request);
+    // Only the job is evaluated. Input comes with each task, since a pipe cannot be read twice.
+    const evaluated = await evaluateSubject(request);
     // The port closes when the worker ends. A loop that kept waiting would be an unsettled await.
     for await (const [message] of on(port, 'message', { close: ['close'] })) {
       const task = message as HelperTask; // only pool.ts writes to this port
       const claims = new Claims(task.claims);
-      const run = runnerFor(task, loaded);
+      const run = runnerFor(task, evaluated);
       for (let schedule = claims.claim(); schedule !== null; schedule = claims.claim()) {
         const reply: HelperReply = { id: task.id, schedule, summary: run(schedule) };
         port.postMessage(reply);

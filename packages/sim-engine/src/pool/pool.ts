@@ -5,7 +5,7 @@ import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import type { SchedulePool, ScheduleSummary, SimulationOptions } from '@lisping/sim';
 import { Claims } from './claims.ts';
 
-/** Each helper needs this much remaining work to pay for its loading and JIT warm-up. */
+/** Each helper needs this much remaining work to pay for its start and JIT warm-up. */
 const WORK_PER_HELPER_MS = 1_000;
 /** The remaining work is estimated only after this long, since the first schedules run cold. */
 const ESTIMATE_AFTER_MS = 150;

@@ -5,7 +5,7 @@ import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from '../faults.ts';
 import { contentHash } from '../files/content-hash.ts';
 import type { SimInput } from '../inputs.ts';
-import type { LoadedSimulation } from '../load.ts';
+import type { PreparedSimulation } from '../prepare.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { programOf, replayOf } from '../subject.ts';
@@ -15,34 +15,36 @@ import type { FaultList, ReplayRecord } from './record.ts';
 /** Builds the replay record of the reported schedule. */
 export function recordOf(
   request: SimRequest,
-  loaded: LoadedSimulation,
+  prepared: PreparedSimulation,
   faults: SimFaults,
   run: PassesResult,
 ): ReplayRecord {
   const program = programOf(request.subject);
   return {
-    fingerprint: loaded.fingerprint,
+    fingerprint: prepared.fingerprint,
     // A job object has no hash, but its id must still be valid.
     job:
       program.kind === 'job'
-        ? { path: program.path, hash: loaded.jobHash ?? '0'.repeat(16) }
+        ? { path: program.path, hash: prepared.jobHash ?? '0'.repeat(16) }
         : null,
     inputs:
       program.kind !== 'job' && request.inputs.length === 0
         ? (replayOf(request.subject)?.record.inputs ?? [])
-        : loaded.inputs.map(inputRecord),
+        : prepared.inputs.map(inputRecord),
     ...(request.pass === undefined ? {} : { pass: request.pass }),
     replicas: request.replicas,
     ...identifyingChanges(request.settings),
-    ...(Object.keys(loaded.sideFiles).length > 0 && {
+    ...(Object.keys(prepared.sideFiles).length > 0 && {
       files: Object.fromEntries(
-        Object.entries(loaded.sideFiles).map(([name, { path, hash }]) => [name, { path, hash }]),
+        Object.entries(prepared.sideFiles).map(([name, { path, hash }]) => [name, { path, hash }]),
       ),
     }),
-    ...(loaded.compiled.facts.usesLoadConditions === true && { loading: request.settings.loading }),
+    ...(prepared.compiled.facts.usesEvaluationConditions === true && {
+      loading: request.settings.loading,
+    }),
     memo: request.memo,
     sample: request.sample,
-    ...(loaded.share < 1 && { share: loaded.share }),
+    ...(prepared.share < 1 && { share: prepared.share }),
     seed: run.last.reported.resolved.seed,
     generator: generatorOf(faults, run),
     traceHash: traceHashOf(run),

@@ -13,7 +13,7 @@ import {
   type TableColumn,
 } from '@lisping/core';
 import type { IdentifyingSettings } from '@lisping/driver';
-import type { LoadConditions } from '@lisping/host';
+import type { EvaluationConditions } from '@lisping/host';
 import type { Knobs } from '@lisping/sim';
 import * as v from 'valibot';
 
@@ -46,8 +46,8 @@ export interface ReplayRecord extends Partial<IdentifyingSettings> {
   readonly replicas: number;
   /** The side files, by name. Absent if there are none. */
   readonly files?: Readonly<Record<string, HashedFile>> | undefined;
-  /** Present if the job file has read the clock or drawn a random number while it was loaded. */
-  readonly loading?: LoadConditions;
+  /** Present if the job file has read the clock or drawn a random number while it was evaluated. */
+  readonly loading?: EvaluationConditions;
   readonly memo: boolean;
   /** `all` reads the whole input. */
   readonly sample?: 'all' | undefined;

@@ -3,7 +3,7 @@
 import { reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import { inputsAlone, staysInFile } from '../inputs.ts';
-import type { LoadedSimulation } from '../load.ts';
+import type { PreparedSimulation } from '../prepare.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { programOf, replayOf } from '../subject.ts';
@@ -11,7 +11,7 @@ import type { JobTest } from './test-file.ts';
 
 export function regressionTest(
   request: SimRequest,
-  loaded: LoadedSimulation,
+  prepared: PreparedSimulation,
   { last: { plan, options: last, result } }: PassesResult,
   isNondeterministic: boolean,
 ): JobTest {
@@ -19,7 +19,8 @@ export function regressionTest(
   const { faults, knobs } = result.resolved;
   // Faults belong to one pass. Without any, the test runs every pass that the replay did.
   const hasFaults = !isNondeterministic && faults.length + Object.keys(knobs).length > 0;
-  const only = hasFaults && (loaded.program.passes.length > 1 || plan.index > 0) ? last : undefined;
+  const only =
+    hasFaults && (prepared.program.passes.length > 1 || plan.index > 0) ? last : undefined;
   const pass = only && plan.index;
   const hasOwnInput =
     request.inputs.length + (replayOf(request.subject)?.record.inputs.length ?? 0) > 0;
@@ -27,27 +28,27 @@ export function regressionTest(
   // A number that the job chose itself is left out, because changing it may be the fix.
   const isOwnReduces =
     program.kind === 'job' &&
-    reducesOf(loaded.program.passes, null)
+    reducesOf(prepared.program.passes, null)
       .filter((_, index) => index === (pass ?? index))
       .every((own) => own === reduces);
-  const name = only?.job.name ?? loaded.program.facts.name;
+  const name = only?.job.name ?? prepared.program.facts.name;
   return {
     title: `${name}: ${isNondeterministic ? 'the job is deterministic' : titleOf(result)}`,
     matcher: 'toSurviveFaults',
     job: program.kind === 'job' ? program.path : { builtIn: 'word-count' },
-    inputs: (only ? inputsAlone(only, only.inputs) : hasOwnInput ? loaded.inputs : []).map(
+    inputs: (only ? inputsAlone(only, only.inputs) : hasOwnInput ? prepared.inputs : []).map(
       (input) => ({
         name: input.name,
         source: input.limit !== undefined || staysInFile(input) ? input.path : input,
       }),
     ),
     settings: {
-      ...loaded.settings,
+      ...prepared.settings,
       // The test names each of its files.
       recursive: false,
       reduces: isOwnReduces ? null : reduces,
-      parts: only ? null : loaded.settings.parts,
-      splitBytes: only?.job.kind === 'dataset' ? only.splitBytes : loaded.settings.splitBytes,
+      parts: only ? null : prepared.settings.parts,
+      splitBytes: only?.job.kind === 'dataset' ? only.splitBytes : prepared.settings.splitBytes,
     },
     options: {
       pass: pass ?? request.pass,

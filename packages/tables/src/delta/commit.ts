@@ -3,7 +3,7 @@
 import type { FileSystem } from '@lisping/io';
 import * as v from 'valibot';
 import { stringifyExactJson } from '../metadata/json.ts';
-import type { Change, PreparedCommit } from '../table.ts';
+import type { Change, PreparedCommit } from '../lake-table.ts';
 import { readActions, type Action, type AddAction } from './actions.ts';
 import { writeCheckpointIfDue } from './checkpoint.ts';
 import { commitLocation, type Snapshot } from './log.ts';

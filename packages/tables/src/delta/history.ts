@@ -6,7 +6,12 @@ import { sumIfKnown } from '../changes.ts';
 import { notAppendedError } from '../errors.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
 import { Time } from '../metadata/json.ts';
-import { COMMIT_MODES, type Table, type TableHistory, type TableVersion } from '../table.ts';
+import {
+  COMMIT_MODES,
+  type LakeTable,
+  type TableHistory,
+  type TableVersion,
+} from '../lake-table.ts';
 import { readActions, type Action, type AddAction, type FileAction } from './actions.ts';
 import {
   commitLocation,
@@ -107,11 +112,11 @@ export class DeltaHistory implements TableHistory {
     this.#root = root;
   }
 
-  async open(version?: string): Promise<Table> {
+  async open(version?: string): Promise<LakeTable> {
     return deltaTable(this.#files, await this.#read(version));
   }
 
-  async openAppended(since: string, until?: string): Promise<Table> {
+  async openAppended(since: string, until?: string): Promise<LakeTable> {
     const root = this.#root;
     const last = await this.#read(until);
     const log = await listLog(this.#files, root);

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { FileSystem } from '@lisping/io';
 import { restoreMismatchError } from '../errors.ts';
-import type { PreparedCommit } from '../table.ts';
+import type { PreparedCommit } from '../lake-table.ts';
 import type { AddAction } from './actions.ts';
 import { appendNameAction, appendNamesOf, prepareCommit, removeAction } from './commit.ts';
 import { assertWritable } from './features.ts';

@@ -10,7 +10,7 @@ import { corruptError } from '../errors.ts';
 import { parseInterval, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
 import { listIcebergMetadata, readBytes, type ReadableFiles } from '../metadata/files.ts';
 import { Count, parseJsonAs } from '../metadata/json.ts';
-import type { Expiry, Retention } from '../table.ts';
+import type { Expiry, Retention } from '../lake-table.ts';
 import type { FileAction } from './actions.ts';
 import { assertKnownProtocol } from './features.ts';
 import { filesIfReadable, readBase, readCommits, type Commit } from './history.ts';

@@ -6,7 +6,7 @@
 import type { ColumnRange, TableColumn } from '@lisping/core';
 import { parseExactJson, stringifyExactJson } from '../metadata/json.ts';
 import { canonicalText, hasRanges, integerText, isTime } from '../metadata/values.ts';
-import type { NewFile } from '../table.ts';
+import type { NewFile } from '../lake-table.ts';
 
 /** The last three of a time's six digits after the point. */
 const MICROSECONDS = /(?<=\.\d{3})\d{3}/;

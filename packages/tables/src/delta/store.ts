@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { LispingError, type TableColumn } from '@lisping/core';
 import type { FileSystem } from '@lisping/io';
 import { isRunDirectory } from '../run-directory.ts';
-import type { TableDefinition, TableStore, WritableTable } from '../table.ts';
+import type { TableDefinition, TableStore, WritableTable } from '../lake-table.ts';
 import type { Protocol } from './actions.ts';
 import { DeltaHistory } from './history.ts';
 import { NO_VERSION, readCurrent, type Snapshot } from './log.ts';

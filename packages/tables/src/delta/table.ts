@@ -1,10 +1,10 @@
-// Presents a snapshot of a Delta Lake table as a `Table`.
+// Presents a snapshot of a Delta Lake table as a `LakeTable`.
 import { createWarning, formatCount, type TableColumn, type Warning } from '@lisping/core';
 import { corruptError, unsupportedError } from '../errors.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
 import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
 import { canonicalText } from '../metadata/values.ts';
-import type { DataFile, Table } from '../table.ts';
+import type { DataFile, LakeTable } from '../lake-table.ts';
 import type { AddAction, FileAction } from './actions.ts';
 import { locateVector, readDeletedRows } from './deleted-rows.ts';
 import { logDirectoryOf, NO_VERSION, resolvePath, vectorIdOf, type Snapshot } from './log.ts';
@@ -26,7 +26,7 @@ const READER_FEATURES = [
 const COMMITS_WITHOUT_CHECKPOINT_MAX = 1000;
 
 /** @throws `LISPING_E_TABLE_FORMAT` if the table is corrupt, or has a feature that Lisping cannot read. */
-export function deltaTable(files: ReadableFiles, snapshot: Snapshot): Table {
+export function deltaTable(files: ReadableFiles, snapshot: Snapshot): LakeTable {
   assertReadable(snapshot);
   const { root, version } = snapshot;
   const { columns, partitionColumns } = parseSchema(snapshot);

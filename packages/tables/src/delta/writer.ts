@@ -7,7 +7,7 @@ import type {
   PreparedCommit,
   TableWriter,
   TypedPartitionField,
-} from '../table.ts';
+} from '../lake-table.ts';
 import type { Action } from './actions.ts';
 import { appendNameAction, appendNamesOf, prepareCommit, removeAction } from './commit.ts';
 import { assertWritable } from './features.ts';

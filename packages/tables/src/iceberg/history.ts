@@ -1,7 +1,12 @@
 // Reads the past versions of an Iceberg table from its snapshots and its snapshot log.
 import { countChangesBetween } from '../changes.ts';
 import { notAppendedError } from '../errors.ts';
-import { COMMIT_MODES, type Table, type TableHistory, type TableVersion } from '../table.ts';
+import {
+  COMMIT_MODES,
+  type LakeTable,
+  type TableHistory,
+  type TableVersion,
+} from '../lake-table.ts';
 import { SUMMARY } from './commit.ts';
 import { CONTENT, type Manifest } from './manifests.ts';
 import { lineageOf, type Metadata, type Snapshot } from './metadata.ts';
@@ -32,11 +37,11 @@ export class IcebergHistory implements TableHistory {
     this.#snapshots = new Map(reader.metadata.snapshots.map((each) => [each['snapshot-id'], each]));
   }
 
-  open(version?: string): Promise<Table> {
+  open(version?: string): Promise<LakeTable> {
     return this.#reader.open(version);
   }
 
-  async openAppended(since: string, until?: string): Promise<Table> {
+  async openAppended(since: string, until?: string): Promise<LakeTable> {
     const first = findSnapshot(this.#metadata, since);
     const lastId = findSnapshot(this.#metadata, until)?.['snapshot-id'] ?? null;
     const lineage = lineageOf(this.#metadata, lastId);

@@ -3,7 +3,7 @@
 // The numbers in the schemas below are the field ids under "Manifests" and "Manifest Lists" in the specification.
 import { assert } from '@lisping/core';
 import { stringifyExactJson } from '../metadata/json.ts';
-import type { NewFile } from '../table.ts';
+import type { NewFile } from '../lake-table.ts';
 import { encodeAvroFile, type AvroField, type AvroType } from './avro-writer.ts';
 import { CONTENT, STATUS, type ListedManifest, type ManifestEntry } from './manifests.ts';
 import { schemaOf, specOf, type Metadata } from './metadata.ts';

@@ -3,7 +3,7 @@
 // `2026-03`.
 import { assert, isDate, type PartitionTransform, type TableColumn } from '@lisping/core';
 import { convertValue, parseScalar, periodOf } from '@lisping/formats/tables';
-import type { PartitionValues } from '../table.ts';
+import type { PartitionValues } from '../lake-table.ts';
 import { specOf, type Metadata } from './metadata.ts';
 
 type Period = Exclude<PartitionTransform, 'identity'>;

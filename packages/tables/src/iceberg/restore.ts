@@ -1,7 +1,7 @@
 // Restores a version of an Iceberg table, by moving its main branch to that snapshot.
 import { assert } from '@lisping/core';
 import type { CatalogTable } from '../catalog/catalog.ts';
-import type { PreparedCommit } from '../table.ts';
+import type { PreparedCommit } from '../lake-table.ts';
 import { restoreAppendNames } from './append-names.ts';
 import { moveMainTo, requireUnchanged, sendCommit } from './commit.ts';
 import type { Metadata } from './metadata.ts';

@@ -8,7 +8,7 @@ import type { CatalogTable } from '../catalog/catalog.ts';
 import { corruptError, unsupportedError } from '../errors.ts';
 import { RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
 import { listIcebergMetadata, toLocation, type ReadableFiles } from '../metadata/files.ts';
-import type { Retention } from '../table.ts';
+import type { Retention } from '../lake-table.ts';
 import { requireUnchanged, sendCommit } from './commit.ts';
 import { lineageOf, MAIN_BRANCH, readMetadata, type Metadata, type Snapshot } from './metadata.ts';
 import type { SnapshotReader } from './table.ts';

@@ -3,7 +3,7 @@ import { LispingError, type TableColumn } from '@lisping/core';
 import type { FileSystem } from '@lisping/io';
 import type { CatalogTable } from '../catalog/catalog.ts';
 import { corruptError } from '../errors.ts';
-import type { TableDefinition, TableStore, WritableTable } from '../table.ts';
+import type { TableDefinition, TableStore, WritableTable } from '../lake-table.ts';
 import { IcebergHistory } from './history.ts';
 import { ManifestReader } from './manifests.ts';
 import { FIRST_PARTITION_FIELD_ID, parseMetadata, schemaOf, type Metadata } from './metadata.ts';

@@ -1,11 +1,11 @@
-// Presents a snapshot of an Iceberg table as a `Table`.
+// Presents a snapshot of an Iceberg table as a `LakeTable`.
 import { compareStrings, shorten, type ColumnRange, type TableColumn } from '@lisping/core';
 import { countDeletedRows } from '@lisping/formats/tables';
 import { corruptError, missingVersionError, unsupportedError } from '../errors.ts';
 import { toLocation, type ReadableFiles } from '../metadata/files.ts';
 import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
 import { hasRanges, integerText, isTime } from '../metadata/values.ts';
-import type { DataFile, PartitionValues, Table } from '../table.ts';
+import type { DataFile, PartitionValues, LakeTable } from '../lake-table.ts';
 import { DeleteIndex, type PartitionedEntry } from './deletes.ts';
 import {
   CONTENT,
@@ -18,7 +18,7 @@ import { schemaOf, type Metadata, type Snapshot } from './metadata.ts';
 import { levelsOf, partitionText, type Level } from './partitions.ts';
 import { columnsOf, parseNameMapping } from './schema.ts';
 
-export interface IcebergTable extends Table, SnapshotManifests {
+export interface IcebergTable extends LakeTable, SnapshotManifests {
   readonly metadata: Metadata;
   readonly files: readonly IcebergFile[];
 }

@@ -15,7 +15,7 @@ import type {
   PreparedCommit,
   TableWriter,
   TypedPartitionField,
-} from '../table.ts';
+} from '../lake-table.ts';
 import { hasAppend, takeAppendName } from './append-names.ts';
 import { moveMainTo, requireUnchanged, sendCommit, SUMMARY } from './commit.ts';
 import {

@@ -4,7 +4,7 @@ import { visitRecords } from '@lisping/formats/first-records';
 import {
   fileAt,
   readAll,
-  runReading,
+  runRangeReader,
   splitOrigin,
   type FileRef,
   type FileSystem,
@@ -94,7 +94,7 @@ export async function forEachRecord<R>(
     visit(record);
     return true;
   };
-  await runReading(
+  await runRangeReader(
     files,
     file,
     visitRecords(format, file, { chunkBytes: CHUNK_BYTES, warn() {}, onRecord }),

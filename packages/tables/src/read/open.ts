@@ -8,11 +8,11 @@ import { IcebergHistory } from '../iceberg/history.ts';
 import { readMetadata } from '../iceberg/metadata.ts';
 import { SnapshotReader } from '../iceberg/table.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
-import type { Table, TableHistory } from '../table.ts';
+import type { LakeTable, TableHistory } from '../lake-table.ts';
 
 /** A version of a table that a run reads. */
 export interface TableSource {
-  readonly table: Table;
+  readonly table: LakeTable;
   /**
    * False if the input names a version, as in `sales@3`. A run that writes such rows back to the table may mean to undo
    * later commits, so those commits do not count as conflicts.
@@ -27,7 +27,7 @@ export interface TableSource {
  * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_NOT_APPENDED`, `LISPING_E_TABLE_FORMAT`, or `LISPING_E_CONFIG` for a
  * catalog.
  */
-export async function openTable(files: ReadableFiles, location: TableLocation): Promise<Table> {
+export async function openTable(files: ReadableFiles, location: TableLocation): Promise<LakeTable> {
   const history = await openHistory(files, location);
   const { version } = location;
   if (version === undefined) return await history.open();

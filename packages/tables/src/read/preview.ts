@@ -4,16 +4,16 @@ import { parquet, type Schema } from '@lisping/formats';
 import { firstRecords } from '@lisping/formats/first-records';
 import type { Preview } from '@lisping/formats/preview';
 import { toDeclaration } from '@lisping/formats/tables';
-import { runReading } from '@lisping/io';
+import { runRangeReader } from '@lisping/io';
 import { unsupportedError } from '../errors.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
-import type { Table } from '../table.ts';
+import type { LakeTable } from '../lake-table.ts';
 import { scanTable } from './scan.ts';
 
 /** Returns the table's schema and up to `count` rows. The schema comes from the metadata, so an empty table has one. */
 export async function previewTable(
   files: ReadableFiles,
-  table: Table,
+  table: LakeTable,
   count: number,
 ): Promise<Preview> {
   const stored = schemaOf(table.columns);
@@ -57,7 +57,7 @@ function schemaOf(columns: readonly TableColumn[]): Schema {
 
 async function firstRows(
   files: ReadableFiles,
-  table: Table,
+  table: LakeTable,
   schema: Schema,
   count: number,
 ): Promise<Row[]> {
@@ -68,14 +68,14 @@ async function firstRows(
     if (wanted <= 0) break;
     for (const file of await scanTable(files, { ...table, files: [dataFile] })) {
       const reading = firstRecords(format, file, { min: wanted, max: wanted }, () => {});
-      for (const row of await runReading(files, file, reading)) rows.push(row);
+      for (const row of await runRangeReader(files, file, reading)) rows.push(row);
     }
   }
   return rows;
 }
 
 /** Returns the columns of 64 bits whose values in `rows` and in the table's metadata are all safe integers. */
-function safeIntegerColumns({ columns, files }: Table, rows: readonly Row[]): Set<TableColumn> {
+function safeIntegerColumns({ columns, files }: LakeTable, rows: readonly Row[]): Set<TableColumn> {
   const isSafe = (value: unknown): boolean => Number.isSafeInteger(Number(value ?? 0));
   const safe = new Set(
     columns.filter(

@@ -7,7 +7,7 @@ import { compareStrings, type InputDirectory, type TableFile } from '@lisping/co
 import { requestAll, splitOrigin, type FileRef } from '@lisping/io';
 import { MetadataBudget } from '../metadata/budget.ts';
 import { findFile, type ReadableFiles } from '../metadata/files.ts';
-import type { DataFile, Table } from '../table.ts';
+import type { DataFile, LakeTable } from '../lake-table.ts';
 
 /** A program's filters on one input. */
 export interface FileFilter {
@@ -25,7 +25,7 @@ export interface FileFilter {
  */
 export async function scanTable(
   files: ReadableFiles,
-  table: Table,
+  table: LakeTable,
   filter?: FileFilter,
 ): Promise<FileRef[]> {
   const kept = filter === undefined ? table.files : await selectFiles(table, filter);
@@ -44,7 +44,7 @@ export async function scanTable(
   });
 }
 
-function rootPathOf({ root }: Table): string {
+function rootPathOf({ root }: LakeTable): string {
   return `${splitOrigin(root)[1]}/`;
 }
 
@@ -52,7 +52,7 @@ function rootPathOf({ root }: Table): string {
  * Returns the files that may have rows which pass the filter. It tests each partition once, by its values, and then
  * each remaining file by the ranges of its columns.
  */
-async function selectFiles(table: Table, filter: FileFilter): Promise<DataFile[]> {
+async function selectFiles(table: LakeTable, filter: FileFilter): Promise<DataFile[]> {
   const root = rootPathOf(table);
   const describe = ({ constants }: DataFile): InputDirectory => ({
     path: root,

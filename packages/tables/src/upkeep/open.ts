@@ -4,7 +4,7 @@ import { locateTable, type FileSystem, type TableLocation } from '@lisping/io';
 import type { Variables } from '../catalog/authorization.ts';
 import { openHistory } from '../read/open.ts';
 import { storeAt } from '../store.ts';
-import type { TableStore, TableVersion, WritableTable } from '../table.ts';
+import type { TableStore, TableVersion, WritableTable } from '../lake-table.ts';
 
 /** A table to restore or to vacuum. */
 export interface KeptTable {

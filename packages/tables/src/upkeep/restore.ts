@@ -6,7 +6,7 @@ import { CommitRefusedError, restoreMismatchError } from '../errors.ts';
 import { findFile } from '../metadata/files.ts';
 import { resolveVersion } from '../read/open.ts';
 import { assertCanCommit } from '../store.ts';
-import type { PreparedCommit } from '../table.ts';
+import type { PreparedCommit } from '../lake-table.ts';
 import { loadCurrent, type KeptTable } from './open.ts';
 
 const DECIMAL = /^decimal\((\d+),(\d+)\)$/;

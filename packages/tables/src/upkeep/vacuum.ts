@@ -11,7 +11,7 @@ import { posix } from 'node:path';
 import { compareStrings, LispingError } from '@lisping/core';
 import { canonical, conflictError, requestAll, type FileSystem } from '@lisping/io';
 import { formatDuration, parseDuration, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
-import type { RetainedVersion, Table } from '../table.ts';
+import type { RetainedVersion, LakeTable } from '../lake-table.ts';
 import { listTable, pruneDirectory, type TableListing } from './listing.ts';
 import { loadCurrent, type KeptTable } from './open.ts';
 
@@ -131,7 +131,7 @@ function createMatcher(locations: readonly string[]): (location: string) => bool
  * Checks that the listing has every file below the root that was current while it was made. If one is missing, the
  * metadata may spell its path otherwise than the file system does, and the vacuum would take that file for an orphan.
  */
-function assertAllFound(listing: TableListing, before: Table, after: Table): void {
+function assertAllFound(listing: TableListing, before: LakeTable, after: LakeTable): void {
   const isStored = createMatcher(listing.files.map(({ location }) => location));
   const wasCurrent = new Set(before.locations);
   const root = canonical(after.root);

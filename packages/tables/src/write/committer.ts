@@ -23,7 +23,7 @@ import {
   DEFAULT_NAMING,
   parsePartition,
   requestAll,
-  runReading,
+  runRangeReader,
   type Committer,
   type FileSystem,
   type JobSetup,
@@ -45,11 +45,11 @@ import type {
   NewFile,
   PartitionValues,
   PreparedCommit,
-  Table,
+  LakeTable,
   TableStore,
   TableWriter,
   WritableTable,
-} from '../table.ts';
+} from '../lake-table.ts';
 import type { Replacement } from './replacement.ts';
 
 /** The limit of attempts to commit. A retry follows only another writer's commit, so few tables need this many. */
@@ -80,7 +80,7 @@ interface Job {
    * The versions on which the run's rows are based: those that it has read as current, or else the one at its start.
    * The commit fails unless the files that it replaces are the same in each of these as in the latest version.
    */
-  readonly bases: readonly Table[];
+  readonly bases: readonly LakeTable[];
   readonly layouts: readonly OutputLayout[];
   /** Decides which existing files the commit removes. */
   readonly replacement: Replacement;
@@ -97,7 +97,7 @@ type CommitPlan =
   | { readonly kind: 'skip'; readonly result: TableCommit }
   | {
       readonly kind: 'commit';
-      readonly table: Table;
+      readonly table: LakeTable;
       readonly writer: TableWriter;
       readonly removed: readonly DataFile[];
     };
@@ -108,7 +108,7 @@ export function targetOf({ storedColumns, partitions }: TableWriter): TableTarge
 }
 
 /** Returns the result of a run that leaves its table as it is. */
-export function noCommit({ version }: Table): TableCommit {
+export function noCommit({ version }: LakeTable): TableCommit {
   return {
     version,
     addedFiles: 0,
@@ -206,7 +206,7 @@ export class TableCommitter implements Committer {
     if (staged.length > 0) await staging.publish('');
     return await requestAll(staged, async ({ path, size, partition }) => {
       const location = `${this.location}/${path}`;
-      const { rows, columns } = await runReading(
+      const { rows, columns } = await runRangeReader(
         files,
         await findFile(files, location),
         readStatistics(size),
@@ -287,7 +287,7 @@ export class TableCommitter implements Committer {
    *
    * @throws `LISPING_E_OUTPUT_TAKEN` if the schema, the partitioning, or files on which the run depends have changed.
    */
-  #assertNoConflict(table: Table, writer: TableWriter, added: readonly NewFile[]): void {
+  #assertNoConflict(table: LakeTable, writer: TableWriter, added: readonly NewFile[]): void {
     const { replacement } = this.#job;
     if (
       table.root !== this.#job.table.root ||

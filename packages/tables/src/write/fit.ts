@@ -3,7 +3,12 @@
 import { LispingError, shellQuote, type TableColumn } from '@lisping/core';
 import { parseScalar, toTableColumn } from '@lisping/formats/tables';
 import { existsError, type OutputLayout } from '@lisping/io';
-import type { Table, TableDefinition, TableWriter, TypedPartitionField } from '../table.ts';
+import type {
+  LakeTable,
+  TableDefinition,
+  TableWriter,
+  TypedPartitionField,
+} from '../lake-table.ts';
 
 /** The most digits of a decimal in either table format. */
 const PRECISION_MAX = 38;
@@ -89,7 +94,7 @@ interface FitOptions {
 /** @throws `LISPING_E_OUTPUT_EXISTS` if the program has other partitions, or `LISPING_E_TABLE_MISMATCH` for other columns. */
 export function assertFits(
   written: TableDefinition,
-  table: Table,
+  table: LakeTable,
   writer: TableWriter,
   options: FitOptions,
 ): void {

@@ -14,7 +14,7 @@ import {
 import type { Variables } from '../catalog/authorization.ts';
 import type { TableSource } from '../read/open.ts';
 import { assertCanCommit, storeAt } from '../store.ts';
-import type { DataFile, Table, TableStore, WritableTable } from '../table.ts';
+import type { DataFile, LakeTable, TableStore, WritableTable } from '../lake-table.ts';
 import { noCommit, TableCommitter, targetOf, type CommitOptions } from './committer.ts';
 import { assertCreatable, assertFits, definitionOf } from './fit.ts';
 import { Replacement } from './replacement.ts';
@@ -226,6 +226,6 @@ export class TableOutput {
 }
 
 /** Returns the sources that are versions of a table. */
-function sourcesOf({ root }: Table, sources: readonly TableSource[]): TableSource[] {
+function sourcesOf({ root }: LakeTable, sources: readonly TableSource[]): TableSource[] {
   return sources.filter(({ table }) => canonical(table.root) === canonical(root));
 }

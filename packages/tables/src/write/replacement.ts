@@ -21,7 +21,7 @@ import {
   type PartitionLevel,
 } from '@lisping/io';
 import { canonicalText } from '../metadata/values.ts';
-import type { DataFile, NewFile, Table, TypedPartitionField } from '../table.ts';
+import type { DataFile, NewFile, LakeTable, TypedPartitionField } from '../lake-table.ts';
 
 /** The text of a partition value under each of Iceberg's time transforms. */
 const PERIODS = {
@@ -59,7 +59,7 @@ export class Replacement {
   }
 
   /** @throws `LISPING_E_OUTPUT_EXISTS` if the flags do not allow a commit to this version of the table. */
-  assertAllowed({ kind, version, files }: Table): void {
+  assertAllowed({ kind, version, files }: LakeTable): void {
     const { mode, append } = this.#rules;
     if (version === null || append !== undefined) return;
     const subject = `The ${kind} table ${this.#name}`;
@@ -83,7 +83,7 @@ export class Replacement {
   }
 
   /** Returns the files of a version that the flags allow the commit to remove, before the run's rows are known. */
-  filesAtStake({ files }: Table): readonly DataFile[] {
+  filesAtStake({ files }: LakeTable): readonly DataFile[] {
     const { named } = this;
     if (this.#rules.append !== undefined) return [];
     // The named partitions may be those of another table in `outputs()`. A table without partitions is then replaced
@@ -94,7 +94,7 @@ export class Replacement {
   }
 
   /** Returns the files of a version that a commit of `added` removes. */
-  filesReplaced(table: Table, added: readonly NewFile[]): readonly DataFile[] {
+  filesReplaced(table: LakeTable, added: readonly NewFile[]): readonly DataFile[] {
     const files = this.filesAtStake(table).filter(({ identity }) => !this.#kept?.has(identity));
     if (this.#rules.mode !== 'written' || this.partitioning.levels.length === 0) return files;
     const written = new Set(added.map(keyOf));
@@ -103,7 +103,7 @@ export class Replacement {
 
   /** Describes a commit to a version of the table. Returns null unless it replaces whole partitions. */
   summarize(
-    { files }: Table,
+    { files }: LakeTable,
     added: readonly NewFile[],
     removed: readonly DataFile[],
   ): PartitionChanges | null {

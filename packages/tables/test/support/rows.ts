@@ -1,11 +1,11 @@
 // Reads and writes the rows of small tables, as a run and its tasks do.
 import { parquet } from '@lisping/formats';
 import { firstRecords } from '@lisping/formats/first-records';
-import { contentOf, runReading, type FileSystem, type OutputLayout } from '@lisping/io';
+import { contentOf, runRangeReader, type FileSystem, type OutputLayout } from '@lisping/io';
 import { expect } from 'vitest';
 import {
   scanTable,
-  type Table,
+  type LakeTable,
   type TableCommitter,
   type TableOutput,
   type TableSource,
@@ -23,11 +23,11 @@ const LAYOUT: OutputLayout = {
   schema: { format: 'parquet', columns: [['id', 'int']] },
 };
 
-export async function readRows(files: FileSystem, table: Table): Promise<Row[]> {
+export async function readRows(files: FileSystem, table: LakeTable): Promise<Row[]> {
   const rows: Row[] = [];
   for (const file of await scanTable(files, table))
     rows.push(
-      ...(await runReading(
+      ...(await runRangeReader(
         files,
         file,
         firstRecords(FORMAT, file, { min: Infinity, max: Infinity }, () => {}),
@@ -41,7 +41,7 @@ export async function stageRows(
   output: TableOutput,
   rows: readonly Row[],
   sources: readonly TableSource[] = [],
-  kept?: Table['files'],
+  kept?: LakeTable['files'],
 ): Promise<TableCommitter> {
   const plan = await output.plan([LAYOUT], sources);
   if (kept !== undefined) plan.keep(kept);

@@ -51,16 +51,16 @@ interface PreparedJob extends PlannedJob {
 }
 
 /**
- * Loads and bundles a job without contacting the cluster.
+ * Evaluates and bundles a job without contacting the cluster.
  *
- * @throws LISPING_E_USAGE if the job has a `final` function, and the errors of `Planner.load`.
+ * @throws LISPING_E_USAGE if the job has a `final` function, and the errors of `Planner.evaluate`.
  */
 export async function prepareJob(
   planner: Planner,
   path: string,
   options: PlannerOptions,
 ): Promise<PreparedJob> {
-  const planned = await planner.load(path, RUNNING_COPY, options);
+  const planned = await planner.evaluate(path, RUNNING_COPY, options);
   const {
     file,
     outline: { passes },

@@ -5,7 +5,7 @@ import { dirname, join, relative } from 'node:path';
 import { isLispingError, type LispingError } from '@lisping/core';
 import {
   CallerWatch,
-  ReloadRequest,
+  ReevaluationRequest,
   withSettings,
   type InputArgument,
   type WithSettings,
@@ -17,7 +17,7 @@ import type { SubmitOptions } from './options.ts';
 import { clusterOptions, localPasses, prepareJob, reportSubmitEvents } from './prepare.ts';
 
 export class JobSubmission {
-  /** The run on the cluster, once the job file has been loaded. */
+  /** The run on the cluster, once the job file has been evaluated. */
   onCluster: Submission | null = null;
   /** The command line that resumes this submission, if it has one. */
   resumeCommand: string | undefined;
@@ -92,7 +92,7 @@ export class JobSubmission {
     try {
       return await this.onCluster.result;
     } catch (error) {
-      if (error instanceof ReloadRequest) {
+      if (error instanceof ReevaluationRequest) {
         await this.#planner.close();
         watch.stopped.throwIfAborted();
         this.#planner = new Planner();

@@ -93,7 +93,7 @@ export function runtimeFilter(operator: Operator, join: RuntimeFilterNode): Step
   const typeKey = createKeyTyper(operator);
   return (push, task) => {
     const types = keyTypesOf(join);
-    const filter = loadFilter(oppositeOf(join.side), types, task);
+    const filter = buildFilter(oppositeOf(join.side), types, task);
     task.offerTests?.(createKeyTests(join, join.side, filter, types));
     return whileUseful(push, (row) => {
       const key = keyOf(row);
@@ -106,7 +106,7 @@ export function runtimeFilter(operator: Operator, join: RuntimeFilterNode): Step
 }
 
 /** Reads the filter of `side`, and adds its example keys to `types`. */
-function loadFilter(side: JoinSide, types: JoinKeyTypes, { readSide }: Task): BloomFilter {
+function buildFilter(side: JoinSide, types: JoinKeyTypes, { readSide }: Task): BloomFilter {
   let filter: BloomFilter | undefined;
   let filled = 0;
   readSide((row) => {

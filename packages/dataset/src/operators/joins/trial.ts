@@ -5,7 +5,7 @@ import { isSemiOrAntiJoin } from '../../logical/properties.ts';
 import type { Operator, Push } from '../operator.ts';
 import type { MapSide, Shuffle, Step, Task } from '../task.ts';
 import { keyGetter } from './matching.ts';
-import { createKeyMeasure, tableBytesOf } from './table-size.ts';
+import { createKeyMeasure, tableBytesOf } from './broadcast-table-size.ts';
 
 /** The two shuffle keys of an exact trial. `SIZES` sorts first, so the reduce knows the total before it gets a row. */
 const SIZES = '';

@@ -1,7 +1,7 @@
 // Finds the directory that an earlier run into the same output has left, and decides whether a
 // submission resumes that run, is refused, or starts its own (ADR 70).
 import { errorCode, LispingError, plural, shellQuote } from '@lisping/core';
-import { ReloadRequest } from '@lisping/driver';
+import { ReevaluationRequest } from '@lisping/driver';
 import { parentOf } from '@lisping/hdfs';
 import { childOf, isTableName, splitOrigin, workspaceTag, type FileSystem } from '@lisping/io';
 import { changesBetween, describeChanges, digestOf } from './identity.ts';
@@ -39,17 +39,19 @@ export interface ResumeCommands {
  * run.
  *
  * @throws `LISPING_E_USAGE` if the run to resume differs, `LISPING_E_HDFS_EXISTS` if another run is in
- * the way, or `LISPING_E_TABLE_INCOMPLETE` if a run has stopped during its commit. Also a `ReloadRequest`.
+ * the way, or `LISPING_E_TABLE_INCOMPLETE` if a run has stopped during its commit. Also a `ReevaluationRequest`.
  */
 export async function findRun(request: OpenRequest): Promise<RunLog | null> {
   const runs = await findEarlierRuns(request);
   if (request.resume) {
-    const loadedAlike = runs.find(({ log }) => log.start.loading?.seed === request.loading?.seed);
-    const closest = request.loading === undefined ? runs[0] : (loadedAlike ?? runs[0]);
-    // The job file has read the clock or drawn a random number, so it must be loaded as in the run that it resumes.
+    const evaluatedAlike = runs.find(
+      ({ log }) => log.start.loading?.seed === request.loading?.seed,
+    );
+    const closest = request.loading === undefined ? runs[0] : (evaluatedAlike ?? runs[0]);
+    // The job file has read the clock or drawn a random number, so it must be evaluated as in the run that it resumes.
     const earlier = closest?.log.start.loading;
-    if (earlier !== undefined && closest !== loadedAlike && request.loading !== undefined)
-      throw new ReloadRequest({ loading: earlier });
+    if (earlier !== undefined && closest !== evaluatedAlike && request.loading !== undefined)
+      throw new ReevaluationRequest({ loading: earlier });
     return await resumeClosest(closest, request);
   }
   for (const run of runs) assertNotInTheWay(run, request);

@@ -8,7 +8,7 @@
 import { randomBytes } from 'node:crypto';
 import { compareStrings, isLispingError, LispingError } from '@lisping/core';
 import type { PassPlan, TableVersions } from '@lisping/driver';
-import type { LoadConditions } from '@lisping/host';
+import type { EvaluationConditions } from '@lisping/host';
 import {
   childOf,
   inParallel,
@@ -30,8 +30,8 @@ export interface RunStart {
    * joins.
    */
   readonly taskMemoryBytes: number;
-  /** The conditions under which the first client loaded the program, if the program has used them. */
-  readonly loading?: LoadConditions | undefined;
+  /** The conditions under which the first client evaluated the program, if the program has used them. */
+  readonly loading?: EvaluationConditions | undefined;
   /** Names the directory of the run's files, if the output is a Delta Lake or Iceberg table. */
   readonly runId?: string | undefined;
   /** The versions of the tables that the run reads. A resumed run reads them too, even if there are newer ones. */
@@ -277,7 +277,7 @@ function digestOfPlan({ index, files, splits, reduces, parameters, sideFiles }: 
 
 /**
  * Returns `step`, and throws if it was logged with a different plan. The run's identity does not detect
- * reordered inputs, or a program that builds different passes each time it is loaded.
+ * reordered inputs, or a program that builds different passes each time it is evaluated.
  */
 function assertSamePlan<Step extends { readonly plan: string }>(
   step: Step | undefined,

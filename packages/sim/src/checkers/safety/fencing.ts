@@ -20,21 +20,21 @@ import { CLIENT, isPrimary } from '../../cluster/nodes.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
 import type { AttemptHistory } from '../support/attempt-history.ts';
-import { FollowerShadow } from './fencing/follower-shadow.ts';
-import type { SharedState } from './fencing/node-shadow.ts';
-import { PrimaryShadow } from './fencing/primary-shadow.ts';
-import { ReplicaShadow } from './fencing/replica-shadow.ts';
+import { FollowerModel } from './fencing/follower-model.ts';
+import type { SharedState } from './fencing/node-model.ts';
+import { PrimaryModel } from './fencing/primary-model.ts';
+import { ReplicaModel } from './fencing/replica-model.ts';
 
-type Shadow = PrimaryShadow | FollowerShadow;
+type RoleModel = PrimaryModel | FollowerModel;
 
-/** Checks the journal, and passes the events of each node to the shadow of its role. */
+/** Checks the journal, and passes the events of each node to the model of its role. */
 export class FencingChecker extends BaseChecker {
   readonly name: string = 'stale-messages-have-no-effect';
   readonly title: string = 'Stale messages and revoked attempts have no effect';
   readonly failureTitle: string = 'A stale message or revoked attempt had an effect';
   private readonly shared: SharedState;
   /** By node. */
-  private readonly shadows: Shadow[] = [];
+  private readonly models: RoleModel[] = [];
 
   constructor(context: CheckContext, history: AttemptHistory) {
     super(context);
@@ -47,8 +47,8 @@ export class FencingChecker extends BaseChecker {
     incarnation: number,
     effects: readonly Effect[],
   ): void {
-    const shadow = (this.shadows[node] = this.createShadow(node, incarnation));
-    if (shadow instanceof FollowerShadow) shadow.onEffects(now, effects);
+    const model = (this.models[node] = this.createModel(node, incarnation));
+    if (model instanceof FollowerModel) model.onEffects(now, effects);
   }
 
   delivered(
@@ -58,12 +58,12 @@ export class FencingChecker extends BaseChecker {
     message: Message,
     effects: readonly Effect[],
   ): void {
-    this.shadowOf(node).delivered(now, from, message, effects);
+    this.modelOf(node).delivered(now, from, message, effects);
   }
 
   timerFired(now: Microseconds, node: NodeId, _timer: number, effects: readonly Effect[]): void {
-    const shadow = this.shadowOf(node);
-    if (shadow instanceof FollowerShadow) shadow.onEffects(now, effects);
+    const model = this.modelOf(node);
+    if (model instanceof FollowerModel) model.onEffects(now, effects);
   }
 
   completed(
@@ -73,9 +73,9 @@ export class FencingChecker extends BaseChecker {
     result: EffectResult,
     effects: readonly Effect[],
   ): void {
-    const shadow = this.shadowOf(node);
-    if (shadow instanceof FollowerShadow) shadow.onEffects(now, effects);
-    else shadow.completed(now, request, result, effects);
+    const model = this.modelOf(node);
+    if (model instanceof FollowerModel) model.onEffects(now, effects);
+    else model.completed(now, request, result, effects);
   }
 
   /** An epoch may commit only an attempt that was reported to it before it revoked the attempt. */
@@ -103,13 +103,13 @@ export class FencingChecker extends BaseChecker {
     }
   }
 
-  private shadowOf(node: NodeId): Shadow {
-    return (this.shadows[node] ??= this.createShadow(node, 0));
+  private modelOf(node: NodeId): RoleModel {
+    return (this.models[node] ??= this.createModel(node, 0));
   }
 
-  private createShadow(node: NodeId, incarnation: number): Shadow {
-    if (isPrimary(node)) return new PrimaryShadow(this.shared, node);
-    if (node === CLIENT) return new FollowerShadow(this.shared, node);
-    return new ReplicaShadow(this.shared, node, incarnation);
+  private createModel(node: NodeId, incarnation: number): RoleModel {
+    if (isPrimary(node)) return new PrimaryModel(this.shared, node);
+    if (node === CLIENT) return new FollowerModel(this.shared, node);
+    return new ReplicaModel(this.shared, node, incarnation);
   }
 }

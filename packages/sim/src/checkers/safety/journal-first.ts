@@ -35,7 +35,7 @@ import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 const NOTHING: readonly JournalEntry[] = [];
 
 /** The journal writes of one incarnation of a primary. */
-interface ShadowState {
+interface JournalModel {
   /** The entries being written, which must not take effect yet. */
   pending: readonly JournalEntry[];
   /** The entries that take effect in this event. A write issued in it was decided earlier. */
@@ -54,7 +54,7 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
   /** By epoch: the node that created its marker. Only that node may write its file. */
   private readonly writers: NodeId[] = [];
   /** By node. Undefined for a node that is not a primary. */
-  private readonly shadows: (ShadowState | undefined)[] = [];
+  private readonly models: (JournalModel | undefined)[] = [];
 
   constructor(context: CheckContext, journal: CommittedLog, history: AttemptHistory) {
     super(context);
@@ -93,7 +93,7 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
   // ------------------------------------------------------------------ effects of primaries
 
   processStarted(_now: Microseconds, node: NodeId): void {
-    if (isPrimary(node)) this.shadows[node] = { pending: NOTHING, acted: NOTHING };
+    if (isPrimary(node)) this.models[node] = { pending: NOTHING, acted: NOTHING };
   }
 
   delivered(
@@ -117,15 +117,15 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
     _result: EffectResult,
     effects: readonly Effect[],
   ): void {
-    const shadow = this.shadows[node];
-    if (shadow === undefined) return;
+    const model = this.models[node];
+    if (model === undefined) return;
     if (request.kind === 'journal-list') {
       // The fencing check has completed, so the last write may take effect.
-      shadow.acted = shadow.pending;
-      shadow.pending = NOTHING;
+      model.acted = model.pending;
+      model.pending = NOTHING;
     }
     this.check(now, node, effects);
-    shadow.acted = NOTHING;
+    model.acted = NOTHING;
   }
 
   private check(now: Microseconds, node: NodeId, effects: readonly Effect[]): void {
@@ -158,7 +158,7 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
 
   /** A retry must wait until the failure is journaled, since that failure may be the last allowed. */
   private onAssign(now: Microseconds, node: NodeId, { epoch, attempt }: Assign): void {
-    const failed = this.shadows[node]?.pending.find(
+    const failed = this.models[node]?.pending.find(
       (entry) => isFailure(entry) && isSameTask(entry.attempt, attempt),
     );
     if (failed === undefined || !isFailure(failed) || this.hasOtherRunningAttempt(attempt, epoch))
@@ -214,15 +214,15 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
    * failure of the same task and, if it commits a reduce, a new version of any map output.
    */
   private checkConflicts(now: Microseconds, node: NodeId, entries: readonly JournalEntry[]): void {
-    const shadow = this.shadows[node];
-    if (shadow === undefined) return;
-    shadow.pending = entries;
+    const model = this.models[node];
+    if (model === undefined) return;
+    model.pending = entries;
     entries.forEach((entry, i) => {
       const isVersionBump = entry.kind === 'map-committed' && entry.version > 1;
       if (!isVersionBump && !isFailure(entry)) return;
       if (entry.attempt.job !== this.context.job) return;
       const conflicts = isVersionBump ? isReduceOfSameJob : isSameTask;
-      const committed = [...shadow.acted, ...entries.slice(0, i)].find(
+      const committed = [...model.acted, ...entries.slice(0, i)].find(
         (other) => isCommit(other) && conflicts(other.attempt, entry.attempt),
       );
       if (committed === undefined || !isCommit(committed)) return;

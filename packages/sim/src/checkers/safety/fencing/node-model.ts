@@ -4,7 +4,7 @@ import { nodeName } from '../../../cluster/nodes.ts';
 import type { FirstViolation } from '../../base-checker.ts';
 import type { AttemptHistory } from '../../support/attempt-history.ts';
 
-/** What the shadows of all nodes share. */
+/** What the models of all nodes share. */
 export interface SharedState {
   readonly job: JobId;
   readonly history: AttemptHistory;
@@ -14,7 +14,7 @@ export interface SharedState {
 }
 
 /** What one incarnation of a process must know, given the messages that it has received. */
-export abstract class NodeShadow {
+export abstract class NodeModel {
   protected readonly shared: SharedState;
   protected readonly node: NodeId;
 

@@ -1,7 +1,7 @@
-// Loads the job and the inputs to simulate. For a replay, it also verifies that they match the
+// Evaluates the job and reads the inputs to simulate. For a replay, it also verifies that they match the
 // hashes in the replay id.
-import { loadJob, type LoadedJob } from '@lisping/bundle';
-import type { SourceLocator } from '@lisping/bundle/load';
+import { evaluateJob, type EvaluatedJob } from '@lisping/bundle';
+import type { SourceLocator } from '@lisping/bundle/evaluate';
 import { sharedStateWarnings } from '@lisping/check';
 import {
   compileJobs,
@@ -23,11 +23,11 @@ import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { ReplayRecord } from './replay/record.ts';
 import { recordedVariables } from './replay/variables.ts';
 import { contentHash } from './files/content-hash.ts';
-import { alone, inputMismatch, loadInputs, type LoadedInputs } from './inputs.ts';
+import { alone, inputMismatch, prepareInputs, type PreparedInputs } from './inputs.ts';
 import type { SimProgress, SimRequest } from './messages.ts';
 import { programOf, replayOf, type Replay } from './subject.ts';
 
-export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
+export interface PreparedSimulation extends EvaluatedProgram, PreparedInputs {
   readonly fileSystems: FileSystems;
   /** `compiled`, as the driver sees them. */
   readonly program: Program;
@@ -37,31 +37,31 @@ export interface LoadedSimulation extends LoadedProgram, LoadedInputs {
   readonly isAlone: boolean;
 }
 
-export interface LoadedProgram {
+export interface EvaluatedProgram {
   /** The whole program, or only the pass that runs alone. */
   readonly compiled: CompiledProgram;
   readonly jobHash: string | null;
   /** Set for Lisping's own jobs, whose properties are known to hold. */
   readonly isBuiltIn?: boolean;
   /** Problems with the source files of a user's job. */
-  readonly warnings?: LoadedJob['warnings'];
+  readonly warnings?: EvaluatedJob['warnings'];
   readonly locator: SourceLocator | null;
   readonly fingerprint: string;
   readonly watchers: Watchers;
-  /** Loads a fresh instance of the job file. Absent for a built-in job, and for a program that is an object. */
-  readonly loadInstance?: () => Promise<CompiledProgram>;
+  /** Evaluates a fresh instance of the job file. Absent for a built-in job, and for a program that is an object. */
+  readonly evaluateInstance?: () => Promise<CompiledProgram>;
 }
 
-/** Loads what a request names. The calling thread becomes the host of a job file. */
-export async function loadSubject(request: SimRequest): Promise<LoadedProgram> {
+/** Evaluates what a request names. The calling thread becomes the host of a job file. */
+export async function evaluateSubject(request: SimRequest): Promise<EvaluatedProgram> {
   const replay = replayOf(request.subject);
   const fingerprint = protocolFingerprint();
   if (replay !== undefined && !replay.anyway) assertSameProtocol(replay.record, fingerprint);
-  return { ...(await load(request)), fingerprint };
+  return { ...(await evaluate(request)), fingerprint };
 }
 
 /** Prepares job objects, which share their state and their environment with the calling thread. */
-export function loadJobObjects(request: SimRequest, whole: CompiledProgram): LoadedProgram {
+export function fromJobObjects(request: SimRequest, whole: CompiledProgram): EvaluatedProgram {
   const compiled = selectPasses(request, whole);
   return {
     compiled,
@@ -75,21 +75,21 @@ export function loadJobObjects(request: SimRequest, whole: CompiledProgram): Loa
 /** Reads the input. The built-in job has a default one, which comes with its own sizes. */
 export async function withInputs(
   request: SimRequest,
-  loaded: LoadedProgram,
+  evaluated: EvaluatedProgram,
   fileSystems: FileSystems,
   onProgress?: (progress: SimProgress) => void,
-): Promise<LoadedSimulation> {
+): Promise<PreparedSimulation> {
   const replay = replayOf(request.subject);
-  if (replay !== undefined && !replay.anyway) assertSameProgram(replay, loaded);
-  const whole = outline(loaded.compiled, fileSystems);
+  if (replay !== undefined && !replay.anyway) assertSameProgram(replay, evaluated);
+  const whole = outline(evaluated.compiled, fileSystems);
   const program =
-    request.pass === undefined ? whole : { ...whole, ...alone(passAt(loaded.compiled, 0)) };
-  const reference = loaded.isBuiltIn === true ? referenceWorkload() : undefined;
+    request.pass === undefined ? whole : { ...whole, ...alone(passAt(evaluated.compiled, 0)) };
+  const reference = evaluated.isBuiltIn === true ? referenceWorkload() : undefined;
   const defaults =
     request.inputs.length > 0 || replay?.record.inputs.length ? undefined : reference;
-  const files = await loadInputs(
+  const files = await prepareInputs(
     { ...request, inputs: defaults?.inputs ?? request.inputs },
-    loaded.compiled,
+    evaluated.compiled,
     program,
     fileSystems,
     (message) => onProgress?.({ kind: 'notice', message }),
@@ -105,16 +105,16 @@ export async function withInputs(
     // A pass that runs alone has its number of parts in `reduces`.
     parts: isAlone ? null : parts,
   };
-  return { ...loaded, ...files, fileSystems, program, settings, isAlone };
+  return { ...evaluated, ...files, fileSystems, program, settings, isAlone };
 }
 
-type Loaded = Omit<LoadedProgram, 'fingerprint'>;
+type Evaluated = Omit<EvaluatedProgram, 'fingerprint'>;
 
-async function load(request: SimRequest): Promise<Loaded> {
+async function evaluate(request: SimRequest): Promise<Evaluated> {
   const program = programOf(request.subject);
   switch (program.kind) {
     case 'job':
-      return await loadUserJob(request, program.path);
+      return await evaluateUserJob(request, program.path);
     case 'built-in':
       return { ...WITHOUT_FILE, compiled: compileJobs(referenceWorkload().job), isBuiltIn: true };
   }
@@ -126,23 +126,26 @@ const WITHOUT_FILE = {
   watchers: NO_WATCHERS,
 };
 
-async function loadUserJob(request: SimRequest, path: string): Promise<Loaded> {
-  const loaded = await loadJob(path, request.running, {
+async function evaluateUserJob(request: SimRequest, path: string): Promise<Evaluated> {
+  const evaluated = await evaluateJob(path, request.running, {
     ...request.settings,
     host: {
       environment: environmentOf(request.settings, process.env),
       unexported: recordedVariables(replayOf(request.subject)),
     },
   });
-  const { compiled, hash, locator, watchers, isIsolated } = loaded;
-  const warnings = [...loaded.warnings, ...(isIsolated ? [] : sharedStateWarnings(path, compiled))];
+  const { compiled, hash, locator, watchers, isIsolated } = evaluated;
+  const warnings = [
+    ...evaluated.warnings,
+    ...(isIsolated ? [] : sharedStateWarnings(path, compiled)),
+  ];
   return {
     compiled: selectPasses(request, compiled),
     jobHash: hash.slice(0, 16),
     warnings,
     locator,
     watchers,
-    loadInstance: () => loaded.instantiate(),
+    evaluateInstance: () => evaluated.instantiate(),
   };
 }
 
@@ -182,7 +185,7 @@ function assertSameProtocol(record: ReplayRecord, fingerprint: string): void {
   );
 }
 
-function assertSameProgram({ record, program }: Replay, actual: Loaded): void {
+function assertSameProgram({ record, program }: Replay, actual: Evaluated): void {
   if (program.kind === 'job' && record.job?.hash !== actual.jobHash) {
     const message =
       record.job === null
@@ -192,7 +195,7 @@ function assertSameProgram({ record, program }: Replay, actual: Loaded): void {
   }
 }
 
-function assertSameInputs(request: SimRequest, { record }: Replay, actual: LoadedInputs): void {
+function assertSameInputs(request: SimRequest, { record }: Replay, actual: PreparedInputs): void {
   if (record.inputs.length === 0) {
     if (request.inputs.length === 0) return;
     throw inputMismatch('The replay id was created without --input');

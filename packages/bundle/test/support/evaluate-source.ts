@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** Writes files into a temporary directory, and returns the exports of the first. */
-export function loadSource<Exports = { f: object }>(files: Record<string, string>): Exports {
+export function evaluateSource<Exports = { f: object }>(files: Record<string, string>): Exports {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-source-')));
   try {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);

@@ -20,7 +20,7 @@ const MATCHED_ONCE = -1;
 const PRESENT: readonly unknown[] = [null];
 
 /** A table gets either only `addKey` or only `addRow`. */
-export class JoinTable {
+export class BroadcastTable {
   readonly #reader: ReturnType<RowCodec['createRandomReader']>;
   readonly #index = new KeyIndex();
   readonly #blocks: Block[] = [];

@@ -12,13 +12,13 @@ import {
   type RegisterResponse,
 } from '@lisping/protocol';
 import { nodeName } from '../../../cluster/nodes.ts';
-import { FollowerShadow } from './follower-shadow.ts';
-import type { SharedState } from './node-shadow.ts';
+import { FollowerModel } from './follower-model.ts';
+import type { SharedState } from './node-model.ts';
 
 /** A replica ignores responses to heartbeats older than this many. */
 const HEARTBEATS_REMEMBERED = 16;
 
-export class ReplicaShadow extends FollowerShadow {
+export class ReplicaModel extends FollowerModel {
   private readonly incarnation: number;
   /** The registration page that awaits a response. */
   private pendingPage: RegisterRequest | null = null;

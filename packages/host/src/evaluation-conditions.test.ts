@@ -1,6 +1,6 @@
 import crypto from 'node:crypto';
 import { expect, onTestFinished, test } from 'vitest';
-import { Load, observeCrypto, takeImpureSource } from './load-conditions.ts';
+import { Evaluation, observeCrypto, takeImpureSource } from './evaluation-conditions.ts';
 
 const CONDITIONS = { time: 1000, seed: 'a' };
 
@@ -16,20 +16,20 @@ function draw(): unknown[] {
   ];
 }
 
-test('every load with one seed draws the same numbers, and another seed gives others', () => {
+test('every evaluation with one seed draws the same numbers, and another seed gives others', () => {
   onTestFinished(observeCrypto());
-  const first = new Load(CONDITIONS).run(draw);
-  expect(new Load(CONDITIONS).run(draw)).toEqual(first);
+  const first = new Evaluation(CONDITIONS).run(draw);
+  expect(new Evaluation(CONDITIONS).run(draw)).toEqual(first);
   expect(first[1]).toMatch(/^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
   expect(first.at(-1)).toMatch(/^0,.*,0$/);
-  const others = new Load({ ...CONDITIONS, seed: 'b' }).run(draw);
+  const others = new Evaluation({ ...CONDITIONS, seed: 'b' }).run(draw);
   expect(others.filter((each) => first.includes(each))).toEqual([]);
 });
 
-test('a function that a program has kept gives real values after the load, and is seen', () => {
-  const load = new Load(CONDITIONS);
-  const kept = load.run(() => ({ now: Date.now, random: Math.random, loadedAt: new Date() }));
-  expect([kept.loadedAt.getTime(), load.hasUsedConditions]).toEqual([1000, true]);
+test('a function that a program has kept gives real values after the evaluation, and is seen', () => {
+  const evaluation = new Evaluation(CONDITIONS);
+  const kept = evaluation.run(() => ({ now: Date.now, random: Math.random, loadedAt: new Date() }));
+  expect([kept.loadedAt.getTime(), evaluation.hasUsedConditions]).toEqual([1000, true]);
   expect(kept.now()).toBeGreaterThan(1000);
   expect(takeImpureSource()).toBe('clock');
   kept.random();

@@ -39,12 +39,12 @@ export async function evaluateJobFile(
     return exported;
   } catch (error) {
     stop();
-    throw loadError(error, options);
+    throw evaluationError(error, options);
   }
 }
 
 /** Explains what the top-level code of a job file has thrown. */
-export function loadError(
+export function evaluationError(
   error: unknown,
   { file, locator, running = {}, watchers }: ImportOptions,
 ): LispingError {
@@ -118,7 +118,7 @@ export function compileDefaultExport(
     const program = compileExport(exported, parameters, optimizer, basename(options.file));
     if (program !== null) return program;
   } catch (error) {
-    throw loadError(error, options);
+    throw evaluationError(error, options);
   }
   const path = displayPath(options.file);
   const isAsync = Object.prototype.toString.call(exported) === '[object AsyncFunction]';

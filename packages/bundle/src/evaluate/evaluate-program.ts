@@ -1,9 +1,9 @@
-// The one way to load a program: it prepares the host, and then evaluates the job file as often as
+// The one way to evaluate a program: it prepares the host, and then evaluates the job file as often as
 // the host asks (ADR 59). It ships with the job, so it must not import esbuild.
 import { errorAt, type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
 import {
   findPortableSourceLocation,
-  Load,
+  Evaluation,
   NO_WATCHERS,
   prepareHost,
   withOwnDeclarations,
@@ -32,9 +32,9 @@ export interface PortableModule {
   readonly api: object;
 }
 
-export interface LoadOptions {
+export interface EvaluationOptions {
   readonly parameters: JobParameters;
-  /** Null leaves the calling thread as it is, for a tool that loads several jobs of its own. */
+  /** Null leaves the calling thread as it is, for a tool that evaluates several jobs of its own. */
   readonly host: HostOptions | null;
   /** The result of `prepareHost`, from a caller that prepares its thread once for several runs. */
   readonly watchers?: Watchers;
@@ -60,9 +60,9 @@ export interface JobFactory {
 type Evaluate = () => Promise<unknown>;
 
 /** Makes this thread or process the host of a compiled job file. Call it once, unless you pass `watchers`. */
-export function loadProgram(
+export function evaluateProgram(
   module: JobModule | PortableModule,
-  { parameters, host, loadAnalyzer, watchers: prepared }: LoadOptions,
+  { parameters, host, loadAnalyzer, watchers: prepared }: EvaluationOptions,
 ): JobFactory & { readonly optimizer: () => Optimizer } {
   const { file, url } = module;
   const isPortable = 'api' in module;
@@ -85,14 +85,14 @@ export function loadProgram(
       removeNewGlobals ??= trackGlobals();
       removeNewGlobals();
       return withOwnDeclarations(async () => {
-        const load = new Load(host?.environment.loading);
-        const exported = await evaluateJobFile(() => evaluateUnder(load, evaluate), options);
+        const evaluation = new Evaluation(host?.environment.loading);
+        const exported = await evaluateJobFile(() => evaluateUnder(evaluation, evaluate), options);
         let analyzer: SourceAnalyzer | undefined;
         const compile = async (program: unknown, member?: string): Promise<CompiledProgram> => {
           analyzer = analysis === undefined ? await loadAnalyzer?.(program) : undefined;
           const shown = { member, isPreview: !isPortable && module.exportName !== undefined };
           const settings = { ...optimizer, analysis, analyzer, ...shown };
-          return load.run(() => compileDefaultExport(program, options, parameters, settings));
+          return evaluation.run(() => compileDefaultExport(program, options, parameters, settings));
         };
         const compiled = await (isPortable || module.exportName === undefined
           ? compile(exported)
@@ -102,19 +102,22 @@ export function loadProgram(
           ...optimizer,
           analysis: compiled.facts.analysis ?? undefined,
         };
-        if (isPortable) return withFactsOfLoad(compiled, load);
+        if (isPortable) return withFactsOfEvaluation(compiled, evaluation);
         const operators = compiled.facts.operators.map((each) => ({
           ...each,
           where: locator.find(errorAt(each.site)),
         }));
-        return withFactsOfLoad({ ...compiled, facts: { ...compiled.facts, operators } }, load);
+        return withFactsOfEvaluation(
+          { ...compiled, facts: { ...compiled.facts, operators } },
+          evaluation,
+        );
       });
     },
   };
 }
 
-async function evaluateUnder(load: Load, evaluate: Evaluate): Promise<unknown> {
-  const leave = load.enter();
+async function evaluateUnder(evaluation: Evaluation, evaluate: Evaluate): Promise<unknown> {
+  const leave = evaluation.enter();
   try {
     return await evaluate();
   } finally {
@@ -122,10 +125,13 @@ async function evaluateUnder(load: Load, evaluate: Evaluate): Promise<unknown> {
   }
 }
 
-/** Records in the program's facts whether it depends on the conditions of its load. */
-export function withFactsOfLoad(program: CompiledProgram, load: Load): CompiledProgram {
-  return load.hasUsedConditions
-    ? { ...program, facts: { ...program.facts, usesLoadConditions: true } }
+/** Records in the program's facts whether it depends on the conditions of its evaluation. */
+export function withFactsOfEvaluation(
+  program: CompiledProgram,
+  evaluation: Evaluation,
+): CompiledProgram {
+  return evaluation.hasUsedConditions
+    ? { ...program, facts: { ...program.facts, usesEvaluationConditions: true } }
     : program;
 }
 

@@ -1,16 +1,26 @@
-// Compiles and loads a job file on one thread, for `sim` and `check`. They start their tasks
+// Compiles and evaluates a job file on one thread, for `sim` and `check`. They start their tasks
 // synchronously, so they cannot wait for `JobFactory.instantiate`.
 import { passAt, type CompiledProgram } from '@lisping/core';
-import { Load, withOwnDeclarations } from '@lisping/host';
+import { Evaluation, withOwnDeclarations } from '@lisping/host';
 import { loadAnalyzer, type PlanningOptions } from '../load-analyzer.ts';
 import type { RunningCopy } from './bundle.ts';
-import { importDefault, compileDefaultExport, loadError, unwrapTranspiled } from './evaluate.ts';
+import {
+  importDefault,
+  compileDefaultExport,
+  evaluationError,
+  unwrapTranspiled,
+} from './evaluate.ts';
 import { withJobDirectory } from './job-directory.ts';
 import { compileJobModule, writeSynchronousModule, type JobModule } from './job-module.ts';
-import { loadProgram, withFactsOfLoad, type JobFactory, type LoadOptions } from './load-program.ts';
+import {
+  evaluateProgram,
+  withFactsOfEvaluation,
+  type JobFactory,
+  type EvaluationOptions,
+} from './evaluate-program.ts';
 import { createSourceLocator } from './source-locator.ts';
 
-export interface LoadedJob extends JobFactory, Pick<JobModule, 'hash' | 'warnings'> {
+export interface EvaluatedJob extends JobFactory, Pick<JobModule, 'hash' | 'warnings'> {
   readonly compiled: CompiledProgram;
   /**
    * The program and each pass have an `instantiate` function, which gives a task its own module-level state. That function
@@ -24,27 +34,27 @@ export interface LoadedJob extends JobFactory, Pick<JobModule, 'hash' | 'warning
  *
  * @throws The errors of `compileJobModule` and `JobFactory.instantiate`.
  */
-export function loadJob(
+export function evaluateJob(
   path: string,
   running: RunningCopy,
-  options: Omit<LoadOptions, 'loadAnalyzer'> & PlanningOptions,
-): Promise<LoadedJob> {
+  options: Omit<EvaluationOptions, 'loadAnalyzer'> & PlanningOptions,
+): Promise<EvaluatedJob> {
   return withJobDirectory(async (directory) => {
     const module = await compileJobModule(path, running, directory());
-    const { optimizer, ...factory } = loadProgram(module, {
+    const { optimizer, ...factory } = evaluateProgram(module, {
       ...options,
       loadAnalyzer: (exported) => loadAnalyzer(exported, options),
     });
     const { file, hash, warnings } = module;
-    const loaded = { ...factory, hash, warnings, compiled: await factory.instantiate() };
+    const evaluated = { ...factory, hash, warnings, compiled: await factory.instantiate() };
     const url = await writeSynchronousModule(module, directory());
     const evaluate = await importSynchronous(url);
-    if (evaluate === null) return { ...loaded, isIsolated: false };
+    if (evaluate === null) return { ...evaluated, isIsolated: false };
 
     const locator = createSourceLocator(module, url);
     const context = { file, locator, running, watchers: factory.watchers };
     const instantiate = (): CompiledProgram => {
-      const load = new Load(options.host?.environment.loading);
+      const evaluation = new Evaluation(options.host?.environment.loading);
       const compile = (): CompiledProgram =>
         compileDefaultExport(
           unwrapTranspiled(evaluate()),
@@ -53,16 +63,16 @@ export function loadJob(
           optimizer(),
         );
       try {
-        return withFactsOfLoad(
-          withOwnDeclarations(() => load.run(compile)),
-          load,
+        return withFactsOfEvaluation(
+          withOwnDeclarations(() => evaluation.run(compile)),
+          evaluation,
         );
       } catch (error) {
-        throw loadError(error, context);
+        throw evaluationError(error, context);
       }
     };
     return {
-      ...loaded,
+      ...evaluated,
       isIsolated: true,
       compiled: withInstances(instantiate),
       // Top-level code has run in the first instance too, so that is where it first read something.

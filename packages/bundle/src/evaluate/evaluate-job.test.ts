@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { loadJob } from './load-job.ts';
+import { evaluateJob } from './evaluate-job.ts';
 
 const IN_THIS_THREAD = { optimize: true, parameters: {}, host: null };
 
@@ -11,7 +11,7 @@ test('a compile error keeps the hint from the bundler', async () => {
   onTestFinished(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'job.ts'), `\nexport { default } from 'absent';`);
   await expect(
-    loadJob(directory, { lisping: '', 'lisping/job': '' }, IN_THIS_THREAD),
+    evaluateJob(directory, { lisping: '', 'lisping/job': '' }, IN_THIS_THREAD),
   ).rejects.toMatchObject({
     code: 'LISPING_E_JOB_COMPILE',
     message: 'Cannot find package "absent"',
@@ -33,7 +33,7 @@ test(
     export default job({ map() {} });`;
     writeFileSync(join(directory, 'job.ts'), code);
     const core = import.meta.resolve('@lisping/core');
-    const loading = loadJob(directory, { lisping: core, 'lisping/job': core }, IN_THIS_THREAD);
+    const loading = evaluateJob(directory, { lisping: core, 'lisping/job': core }, IN_THIS_THREAD);
     await expect(loading).rejects.toMatchObject({ code: 'LISPING_E_JOB_LOAD' });
   },
 );

@@ -1,4 +1,4 @@
-// Gives a program the same time and the same random numbers whenever it is loaded during one run, and records the
+// Gives a program the same time and the same random numbers whenever it is evaluated during one run, and records the
 // last read of either, so that the planner can tell an impure filter (ADR 85).
 import crypto, { createCipheriv, createHash, type Cipher } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
@@ -6,8 +6,8 @@ import type { ImpureSource } from '@lisping/core';
 import { replaceClock } from './clock.ts';
 import { replaceCalls } from './intercept.ts';
 
-/** What the clock and the random generators give while a program is loaded. It is plain data. */
-export interface LoadConditions {
+/** What the clock and the random generators give while a program is evaluated. It is plain data. */
+export interface EvaluationConditions {
   /** The start of the run, in milliseconds since 1970. */
   readonly time: number;
   /** The seed of the random numbers. It must be kept secret, since the program may use them as keys. */
@@ -19,23 +19,23 @@ const SEED_BYTES = 16;
 const FRACTION_BYTES = 6;
 
 /** Returns the conditions of a run that starts now. */
-export function newLoadConditions(): LoadConditions {
+export function newEvaluationConditions(): EvaluationConditions {
   return { time: Date.now(), seed: crypto.randomBytes(SEED_BYTES).toString('hex') };
 }
 
-/** The load that is in progress. The replaced functions ask for it on each call, since a program may keep them. */
-let current: Load | null = null;
+/** The evaluation that is in progress. The replaced functions ask for it on each call, since a program may keep them. */
+let current: Evaluation | null = null;
 let lastSource: ImpureSource | null = null;
 
 /** One evaluation of a program: of its modules, and then of its exported function. */
-export class Load {
+export class Evaluation {
   /** True once the program has read the clock or drawn a random number. */
   hasUsedConditions = false;
-  readonly #conditions: LoadConditions | undefined;
+  readonly #conditions: EvaluationConditions | undefined;
   #stream: Cipher | undefined;
 
   /** Without `conditions`, the program gets the real clock and real random numbers. */
-  constructor(conditions: LoadConditions | undefined) {
+  constructor(conditions: EvaluationConditions | undefined) {
     this.#conditions = conditions;
   }
 
@@ -43,7 +43,7 @@ export class Load {
   enter(): () => void {
     if (this.#conditions === undefined) return () => {};
     const restore = observeClockAndMath();
-    // oxlint-disable-next-line typescript/no-this-alias -- the replaced functions find the load here
+    // oxlint-disable-next-line typescript/no-this-alias -- the replaced functions find the evaluation here
     current = this;
     return () => {
       current = null;
@@ -117,19 +117,19 @@ function observeClockAndMath(): () => void {
 }
 
 /** Replaces the result of a real call, which has validated the arguments, by seeded random numbers. */
-type Reseed = (load: Load, result: never, args: readonly unknown[]) => unknown;
+type Reseed = (evaluation: Evaluation, result: never, args: readonly unknown[]) => unknown;
 
 const RESEEDS: Readonly<Record<string, Reseed>> = {
-  randomBytes: (load, bytes: Buffer) => load.bytes(bytes.length),
-  getRandomValues: (load, array: ArrayBufferView) => refill(load, array),
-  randomFillSync: (load, array: ArrayBufferView | ArrayBuffer, [, offset, size]) =>
-    refill(load, array, offset as number | undefined, size as number | undefined),
-  randomInt(load, _, [first, second]) {
+  randomBytes: (evaluation, bytes: Buffer) => evaluation.bytes(bytes.length),
+  getRandomValues: (evaluation, array: ArrayBufferView) => refill(evaluation, array),
+  randomFillSync: (evaluation, array: ArrayBufferView | ArrayBuffer, [, offset, size]) =>
+    refill(evaluation, array, offset as number | undefined, size as number | undefined),
+  randomInt(evaluation, _, [first, second]) {
     const min = second === undefined ? 0 : Number(first);
-    return min + Math.floor(load.fraction() * (Number(second ?? first) - min));
+    return min + Math.floor(evaluation.fraction() * (Number(second ?? first) - min));
   },
-  randomUUID(load) {
-    const hex = load.bytes(16).toString('hex');
+  randomUUID(evaluation) {
+    const hex = evaluation.bytes(16).toString('hex');
     const variant = '89ab'.charAt(Number.parseInt(hex.charAt(16), 16) % 4);
     return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
   },
@@ -137,7 +137,7 @@ const RESEEDS: Readonly<Record<string, Reseed>> = {
 
 /** Overwrites `size` elements of an array from `offset` on, and returns the array. */
 function refill<A extends ArrayBufferView | ArrayBuffer>(
-  load: Load,
+  evaluation: Evaluation,
   array: A,
   offset = 0,
   size?: number,
@@ -145,7 +145,9 @@ function refill<A extends ArrayBufferView | ArrayBuffer>(
   const view = ArrayBuffer.isView(array) ? array : new Uint8Array(array);
   const width = 'BYTES_PER_ELEMENT' in view ? Number(view.BYTES_PER_ELEMENT) : 1;
   const length = size === undefined ? view.byteLength - offset * width : size * width;
-  new Uint8Array(view.buffer, view.byteOffset + offset * width, length).set(load.bytes(length));
+  new Uint8Array(view.buffer, view.byteOffset + offset * width, length).set(
+    evaluation.bytes(length),
+  );
   return array;
 }
 

@@ -1,6 +1,6 @@
-// Simulates a loaded job, writes the requested files, and builds the replay id. It runs in a worker
+// Simulates an evaluated job, writes the requested files, and builds the replay id. It runs in a worker
 // for a job file, and on the calling thread for a job object.
-import { withJobDirectory } from '@lisping/bundle/load';
+import { withJobDirectory } from '@lisping/bundle/evaluate';
 import type { MessagePort } from 'node:worker_threads';
 import { errorCode, isLispingError, rejectWarnings, type LispingError } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
@@ -8,7 +8,7 @@ import { processExitError, watchForAsyncWork } from '@lisping/runtime';
 import { faultsOf, type SimFaults } from './faults.ts';
 import { Recorder } from './files/recorder.ts';
 import { SLOTS } from './files/recording.ts';
-import { withInputs, type LoadedProgram, type LoadedSimulation } from './load.ts';
+import { withInputs, type EvaluatedProgram, type PreparedSimulation } from './prepare.ts';
 import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { findDivergence } from './nondeterminism.ts';
 import { simulatePasses, type PassesResult } from './engine.ts';
@@ -36,22 +36,22 @@ interface Thread {
   readonly onExit: (error: (code: number) => LispingError) => void;
 }
 
-export async function simulateLoaded(
+export async function simulateEvaluated(
   request: SimRequest,
-  program: LoadedProgram,
+  program: EvaluatedProgram,
   thread: Thread,
 ): Promise<SimReply> {
   const rethrow = (error: unknown): never => {
     throw isLispingError(error) ? located(error, program) : error;
   };
-  const loaded = await withInputs(request, program, thread.fileSystems, thread.progress).catch(
+  const prepared = await withInputs(request, program, thread.fileSystems, thread.progress).catch(
     rethrow,
   );
-  thread.onExit((code) => located(processExitError(code), loaded));
-  const faults = faultsOf(request, loaded);
-  thread.progress({ kind: 'started', title: titleOf(request, loaded, faults) });
+  thread.onExit((code) => located(processExitError(code), prepared));
+  const faults = faultsOf(request, prepared);
+  thread.progress({ kind: 'started', title: titleOf(request, prepared, faults) });
   const run = (task: SimRequest): Promise<SimReply> =>
-    withJobDirectory((directory) => runSimulation(task, loaded, faults, thread, directory));
+    withJobDirectory((directory) => runSimulation(task, prepared, faults, thread, directory));
   try {
     return await run(request).catch(async (error: unknown) => {
       if (errorCode(error) !== 'LISPING_E_NONDETERMINISTIC') throw error;
@@ -62,15 +62,15 @@ export async function simulateLoaded(
     });
   } catch (error) {
     // A loop may need the missing rows to converge.
-    if (loaded.share < 1 && isLispingError(error) && error.code === 'LISPING_E_ITERATIONS')
-      throw inconclusiveError(located(error, loaded).toJSON());
+    if (prepared.share < 1 && isLispingError(error) && error.code === 'LISPING_E_ITERATIONS')
+      throw inconclusiveError(located(error, prepared).toJSON());
     return rethrow(error);
   }
 }
 
 async function runSimulation(
   request: SimRequest,
-  loaded: LoadedSimulation,
+  prepared: PreparedSimulation,
   faults: SimFaults,
   { ports, progress, settled }: Thread,
   directory: () => string,
@@ -81,7 +81,7 @@ async function runSimulation(
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
   const { onSchedule, onTasks, onProperties } = progressReporters(progress);
-  const run = await simulatePasses(loaded, {
+  const run = await simulatePasses(prepared, {
     shared: {
       replicas,
       slots: SLOTS,
@@ -96,12 +96,16 @@ async function runSimulation(
     faults,
     withPool: poolOf({
       ports,
-      jobHash: loaded.jobHash,
+      jobHash: prepared.jobHash,
       start: (helper) => progress({ kind: 'start-helper', helper }),
     }),
     onSchedule,
     nextTrace: recorder.nextTrace,
-    warnings: [...request.warnings, ...(loaded.warnings ?? []), ...(loaded.inputWarnings ?? [])],
+    warnings: [
+      ...request.warnings,
+      ...(prepared.warnings ?? []),
+      ...(prepared.inputWarnings ?? []),
+    ],
     directory,
   });
   const simulationMilliseconds = performance.now() - began;
@@ -110,24 +114,24 @@ async function runSimulation(
   // Detect timers and promises left behind by the job before writing any output.
   await late.check(settled);
 
-  let reply: SimReply = { ...replyOf(request, loaded, faults, run), simulationMilliseconds };
+  let reply: SimReply = { ...replyOf(request, prepared, faults, run), simulationMilliseconds };
   // `check` would stop at the same error of the job.
   const hasJobFailed = reply.verdict !== 'passed' && reply.error !== null;
-  const checked = hasJobFailed ? null : await checkProperties(request, loaded, onProperties);
-  if (checked !== null) reply = withProperties(reply, checked, loaded.compiled);
+  const checked = hasJobFailed ? null : await checkProperties(request, prepared, onProperties);
+  if (checked !== null) reply = withProperties(reply, checked, prepared.compiled);
   // A failed property has already repeated its own runs.
   if (checked?.verdict !== 'failed') reply = await withDeterminism(reply, request, run, progress);
   const isDeterministic = reply.divergence === undefined;
   if (asTest !== undefined) {
     // The replay of a nondeterministic job diverges, but still makes a test.
     if (isDeterministic) assertSameTrace(request, run);
-    writeTest(asTest, regressionTest(request, loaded, run, !isDeterministic));
+    writeTest(asTest, regressionTest(request, prepared, run, !isDeterministic));
   }
   if (request.settings.strict && reply.verdict === 'passed' && run.outputs !== null)
     rejectWarnings(reply.warnings, request.settings.allow);
 
   const finished = (last: SimReply): SimReply =>
-    recorder.withRecording(last, run, loaded.program.passes);
+    recorder.withRecording(last, run, prepared.program.passes);
   // A nondeterministic failure can be neither replayed nor shrunk.
   const canShrink =
     reply.failing !== undefined && isDeterministic && reply.verdict !== 'inconclusive';
@@ -138,7 +142,7 @@ async function runSimulation(
   try {
     const found = shrinkFailure({
       run,
-      record: recordOf(request, loaded, faults, run),
+      record: recordOf(request, prepared, faults, run),
       onShare: (share) => progress({ kind: 'shrinking', share }),
       onSmaller: (smaller) => progress({ kind: 'failed', reply: { ...reply, shrunk: smaller } }),
     });

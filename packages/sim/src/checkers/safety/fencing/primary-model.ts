@@ -10,7 +10,7 @@ import type {
 } from '@lisping/protocol';
 import { nodeName } from '../../../cluster/nodes.ts';
 import { heartbeatResponseIn, wasAccepted } from '../../support/responses.ts';
-import { NodeShadow } from './node-shadow.ts';
+import { NodeModel } from './node-model.ts';
 
 /** Only messages from replicas are fenced. A client may know any epoch. */
 function isFromReplica({ kind }: Message): boolean {
@@ -23,7 +23,7 @@ function isFromReplica({ kind }: Message): boolean {
   );
 }
 
-export class PrimaryShadow extends NodeShadow {
+export class PrimaryModel extends NodeModel {
   /** The primary's own epoch, 0 until its journal is open. */
   private epoch = 0;
   /** The epoch whose first checkpoint awaits the fencing check. */

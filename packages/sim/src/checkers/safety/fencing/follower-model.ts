@@ -1,9 +1,9 @@
 // The rules of fencing for a node that follows a primary: the client or a replica.
 import type { Effect, Message, Microseconds, NodeId } from '@lisping/protocol';
-import { NodeShadow } from './node-shadow.ts';
+import { NodeModel } from './node-model.ts';
 
-/** The client needs no more than this. `ReplicaShadow` adds the rules for a replica. */
-export class FollowerShadow extends NodeShadow {
+/** The client needs no more than this. `ReplicaModel` adds the rules for a replica. */
+export class FollowerModel extends NodeModel {
   /** The highest epoch seen. */
   private epoch = 0;
 

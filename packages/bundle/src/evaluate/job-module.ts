@@ -21,12 +21,12 @@ export interface JobModule extends Omit<Bundle, 'code'> {
    * keeps those, with their state, for the life of a thread.
    */
   readonly codeHash: string | null;
-  /** The export, or the member of `outputs()`, to load. If it is set, the module gives all exports. */
+  /** The export, or the member of `outputs()`, to evaluate. If it is set, the module gives all exports. */
   readonly exportName?: string | undefined;
 }
 
 /**
- * Compiles a job file into `directory`, for `loadProgram` to load in any thread.
+ * Compiles a job file into `directory`, for `evaluateProgram` to evaluate in any thread.
  *
  * @throws `LISPING_E_NO_JOB` or `LISPING_E_JOB_COMPILE`.
  */

@@ -12,7 +12,7 @@ export type { PartitionValues };
 export type TableKind = 'Delta Lake' | 'Iceberg';
 
 /** One version of a table. It never changes. */
-export interface Table {
+export interface LakeTable {
   readonly kind: TableKind;
   /** The location of the table's directory, without a final `/`. */
   readonly root: string;
@@ -33,9 +33,9 @@ export interface TableHistory {
   /** The name of the table in error messages. */
   readonly name: string;
   /** Returns a version, by default the current one. */
-  open(version?: string): Promise<Table>;
+  open(version?: string): Promise<LakeTable>;
   /** Returns the files that were added after `since`, up to `until`. @throws `LISPING_E_NOT_APPENDED` */
-  openAppended(since: string, until?: string): Promise<Table>;
+  openAppended(since: string, until?: string): Promise<LakeTable>;
   /** Returns the version that was current at a time in milliseconds since 1970, or null if the table has none. */
   versionAt(time: number): Promise<string | null>;
   /** Returns the versions that the metadata still records, newest first. */
@@ -95,7 +95,7 @@ export interface TableDefinition {
 }
 
 /** The current version of a lake table, with the operations that change the table. */
-export interface WritableTable extends Table {
+export interface WritableTable extends LakeTable {
   /**
    * Returns the writer of the next version. `removesFiles` says whether the commit may remove any.
    *
