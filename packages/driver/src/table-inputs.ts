@@ -43,7 +43,7 @@ export class TableInputs {
   readonly #tables = new Map<string, Promise<LakeTable>>();
   readonly #scans = new Map<string, TableScan>();
 
-  /** `pinned` has the versions that a resumed run read at first. They are read in place of the current versions. */
+  /** `pinned` has versions to read in place of the current ones, such as those that a resumed run read at first. */
   constructor(files: FileSystems, pinned: TableVersions = {}) {
     this.#files = files;
     this.#pinned = pinned;

@@ -1,4 +1,13 @@
-// Checks a dataset program by auditing a real run of it, which writes no output (ADR 72).
+// Implements `lisping check` for a dataset program (ADR 72). A task may be retried, or get other rows on another
+// cluster, so a user's function must give the same result for a row wherever and whenever it runs. The check has two
+// phases, which share a budget of time or rows:
+//
+// 1. The audit runs the program on its real input, without writing output, and repeats some calls of each function. For
+//    example, `map((row) => ({ ...row, id: next++ }))` fails, since two calls on one row differ (`rules.ts`).
+// 2. The comparisons run the whole program on a sample, in ways that must not change its output, such as in one task
+//    and in several (`comparisons.ts`).
+//
+// If the budget does not cover all rows, the audit skips some, and the result says how many each function got.
 import {
   createWarning,
   LispingError,
@@ -98,7 +107,10 @@ class Audit {
     return true;
   }
 
-  /** Adds the findings of the monitor and the engine. The rules in `rules.ts` have already added theirs. */
+  /**
+   * Adds the findings about environment variables, side effects and a failed task. The findings about single calls were
+   * added during the run, by `rules.ts`.
+   */
   #reportObservations(): void {
     const { locate, settings } = this.#check;
     const { monitor, findings } = this.#context;
@@ -120,6 +132,7 @@ class Audit {
       findings.add('runs', this.#findingOf(failure), failure.pass);
   }
 
+  /** Converts the error of a task to a finding that points at the user's code. */
   #findingOf({ error, isCertain }: TaskFailure): Finding {
     const { locate, watchers } = this.#check;
     const site = this.#context.monitor.running?.site;
@@ -144,6 +157,7 @@ class Audit {
     await compareRuns(this.#context, { budget, costPerRow, inputRows });
   }
 
+  /** Builds the result of the check. `isComplete` is true if the audited run has reached its end without a failure. */
   #resultOf(summary: RunSummary, isComplete: boolean): CheckResult {
     const check = this.#check;
     const { findings, rowCounts } = this.#context;

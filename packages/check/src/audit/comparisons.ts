@@ -1,6 +1,12 @@
-// Runs a program several times on the first rows of its input, and compares the outputs. This shows what the
-// audit of single calls cannot: a wrong optimization, functions that share a variable, state and folds that go
-// wrong only after many rows, and rows or formats that depend on the clock.
+// Runs a program several times on the first rows of its input, in ways that must not change its output, and compares
+// the outputs. For example, a filter that drops every row after its 20,000th may keep more rows when they are divided
+// among several tasks than in one.
+//
+// The comparisons follow the audit, which tests single calls of the user's functions. They find what single calls
+// cannot show: a wrong optimization, functions that share a variable, state and folds that go wrong only after many
+// rows, and rows or formats that depend on the clock.
+//
+// An instance of the program is one evaluation of its job file, with its own module-level variables.
 import { readFileSync } from 'node:fs';
 import {
   compareStrings,
@@ -42,8 +48,9 @@ import { recordsAt, STATE_HINT } from './rules.ts';
 import { RETRY_HINT } from './shadow-instances.ts';
 
 /**
- * The samples on which programs are compared. `cost` is the price of all comparisons on a sample, in multiples of one
- * run on its rows. A fold gets all rows that the budget allows, since a filter may pass it only the last ones.
+ * The sizes of the samples. `cost` estimates the work of all comparisons on a sample, in multiples of one run on its
+ * rows. A program with a custom fold gets `whole`, as many rows as the budget allows, because a filter before the fold
+ * may keep only rows near the end of the input.
  */
 const SAMPLES = {
   small: { rowsMax: 10_000, cost: 7 },
@@ -59,12 +66,15 @@ const OUTPUT_BYTES_MAX = 32 * 2 ** 20;
 
 /** One way to run the program that must not change its output. */
 interface Variant {
+  /** Turns the optimizer off. */
   readonly isPlain?: boolean;
   /** [default: the inputs of the audit] */
   readonly inputs?: ResolvedInputs;
-  /** [default: `files`] */
+  /** How the rows are divided into tasks. [default: `files`] */
   readonly layout?: Head['layout'];
+  /** Overrides the clock, the random numbers or the locale. */
   readonly change?: Change;
+  /** Modifies the job of each pass. */
   readonly adapt?: (job: AnyJob) => AnyJob;
   /** Returns the instance of the program for a task. [default: a fresh instance] */
   readonly instanceOf?: () => AuditedProgram;
@@ -79,6 +89,7 @@ interface Unfinished {
 
 type RunResult = Outcome | Unfinished;
 
+/** Two runs whose outputs must agree, and what to report. `labels` name the baseline and the other run. */
 interface Comparison {
   readonly name: PropertyName;
   readonly labels: readonly [string, string];
@@ -89,7 +100,7 @@ interface Comparison {
   /** The run to compare with. [default: the program as it is] */
   readonly baseline?: Variant | undefined;
   readonly run: (run: Run) => Promise<RunResult>;
-  /** The kinds of difference that are no finding. */
+  /** The kinds of difference that are expected, and so do not fail the comparison. */
   readonly allows?: readonly ReturnType<typeof compare>[];
   /** Called if the outputs differ. Returns details for the finding, such as the function that caused the difference. */
   readonly explain?: (run: Run) => Promise<Partial<Finding>>;
@@ -106,7 +117,7 @@ type Context = Pick<AuditContext, 'check' | 'monitor' | 'instances' | 'findings'
 interface Allowance {
   readonly budget: Budget;
   readonly costPerRow: number;
-  /** The most rows that the audit has read of one input, if it has read all its input. */
+  /** The row count of the largest input, or Infinity if the audit has skipped rows and so does not know the count. */
   readonly inputRows: number;
 }
 
@@ -147,6 +158,7 @@ function createSample(
   };
 }
 
+/** Performs both runs of a comparison. Returns its finding, or undefined if it adds nothing to the audit's finding. */
 async function decide(comparison: Comparison, sample: Sample): Promise<Finding | undefined> {
   const { labels, message, hint, baseline, allows, explain, agreed, undecided } = comparison;
   const { run, description } = sample;
@@ -165,6 +177,7 @@ function reasonOf({ cause, error }: Unfinished, sample: string): string {
   return `the program ${cause} on ${sample}${error ? `: ${error.message}` : ''}`;
 }
 
+/** Returns the comparisons that apply to the program, given what the audit has observed. */
 function comparisonsOf(context: Context): Comparison[] {
   const { check, monitor, instances, findings } = context;
   const comparisons: Comparison[] = [];
@@ -215,7 +228,8 @@ function comparisonsOf(context: Context): Comparison[] {
     });
   }
   if (isOptimized(check.program)) {
-    // If the filters skip every file, the audit has read the skipped files instead.
+    // If the filters skip every file, the audit has read the skipped files, so as to have rows to test. The baseline
+    // must show what the optimizer really does, so it gets the inputs without those files.
     const skipsAll = check.optimizedInputs !== check.request.inputs;
     comparisons.push({
       name: 'optimizer',
@@ -355,7 +369,8 @@ async function runOnHead(
     const program = await programFor({ check, monitor, instances }, variant);
     const endsLoop = ({ round, isLast }: { round: number; isLast: boolean }): boolean =>
       isLast || round >= ROUNDS_MAX;
-    // Compared runs may have inputs of other sizes, on which neither their splits nor their parts may depend.
+    // The driver normally derives the splits and the reduce tasks from the input size, which differs if only one of two
+    // compared runs skips files. Fix both, so that the runs divide their rows alike.
     const reduces = layout === 'many-tasks' ? MANY_REDUCES : 1;
     const settings = { ...check.request.settings, reduces, splitBytes: Number.MAX_SAFE_INTEGER };
     const request = { ...check.request, inputs, settings, endsLoop };
@@ -370,7 +385,10 @@ async function runOnHead(
   }
 }
 
-/** Returns the program from which the driver plans a variant. The clock may decide which passes a program has. */
+/**
+ * Returns the program from which the driver plans a variant. A job file may choose its operators by the date, so a
+ * variant with another clock needs an instance that was evaluated under that clock.
+ */
 async function programFor(
   { check, monitor, instances }: Pick<Context, 'check' | 'monitor' | 'instances'>,
   { isPlain, change }: Variant,

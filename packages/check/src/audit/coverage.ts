@@ -1,4 +1,5 @@
-// Reports what an audit has covered: the fraction of the input, and the rows of each pass and function.
+// Reports how much `lisping check` has tested, since it skips rows to stay within its time limit: the fraction of the
+// input that it has read, and the rows that have reached each pass and each of the user's functions.
 import {
   compareStrings,
   doesMainWork,
@@ -39,7 +40,7 @@ export function shareOfInput(
   };
 }
 
-/** The rows that have reached a function, and about what fraction they are of those that a full run gives it. */
+/** The number of rows that have reached a function, and their estimated share of the rows that a full run gives it. */
 export type Reach = Pick<CheckedFunction, 'rows' | 'share'>;
 
 const UNREACHED: Reach = { rows: 0, share: 1 };
@@ -57,8 +58,8 @@ export class RowCounts {
   }
 
   /**
-   * Records the rows that a function got while a broadcast table was loaded. Every task loads the same table, so the
-   * count is the maximum, and not the sum.
+   * Records the rows that a function got while a broadcast table was built. Every task builds its table from the same
+   * rows, so the count is the maximum, and not the sum.
    */
   addRepeated(id: number, reach: Reach): void {
     const counts = this.#countsOf(BROADCASTS);
@@ -67,7 +68,7 @@ export class RowCounts {
 
   /**
    * Returns the count of a function. It is the maximum over the passes, since several passes may run a function on the
-   * same rows, as a trial and its join do.
+   * same rows. For example, one pass may measure a side of a join, and the join may then read that side again.
    */
   of(id: number): Reach {
     const counts = Array.from(this.#counts.values(), (ofPass) => ofPass[id] ?? UNREACHED);
@@ -105,8 +106,8 @@ export function checkedFunctions(
 }
 
 /**
- * Lists each main pass once, without trials, samples and final shuffles. `cutShort` has the indexes of the passes that
- * have skipped rows or keys to stay within the budget.
+ * Lists each main pass once, without the auxiliary passes that the driver adds, such as the sample for a sort.
+ * `cutShort` has the indexes of the passes that have skipped rows or keys to stay within the budget.
  */
 export function checkedPasses(
   { program, locate }: Check,

@@ -1,5 +1,9 @@
-// An engine that runs a dataset program on this thread, within a budget. It divides the budget among passes, inputs and
-// tasks, and tracks whether rows were skipped, in which case results may differ from a real run's.
+// The engine of `lisping check`. It runs a dataset program on this thread, within a budget of time or rows. It divides
+// the budget among passes, inputs and tasks, so that a large input does not keep the later passes from being tested.
+//
+// For example, with 10 seconds left, the map phase of a join gets 6. Its smaller input may take 3 of those, and the
+// larger input gets what remains of the 6. A task that runs out of time skips rows. The engine tracks what share of its
+// rows each stage got, since results and errors may then differ from those of a real run.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -34,7 +38,10 @@ export interface PassObserver {
   finish?(files: Readonly<Record<string, string>>): boolean;
 }
 
-/** About what fraction a stage has processed of the rows that it gets in a full run, from 0 to 1. */
+/**
+ * The estimated share of a full run's rows that a stage has processed, from 0 to 1: of its input, and of the rows in
+ * its broadcast tables.
+ */
 export interface StageShares {
   readonly ofRows: number;
   readonly ofBroadcasts: number;
@@ -44,6 +51,7 @@ export interface EngineOptions {
   readonly monitor: Monitor;
   readonly budget: Budget;
   readonly observe: (plan: PassPlan) => PassObserver;
+  /** Overrides the clock, the random numbers or the locale for all tasks. */
   readonly change?: Change | undefined;
   /**
    * If set, the engine reads only the first rows of each input, and keeps the outputs for a comparison.
@@ -80,8 +88,8 @@ const DIVIDED_BYTES_MAX = 2 ** 31;
  */
 const PHASE_SHARE = 0.6;
 /**
- * Replaces `PHASE_SHARE` if little work follows: the phase is the last one, or it has a combiner and no later pass
- * reads an input of the program. So a scan with an aggregate may take 0.9 × 0.85 of the limit.
+ * Replaces `PHASE_SHARE` if little work follows: the phase is the last one, or it is a map phase with a combiner, and
+ * no later pass reads an input of the program.
  */
 const FINAL_PHASE_SHARE = 0.85;
 /** The smallest fraction of the remaining budget that a task gets. With less, startup would use most of it. */
@@ -94,7 +102,10 @@ export class BudgetedEngine implements Engine {
   readonly taskMemoryBytes: number = MEMORY_BYTES / 2;
   /** The error that has ended the run. */
   failure: TaskFailure | undefined;
-  /** The coverage of each input of the program. Of several passes that read it, the lowest share and the most rows count. */
+  /**
+   * How much of each input of the program was read, by its name. If several passes read an input, the entry has the
+   * lowest of their shares and the highest of their row counts.
+   */
   readonly inputs: Map<string, Coverage> = new Map();
   /** The indexes of the main passes that have skipped rows or keys to stay within the budget. */
   readonly cutShort: Set<number> = new Set();
@@ -133,7 +144,8 @@ export class BudgetedEngine implements Engine {
     const files = pathsOf(await copies.ofSideFiles(plan.sideFiles));
     const observer = observe(plan);
     const { index, reduces } = plan;
-    // The budget may run out between the map tasks and the reduce tasks.
+    // `lacksRows` tells a task that earlier tasks have skipped rows. It can become true during this pass, between the
+    // map tasks and the reduce tasks, so the parameters are computed anew for each task.
     const currentParameters = (): PassPlan['parameters'] =>
       withInstructions(plan.parameters, { lacksRows: this.lacksRows });
     const runner = new TaskRunner({
@@ -173,7 +185,10 @@ export class BudgetedEngine implements Engine {
     };
   }
 
-  /** Returns the tasks that write the parts and their share of a full run's rows, or null after a failure. */
+  /**
+   * Runs the map tasks of each input, and then the reduce tasks. Returns the tasks that have written the parts, and
+   * their share of a full run's rows, or null after a failure.
+   */
   async #runStages(pass: RunningPass): Promise<{ tasks: readonly Task[]; share: number } | null> {
     const { plan, runner, observer } = pass;
     const maps = this.#mapsOf(plan);
@@ -197,7 +212,7 @@ export class BudgetedEngine implements Engine {
       mapShares.push(ofRows);
       if (name !== undefined) this.#noteInput(name, coverage);
     }
-    // A pair of a join needs a row of each side, so the shares of the sides multiply.
+    // A joined pair needs a row of each side, so the shares multiply: half of each side gives a quarter of the pairs.
     const ofMaps =
       plan.join === undefined ? Math.min(1, ...mapShares) : mapShares.reduce((a, b) => a * b, 1);
     if (plan.reduces === 0) return { tasks: maps, share: ofMaps };
@@ -212,7 +227,7 @@ export class BudgetedEngine implements Engine {
     return reduced && { tasks: reduces, share };
   }
 
-  /** Returns the least share of a full run's rows that one of these files holds. A file of the user has them all. */
+  /** Returns the least share of a full run's rows that one of these files holds. A user's own file has the share 1. */
   #shareOf(files: readonly FileRef[]): number {
     return files.reduce((least, file) => Math.min(least, this.#shares.get(file.location) ?? 1), 1);
   }
@@ -234,7 +249,7 @@ export class BudgetedEngine implements Engine {
     return plan.inputs.flatMap(({ origin }, input) => {
       const own = splits.filter(([{ file }]) => file.input === input);
       if (head !== undefined) return headTasks(head, own, origin?.input !== undefined);
-      // With broadcast tables, use a single task. Otherwise each task would spend its budget loading the same tables.
+      // With broadcast tables, use a single task. Otherwise each task would spend its budget building the same tables.
       return (hasBroadcasts(plan, this.#check) ? inOneTask(own) : own).map((each) => mapTask(each));
     });
   }
@@ -289,7 +304,7 @@ export class BudgetedEngine implements Engine {
   #noteInput(name: string, coverage: Coverage): void {
     const known = this.inputs.get(name) ?? coverage;
     this.inputs.set(name, {
-      // A trial that stops at its quota has read few rows, so only the largest count says what was tested.
+      // A pass that only measures a side of a join may stop after a few rows, so the largest count is what was tested.
       rows: Math.max(known.rows, coverage.rows),
       share: Math.min(known.share, coverage.share),
       isWhole: known.isWhole && coverage.isWhole,
@@ -312,6 +327,7 @@ function inOneTask(splits: readonly Split[]): Split[] {
   return first === undefined ? [] : [[first, ...rest]];
 }
 
+/** Returns true if a pass has a side file that the user did not pass, and which thus comes from an earlier pass. */
 function hasBroadcasts({ sideFiles }: PassPlan, { request }: Check): boolean {
   return Object.keys(sideFiles).some((name) => !Object.hasOwn(request.inputs.sideFiles, name));
 }
@@ -324,7 +340,10 @@ function bytesOf(tasks: readonly Task[]): number {
   return tasks.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/** Reorders items so that every prefix is spread evenly over the original list (the van der Corput sequence). */
+/**
+ * Reorders items so that every prefix is spread evenly over the original list (the van der Corput sequence). Eight
+ * items get the order 0, 4, 2, 6, 1, 5, 3, 7, so a run that stops halfway has still sampled the whole input.
+ */
 function inSpreadOrder<T>(items: readonly T[]): T[] {
   const rankOf = (index: number): number => {
     let rank = 0;

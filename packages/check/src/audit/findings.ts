@@ -1,4 +1,5 @@
-// Collects what an audit finds out about each property of a dataset program.
+// Collects the results of `lisping check` for a dataset program. A property is a claim under test, such as `purity`,
+// and a finding is the outcome of one test of it. Each property is reported once, however often it was tested.
 import type { LispingError, PassRef } from '@lisping/core';
 import { passed, skipped, type Finding } from '../properties/invariance.ts';
 import { isWanted, type CheckSettings } from '../request.ts';
@@ -41,7 +42,10 @@ export class Findings {
     return this.#error;
   }
 
-  /** Records a finding. For each property, the most severe finding is kept. Of two problems the first is kept, and of two passes the last. */
+  /**
+   * Records a finding. For each property, the most severe finding is kept. Among equally severe findings the first is
+   * kept, except that a later `passed` replaces an earlier one.
+   */
   add(name: PropertyName, finding: Finding, pass?: PassRef): void {
     const known = this.#results.get(name);
     const rise = SEVERITY.indexOf(finding.status) - SEVERITY.indexOf(known?.status ?? 'skipped');

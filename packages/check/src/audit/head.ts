@@ -1,4 +1,8 @@
-// Chooses the rows of a run that reads only the start of each input, and divides them into map tasks.
+// Chooses the rows for the runs whose outputs `lisping check` compares, and divides those rows into map tasks. Such a
+// run reads only the head, or first rows, of each input.
+//
+// For example, a head of 100 rows is a single task with the layout `one-task`. With `many-tasks`, the same rows go to
+// six tasks, which end after the rows 3, 21, 50, 88, 97 and 100. A correct program gives the same rows either way.
 import type { TaskSlices } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import { spread } from '../sample/read.ts';
@@ -15,7 +19,10 @@ export interface Head {
    * both take the first rows of the input, so runs with those two layouts can be compared.
    */
   readonly layout: 'files' | 'one-task' | 'many-tasks';
-  /** The locations of files that the optimizer skips. With `files`, some of them are read besides the others. */
+  /**
+   * The locations of the files that the optimizer skips. With the layout `files`, a run without the optimizer also
+   * reads rows from some of these, so that a wrongly skipped file changes its output.
+   */
   readonly skipped?: ReadonlySet<string>;
 }
 
@@ -23,7 +30,7 @@ export interface Head {
 const FILES_MAX = 8;
 /** With `many-tasks`, a task ends after each of these numbers of rows, so that tasks have many magnitudes of size. */
 const EARLY_CUTS = [3, 21, 147, 1029, 7203];
-/** A task also ends at these fractions of the rows, since a filter may keep only the last ones. */
+/** A task also ends at these fractions of the rows. If a filter keeps only late rows, those are then divided too. */
 const LATE_CUTS = [1 / 2, 7 / 8, 31 / 32];
 
 /**

@@ -1,5 +1,6 @@
-// Supplies fresh instances of a program, each with its own module-level variables. A task needs them synchronously. A
-// job file with top-level `await` cannot be evaluated synchronously, so its instances are loaded ahead of time.
+// Supplies fresh instances of a program. An instance is one evaluation of the job file, with its own module-level
+// variables, as each task of a real run has. A task needs its instance synchronously, but a job file with top-level
+// `await` cannot be evaluated synchronously. For such a file, spare instances are evaluated between tasks.
 import {
   assert,
   type AuditedProgram,
@@ -9,13 +10,16 @@ import {
 import type { Check } from '../request.ts';
 import type { Change, Monitor } from './monitor.ts';
 
-/** The instances to load before a task: one for each of its up to three attempts, and one for `ShadowInstances`. */
+/**
+ * The spare instances that a task may need: one for each of its two attempts, one to count its rows between them, and
+ * one for `ShadowInstances`.
+ */
 const SPARES_PER_TASK = 4;
 
 export class Instances {
   readonly #check: Check;
   readonly #monitor: Monitor;
-  /** The instances that were loaded ahead of time and are still unused, by the JSON of their `Change`. */
+  /** The instances that were evaluated ahead of time and are still unused, by the JSON of their `Change`. */
   readonly #spares = new Map<string, CompiledProgram[]>();
 
   constructor(check: Check, monitor: Monitor) {
@@ -29,7 +33,12 @@ export class Instances {
     return compiled.instantiate !== undefined || evaluateInstance !== undefined;
   }
 
-  /** Loads instances under changed conditions, until `count` are unused. @throws The errors of loading. */
+  /**
+   * Evaluates the job file under `change`, such as a later clock, until `count` spare instances exist. Does nothing if
+   * the file can be evaluated synchronously.
+   *
+   * @throws The errors of evaluating the job file.
+   */
   async prepare(change: Change = {}, count: number = SPARES_PER_TASK): Promise<void> {
     const { compiled, evaluateInstance } = this.#check;
     if (compiled.instantiate !== undefined || evaluateInstance === undefined) return;
@@ -39,8 +48,9 @@ export class Instances {
   }
 
   /**
-   * Compiles a fresh instance. The caller has applied `change`. Without an instance that was loaded under that
-   * change, it falls back to an unchanged one, and last to the first instance, which is all that a program object has.
+   * Returns an instance, compiled with `options`. The caller must have applied `change`. The instance is the first that
+   * is available of: a new evaluation, a spare that was evaluated under `change`, an unchanged spare, and the original
+   * program. A program that was passed as an object has only the last.
    */
   take(options: RecompileOptions, change: Change = {}): AuditedProgram {
     const { compiled } = this.#check;

@@ -1,6 +1,9 @@
 // Runs the tasks of a dataset program with instrumented globals, and tracks whether the user's code is running. It
 // records which environment variables and sources that code reads, and blocks its side effects. A source is a
 // nondeterministic input: the clock, a timer, random numbers or the default locale.
+//
+// For example, if a filter calls `Date.now()`, the monitor adds the source `now` to the filter's `Uses`. The caller can
+// then repeat the call under a `Change` of the clock, to see whether the result depends on it.
 import { syncBuiltinESMExports } from 'node:module';
 import type { Auditor, Invocation, RecordRef } from '@lisping/core';
 import { watchReads } from '@lisping/host';
@@ -54,7 +57,7 @@ export class Monitor implements Auditor {
   readonly usual: Conditions = usualConditions();
   /** The sources that the top-level code of the job file has read. */
   readonly usesOfEvaluation: Uses = new Uses('top-level');
-  /** The stack of the first read of each environment variable that was not passed. */
+  /** The stack of the first read of each environment variable that was not passed with `--env`. */
   readonly variablesRead: ReadonlyMap<string, Error>;
   /** True if any code in a task, including a format, has read a source other than a timer. */
   hasReadSource = false;
@@ -83,9 +86,10 @@ export class Monitor implements Auditor {
   }
 
   /**
-   * Runs one task, which may be started again if it outlasts its budget.
+   * Runs one task under a watchdog that detects hangs. If the task makes progress but outlasts its budget, the watchdog
+   * may start it again with more time, so `task` can be called more than once.
    *
-   * @throws As `guarded` does.
+   * @throws `LISPING_E_TASK_STUCK` if the task hangs, or `LISPING_E_TASK_DIED` if it calls `process.exit()`.
    */
   runTask<T>(budget: Budget, change: Change, task: (tracker: Tracker) => T): T {
     const { countsRows } = this.meter;
@@ -114,6 +118,7 @@ export class Monitor implements Auditor {
     }
   }
 
+  /** Returns the value of an environment variable, without recording a read. */
   variable(name: string): string | undefined {
     return this.#variables[name];
   }

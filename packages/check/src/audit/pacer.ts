@@ -1,6 +1,9 @@
-// Decides which rows a task processes, so that the task ends within its budget. The first attempt takes every row. If
-// the user's functions turn out to be slow, that attempt stops, the task's rows are counted, and a second attempt takes
-// an evenly spaced sample of the remaining rows. For a reduce task, each key counts as a row.
+// Decides which rows a task of `lisping check` processes, so that the task ends within its budget. The first attempt
+// takes every row. If the user's functions turn out to be slow, that attempt stops, the task's rows are counted, and a
+// second attempt takes an evenly spaced sample of the remaining rows. For a reduce task, each key counts as a row.
+//
+// For example, a task has 4 seconds for 10,000 rows of 1 ms each. The first attempt stops after 1 second and 1,000
+// rows. The remaining 3 seconds cover a third of the other 9,000 rows, so the second attempt takes every third row.
 import type { RecordRef } from '@lisping/core';
 import type { Budget } from '../budget.ts';
 
@@ -12,6 +15,7 @@ const UNPACED_SHARE = 1 / 4;
  */
 const SLOW_ROW_MS = 0.02;
 
+/** How an attempt selects its rows. */
 export type Pace =
   | { readonly kind: 'first-attempt' }
   /** `total` is the number of the task's rows, or null if they could not be counted in time. */
@@ -42,7 +46,7 @@ export class Pacer {
   #seen = 0;
   /** The sum of the sampling rates of the rows so far, minus the rows taken. A row is taken when this reaches 1. */
   #credit = 0;
-  /** The budget that the task had spent before this attempt's first row, for example on loading broadcast tables. */
+  /** The budget that the task had spent before this attempt's first row, for example on building broadcast tables. */
   #spentOnStart = 0;
   #spentOnRows = 0;
 
@@ -60,7 +64,7 @@ export class Pacer {
     return (this.#first?.taken ?? 0) + this.taken;
   }
 
-  /** Returns whether to process the next row. It throws as `Meter.tick` does. */
+  /** Returns whether to process the next row. Throws an error that `isOutOfBudget` after the meter's deadline. */
   takesNext(): boolean {
     const isDue = this.stop === null && this.#seen >= this.#start;
     const decision = isDue ? this.#decide() : null;
@@ -101,6 +105,7 @@ export class Pacer {
     return 'take';
   }
 
+  /** Returns true if the rows are slow enough to sample, and enough budget is left to start the task again. */
   #needsSecondAttempt(): boolean {
     const { spent, left } = this.#budget;
     if (spent <= UNPACED_SHARE * (spent + left)) return false;

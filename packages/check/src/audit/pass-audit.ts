@@ -1,5 +1,6 @@
-// Audits one pass of a run: it gives each task a fresh instance of the program whose functions are watched, and
-// tests the groups of the pass when it has ended.
+// Tests the user's functions while one pass (a MapReduce job) of `lisping check` runs. Each task gets a fresh
+// evaluation of the job file, whose function calls go through the rules of `rules.ts`. When the pass has ended, a
+// sample of its groups is tested by `groups.ts`.
 import {
   assert,
   errorAt,
@@ -49,9 +50,11 @@ export class PassAudit implements PassObserver {
   readonly #job: CompiledPass;
   readonly #rules: RuleContext;
   readonly #groups: GroupSample;
-  /** The rows of each function in the current stage, by its id. */
+  /**
+   * The row count of each function, by its id, in the current stage: the map tasks of one input, or the reduce tasks.
+   */
   #rows: number[] = [];
-  /** The rows that each function got while an attempt of the current stage loaded its broadcast tables. */
+  /** The rows that each function got while an attempt of the current stage built its broadcast tables. */
   #broadcastRows: number[] = [];
 
   constructor(context: AuditContext, plan: PassPlan) {
@@ -91,7 +94,10 @@ export class PassAudit implements PassObserver {
     return this.#withHooks(this.skew.observe(job, monitor.meter), audits);
   }
 
-  /** Adds hooks that count the rows of each function, and replay its first rows at the end of the attempt. */
+  /**
+   * Adds hooks that count the rows of each function. At the end of the attempt, they also call each function on its
+   * first rows again, to detect state.
+   */
   #withHooks(job: AnyJob, audits: readonly FunctionAudit[]): AnyJob {
     const { budget } = this.#context;
     const afterSetup = (): void => {
@@ -126,6 +132,7 @@ export class PassAudit implements PassObserver {
     this.#broadcastRows = [];
   }
 
+  /** Tests the keys and the custom fold of the pass on the sampled groups. Returns false if the check has failed. */
   finish(files: Readonly<Record<string, string>>): boolean {
     if (this.#groups.isEmpty) return true;
     const { check, monitor, budget, instances, findings } = this.#context;

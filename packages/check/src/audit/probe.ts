@@ -1,4 +1,5 @@
-// Probes a user's function: makes an extra call whose result the run does not use, and summarizes that result.
+// Probes a user's function: makes an extra call whose result the run does not use, and hashes that result.
+// `lisping check` compares two probes of the same row to detect a function that is not deterministic.
 import {
   errorMessage,
   estimateBytes,
@@ -26,7 +27,10 @@ const CLIPPED_LENGTH = 10_000;
 /** The codec for fingerprints. All programs can share it, since fingerprints are never decoded. */
 const FINGERPRINTS = createRowCodec();
 
-/** Probes a function. `onResult` is called for each result, and may end the call by throwing as `Meter.tick` does. */
+/**
+ * Probes a function. An exception in the function becomes part of the result. `onResult` is called for each result, and
+ * may throw an error that `isOutOfBudget`, which ends the probe and is rethrown.
+ */
 export function runProbe(
   { probe }: UserFunction,
   invocation: Invocation,
@@ -99,13 +103,19 @@ export function showChange(before: string, after: string): string {
     .join(' to ');
 }
 
-/** Returns an invocation with the arguments of the real call, including the whole group, but with counters disabled. */
+/**
+ * Returns the arguments of a real call, including its whole group, for an immediate probe. `context.counter()` is
+ * disabled, so that the extra call is not counted.
+ */
 export function silence(invocation: Invocation): Invocation {
   const whole = { ...invocation, group: invocation.wholeGroup ?? invocation.group };
   return withContext(whole, () => ({ counter: SILENT }));
 }
 
-/** Returns an invocation with counters disabled, which stays valid after the task moves to another file or group. */
+/**
+ * Returns the arguments of a real call for a probe that may run later, when the task has moved to another file or
+ * group. `context.input` keeps its current value, a large group has only its first rows, and counters are disabled.
+ */
 export function detach(invocation: Invocation): Invocation {
   return withContext(invocation, (context) => ({ counter: SILENT, input: inputOf(context) }));
 }
@@ -121,6 +131,7 @@ function withContext(
   return { row, context: Object.create(context, overrides(context)) as object, group };
 }
 
+/** Captures `context.input`. Reading it throws for a row that has no file, and must then throw in the probe too. */
 function inputOf(context: object): PropertyDescriptor {
   const input = (): unknown => Reflect.get(context, 'input');
   try {

@@ -1,5 +1,12 @@
-// The rules that an audit applies to one function in one task (ADR 72). The rules make extra calls, called probes,
-// whose results the run never uses. So the run gets exactly the results that it would get without an audit.
+// The rules with which `lisping check` tests one of the user's functions in one task (ADR 72). The rules make extra
+// calls, called probes, whose results the run never uses:
+//
+// - Repeat: probe a row twice. This finds `(row) => next++`, and a function that modifies its row.
+// - Replay: probe the task's first rows again later. This finds `(row) => (max = Math.max(max, row.price))`.
+// - Compare with a shadow instance, which is another evaluation of the job file that has seen other rows. This finds a
+//   cache whose key omits a column on which the result depends.
+// - Vary: if the function has read a source (the clock, a timer, random numbers or the locale) or an environment
+//   variable, probe shadow instances under other values. This finds `(row) => Date.now() - row.start`.
 import {
   errorAt,
   recordText,
@@ -44,6 +51,7 @@ export interface RuleContext extends Pick<Check, 'locate'> {
   readonly fail: (name: PropertyName, finding: Finding) => never;
 }
 
+/** One of a task's first rows, with the result of its first probe, which `replay` expects again. */
 interface Remembered {
   readonly invocation: Invocation;
   readonly outcome: ProbeResult;
@@ -60,6 +68,7 @@ export class FunctionAudit {
   #rows = 0;
   /** The value of `#rows` at the last call of `takeRows`. */
   #rowsTaken = 0;
+  /** The row count at which `replay` runs next. It doubles each time, so that replays cost little in a long task. */
   #nextReplay = 2;
 
   constructor(id: number, userFunction: UserFunction, context: RuleContext) {
@@ -82,11 +91,11 @@ export class FunctionAudit {
       this.#vary(this.#uses, silence(invocation));
       this.#uses.recent.clear();
     }
-    // Any call may depend on a source that the job file read at its top level. Try only one variation, to limit the
-    // cost.
+    // After `const now = Date.now()` at the top level of the job file, any call may depend on the clock without reading
+    // it. So every row is tested, but with only one variation of each source, to limit the cost.
     if (monitor.usesOfEvaluation.recent.size > 0)
       this.#vary(monitor.usesOfEvaluation, silence(invocation), 1);
-    // The same holds for an environment variable, of which only the likeliest value is tried.
+    // The value of an environment variable may also have been stored, so every row is tested with one other value.
     if (monitor.variablesRead.size > 0)
       this.#reject(
         shadows.varyVariables(this.#id, silence(invocation), this.#function, 1),
@@ -158,7 +167,8 @@ export class FunctionAudit {
     const before = fingerprintOf(row);
     const copy = snapshot(row);
     const first = this.#probe(invocation);
-    // Leave an exception to the real call, which throws it too, unless the probe got only the start of a group.
+    // An exception is not reported here. Either the real call throws it too, or the probe has failed only because it
+    // got just the first rows of a large group.
     if (first.hasThrown) return;
     if (fingerprintOf(row) !== before) {
       const message = `${this.#name} changed the row ${showChange(recordText(copy), recordText(row))}`;

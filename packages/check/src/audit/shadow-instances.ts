@@ -1,6 +1,10 @@
-// Repeats a call on shadow instances: extra instances of the program that run no task. Each is loaded and called under
-// one set of conditions, such as a later clock. The task's own instance cannot be used for this, because it may have
-// cached the time, or read it when it was loaded.
+// Tests whether the result of a user's function depends on an environment variable or on a source: the clock, a timer,
+// random numbers or the locale. It repeats a call on shadow instances, which are extra evaluations of the job file that
+// run no task. Each is evaluated and called under one set of conditions, such as a later clock.
+//
+// For example, take `const now = Date.now()` at the top level, and `map((row) => now - row.start)`. Changing the clock
+// would not affect the task's own instance, which has already stored the time. But an instance that was evaluated under
+// a later clock gives another result.
 import { isLispingError, type Invocation, type SourceRef, type UserFunction } from '@lisping/core';
 import type { Source } from '../instrument/conditions.ts';
 import { passVariableHint, probeValues, userReads } from '../properties/environment.ts';
@@ -17,7 +21,7 @@ interface Variation {
   /** The text that follows "depends on" in the message, such as "the clock". */
   readonly cause: string;
   readonly change: Change;
-  /** The cache key of the shadow instance that is loaded under `change`. */
+  /** The cache key of the shadow instance that is evaluated under `change`. */
   readonly instance: string;
   readonly labels: readonly [string, string];
   readonly hint: string;
@@ -44,7 +48,7 @@ export class ShadowInstances {
   readonly #check: Check;
   readonly #monitor: Monitor;
   readonly #supply: Instances;
-  /** The functions of each shadow instance, by its key. The list is empty if that instance has failed to load. */
+  /** The functions of each shadow instance, by its key. The list is empty if evaluating the job file has failed. */
   readonly #instances = new Map<string, readonly UserFunction[]>();
   readonly #bySource = new Map<Source, readonly Variation[]>();
   readonly #byVariable = new Map<string, readonly Variation[]>();
@@ -56,7 +60,10 @@ export class ShadowInstances {
     this.#supply = supply;
   }
 
-  /** Prepares the shadow instances that must be loaded under a change, because the job file's top level reads it. */
+  /**
+   * Prepares an instance for each variation of what the job file may have read at its top level. Probes are
+   * synchronous, so a job file with top-level `await` must be evaluated before the task starts.
+   */
   async prepare(functions: readonly UserFunction[]): Promise<void> {
     const variations = [
       ...[...this.#monitor.usesOfEvaluation.recent].flatMap((source) => this.#variationsOf(source)),
@@ -90,12 +97,15 @@ export class ShadowInstances {
     return null;
   }
 
-  /** Probes the shadow instance that has the usual conditions. Returns null if the job file does not load. */
+  /** Calls a function in the shadow instance with the usual conditions. Returns null if its evaluation has failed. */
   probeUnchanged(id: number, invocation: Invocation): ProbeResult | null {
     return this.#call('usual', {}, id, invocation);
   }
 
-  /** Tests whether a result depends on an environment variable that the program has read. `values` is the most values to try for each. */
+  /**
+   * Tests whether a function's result depends on an environment variable that the program has read. `values` is the
+   * most values to try for each variable.
+   */
   varyVariables(
     id: number,
     invocation: Invocation,
@@ -110,6 +120,7 @@ export class ShadowInstances {
     return this.#find(id, invocation, variations);
   }
 
+  /** Returns the first variation under which the function `id` gives another result than usual, or null. */
   #find(id: number, invocation: Invocation, variations: readonly Variation[]): Dependence | null {
     if (variations.length === 0) return null;
     const usual = this.probeUnchanged(id, invocation);
@@ -167,6 +178,7 @@ export class ShadowInstances {
     return variations;
   }
 
+  /** Returns other values to try for each variable that was read. `code` is the text of the function under test. */
   #variationsOfVariables(code: string, values: number = Infinity): Variation[] {
     return userReads(this.#monitor.variablesRead, this.#check.locate).flatMap(({ name, where }) => {
       const local = this.#monitor.variable(name);

@@ -1,4 +1,6 @@
-// Counts the rows of each key as the reduce tasks of a pass receive them.
+// Measures skew for `lisping check`. All rows of a key go to one reduce task, so a very frequent key makes that task
+// slow. This file counts the rows of each key as the reduce tasks of a pass receive them, and reports the heaviest keys
+// and how evenly the rows would spread over a typical number of reduce tasks.
 import type { AnyJob } from '@lisping/core';
 import { withValueSteps } from '@lisping/host/instruments';
 import type { Meter } from '../budget.ts';

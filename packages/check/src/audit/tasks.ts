@@ -1,5 +1,9 @@
-// Runs the tasks of one pass on this thread, each within a budget. As in `lisping run`, the tasks stream their input,
-// and keep their output in temporary files.
+// Runs the tasks of one pass for `lisping check`, on this thread, each within a budget of time or rows. As in
+// `lisping run`, the tasks stream their input, and keep their output in temporary files.
+//
+// A `Pacer` decides which rows an attempt processes. For example, if a task turns out to be too slow after 1,000 rows,
+// that attempt stops, the task's rows are counted, and a second attempt processes a sample of the rest. Unlike after a
+// retry, the output of both attempts is kept.
 import { join } from 'node:path';
 import {
   counterOf,
@@ -57,14 +61,14 @@ export interface Coverage {
 export interface TaskOptions extends Pick<Check, 'fileSystems' | 'onLate'> {
   readonly monitor: Monitor;
   readonly change: Change;
-  /** Returns the job for one attempt. It is called under the monitor. */
+  /** Returns the job for one attempt. It is called while the monitor observes the clock and the other globals. */
   readonly createJob: () => AnyJob;
   readonly settings: Omit<TaskSettings, 'maps'>;
   /** If false, parts are encoded and then discarded. */
   readonly keepsParts: boolean;
 }
 
-/** The grace period in which a task may finish its current row after its budget ends, as a fraction of the limit. */
+/** How long a task may work on its current row after its budget ends, as a fraction of the whole check's limit. */
 const GRACE_SHARE = 0.05;
 /** The fraction of a task's remaining budget for counting its rows before a second attempt. */
 const COUNTING_SHARE = 1 / 4;
@@ -104,8 +108,8 @@ export class TaskRunner {
   }
 
   /**
-   * Runs each piece of a task's rows as a task of its own, and skips no row within a piece. `prepare` is called
-   * between two pieces.
+   * Divides a map task at its `cuts`, and runs each piece as a task of its own, without sampling. For example, the cuts
+   * `[3, 21]` give one task for the first 3 rows, and one for the next 18. `prepare` is called between two pieces.
    */
   async runInPieces(task: Task, budget: Budget, prepare: () => Promise<void>): Promise<Coverage> {
     let rows = 0;
@@ -128,6 +132,7 @@ export class TaskRunner {
     return this.#coverageOf(task, second, total);
   }
 
+  /** Returns how much of a task was processed: by rows if their `total` is known, and otherwise by bytes. */
   #coverageOf(task: Task, last: Pacer, total: number | null): Coverage {
     const rows = last.takenInAll;
     if (last.stop !== 'spent' && last.skipped === 0) return { rows, share: 1, isWhole: true };
@@ -138,6 +143,7 @@ export class TaskRunner {
     return { rows, share: Math.min(1, share), isWhole: false };
   }
 
+  /** Runs one attempt and keeps its output. Returns its pacer, which knows the rows taken and why it has stopped. */
   #attempt(task: Task, budget: Budget, pace: Pace): Pacer {
     const { monitor, change, createJob, keepsParts, settings } = this.#options;
     const { meter } = budget;
@@ -145,7 +151,7 @@ export class TaskRunner {
     const openPart = (): FileWriter => (keepsParts ? createTemporaryFile(path) : DISCARD);
     const storesSegments = task.kind === 'map' && settings.reduces > 0;
     const where = (): RecordRef | undefined => monitor.where();
-    // The watchdog may start the task again, and each start needs a new pacer.
+    // The watchdog that detects hangs may restart a slow task, and each start needs a new pacer.
     let pacer = new Pacer(budget, pace, where);
     try {
       const result = monitor.runTask(budget, change, (tracker) => {
@@ -242,7 +248,7 @@ function bytesBefore(task: Task, record: RecordRef | undefined): number {
   let bytes = 0;
   for (const { file, range } of task.slices) {
     const end = range.start + range.length;
-    // The offsets of a compressed file exceed its size.
+    // In a compressed file, offsets count decompressed bytes, and so may lie beyond the end of the last range.
     const isInRange = record.offset >= range.start && (record.offset < end || end >= file.size);
     if (file.path === record.input && isInRange) return bytes + record.offset - range.start;
     bytes += range.length;
