@@ -1,4 +1,9 @@
-/** The viewer's root component. It owns the `View` state and repaints the page when that changes. */
+/**
+ * The root component of the HTML report. It owns the `View` state and repaints the page when that changes.
+ *
+ * A report has one run for each pass of the program, and one more if the simulator has minimized a failure. A run is
+ * simulated (`lisping sim`) or real (`lisping run`). A record is one event of a run, identified by its index.
+ */
 import { plural } from '@lisping/core/strings';
 import { updateHeader, header, isDark, legend, nextTheme, runPicker, tabBar } from './controls.ts';
 import { compareView } from './compare.ts';
@@ -30,7 +35,7 @@ import {
   type View,
 } from './view.ts';
 
-/** With fewer slots than this, the lanes of a real run are already tall. */
+/** A real run with fewer task slots than this has room for tall lanes anyway, so it gets no "tall lanes" checkbox. */
 const CROWDED_SLOTS = 20;
 
 export class App {
@@ -41,8 +46,9 @@ export class App {
   #diagram: Diagram | null = null;
   #overview: Overview | null = null;
   #states: NodeStates | null = null;
+  /** The records that match the search, or null if no text is searched for. */
   #matches: Uint32Array | null = null;
-  /** The records without and with the internal ones. */
+  /** The two versions of the event list: index 0 omits internal events, such as heartbeats, and index 1 has them. */
   #lists: readonly Listed[] = [];
   #searched = '';
   #isPaintScheduled = false;
@@ -125,7 +131,9 @@ export class App {
     this.#paint();
   }
 
-  /** A real run has no messages, faults or checks, so the controls for them are left out. */
+  /**
+   * True for a report of `lisping run`. It has no messages, faults or checks, so the controls for them are left out.
+   */
   get #isReal(): boolean {
     return this.#runs[0]?.role === 'real';
   }
@@ -140,7 +148,10 @@ export class App {
     return this.#lists[Number(this.#view.showsInternal)]!;
   }
 
-  /** Updates the view, and schedules one repaint for the next frame. */
+  /**
+   * Updates the view, and schedules one repaint for the next frame. Switching to another run resets the selection and
+   * the zoom, unless `change` has a time range.
+   */
   #change(change: Partial<View>): void {
     const before = this.#run;
     this.#view = { ...this.#view, ...change };
@@ -366,6 +377,9 @@ export class App {
     document.body.append(h('div', { class: 'print-only' }, ...views));
   }
 
+  /**
+   * Multiplies the visible time range by `factor`, around the selection if it is visible. Infinity shows the whole run.
+   */
   #zoom(factor: number): void {
     const run = this.#run;
     const view = this.#view;
@@ -464,6 +478,9 @@ export class App {
     ];
   }
 
+  /**
+   * Handles Enter. In the search box it goes to the next match, and elsewhere to the other end of the selected message.
+   */
   #follow(): void {
     if (document.activeElement === this.#input) {
       this.#input.blur();

@@ -1,4 +1,6 @@
-/** Shows the minimized failing schedule next to the original. */
+/**
+ * The tab that shows a failed simulation next to its minimized version: a simpler schedule of faults that still fails.
+ */
 import { plural } from '@lisping/core/strings';
 import { Diagram, type DiagramState } from './diagram.ts';
 import { h } from '../page/dom.ts';

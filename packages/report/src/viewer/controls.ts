@@ -1,4 +1,4 @@
-/** The controls around the views: header, tabs, run picker, legend and theme. */
+/** The controls around the views of the HTML report: header, tabs, run picker, legend and theme. */
 import { plural } from '@lisping/core/strings';
 import { button, h, type Child } from '../page/dom.ts';
 import type { Report } from '../format/report.ts';
@@ -108,6 +108,7 @@ export function runPicker(runs: readonly Run[], onRun: (run: number) => void): H
   return select;
 }
 
+/** The CSS classes of a legend's color sample, and its label. */
 type LegendItem = readonly [sample: string, text: string];
 
 const WORK: readonly LegendItem[] = [
@@ -134,7 +135,7 @@ const SCOREBOARD: readonly LegendItem[] = [
   ['process stopped', 'process down'],
 ];
 
-/** Returns the items of `WORK` that occur in a real run. */
+/** Returns the legend for a pass of `lisping run`, with only the items of `WORK` that occur in that pass. */
 function realItems({ bars, shapes }: Run): LegendItem[] {
   const seen = new Set<string>(shapes.some(([event]) => event === 'stopped') ? ['down'] : []);
   for (let bar = 0; bar < bars.count; bar++) {

@@ -1,4 +1,4 @@
-/** Formats times and records for display. */
+/** Formats times and records for display. A record is one event of a run's trace, identified by its index. */
 import { nodeName, shapeOf, textOf, type Run } from './model.ts';
 
 /** Formats microseconds as seconds: `4.100 s`. */
@@ -51,6 +51,7 @@ function join(...text: readonly string[]): string {
   return text.filter((word) => word !== '').join(' ');
 }
 
+/** Describes what the network did to a message. The text is empty for a normal delivery. */
 function fateText(fate: string): string {
   switch (fate) {
     case 'lost':

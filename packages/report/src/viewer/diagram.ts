@@ -1,4 +1,10 @@
-/** The space-time diagram of a run: a canvas with one lane per node and a zoomable time axis. */
+/**
+ * The space-time diagram of a run: a canvas with one horizontal lane per node and a zoomable time axis. This file
+ * handles sizing and pointer input, and `draw/` does the drawing.
+ *
+ * The canvas is only as large as the viewport. An empty spacer gives the scroll bar the height of all lanes, and each
+ * scroll redraws the canvas. A record is one trace event, and a bar is one task attempt. Times are in microseconds.
+ */
 import { h } from '../page/dom.ts';
 import { drawScoreboard } from './draw/scoreboard.ts';
 import { drawAxes, drawBackground, drawFaults, drawMarkers, type Scene } from './draw/frame.ts';
@@ -11,19 +17,25 @@ import { describeRecord, formatTime } from './describe.ts';
 
 /** What the diagram displays. */
 export interface DiagramState {
+  /** `work` shows attempts and messages. `scoreboard` shows the state that the primary records for each replica. */
   readonly mode: 'work' | 'scoreboard';
+  /** The visible time range. */
   readonly from: number;
   readonly to: number;
+  /** The indexes of the selected record and node. */
   readonly record: number;
   readonly node: number;
   readonly layers: Layers;
   readonly isTall: boolean;
+  /** The records that match the search, or null without a search. */
   readonly matches: Uint32Array | null;
   readonly palette: Palette;
 }
 
 export interface DiagramEvents {
+  /** Called on a click. `node` is 0 for a fault that belongs to no single node. */
   onSelect(record: number, node: number): void;
+  /** Called when the user pans or zooms. The diagram changes only once its owner calls `show`. */
   onSpan(from: number, to: number): void;
 }
 
@@ -65,7 +77,7 @@ export class Diagram {
     else this.#paint();
   }
 
-  /** Sets the height from the lanes, for use outside a flexible layout. */
+  /** Sizes the diagram to its lanes, for a page whose layout does not give the diagram a height. */
   fit(): void {
     const { height } = layOut(this.#run, FIT_HEIGHT, false);
     this.element.style.height = `${height + MARKER_LABEL_HEIGHT}px`;
@@ -189,7 +201,7 @@ export class Diagram {
     this.#events.onSelect(record ?? this.#state?.record ?? 0, node);
   }
 
-  /** In a real run, returns the record that ends the bar under the pointer. */
+  /** Returns the record that ends the attempt under the pointer, or null. In a simulated run, it is always null. */
   #attemptEndAt(x: number, y: number, node: number): number | null {
     const run = this.#run;
     const state = this.#state;
@@ -208,6 +220,7 @@ export class Diagram {
     return bar < 0 ? null : run.subject.lastIndexOf(bars.attempt[bar] ?? 0);
   }
 
+  /** Returns the node whose lane is at `y`, or 0 if there is no lane. */
   #nodeAt(y: number): number {
     const at = y + this.#scroller.scrollTop;
     const lane = this.#layout?.lanes.find(({ top, height }) => top <= at && at < top + height);
@@ -226,6 +239,9 @@ export class Diagram {
     return list[isBefore ? after - 1 : after] ?? null;
   }
 
+  /**
+   * Returns the fault under the pointer. A fault counts as at least 120 pixels wide, so that its label can be clicked.
+   */
   #faultAt(x: number, y: number): Run['faults'][number] | null {
     const state = this.#state;
     const layout = this.#layout;

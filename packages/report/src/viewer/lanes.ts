@@ -1,10 +1,21 @@
-/** The geometry of a diagram: time runs left to right, and each node has a horizontal lane. */
+/**
+ * The geometry of a run's diagram. Time runs left to right, and each node has a horizontal lane. Lengths are in pixels,
+ * and times in microseconds.
+ *
+ *               0 s       1 s       2 s     the time axis
+ *                 [crash replica-1]         rows of faults
+ *   primary   |                             lanes
+ *   replica-1 | [map-0]
+ */
 import type { Run } from './model.ts';
 import type { ReportedFault } from '../format/report.ts';
 
+/** The width of the column of node names, on the left. */
 export const GUTTER = 104;
+/** The height of the time axis. */
 export const AXIS = 26;
 const FAULT_ROW = 17;
+/** The height of the lane of a node that runs no tasks, such as the primary. */
 const NODE_LANE = 24;
 
 export interface Lane {
@@ -25,7 +36,7 @@ interface FaultRow {
 export interface Layout {
   readonly faults: readonly FaultRow[];
   readonly lanes: readonly Lane[];
-  /** Indexed by node. The world has no lane. */
+  /** The lane of each node. Node 0 stands for the simulator, and has none. */
   readonly laneOf: readonly (Lane | undefined)[];
   readonly height: number;
 }
@@ -55,7 +66,7 @@ export function layOut(run: Run, height: number, isTall: boolean): Layout {
   return { faults: faults.placed, lanes, laneOf, height: top + 8 };
 }
 
-/** Faults that fit in no row share the last one. */
+/** The most rows of faults. A fault that fits in none of them is put in the last row, where it overlaps others. */
 const ROWS_MAX = 6;
 
 /** The approximate width of the whole run in characters, used to estimate label widths. */
@@ -65,6 +76,7 @@ function labelLength(fault: ReportedFault): number {
   return fault.text.length + 4;
 }
 
+/** Puts each fault in the first row where it overlaps neither an earlier fault nor that fault's label. */
 function packFaults(run: Run): { placed: FaultRow[]; rows: number } {
   const ends: number[] = [];
   const perColumn = run.end / COLUMNS;
@@ -94,7 +106,7 @@ export function timeAt({ from, to, width }: Span, x: number): number {
 
 const STEPS: readonly number[] = [1, 2, 5];
 
-/** Returns about `wanted` axis ticks at round times. */
+/** Returns about `wanted` axis ticks at round times, each with the decimals that its label needs in seconds. */
 export function ticks({ from, to }: Span, wanted: number): { at: number; digits: number }[] {
   const raw = (to - from) / Math.max(1, wanted);
   const magnitude = Math.pow(10, Math.floor(Math.log10(Math.max(1, raw))));

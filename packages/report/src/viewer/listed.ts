@@ -1,4 +1,7 @@
-/** Chooses the records of the event list, which leaves out the protocol's bookkeeping until asked. */
+/**
+ * Chooses the records (trace events) that the event list shows. Internal events, such as heartbeats and journal writes,
+ * are hidden unless the user asks for them.
+ */
 import type { Shape } from '../format/report.ts';
 import type { Run } from './model.ts';
 
@@ -8,7 +11,7 @@ const INTERNAL_PREFIXES = ['journal', 'heartbeat', 'location', 'store', 'registe
 const INTERNAL_SUFFIXES = ['-ack', 'job-status'];
 
 function isInternal([event, what]: Shape): boolean {
-  // These two states are the consequences of a fault.
+  // Most changes of a replica's state are routine. `suspect` and `lost` show that the primary has noticed a fault.
   if (event === 'scoreboard' && (what === 'suspect' || what === 'lost')) return false;
   return (
     INTERNAL_EVENTS.has(event) ||
@@ -23,7 +26,7 @@ export interface Listed {
   readonly ofNode: readonly Uint32Array[];
 }
 
-/** Returns the records of a run, in total and by node. */
+/** Returns the indexes of the records to list, for the whole run and for each node. */
 export function listedRecords(run: Run, showsInternal: boolean): Listed {
   const isShown = run.shapes.map((shape) => showsInternal || !isInternal(shape));
   const shown = (records: Uint32Array): Uint32Array =>

@@ -1,4 +1,9 @@
-/** Decodes a run into typed-array columns. */
+/**
+ * Decodes a run, which is the trace of one pass, from the data embedded in the report. A record is one trace event, and
+ * a bar is one task attempt. Since a run can have very many, each field is a typed array, indexed by record or bar.
+ *
+ * For example, record 7 happened `run.at[7]` microseconds into the run, on the node `run.nodes[run.node[7]]`.
+ */
 import {
   OUTCOMES,
   type EncodedRun,
@@ -7,16 +12,19 @@ import {
   type Shape,
 } from '../format/report.ts';
 
+/** The task attempts of a run, in the order in which they started. */
 export interface Bars {
   readonly count: number;
   readonly node: Uint32Array;
   readonly slot: Uint32Array;
+  /** The attempt's name, as an index in `Run.strings`. */
   readonly attempt: Uint32Array;
   readonly isReduce: Uint8Array;
   readonly start: Float64Array;
   /** The end of the shuffle. It equals `end` for an unfinished shuffle, and `start` for a map. */
   readonly shuffled: Float64Array;
   readonly end: Float64Array;
+  /** An index in `OUTCOMES`. */
   readonly outcome: Uint8Array;
 }
 
@@ -35,9 +43,12 @@ export interface Run extends Pick<
   | 'journals'
   | 'attempts'
 > {
+  /** The names of the nodes. Node 0 is `world`, for events that belong to no node. */
   readonly nodes: readonly string[];
+  /** The number of tasks that a worker can run at once. */
   readonly slots: number;
   readonly strings: readonly string[];
+  /** The distinct kinds of record, such as `['sent', 'heartbeat', 'lost']`. `shape` has indexes into this list. */
   readonly shapes: readonly Shape[];
   readonly faults: readonly ReportedFault[];
   /** The number of records. */
@@ -47,21 +58,25 @@ export interface Run extends Pick<
   readonly node: Uint32Array;
   /** The other node involved in the event, or 0. */
   readonly peer: Uint32Array;
+  /** What the event concerns, such as an attempt. Like `detail`, it is an index in `strings`. */
   readonly subject: Uint32Array;
   readonly detail: Uint32Array;
+  /** Depending on the event: an incarnation, an epoch, or an index in `journals`. */
   readonly value: Uint32Array;
-  /** The record at the other end of an arrow, or -1. */
+  /** For the sending of a message, the record of its arrival, and vice versa. Otherwise -1, as for a lost message. */
   readonly link: Int32Array;
   readonly bars: Bars;
   /** For each node, its own records and those of the faults that target it. */
   readonly ofNode: readonly Uint32Array[];
   /** The `sent` records, in time order. */
   readonly arrows: Uint32Array;
-  /** The arrows that are long enough to enter the viewport from far outside it. */
+  /** The `arrows` whose message takes longer than `LONG`, and so may cross a time range that starts much later. */
   readonly longArrows: Uint32Array;
+  /** The time of the last record. */
   readonly end: number;
 }
 
+/** How far before the visible time range `draw/work.ts` searches for messages in flight, in microseconds. */
 const LONG: number = 200_000;
 
 export function decodeRun(encoded: EncodedRun): Run {
@@ -120,6 +135,7 @@ function decodeBars({ bars: count, barRows }: EncodedRun): Bars {
     const end = start + read();
     bars.end[i] = end;
     const shuffle = read();
+    // The shuffle's duration is stored plus 1, so that 0 can mean an unfinished shuffle.
     bars.shuffled[i] = isReduce === 0 ? start : shuffle === 0 ? end : start + shuffle - 1;
     bars.outcome[i] = read();
   }
@@ -203,7 +219,7 @@ export function entriesOf(run: Run, record: number): readonly ReportedEntry[] {
   return run.journals[run.value[record] ?? 0] ?? [];
 }
 
-/** Returns the bar of the attempt that a record of a real run starts or ends, or -1. */
+/** For a pass of `lisping run`: returns the bar of the attempt that a record starts or ends, or -1. */
 export function barOf({ bars, subject }: Run, record: number): number {
   return bars.attempt.indexOf(subject[record] ?? 0);
 }

@@ -1,6 +1,9 @@
 /**
- * Reconstructs the state of a node at any point of a run by folding its trace records. It uses only
- * the trace, not the state machines.
+ * Reconstructs the state of a simulated node at any point of a run, for the side panel. The report has no snapshots of
+ * the nodes, so this file replays their records (trace events) from the start.
+ *
+ * For example, an attempt enters a replica's `running` when its `assign` message is delivered, becomes "mapping" when
+ * `run-map` begins, and leaves when the primary's `report-ack` is delivered.
  */
 import type { ReportedEntry } from '../format/report.ts';
 import { entriesOf, nodeName, shapeOf, textOf, type Run } from './model.ts';
@@ -15,14 +18,16 @@ interface Running {
 export interface NodeState {
   up: boolean;
   paused: boolean;
+  /** The number of the node's current process, which grows with each restart. It is 0 before the first start. */
   incarnation: number;
   readonly running: Map<string, Running>;
-  /** The map outputs on its disk, by attempt. */
+  /** Replica: the attempts whose map output is on the replica's disk. */
   readonly held: Set<string>;
   epoch: number;
   /** Replica: whether it has registered, and when its lease expires. */
   member: boolean;
   leaseUntil: number | null;
+  /** Replica: when each recent heartbeat was sent. A response extends the lease from that time. */
   readonly heartbeats: Map<string, number>;
   /** Primary: the state of each replica, and the journal. */
   readonly scoreboard: Map<string, string>;
@@ -30,11 +35,13 @@ export interface NodeState {
   readonly committedParts: Set<string>;
   journaled: number;
   outcome: string;
-  /** Store. */
+  /**
+   * Store, which holds the job's output: the unpublished uploads, the published parts, and whether `_SUCCESS` exists.
+   */
   readonly uploads: Set<string>;
   readonly parts: Set<string>;
   success: boolean;
-  /** Client. */
+  /** Client: the last status that it has received, and the job's final result. */
   jobStatus: string;
   result: string;
 }
@@ -63,7 +70,9 @@ function initialState(): NodeState {
   };
 }
 
-/** Caches the fold, so that stepping forward on one node is incremental. */
+/**
+ * Computes the states of nodes. It keeps the last state, so that stepping forward on one node replays only new records.
+ */
 export class NodeStates {
   readonly #run: Run;
   readonly #lease: number;
@@ -78,7 +87,7 @@ export class NodeStates {
 
   /** Returns the state of `node` after `record`. The next call may mutate the result. */
   after(node: number, record: number): NodeState {
-    // Store operations are traced at the node that issues them.
+    // An operation on the store is recorded at the node that requests it, so the store's state needs all records.
     const isStore = nodeName(this.#run, node) === 'store';
     const list = isStore ? null : (this.#run.ofNode[node] ?? new Uint32Array());
     const last =
@@ -161,7 +170,7 @@ export class NodeStates {
     }
   }
 
-  /** A new incarnation loses its memory but keeps its disk. */
+  /** Resets the state for a new process of the node. Only the map outputs survive, since they are on disk. */
   #start(incarnation: number): void {
     const { held } = this.#state;
     this.#state = initialState();

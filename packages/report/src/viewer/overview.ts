@@ -5,8 +5,10 @@ import type { Run } from './model.ts';
 import type { Palette } from './palette.ts';
 
 const HEIGHT = 46;
+/** The number of equal time intervals in which running attempts are counted. */
 const BINS = 600;
 
+/** What the minimap highlights: the diagram's time range, the selected event, and the events that match the search. */
 interface Strip {
   readonly from: number;
   readonly to: number;
@@ -86,6 +88,7 @@ export class Overview {
     if (run.faults.length > 0) context.fillText('faults', 12, HEIGHT - 3);
   }
 
+  /** Draws the numbers of running maps, shuffles and reduces as a stacked area chart. */
   #areas(context: CanvasRenderingContext2D, width: number, palette: Palette): void {
     const [maps, shuffles, reduces] = this.#counts;
     const total = (bin: number): number =>
@@ -126,7 +129,10 @@ export class Overview {
   }
 }
 
-/** Counts the running maps, shuffles and reduces in each time bin. */
+/**
+ * Counts the running maps, shuffles and reduces in each time bin. An attempt that runs in the bins 2 to 4 adds 1 at bin
+ * 2 and subtracts 1 at bin 5. The running sum of these changes is the count.
+ */
 function countsOf({ bars, end }: Run): readonly [Float64Array, Float64Array, Float64Array] {
   const changes = [0, 1, 2].map(() => new Float64Array(BINS + 1));
   const bin = (at: number): number => Math.min(BINS, Math.floor((at / Math.max(1, end)) * BINS));

@@ -1,7 +1,7 @@
 /** The colors of the canvases. They come from the style sheet, which defines both themes. */
 import { h } from '../page/dom.ts';
 
-/** The custom property of each color. */
+/** The CSS custom property of each color, without its leading `--`. */
 const COLORS = {
   background: 'background',
   band: 'band',
@@ -33,7 +33,7 @@ const STATE_COLORS = {
 } as const;
 
 export interface Palette extends Readonly<Record<keyof typeof COLORS, string>> {
-  /** By a replica's state on the scoreboard. */
+  /** The color of each state that the primary can record for a replica, such as `idle`. */
   readonly states: Readonly<Record<string, string>>;
 }
 
@@ -42,7 +42,10 @@ export function readPalette(): Palette {
   return { ...resolve(COLORS), states: resolve(STATE_COLORS) };
 }
 
-/** A canvas cannot evaluate `light-dark()`, so an element does. */
+/**
+ * Returns the color of each CSS custom property. The properties use `light-dark()`, which a canvas cannot evaluate, so
+ * each is applied to a temporary element, whose computed color is then read.
+ */
 function resolve<Name extends string>(properties: Record<Name, string>): Record<Name, string> {
   const probe = document.head.appendChild(h('meta'));
   const colors = { ...properties };

@@ -1,9 +1,16 @@
-/** The graph of a program's inputs, passes and outputs, from left to right. It selects a pass. */
+/**
+ * Draws a program's inputs, passes and outputs as a graph, from left to right. Clicking a pass selects it.
+ *
+ * For example, if pass 1 reads `sales`, and pass 2 joins the result with `shops`, both inputs are in column 0, and the
+ * passes in columns 1 and 2. The edge from `shops` crosses column 1 in a lane: a gap beside the box of pass 1.
+ */
 import type { GraphNode } from '../format/report.ts';
 import { button, h } from '../page/dom.ts';
 import type { Run } from './model.ts';
 
-/** Sizes are in pixels. A lane carries a node's edges past a column, clear of its boxes. */
+/**
+ * The size of a lane, which is laid out as an empty box so that its edge avoids the real boxes. Sizes are in pixels.
+ */
 const LANE = { width: 0, height: 0 };
 const GAP = { x: 40, y: 10 };
 const WIDTH_MAX = 300;
@@ -36,7 +43,8 @@ export class PassGraph {
     sheet.style.width = `${sheetWidth}px`;
     sheet.style.height = `${2 * middle}px`;
     nodes.forEach(({ title, facts, pass, status }, index) => {
-      // This is the last round of a loop, or the minimized schedule of a failure.
+      // A pass may have several runs. A click opens the last: a loop's last round, or the minimized version of a
+      // failure.
       const run = runs.findLastIndex((each) => each.pass === pass);
       const element = pass === null ? h('div', { title }) : button('', title, () => onRun(run));
       element.append(h('b', {}, title), ...facts.map((fact) => h('span', {}, fact)));
@@ -89,8 +97,9 @@ function sizeOf({ title, facts, pass }: GraphNode): Pick<Box, 'width' | 'height'
 }
 
 /**
- * Puts each node in the column after those that it reads, and orders a column by their mean height,
- * as in Sugiyama's layered drawing. Returns a box for each node, and the edges as one SVG path.
+ * Puts each node in the first column after all the nodes that it reads. To reduce crossings, a column is ordered by the
+ * mean vertical position of each node's sources, as in Sugiyama's layered drawing. Returns a box for each node, the
+ * edges as one SVG path, and half the graph's height as `middle`.
  */
 function layOut(nodes: readonly GraphNode[]): { boxes: Box[]; edges: string; middle: number } {
   const columns: number[] = [];

@@ -15,7 +15,7 @@ import { keyEventsSection, type SummaryEvents } from './summary.ts';
 import { failureRecord } from './view.ts';
 
 const FAULTS_MAX = 5;
-/** A longer command holds a replay id. It is meant to be copied, not read. */
+/** The longest command that is wrapped for reading. A longer one holds a replay id, and is only meant to be copied. */
 const READABLE_COMMAND_MAX = 200;
 
 export function problemsView({ failure, warnings }: Report, events: SummaryEvents): HTMLElement {
@@ -39,7 +39,7 @@ export function failureBanner({ failure }: Report, run: Run, onExplain: () => vo
   ];
 }
 
-/** The evidence is on the left and the next steps are on the right, so that both start in view. */
+/** Renders a failure or a warning. Its evidence is on the left and its fix on the right, so that both start in view. */
 function problemArticle(
   problem: ReportedProblem,
   kind: 'failure' | 'warning',
@@ -146,7 +146,7 @@ function scheduleSection({ facts, faults }: ReportedSchedule): HTMLElement {
   );
 }
 
-/** Hints quote code in backticks. */
+/** Renders the parts of a hint that are in backticks as code. */
 function withInlineCode(text: string): Child[] {
   return text
     .split(/`([^`]+)`/)

@@ -1,10 +1,11 @@
-/** A virtualized list of records, which renders only the visible rows. */
+/** The scrolling list of a run's records (trace events). Only the rows in view exist in the DOM. */
 import { h } from '../page/dom.ts';
 import { lowerBound, nodeName, type Run } from './model.ts';
 import { describeRecord } from './describe.ts';
 
+/** The height of a row, in pixels. */
 const ROW = 21;
-/** Browsers limit an element's height to about ten million pixels. */
+/** The most rows that the list shows, since browsers limit an element's height to about ten million pixels. */
 const ROWS_MAX = 400_000;
 
 export class RecordList {
@@ -59,6 +60,7 @@ export class RecordList {
     }
   }
 
+  /** Renders the rows in view, and three more on each side. */
   #fill(): void {
     const run = this.#run;
     const records = this.#records;

@@ -1,11 +1,12 @@
 /**
- * Full-text search over records. A record must match every word of the query. A query that is a
- * time, such as `12.5` or `12.5s`, jumps to that time instead.
+ * Full-text search over the records (trace events) of a run. A record must match every word of the query, so
+ * `replica-2 assign` finds the assignments to that replica. A query that is a time, such as `12.5` or `12.5s`, jumps to
+ * that time instead.
  */
 import { lowerBound, type Run } from './model.ts';
 
 export interface Found {
-  /** The matching records in order, or `null` if the query has no words. */
+  /** The matching records in order, or `null` if the query is empty or a time. */
   readonly matches: Uint32Array | null;
   /** The record to jump to, if the query is a time. */
   readonly record: number | null;
@@ -35,7 +36,10 @@ export function search(run: Run, query: string): Found {
   return { matches: Uint32Array.from(matches), record: null };
 }
 
-/** A search term, matched once against each interned string instead of once per record. */
+/**
+ * One word of a query. Records refer to shared lists of strings, node names and kinds of event, so the word is matched
+ * once against each entry of those lists. Testing a record then takes only a few array lookups.
+ */
 class SearchTerm {
   readonly #run: Run;
   readonly #strings: Uint8Array;
@@ -64,7 +68,7 @@ class SearchTerm {
   }
 }
 
-/** A term that ends in a digit matches whole numbers only: `map-3` does not match `map-30`. */
+/** Returns a test for texts that contain `word`. A final number must match in full: `map-3` does not match `map-30`. */
 function matcher(word: string): (text: string) => boolean {
   if (!/\d$/.test(word)) return (text) => text.includes(word);
   return (text) => {

@@ -1,4 +1,10 @@
-/** Derives intervals from a run: when nodes are down or paused, and each scoreboard state. */
+/**
+ * Turns the events of a run into the intervals that the diagram draws: when each node is down or paused, and which
+ * state each replica has on the scoreboard, the primary's record of its replicas.
+ *
+ * For example, `stopped` at 2 s and `started` at 5 s give the node a `down` interval from 2 s to 5 s. An interval lasts
+ * until `run.end` unless a later event closes it.
+ */
 import { shapeOf, type Run } from './model.ts';
 
 export interface Interval {
@@ -11,7 +17,7 @@ interface ScoreboardInterval extends Interval {
 }
 
 export interface Spans {
-  /** Indexed by node. */
+  /** The intervals in which each node is down, indexed by node, as is `paused`. */
   readonly down: readonly (readonly Interval[])[];
   readonly paused: readonly (readonly Interval[])[];
   /** For each primary, the scoreboard history indexed by replica. */
@@ -73,6 +79,7 @@ export function spansOf(run: Run): Spans {
     healedAt,
   };
 
+  /** Ends the last interval of a list at `at`, if that interval is still open. */
   function close(list: Interval[] | undefined, at: number): void {
     const last = list?.at(-1);
     if (last !== undefined && last.to === run.end) last.to = at;

@@ -1,4 +1,8 @@
-/** The view state, and its encoding as a URL fragment so that a view can be shared. */
+/**
+ * What the report's page currently shows, and its encoding as a URL fragment so that a view can be shared. For example,
+ * `#v=timeline&r=0&e=42&n=primary&z=0-2000000` shows the first two seconds of run 0, and selects event 42 and the
+ * primary.
+ */
 import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
 import { lowerBound, nodeName, outcomeOf, textOf, type Run } from './model.ts';
@@ -25,10 +29,15 @@ export function tabsOf({ failure, warnings, runs }: Report): Tab[] {
 }
 
 export interface View {
+  /**
+   * The index of the selected run. A run is the trace of one pass, from the simulator or from `lisping run` (`real`).
+   */
   readonly run: number;
   readonly tab: Tab;
+  /** The indexes of the selected trace event and node. */
   readonly record: number;
   readonly node: number;
+  /** The visible time range, in microseconds. */
   readonly from: number;
   readonly to: number;
   readonly query: string;
@@ -36,7 +45,7 @@ export interface View {
   readonly isTall: boolean;
   /** The filter of the event list. */
   readonly list: 'all' | 'node' | 'matches';
-  /** Whether the event list and the keys that step through it include internal events. */
+  /** Whether the event list and the keys that step through it include internal events, such as heartbeats. */
   readonly showsInternal: boolean;
 }
 
@@ -109,8 +118,10 @@ function decoded(text: string): string {
 }
 
 /**
- * Returns the run to open: the minimized schedule, else the slowest pass of a real run, else the failed pass, else the first pass in which
- * a fault has ended an attempt, else the first that has a fault.
+ * Returns the index of the run on which the report opens:
+ * - After a failure: the minimized simulation if there is one, or else the failed pass.
+ * - After a successful `lisping run`: the slowest pass.
+ * - After a passed simulation: the first pass with a lost or failed attempt, or else the first with a fault.
  */
 export function firstRun(runs: readonly Run[], verdict: Report['verdict']): number {
   const minimal = runs.findIndex(({ role }) => role === 'minimal');
@@ -156,13 +167,16 @@ export function firstView(run: Run): View {
   };
 }
 
-/** Returns the record of the violation, or else the one where the client learned that the job failed. */
+/**
+ * Returns the event at which an invariant was violated, or else the event at which the client learned that the job
+ * failed. Returns null if the run has neither.
+ */
 export function failureRecord(run: Run): number | null {
   const violation = run.timeline.find(({ isViolation }) => isViolation);
   if (violation !== undefined) {
     let record = lowerBound(run.count, (index) => run.at[index] ?? 0, violation.at + 1) - 1;
-    // Wrong output is detected when the job reports success, and a violation ends the run.
-    // Select the event before those.
+    // Wrong output is detected only when the job reports success, and a violation ends the run. So the last events may
+    // only say "succeeded" or "end", which would not explain the failure. Select the event before them.
     while (record > 0 && /succeed|^end /.test(describeRecord(run, record))) record--;
     return Math.max(0, record);
   }

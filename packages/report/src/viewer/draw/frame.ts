@@ -1,4 +1,7 @@
-/** Draws the parts common to all diagrams: the axis, lanes, faults and markers. */
+/**
+ * Draws the parts that the timeline and the scoreboard share: the time axis, the horizontal lane of each node, the
+ * injected faults and the vertical markers.
+ */
 import type { ReportedFault } from '../../format/report.ts';
 import { AXIS, GUTTER, ticks, xOf, type Lane, type Layout, type Span } from '../lanes.ts';
 import { nodeName, type Run } from '../model.ts';
@@ -10,15 +13,18 @@ import { formatTime } from '../describe.ts';
 export interface Scene {
   readonly context: CanvasRenderingContext2D;
   readonly run: Run;
+  /** The intervals in which each node is down or paused, and the states on each scoreboard. */
   readonly spans: Spans;
   readonly layout: Layout;
+  /** The visible time range, and the width of the canvas. */
   readonly span: Span;
   readonly height: number;
   readonly top: number;
   readonly palette: Palette;
-  /** The selected record and node. */
+  /** The indexes of the selected trace event and node. */
   readonly record: number;
   readonly node: number;
+  /** The indexes of the events that match the search, or null without a search. */
   readonly matches: Uint32Array | null;
 }
 
@@ -96,6 +102,7 @@ export function extent(span: Span, { from, to }: Interval): [x: number, width: n
   return [x, Math.min(span.width, xOf(span, to)) - x];
 }
 
+/** Fills a rectangle with diagonal lines. */
 function hatch(
   context: CanvasRenderingContext2D,
   x: number,
@@ -263,6 +270,7 @@ export function drawMarkers(scene: Scene): void {
   flag(scene, run.at[record] ?? 0, palette.accent, '', []);
 }
 
+/** Draws a vertical line at the time `at`, with its label at the bottom. */
 function flag(
   { context, span, height, palette }: Scene,
   at: number,

@@ -1,6 +1,7 @@
 /**
- * Draws the scoreboard over time. A band shows a replica's state according to each primary, and a
- * thin line below it shows whether the process was actually up.
+ * Draws the scoreboard over time. The scoreboard is the primary's record of the state of each replica (worker), such as
+ * `idle` or `lost`. A band shows that state for each primary, and a thin line below it shows whether the process was
+ * actually up. For example, a replica behind a network partition may be `lost` while its line continues.
  */
 import { extent, shownLanes, SMALL, type Scene } from './frame.ts';
 import { GUTTER, type Lane } from '../lanes.ts';
@@ -39,6 +40,7 @@ function drawLane(scene: Scene, lane: Lane): void {
   drawProcessLine(scene, lane, PROCESS_LINE_HEIGHT);
 }
 
+/** Returns true if a state's color is so dark that its label must be white. */
 function isDark(state: string): boolean {
   return state === 'mapping' || state === 'reducing' || state === 'lost';
 }

@@ -1,4 +1,10 @@
-/** Draws attempts as bars in their replicas' slots, and messages as arrows between lanes. */
+/**
+ * Draws task attempts as bars in the slots of their replicas (workers), and messages as arrows between the lanes of
+ * nodes. A record is one trace event, and an arrow is identified by the record that sends its message.
+ *
+ * The detail depends on how much is in view. For example, of 10,000 delivered messages only every fourth is drawn,
+ * faintly and without an arrowhead. Lost messages are not sampled, since they often explain a failure.
+ */
 import type { ReportedAttempt } from '../../format/report.ts';
 import { drawOutages, shownLanes, SMALL, type Scene } from './frame.ts';
 import { GUTTER, xOf } from '../lanes.ts';
@@ -33,6 +39,7 @@ function firstShown({ run, span }: Scene): number {
   return lowerBound(run.count, (index) => run.at[index] ?? 0, span.from);
 }
 
+/** Returns the index after the last record in the visible time range. */
 function lastShown({ run, span }: Scene): number {
   return lowerBound(run.count, (index) => run.at[index] ?? 0, span.to + 1);
 }
@@ -147,8 +154,11 @@ function cross(
 
 /** More arrows than this are unreadable, so the diagram draws an even sample. */
 const ARROWS_MAX = 2500;
+/** With this many records in view, their ticks and the dots of search matches are omitted. */
 const TICKS_MAX = 4000;
+/** With more records in view than this, the arrows are drawn behind the bars. */
 const CROWDED = 1500;
+/** With this many arrows drawn, their arrowheads are omitted. */
 const HEADS_MAX = 400;
 
 type Class = 'assign' | 'report' | 'heartbeat' | 'other';
@@ -159,6 +169,10 @@ function classOf(message: string): Class {
   return message === 'heartbeat' || message === 'heartbeat-response' ? 'heartbeat' : 'other';
 }
 
+/**
+ * Draws the messages that cross the visible time range. Such a message may have been sent before that range, so the
+ * search starts 200 ms earlier. The few messages that take longer are listed in `run.longArrows`.
+ */
 function drawArrows(scene: Scene, withHeartbeats: boolean): void {
   const { context, run, span, palette } = scene;
   const classes = run.shapes.map(([, message]) => classOf(message));
@@ -238,6 +252,9 @@ function countArrows(
 
 type Line = readonly [x: number, y: number, toX: number, toY: number];
 
+/**
+ * Returns the line between the records `from` and `to`, or null if it is outside the time range or a node has no lane.
+ */
 function arrowLine({ run, layout, span, top }: Scene, from: number, to: number): Line | null {
   const start = layout.laneOf[run.node[from] ?? 0];
   const end = layout.laneOf[run.node[to] ?? 0];
@@ -248,6 +265,7 @@ function arrowLine({ run, layout, span, top }: Scene, from: number, to: number):
   return [x, start.middle - top, toX, end.middle - top];
 }
 
+/** Draws the arrowhead of a message. */
 function head(scene: Scene, arrow: number, color: string): void {
   const line = arrowLine(scene, arrow, scene.run.link[arrow] ?? 0);
   if (line === null) return;
