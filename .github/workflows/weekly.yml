@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The suites of tools/programs.mjs. `fresh` includes `engines` and `failures`.
+        # The suites of tools/scripts/programs.mjs. `fresh` includes `engines` and `failures`.
         suite: [fresh, swarm, exhaustive, hadoop, yarn, clusters, webhdfs, chaos]
     uses: ./.github/workflows/debian.yml
     with:

@@ -9,7 +9,7 @@ export const githubSlug = (heading) =>
     .replaceAll(/[^\p{L}\d_ -]/gu, '')
     .replaceAll(' ', '-');
 
-/** Draws diagrams, and captions a block by its info string, which tools/markdown.ts describes. */
+/** Draws diagrams, and captions a block by its info string, which tools/test/markdown.ts describes. */
 export function codeBlocks(md) {
   const { escapeHtml } = md.utils;
   const { fence, code_inline: inlineCode } = md.renderer.rules;

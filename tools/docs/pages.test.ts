@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
-import { blocksIn } from '../markdown.ts';
+import { blocksIn } from '../test/markdown.ts';
 
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 

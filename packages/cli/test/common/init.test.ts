@@ -1,4 +1,4 @@
-// `lisping init`. tools/package.test.ts installs and tests the projects that it writes.
+// `lisping init`. tools/test/package.test.ts installs and tests the projects that it writes.
 // @module-tag long
 import { readdirSync, readFileSync, watch } from 'node:fs';
 import { gunzipSync } from 'node:zlib';

@@ -7,10 +7,10 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { SEED } from '@lisping/test-support/cases';
 import { skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
-import { CaseRunner, type Case } from './fidelity/src/case-runner.ts';
-import { checkCases } from './fidelity/src/check.ts';
-import { difference } from './fidelity/src/compare.ts';
-import { startLocalHadoop, type LocalHadoop } from './fidelity/src/local-hadoop.ts';
+import { CaseRunner, type Case } from '../fidelity/src/case-runner.ts';
+import { checkCases } from '../fidelity/src/check.ts';
+import { difference } from '../fidelity/src/compare.ts';
+import { startLocalHadoop, type LocalHadoop } from '../fidelity/src/local-hadoop.ts';
 
 const isCi = process.env['CI'] === 'true';
 // `npm run soak -- hadoop` runs many more.

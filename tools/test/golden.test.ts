@@ -6,9 +6,13 @@ import { expect, test } from 'vitest';
 import { lispingJson, ROOT } from '@lisping/test-support/cli';
 
 test('the golden seeds give the recorded hashes', { tags: 'long' }, () => {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/golden.mjs')], {
-    encoding: 'utf8',
-  });
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [join(ROOT, 'tools/scripts/golden.mjs')],
+    {
+      encoding: 'utf8',
+    },
+  );
   expect(status, stdout + stderr).toBe(0);
   expect(stdout).toMatch(/^([1-9]\d*) of \1 hashes match/);
 });

@@ -57,7 +57,7 @@ const PROGRAMS = {
     ],
     swarm: {
       project: 'packages/test-support',
-      command: ['node', 'tools/swarm.mjs', '100000', '--seed', NEW_SEED],
+      command: ['node', 'tools/scripts/swarm.mjs', '100000', '--seed', NEW_SEED],
     },
     exhaustive: {
       // A reference to test-support would keep the search from compiling its own copy of sim.

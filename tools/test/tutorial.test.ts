@@ -17,7 +17,7 @@ const [port] = await freePorts(1);
 
 beforeAll(() => {
   mkdirSync(home);
-  execFileSync('node', ['tools/pack.mjs', join(home, 'lisping.tgz')], { cwd: ROOT });
+  execFileSync('node', ['tools/scripts/pack.mjs', join(home, 'lisping.tgz')], { cwd: ROOT });
 }, 120_000);
 afterAll(() => rmSync(scratch, { recursive: true, force: true }), 120_000);
 

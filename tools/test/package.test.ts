@@ -35,7 +35,7 @@ let installLog = '';
 
 beforeAll(() => {
   // `npm run pack` would rebuild the executable while other tests run it.
-  expect(run(ROOT, 'node', 'tools/pack.mjs', tarball)).toBe(`${tarball}\n`);
+  expect(run(ROOT, 'node', 'tools/scripts/pack.mjs', tarball)).toBe(`${tarball}\n`);
   const manifest = readFileSync(join(TEMPLATES, 'shared/package.json'), 'utf8');
   const { devDependencies } = JSON.parse(manifest) as { devDependencies: unknown };
   writeFileSync(join(home, 'package.json'), JSON.stringify({ type: 'module', devDependencies }));

@@ -16,7 +16,7 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 
 const linesMax = 700;
 
@@ -119,7 +119,7 @@ describe('oxlint rejects', { tags: 'long' }, () => {
       `export function f(x: 'a' | 'b'): number { switch (x) { case 'a': return 1; } return 2; }`,
     ],
     ['core', 'no-unused-vars', 'const unused = 1; export {};'],
-    ['io', 'no-restricted-imports', `export { x } from '../../../tools/markdown.ts';`],
+    ['io', 'no-restricted-imports', `export { x } from '../../../tools/test/markdown.ts';`],
     [
       'runtime',
       'no-floating-promises',
