@@ -1,4 +1,6 @@
-// Enumerates the ways in which a computation can make a series of binary choices, by running it once for each.
+// Enumerates the ways in which a computation can make a series of binary choices, by running it once for each. For
+// example, to see whether a filter can accept a value between 10 and 20, probe.ts lets each of the filter's comparisons
+// choose between 10 and 20. The search is depth-first, and tries false before true.
 
 /** The most choices of one run. There are at most 2 to this power runs. */
 const CHOICES_MAX = 12;
@@ -23,7 +25,7 @@ export class Choices {
     return this.#path[this.#made++] === true;
   }
 
-  /** Prepares the next run. Returns false if all combinations have been tried. */
+  /** Prepares the next run, by turning the last false choice to true. Returns false if there is none left. */
   advance(): boolean {
     const last = this.#path.lastIndexOf(false);
     this.#path.length = last + 1;

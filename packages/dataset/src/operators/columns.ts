@@ -9,7 +9,7 @@ import type { Step } from './task.ts';
 
 type Struct = Record<string, unknown>;
 
-/** The most layouts for which a step keeps its code. Only rows with computed property names have more. */
+/** The most layouts (lists of property names) that a step caches. Only rows with computed names have more. */
 const LAYOUTS_MAX = 256;
 
 export function select(operator: Operator, columns: readonly string[]): Step {
@@ -29,7 +29,10 @@ export function drop(operator: Operator, columns: readonly string[]): Step {
   return (push) => (row) => push(reshape(row, null));
 }
 
-/** Turns each pair of a left join into its row with some columns of its match, which are null if there is no match. */
+/**
+ * The last step of `lookup()`. It takes each `[row, match]` of a left join, and adds columns of the match to the row.
+ * Those columns are null if there is no match.
+ */
 export function attach(operator: Operator, { columns }: AttachNode): Step {
   const added = columns.map(({ name }) => name);
   const getters = columns.map(({ source }) => getterOf(operator, source));

@@ -1,6 +1,9 @@
-// `distinct` groups rows by a canonical encoding, in which properties are sorted and equal numeric values have one
-// type. A row's "form" is what that encoding loses: the order of its properties and its numeric types. Among equal
-// rows, `distinct` keeps the row with the smallest form, so that the result is deterministic.
+// Implements `distinct()`, as a grouping whose key is the whole row.
+//
+// The rows `{ a: 1, b: 2 }` and `{ b: 2n, a: 1 }` are equal. So the key is a canonical encoding, in which properties
+// are sorted and equal numeric values have one type. A row's "form" is what that encoding loses: the order of its
+// properties and its numeric types. Among equal rows, the one with the smallest form is kept, here the first, so that
+// the result does not depend on which row arrives first.
 import { ByteWriter, isStruct, setProperty, type RowCodec } from '@lisping/core';
 import type { Aggregate } from './aggregate.ts';
 import { MIN_PACKING } from './aggregators.ts';
@@ -89,7 +92,10 @@ function canonical(row: unknown): unknown {
   );
 }
 
-/** Returns the lexicographic rank of `names` among all permutations of `sorted`, from its Lehmer code. */
+/**
+ * Numbers an order of columns: returns the lexicographic rank of `names` among all permutations of `sorted`, from its
+ * Lehmer code. For the columns a, b and c, the order a, b, c has the rank 0, then a, c, b has 1, and c, b, a has 5.
+ */
 function rankOf(names: readonly string[], sorted: readonly string[]): number {
   const remaining = [...sorted];
   let rank = 0;

@@ -39,7 +39,8 @@ export class KeyBuffer {
 
   /** Returns a string that identifies a key, and stays valid after the next call. It does not sort like the key. */
   identify(key: unknown): string {
-    // Every encoded key starts with a tag, so a string that starts above all tags needs no encoding to be unique.
+    // An encoded key starts with a byte that tags its type. A string whose first character is above all tags cannot be
+    // mistaken for an encoded key, so it can stand for itself, which saves encoding it.
     const isDistinct = typeof key === 'string' && key.charCodeAt(0) > KEY_TAGS.array;
     return isDistinct && !SURROGATE.test(key) ? detach(key) : textOf(this.encode(key));
   }

@@ -1,4 +1,8 @@
-// The operators of an expectation (ADR 87). Each row gets a finding, and one reduce task adds up the findings.
+// Tests the rules that a program states about its rows, with methods such as `expect()` and `expectCount()` (ADR 87).
+//
+// Each row is turned into a "finding", which lists the rules that the row breaks. The "verdict" is a shuffle that adds
+// up all findings in one reduce task, and fails the run if a rule is broken too often. For example, if 3 of 100 rows
+// break a rule with `maxFailed: 0.02`, the run fails, and its error shows those rows.
 import { formatCount, plural, type RowCodec } from '@lisping/core';
 import { callError } from '../logical/call.ts';
 import { toleratesFailures } from '../logical/counted-operators.ts';
@@ -30,6 +34,7 @@ const EXAMPLES_MAX = 5;
 /** The maximum length of all examples in an error, in characters. A cluster truncates a message at 8,000. */
 const EXAMPLES_LENGTH_MAX = 4000;
 
+/** Returns the step that replaces each row by its `Finding`. */
 export function findings(createOperator: CreateOperator, { expectations }: FindingsNode): Step {
   const rules = expectations.map((each, index) => ({
     index,
@@ -43,7 +48,8 @@ export function findings(createOperator: CreateOperator, { expectations }: Findi
         if (test(row, context)) continue;
         finding ??= [row, []];
         finding[1].push(index);
-        // The run will fail. Skip the later tests, which may throw for a row that breaks this rule.
+        // This rule tolerates no failure, so the run will fail. Skip the later tests, which may rely on this rule and
+        // throw for a row that breaks it.
         if (limit === 0) break;
       }
       push(finding);
@@ -54,7 +60,7 @@ function testOf(operator: Operator, expectation: RowExpectation): Call {
   return expectation.kind === 'test' ? operator.bind(expectation.f) : isAccepted;
 }
 
-/** A `unique` rule is the only rule of its verdict. */
+/** The index of a uniqueness rule in a finding. Such a rule never shares its verdict with another. */
 const UNIQUE_RULE = 0;
 
 /** Pushes a finding for each of the rows that share `key`. As in SQL, a key that is or contains null equals no other. */
@@ -73,7 +79,10 @@ export function findDuplicates(key: unknown, rows: Iterable<unknown>, push: Push
 interface Tally {
   readonly rule: FractionExpectation;
   readonly failed: number;
-  /** The lines of rejected CSV records after their first. Each counts as one more row that has failed. */
+  /**
+   * The lines of rejected CSV records, beyond the first line of each. A stray quote merges many rows into one record,
+   * so each such line counts as one more row that has failed.
+   */
   readonly extraLines: number;
   readonly examples: readonly unknown[];
 }
@@ -87,6 +96,7 @@ interface Totals {
 /** The aggregates for `failed`, `extraLines` and `examples`. */
 const AGGREGATES_PER_RULE = 3;
 
+/** Returns the shuffle that adds up the findings, and throws if a rule has failed. It produces no rows. */
 export function verdict(
   operator: Operator,
   codec: RowCodec,
@@ -114,7 +124,7 @@ export function verdict(
   return {
     ...shuffle,
     openReduce(_, task) {
-      // A test on a part of the input gives no verdict.
+      // `check` and `sim` may run on a sample of the input, which can break a rule that the whole input keeps.
       if (task.instructions.lacksRows === true) return () => {};
       return shuffle.openReduce((pushed) => {
         const totals = pushed as Totals; // from `finish`
@@ -126,6 +136,7 @@ export function verdict(
   };
 }
 
+/** Reports how many rows have broken the rules that allow a share of failures. */
 function reportTolerated({ rows, tallies }: Totals, task: Task): void {
   const tolerant = tallies.filter(({ rule }) => toleratesFailures(rule));
   if (tolerant.length > 0) task.report('testedRows', rows);
@@ -149,6 +160,7 @@ function extraLinesOf(rule: FractionExpectation): Aggregate {
   };
 }
 
+/** Returns the aggregate for `Tally.examples`. `breaks` says whether a finding concerns the rule. */
 function examplesOf(codec: RowCodec, breaks: (finding: unknown) => boolean): Aggregate {
   const rows: Aggregate = first(codec, EXAMPLES_MAX, NO_SORT_KEY);
   return {

@@ -1,4 +1,5 @@
-// Numbers the user's functions in an audited program, and connects each to the auditor.
+// Numbers the user's functions in a program, and connects each to the auditor. The auditor is the part of
+// `lisping check` that observes the calls of these functions, and tests them with extra calls, named "probes".
 import type { Auditor, Invocation, UserFunction } from '@lisping/core';
 import type { MethodCall } from '../logical/call.ts';
 

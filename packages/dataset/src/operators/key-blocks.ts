@@ -36,7 +36,10 @@ import type { Emit, MapSide, Shuffle } from './task.ts';
 type Wire = ReturnType<typeof wireOf>;
 
 const DIGIT_BITS = 6;
-/** The base of the digits. Larger blocks would gain little, and send a few thousand keys to a single reduce task. */
+/**
+ * The keys per block. Keys are written in this base, so the last digit is a key's place in its block. Larger blocks
+ * would gain little, and would send a few thousand consecutive keys to a single reduce task.
+ */
 const BLOCK_KEYS = 2 ** DIGIT_BITS;
 const DIGIT_ZERO = 0x30;
 /** Starts an integer key, which goes on with the digits of its block and then its place. Other keys start with an array's tag. */
@@ -143,7 +146,10 @@ function firstKeyOf(block: string): number | null {
   return first;
 }
 
-/** Returns the map side for a reference run, which has no `TotalsSink`. It emits one entry for each row. */
+/**
+ * Returns the map side for a task without a `TotalsSink`, as in the sequential run that tests compare with. It adds up
+ * nothing itself, and emits one entry for each row.
+ */
 function emittingEntries(grouping: Grouping, fold: TotalsFold, wire: Wire, emit: Emit): Push {
   const scratch = new ByteWriter();
   const write = (block: Encoded, entry: Encoded): void => emit(block, textOf(entry));

@@ -1,6 +1,9 @@
-// Calls a filter with a row of which only some columns are known. A filter that returns false without accessing
-// anything else would return false for every row that has those values. The driver skips partitions with this, and
-// a task derives the tests for its reader.
+// Finds out whether a filter rejects rows before they are read, by calling it with a row of which only some columns are
+// known. Such a call is a "probe". The driver skips partitions and files with it, and a task's reader skips rows.
+//
+// Take `(row) => row.shop === 'a' && row.price > 5`. In the partition `shop=b`, it returns false without accessing
+// `price`, so it would reject every row there. In `shop=a`, it accesses `price`, which aborts the call with the outcome
+// `unknown`, and the partition must be read.
 import { isDate, type ColumnRange, type ProgramHost, type SkipObstacle } from '@lisping/core';
 import type { RowContext } from '../api/types.ts';
 import type { RowFunction } from '../logical/expressions.ts';
@@ -65,9 +68,12 @@ export class Probe {
   }
 
   /**
-   * Returns null, or a stand-in for any value in a range. If a comparison has some outcome within the range, it also has
-   * that outcome at one end, so each comparison gets the end that `choices` selects. The text of a time can also be
-   * tested for a prefix. Any other access aborts the filter.
+   * Returns a stand-in for an unknown value between `min` and `max`, or null if `choices` selects that case. The caller
+   * repeats the probe for every combination of choices.
+   *
+   * If a comparison such as `value > 25` has some outcome within the range, it also has that outcome at one end. So
+   * each comparison gets the end that `choices` selects: for 10 to 20, both give false, and no value can pass. The text
+   * of a time can also be tested for a prefix. Any other access aborts the filter.
    */
   valueWithin(
     column: string,
@@ -129,8 +135,9 @@ export class Probe {
   /* oxlint-disable no-restricted-globals, no-restricted-properties -- it guards against their use */
   call(f: RowFunction, record: unknown): Outcome {
     this.unknown = null;
-    // A filter must be pure. But one that samples rows at random must still not drop all rows that have one value.
-    // The host sees a function that the program has kept, and this sees `Math.random` on any thread.
+    // A filter must be pure. But if one samples rows at random, a single false must not drop all rows with this value,
+    // so the outcome becomes `unknown`. There are two detectors. The host notices even a function that the program has
+    // saved in a variable, and this call clears its record. Replacing `Math.random` works on threads without that hook.
     this.#host.takeImpureSource?.();
     const { random } = Math;
     Math.random = () => {
@@ -149,6 +156,7 @@ export class Probe {
   }
   /* oxlint-enable no-restricted-globals, no-restricted-properties */
 
+  /** Returns `outcome`, or `unknown` if the call has accessed an unknown value, or an impure one such as the time. */
   #unlessUnknown(outcome: Outcome): Outcome {
     const source = this.#host.takeImpureSource?.() ?? null;
     if (source !== null) this.unknown = { cause: source };

@@ -1,4 +1,9 @@
-// Derives the tests with which a reader drops rows, from the filters and joins that follow it (ADR 81).
+// Pushes filters and joins down into the file reader before them, as tests on single columns (ADR 81).
+//
+// After `read(…).filter((row) => row.shop === 'a')`, the reader gets a test for `shop`. It can then drop a row by that
+// column, without decoding the others. The test calls the user's filter with a row that has only `shop`. A join
+// "offers" its own tests, which reject the keys that its other side lacks. The filters and joins still run on the
+// remaining rows, so a test that cannot decide keeps the row.
 import {
   adaptParsers,
   copyRow,
@@ -26,7 +31,7 @@ type TestableFilter = FilterNode & { readonly observedColumns: readonly string[]
 /** A step that drops rows by the values that the reader gave them. */
 type TestableStep = TestableFilter | BroadcastJoinNode | RuntimeFilterNode;
 
-/** The tests for the reader of one branch. A branch runs in one task at a time. */
+/** The tests for the reader of one branch: an input of a pass, with its steps. It serves one task at a time. */
 export class ReaderTests {
   /** The filters and joins that a dropped row would have met, up to the last one that can drop it. */
   readonly skippedSteps: readonly FusedStep[];
@@ -52,7 +57,7 @@ export class ReaderTests {
     this.#tests = null;
   }
 
-  /** Forgets the tests, since the tables of the next task may hold other rows. */
+  /** Forgets the tests, since the broadcast tables of the next task may hold other keys. */
   endTask(): void {
     this.#offered.clear();
     this.#tests = [];
@@ -99,8 +104,8 @@ export class ReaderTests {
   }
 
   /**
-   * Asks the steps in order, as they would get a row. It stops at a filter that cannot decide, because that filter
-   * might have changed the value.
+   * Combines the tests of all steps for one column. It asks them in the order of the steps, and stops at one that
+   * cannot decide: such a filter might change the value that the later steps see.
    */
   #createJudge(column: string): ColumnTest['judge'] {
     const judges = this.#steps.flatMap((step) => {
@@ -122,7 +127,10 @@ export class ReaderTests {
   }
 }
 
-/** Returns the steps that get the rows as they were read, before any step that could count or replace a row. */
+/**
+ * Returns the leading filters and joins whose work the reader may do early. The list ends at any step that could count
+ * or replace a row, such as a `map`, since dropping rows before that step could change its effect.
+ */
 function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
   const testable: TestableStep[] = [];
   /** The columns of the last `select`, or null if there has been none. */
@@ -147,6 +155,7 @@ function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
   return testable;
 }
 
+/** Returns the key columns of the side that is not broadcast, or null if a function computes the key. */
 function streamedColumnsOf(join: BroadcastJoinNode): readonly string[] | null {
   return keyColumnsOf(join, oppositeOf(buildSideOf(join)));
 }

@@ -22,7 +22,7 @@ const COUNTED_STEPS: readonly StepNode['kind'][] = [
   'runtimeFilter',
 ];
 
-/** A job runs one task at a time, so one set of counts serves all its tasks. */
+/** The row counts of a pass's operators. A job runs one task at a time, so each task resets and reuses them. */
 export class RowCounter {
   /** The calls of the counted operators. A counter names an operator by its index in this list. */
   readonly calls: readonly MethodCall[];
@@ -77,8 +77,9 @@ export class RowCounter {
     if (!isCountedStep(step)) return open(push);
     const { node } = step;
     const counts = this.of(node);
-    // A runtime filter belongs to the join that follows, whose shuffle counts the rows that pass. So the filter adds 1 to
-    // the join's input for each row, and subtracts 1 again if the row passes.
+    // A runtime filter drops rows without a match before the shuffle of a join, and shares that join's counts. The
+    // shuffle counts the rows that pass, so the filter must add only those that it drops. It adds 1 to the join's input
+    // for each row, and subtracts 1 again if the row passes.
     const toNext =
       node.kind === 'runtimeFilter'
         ? countingIn(counts, node, -1, push)
@@ -99,8 +100,8 @@ export class RowCounter {
   }
 
   /**
-   * Counts rows that a reader has dropped before these steps. If there are several, it is unknown which of them would have
-   * dropped a row.
+   * Counts rows that the file reader has dropped on behalf of the `skipped` filters and joins. With one such step, they
+   * count as its input. With several, it is unknown how far a row would have come, so they count as `droppedEarly`.
    */
   addDropped(skipped: readonly FusedStep[], rows: number): void {
     for (const step of skipped) {
@@ -136,7 +137,7 @@ function isCountedShuffle(node: ShuffleNode): boolean {
   return node.kind === 'join' || isGrouping(node);
 }
 
-/** Returns true if a step gets the rows of the second dataset of a join, as a broadcast does that has loaded the first. */
+/** Returns true if a step's input is the `b` of `a.join(b)`, as when `a` is broadcast and `b` is streamed past it. */
 function takesSecond(node: StepNode): boolean {
   if (node.kind === 'broadcastJoin') return buildSideOf(node) === 'left';
   return node.kind === 'runtimeFilter' && node.side === 'other';

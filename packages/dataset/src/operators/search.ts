@@ -1,4 +1,8 @@
-// The steps with which `--update` finds the files that a program changes. See `rules/search-changed-files.ts`.
+// The steps with which `--update` finds the files of a lake table that a program changes, so that it can keep the rest.
+//
+// For `orders.merge(changes, 'id', 'id')`, `locate` pairs each order with its file, and `key` adds the order's id. A
+// semi join with `changes` keeps the affected orders, and `report` outputs their files. `test` applies a filter of the
+// program to such a pair. `rules/search-changed-files.ts` puts these steps together.
 import { withOverrides } from '@lisping/core';
 import type { SearchAction } from '../logical/nodes.ts';
 import { keyGetterOf } from './keys.ts';
@@ -38,7 +42,7 @@ export function search(operator: Operator, action: SearchAction): Step {
   }
 }
 
-/** Computes the path within the table once for each file. */
+/** Pairs each row with the path of its file within the table. It computes that path only when the file changes. */
 const locate: Step = (push, task) => {
   let path: string | undefined;
   let file: string | null = null;

@@ -1,5 +1,8 @@
-// Encodes sort keys and sortable rows. A sortable row consists of the row's sort key, a separator, and the encoded
-// row, which breaks ties (ADR 49).
+// Encodes the key of a `sortBy()` as bytes, since the shuffle can only sort bytes in ascending order (ADR 49). For
+// `sortBy('shop', desc('price'))`, the key is the encoded shop, and then the encoded price with its bytes mirrored, so
+// that a greater price sorts first.
+//
+// A "sortable row" is the row's sort key, a separator, and the encoded row, which breaks ties.
 import {
   InvalidValueError,
   KEY_PART_END,

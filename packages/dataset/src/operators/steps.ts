@@ -24,7 +24,10 @@ export function flatMap(operator: Operator, f: RowFunction): Step {
   return (push, task) => withWarmUp(f, task, (row) => each(row, task.context, push));
 }
 
-/** Passes a step's first rows to the host's `warmUpSpread` if `f` spreads an object, which makes `f` faster. */
+/**
+ * Works around a slow path that V8 has before Node 22 for `{ ...row }`. If the source of `f` has such a spread, the
+ * step's first rows also go to the host's `warmUpSpread`.
+ */
 function withWarmUp(f: RowFunction, { warmUpSpread }: Task, step: Push): Push {
   if (warmUpSpread === undefined || !/\{\s*\.\.\./.test(String(f))) return step;
   let rows = 0;
@@ -52,6 +55,7 @@ export function keyFilter(operator: Operator, { key, fraction, seed }: KeyFilter
   };
 }
 
+/** Returns the step that copies the part of each row that `projection` selects, as storing and reading it would. */
 export function copy(projection: Projection): Step {
   return (push) => (row) => push(copyRow(row, projection));
 }

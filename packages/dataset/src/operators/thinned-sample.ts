@@ -1,20 +1,25 @@
-// Lets the sample of a sort read only a few rows of its Parquet files (ADR 96).
+// Speeds up the pass that samples keys for a sort, by letting its Parquet readers skip most rows (ADR 96). We call such
+// a reader, and such a sample, "thinned".
 //
-// A sample usually encodes and hashes every row, and keeps a few hundred. But in `table.sortBy('day')`, every row of the
-// files reaches the sort, so any few of them are a fair sample. After a filter, they might all be dropped.
+// A sort samples its keys to give each output part a range. That usually encodes and hashes every row, to keep a few
+// hundred. But in `table.sortBy('day')`, every row of the files reaches the sort, so a small share of them is a fair
+// sample. A sort after a filter is not thinned, since the filter might drop all of that share.
 import { adaptParsers, type InputFormat, type SampleSize } from '@lisping/core';
 import { isOneToOne } from '../logical/properties.ts';
 import { branchesOf, mainNodeOf, type Branch, type Pass } from '../planner/pass.ts';
 
-/** The driver only estimates the number of rows, so the reader takes many more than the sample should need. */
+/** The rows to read for each key that the sample needs. It is generous, since the driver only estimates the rows. */
 const ROWS_PER_KEY = 64;
 
-/** Returns the size of the sample that is drawn from the rows of thinned readers. */
+/** Raises the sampling rate to make up for the rows that thinned readers have skipped. */
 export function afterThinning(size: SampleSize): SampleSize {
   return { ...size, rate: Math.max(size.rate, 1 / ROWS_PER_KEY) };
 }
 
-/** Returns true for a sample that gets one row for each row of some Parquet files. The optimizer does not affect this. */
+/**
+ * Returns true if a pass samples keys for a sort, reads only Parquet, and has no step that drops or adds rows. The
+ * answer is the same with and without the optimizer.
+ */
 export function isThinnedSample(pass: Pass): boolean {
   return mainNodeOf(pass)?.kind === 'sample' && branchesOf(pass).every(passesEveryParquetRow);
 }

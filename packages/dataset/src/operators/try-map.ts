@@ -6,6 +6,7 @@ import type { OutcomeNode, TryMapNode } from '../logical/nodes.ts';
 import type { Call, Operator } from './operator.ts';
 import type { Step } from './task.ts';
 
+/** The result for an accepted row, wrapped in an array to tell it from the object that describes a rejected row. */
 type Outcome = [result: unknown] | RejectedRow<unknown>;
 
 /** The result of one call of the user's function, or the reason why it threw. */
@@ -64,6 +65,7 @@ function isAboutRow(thrown: unknown): boolean {
   return !isOfSystem && !(thrown instanceof ReferenceError);
 }
 
+/** Returns the `reason` of a rejected row. It can be written to an output, so it must be the same on every host. */
 function reasonOf(thrown: unknown): string {
   if (thrown instanceof TypeError) return withoutCode(thrown.message);
   if (thrown instanceof Error) return thrown.message;

@@ -1,5 +1,7 @@
-// Adds the columns of `window()` to the rows of a sorted group. Only as many rows are buffered as the offsets of
-// `lag` and `lead` require.
+// Adds the columns of `window()` to the rows of a sorted group, like SQL's window functions. For a group sorted by the
+// values 5, 5 and 8, `rowNumber` gives 1, 2, 3, `rank` gives 1, 1, 3, and a `lag` by one row gives null, 5, 5.
+//
+// The group is streamed. Only as many rows are buffered as the offsets of `lag` and `lead` require.
 import { describeValue, isStruct } from '@lisping/core';
 import type { WindowColumn } from '../logical/expressions.ts';
 import { getterOf, type Getter } from './keys.ts';
@@ -152,4 +154,5 @@ class Queue<T> {
   }
 }
 
+/** A queue drops its consumed items once they outnumber the remaining ones by more than this. */
 const QUEUE_SLACK = 64;

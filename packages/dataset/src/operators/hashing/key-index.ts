@@ -1,5 +1,9 @@
-// A hash table that numbers typed keys in the order in which they are added. The groups of an aggregate and the rows
-// of a broadcast lie in arrays under those numbers. It has open addressing, and holds no object per key (ADR 82).
+// A hash table that numbers keys in the order in which they are added: after 'b' and then 'a', `find` gives 1 for 'a'.
+// Callers keep their data, such as the groups of an aggregate, in arrays under those numbers. The table uses open
+// addressing in typed arrays, so the garbage collector has no object per key to trace (ADR 82).
+//
+// A `TypedKey` is a list of 32-bit "words" with a 32-bit "code". An integer from 0 to 2³¹ - 1 is its own code, so the
+// code alone identifies it. Any other key has a negative hash as its code, so its words are stored and compared too.
 import { IntList } from './int-list.ts';
 import { FIBONACCI, type TypedKey } from './typed-key.ts';
 
@@ -93,7 +97,8 @@ export class KeyIndex {
 
   #grow(): void {
     const old = this.#slots;
-    // Writing first gives each page one fault. A read followed by a write would give it two.
+    // The array is already zero, but `fill` makes the first access to each memory page a write, which costs one page
+    // fault. `#insert` would read and then write, which costs two.
     this.#slots = new Int32Array(2 * old.length).fill(0);
     this.#indexBits++;
     for (let slot = 0; slot < old.length; slot += SLOT_WIDTH)

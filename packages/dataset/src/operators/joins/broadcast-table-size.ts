@@ -1,5 +1,8 @@
-// Estimates the memory of a broadcast table. The estimate is that of decoded rows, which a table keeps if they are
-// matched often. It decides whether a join with a fixed limit is broadcast, so it is the same on every host.
+// Estimates the memory of a broadcast table: the hash table in which each task holds one side of a join. The table
+// stores rows encoded, but also keeps those decoded that are matched repeatedly, so the estimate is for decoded rows.
+//
+// The estimate decides whether a side is below a fixed limit for broadcasting. All hosts must decide that alike, so the
+// size is computed from the values, and not measured on the heap.
 import { estimateBytes } from '@lisping/core';
 import { textOf } from '../encoding.ts';
 import { canonicalScalar, createKeyEncoder } from '../keys.ts';

@@ -1,5 +1,8 @@
-// The table of a broadcast join (ADR 82). It keeps each row as the bytes in which it was stored, and decodes a row only
-// when its key is matched, so the garbage collector has little to trace.
+// The broadcast table: the hash table in which each task holds the small side of a join (ADR 82).
+//
+// Rows stay encoded, in the blocks of bytes in which they were read, so the garbage collector has little to trace. The
+// rows of one key form a linked list, from the last to the first. The first lookup of the key 7 decodes its rows. The
+// second decodes them again and caches them, and later lookups return the cached rows.
 import type { Block, RowCodec } from '@lisping/core';
 import { IntList } from '../hashing/int-list.ts';
 import { ABSENT, KeyIndex } from '../hashing/key-index.ts';
@@ -9,7 +12,8 @@ import type { TypedKey } from '../hashing/typed-key.ts';
 const BLOCK = 0;
 const START = 1;
 const PREVIOUS = 2;
-// A key is two integers: its last row, and the index of its rows in `#decoded` or one of the two states.
+// In `#keys`, a key is two integers: its last row, and the index of its cached rows in `#decoded`. Until the rows are
+// cached, the second integer is `UNMATCHED` or `MATCHED_ONCE`.
 const KEY_WIDTH = 2;
 const LAST_ROW = 0;
 const DECODED = 1;
@@ -19,7 +23,7 @@ const MATCHED_ONCE = -1;
 /** The matches of every key in a table that holds no rows. */
 const PRESENT: readonly unknown[] = [null];
 
-/** A table gets either only `addKey` or only `addRow`. */
+/** Holds either keys alone, from `addKey`, or keys with rows, from `addRow`. A caller must not mix the two. */
 export class BroadcastTable {
   readonly #reader: ReturnType<RowCodec['createRandomReader']>;
   readonly #index = new KeyIndex();

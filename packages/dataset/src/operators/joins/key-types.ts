@@ -1,5 +1,8 @@
-// Detects join keys whose types differ between the two sides, which TypeScript cannot do for a file without a schema.
-// Each task checks all of its keys, but only one example of each type needs to be compared with the other side.
+// Detects join keys whose types differ between the two sides. If one side has the id 7 and the other '7', no row
+// matches, so the join should warn. TypeScript cannot see this for a file without a schema.
+//
+// Each side records the types that occur at each position in its keys, with one key as an example of each. Only those
+// few examples need to be compared with the other side.
 import { fieldNamesOf, isDecimal, isStruct, type JoinSide } from '@lisping/core';
 
 /** The most sets of field names that a position records. Only structs with computed names have more. */
@@ -77,7 +80,10 @@ export class JoinKeyTypes {
     this.#hasFixedLength = hasFixedLength;
   }
 
-  /** Records a key, and returns true if it has a new type, length or shape. Those keys alone reveal every mismatch. */
+  /**
+   * Records a key, and returns true if it has a type, length or shape that is new on its side. Only such a key can
+   * reveal a new mismatch, so callers need to compare the sides only then.
+   */
   add(side: JoinSide, key: unknown): boolean {
     return this.#sides[side].add(key, key);
   }
@@ -119,6 +125,7 @@ export class JoinKeyTypes {
   }
 }
 
+/** Compares what the two sides have had at one position in their keys, and at all positions nested in it. */
 function findMismatch(
   left: Position,
   other: Position,

@@ -1,6 +1,9 @@
-// The reduce side of `merge`. Its map side is that of a full join, so a reducer gets the changes of a key, and then
-// its rows. For example, the change { id: 1, n: 5 } and the rows { id: 1, n: 2 } and { id: 1, n: 3 } make two calls of
-// `resolve`. Without those rows, the change makes one call, with null.
+// The reduce side of `rows.merge(changes, …)`, which updates, inserts and deletes rows by key. Its map side is that of
+// a full join, so a reducer gets the changes of a key, and then its rows. The user's function `resolve(row, change)`
+// returns the new row, or null to delete it.
+//
+// For example, the change { id: 1, n: 5 } and the rows { id: 1, n: 2 } and { id: 1, n: 3 } make two calls of `resolve`.
+// Without those rows, the change makes one call, with null as the row. A row without a change passes unchanged.
 import type { Join } from '../../logical/nodes.ts';
 import { showRow, type Call, type Operator, type Push } from '../operator.ts';
 import type { Task } from '../task.ts';
@@ -74,7 +77,7 @@ const DUPLICATE_HINT =
 
 type RowAndChange = readonly [row: unknown, change: unknown];
 
-/** Returns `resolve` as a function of one `RowAndChange`, which is what an audit records and an error shows. */
+/** Wraps `resolve` to take one pair, since errors and `lisping check` show a single value as a function's input. */
 function resolverOf(operator: Operator, { resolve }: Join): (pair: RowAndChange) => unknown {
   if (resolve === undefined) return ([, change]) => change;
   const ofPair = ([row, change]: RowAndChange): unknown => resolve(row, change);

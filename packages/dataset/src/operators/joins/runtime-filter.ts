@@ -1,7 +1,9 @@
-// The runtime filter of a shuffle join, as in Spark and Impala (ADR 83). One pass builds a Bloom filter from the keys of
-// one side. The map tasks of the opposite side load it, and drop most rows without a match before the shuffle.
+// The runtime filter of a shuffle join, as in Spark and Impala (ADR 83). Say all orders are joined with the customers
+// of one country, who are too many to broadcast. An extra pass builds a Bloom filter from the keys of those customers.
+// The map tasks of the orders read that filter, and drop most orders of other customers before the shuffle.
 //
-// The filter is stored as rows: the number of its codes, then its bits in pieces, then an example of each type of key.
+// The filter holds "codes", the 32-bit hashes of keys. It is stored as rows: the number of its codes, which decides its
+// size, then its bits in pieces, then an example of each type of key, for the warning about mismatched types.
 import { assert, oppositeOf, type JoinSide, type Span } from '@lisping/core';
 import type { Join, JoinKeysNode, RuntimeFilterNode } from '../../logical/nodes.ts';
 import { BloomFilter } from '../hashing/bloom-filter.ts';
@@ -20,7 +22,10 @@ const EXAMPLES = '3';
 const PIECE_BYTES = 48 * 1024;
 const CODE_BYTES = Int32Array.BYTES_PER_ELEMENT;
 
-/** The step judges its filter after each `WINDOW_ROWS`. If it has dropped too few, it lets `PAUSE_ROWS` pass untested. */
+/**
+ * Testing rows is wasted work if nearly all pass. So if the filter drops fewer than `DROPPED_ROWS_MIN` of `WINDOW_ROWS`
+ * rows, it pauses, and lets the next `PAUSE_ROWS` pass untested.
+ */
 const WINDOW_ROWS = 4096;
 const DROPPED_ROWS_MIN = WINDOW_ROWS / 16;
 const PAUSE_ROWS = 32 * WINDOW_ROWS;
@@ -51,6 +56,7 @@ export function joinKeys(operator: Operator, join: JoinKeysNode): Shuffle {
   };
 }
 
+/** The map side of `joinKeys`. It emits the codes of a side's keys in batches, with the size of each batch. */
 function emitCodes(operator: Operator, join: Join, side: JoinSide): MapSide {
   const keyOf = keyGetter(operator, join, side);
   const typeKey = createKeyTyper(operator);

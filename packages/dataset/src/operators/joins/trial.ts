@@ -1,4 +1,9 @@
-// The trials with which the driver finds out whether a side of a join is small enough for a broadcast or a filter.
+// The operators of a "trial": a pass that computes one side of a join, to find out whether the side is small enough for
+// a broadcast table or a Bloom filter. The size of the input does not tell, since a filter may drop most rows.
+//
+// Each map task adds up the memory that its rows would take in a broadcast table, and has a quota for that. With a
+// quota of 10 MiB, a task whose rows take 2 MiB outputs them all. One whose rows would take 1 GiB stops after 10 MiB
+// and tells the driver, so a trial of a large side costs little.
 import type { JoinSide, Span } from '@lisping/core';
 import type { ExactTrialNode, Join, TrialNode } from '../../logical/nodes.ts';
 import { isSemiOrAntiJoin } from '../../logical/properties.ts';
@@ -11,7 +16,7 @@ import { createKeyMeasure, tableBytesOf } from './broadcast-table-size.ts';
 const SIZES = '';
 const ROWS = 'rows';
 
-/** Takes the rows of one side in a map task. `total` returns the table bytes of the rows so far. */
+/** Takes the rows of one side in a map task. `total` returns their estimated bytes in a broadcast table so far. */
 interface Meter {
   readonly push: Push;
   readonly total: () => number;
@@ -24,8 +29,8 @@ export function trial(operator: Operator, join: TrialNode): Step {
 }
 
 /**
- * Returns the shuffle of an exact trial. The map tasks send their sizes with their rows, and the reduce task writes no
- * rows if the total exceeds the quota.
+ * Returns the shuffle of an "exact" trial, whose outcome does not depend on how the input is split among tasks. The map
+ * tasks send their sizes with their rows. One reduce task writes all rows, or none if the total exceeds the quota.
  */
 export function exactTrial(operator: Operator, join: ExactTrialNode): Shuffle {
   const mapSideOf = (side: JoinSide): MapSide => {
@@ -71,6 +76,7 @@ function createMeter(
       report(reason, 1);
       skipRest();
     };
+    // A task also gives up before its quota if it collects too many bytes for each byte of input that it reads.
     const isTooFast = (): boolean =>
       rate !== undefined && total > rate.afterBytes && total > rate.perInputByte * bytesRead();
     atEnd(() => report('tableBytes', total));

@@ -1,6 +1,9 @@
 // Estimates quantiles with DDSketch (Masson, Rim and Lee, 2019), which counts values in buckets of a bounded relative
-// width. A bucket's index is the leading bits of a double, and not a logarithm, which could differ between hosts.
-// Buckets are never collapsed, because the result would then depend on the order of rows.
+// width. For example, all values from 100 to just below 101 share a bucket, and are estimated as 100.5. A quantile is
+// found by adding up the counts in order, until they reach its rank.
+//
+// Two things differ from the paper. A bucket's index is the leading bits of a double, and not a logarithm, which could
+// differ between hosts. And buckets are never collapsed, because the result would then depend on the order of rows.
 import type { Aggregate } from '../aggregate.ts';
 import type { Getter } from '../keys.ts';
 import { asMeasurement, interpolate } from './exact.ts';

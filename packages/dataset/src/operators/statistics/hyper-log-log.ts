@@ -1,6 +1,10 @@
-// Estimates the number of distinct values with HyperLogLog (Flajolet et al., 2007), and the estimator of Ertl
-// ("New cardinality estimation algorithms for HyperLogLog sketches", 2017), which needs no table of corrections.
-// A sketch depends only on the set of its values. No library is used, because the sketch must be a valid row.
+// Estimates the number of distinct values with HyperLogLog (Flajolet et al., 2007). A value's hash selects one of
+// 16,384 registers. The rest of the hash has a "rank", its leading zeros plus 1, and the register keeps the greatest
+// rank. One hash in 1,024 has the rank 10, so a register with that rank suggests roughly 1,000 distinct values.
+//
+// The registers are combined by the estimator of Ertl ("New cardinality estimation algorithms for HyperLogLog
+// sketches", 2017), which needs no table of corrections. A sketch depends only on the set of its values. No library is
+// used, because a sketch crosses the shuffle, and so may hold only values that a row can hold.
 import { mix32 } from '@lisping/core';
 import type { Aggregate } from '../aggregate.ts';
 import { KeyBuffer, textOf } from '../encoding.ts';

@@ -1,5 +1,7 @@
-// The standard deviation of a sample. The sum of the values and the sum of their squares are exact, so the result does
-// not depend on the order of rows, and the subtraction in the textbook formula loses no digits.
+// The standard deviation of a sample, from the count, the sum of the values and the sum of their squares.
+//
+// In floating point, that formula is unusable for values such as 1e9, 1e9 + 1 and 1e9 + 2: it subtracts two numbers
+// near 9e18 that differ by 6. Here both sums are exact, so the result is exactly 1, whatever the order of the rows.
 import {
   describeValue,
   fromDouble,
