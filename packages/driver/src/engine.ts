@@ -94,7 +94,9 @@ export interface RunProgress {
   readonly bytes: { readonly done: number; readonly total: number };
   /** The completed fraction of the phase, from 0 to 1. A cluster reports it in the map and reduce phases. */
   readonly phaseFraction?: number;
-  /** An estimate of the completed fraction of the whole run, from 0 to 1. It never falls. Each pass has an equal share. */
+  /**
+   * An estimate of the completed fraction of the whole run, from 0 to 1. It never falls. Each pass has an equal share.
+   */
   readonly fraction: number;
 }
 

@@ -37,7 +37,10 @@ type InputData = string | InMemoryFile | FileList | readonly string[] | readonly
  */
 export type Input = InputData | Readonly<Record<string, InputData>>;
 
-/** Rows, as from a generator or a database cursor, or the chunks of one file, as from a readable stream. It is read once. */
+/**
+ * Rows, as from a generator or a database cursor, or the chunks of one file, as from a readable stream. It is read
+ * once.
+ */
 export type InputStream = Iterable<object> | AsyncIterable<object>;
 
 /** The input of `run()`, which may also stream its data. */
@@ -95,7 +98,9 @@ export function inputsOf(input: Input | undefined): InputArgument[] {
   }
 }
 
-/** Returns the arguments of `run()` apart from its streams, and each stream with the name of its input, if it has one. */
+/**
+ * Returns the arguments of `run()` apart from its streams, and each stream with the name of its input, if it has one.
+ */
 export function separateStreams(input: RunInput | undefined): {
   readonly others: InputArgument[];
   readonly streams: { readonly name: string | undefined; readonly stream: InputStream }[];

@@ -33,8 +33,8 @@ export interface OperatorSummary {
    */
   readonly unmatched?: readonly { readonly dataset: string; readonly rows: number | null }[];
   /**
-   * Present if a Parquet reader has dropped this many rows for several operators at once. The other counts of these operators
-   * lack those rows. With `optimize: false`, all counts are exact.
+   * Present if a Parquet reader has dropped this many rows for several operators at once. The other counts of these
+   * operators lack those rows. With `optimize: false`, all counts are exact.
    */
   readonly droppedEarly?: number;
 }

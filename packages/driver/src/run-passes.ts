@@ -302,7 +302,10 @@ function withQuota(plan: PassPlan, quota: Quota): PassPlan {
   return { ...plan, parameters: withInstructions(plan.parameters, instructions) };
 }
 
-/** Marks a trial as abandoned, and drops its counters, row counts and warnings, since a later pass reads the same rows again. */
+/**
+ * Marks a trial as abandoned, and drops its counters, row counts and warnings, since a later pass reads the same rows
+ * again.
+ */
 function abandoned(trial: FinishedPass): FinishedPass {
   return {
     ...trial,

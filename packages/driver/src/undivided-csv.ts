@@ -29,8 +29,8 @@ const CAUSES = {
 
 /**
  * Returns a warning if a large CSV file of the plan is not split, or else null. `splitBytes` is the value of
- * `--split-bytes`. The smaller splits that the driver may choose do not make a file count as large. `discardedInputs` are the
- * inputs with which a tentative pass has failed.
+ * `--split-bytes`. The smaller splits that the driver may choose do not make a file count as large. `discardedInputs`
+ * are the inputs with which a tentative pass has failed.
  */
 export function undividedCsvWarning(
   plan: PassPlan,

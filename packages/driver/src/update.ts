@@ -76,8 +76,9 @@ function selectionError(
  * Chooses the input whose files are searched for changes. If the result has an `obstacle`, no search is possible, and
  * all files must be rewritten.
  *
- * @throws `ReevaluationRequest` if the program must be compiled again, with the search. The first compilation cannot include
- * it: which input is the lake table is known only once paths are bound to inputs, and that needs a compiled program.
+ * @throws `ReevaluationRequest` if the program must be compiled again, with the search. The first compilation cannot
+ * include it: which input is the lake table is known only once paths are bound to inputs, and that needs a compiled
+ * program.
  */
 export function chooseSearch(
   { facts }: ProgramOutline,
@@ -120,8 +121,8 @@ function findInputObstacle(
 }
 
 /**
- * The files of a table that an update rewrites. There are none until `readSearch` finds some. The other files of
- * the scan are kept. A file that the program's filters have skipped is not in the scan, so the commit removes it. That is
+ * The files of a table that an update rewrites. There are none until `readSearch` finds some. The other files of the
+ * scan are kept. A file that the program's filters have skipped is not in the scan, so the commit removes it. That is
  * right, since the filters would drop all its rows.
  */
 export class ChangedFiles {

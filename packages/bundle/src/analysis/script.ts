@@ -60,7 +60,9 @@ export function textOf(f: object): string {
   return Function.prototype.toString.call(f);
 }
 
-/** Parses a function without its surroundings. Returns undefined for a class, a proxy, or a native or bound function. */
+/**
+ * Parses a function without its surroundings. Returns undefined for a class, a proxy, or a native or bound function.
+ */
 export function parseFunction(f: object): SourceFunction | undefined {
   const text = textOf(f);
   const parseBetween = (before: string, after: string): SourceFunction | undefined => {

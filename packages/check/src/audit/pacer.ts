@@ -24,8 +24,8 @@ export type Pace =
   | { readonly kind: 'piece'; readonly start: number; readonly end: number };
 
 /**
- * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`, or a `piece` has taken
- * `enough` rows.
+ * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`, or a `piece` has
+ * taken `enough` rows.
  */
 type Stop = 'slow' | 'spent' | 'enough';
 
