@@ -25,8 +25,9 @@ import type { Shuffle, Step, Task } from './task.ts';
 import { isAccepted } from './try-map.ts';
 
 /**
- * Null for a row that keeps every rule. Otherwise an example, and the indexes of the rules that the row breaks. The example
- * is the row, or for a `unique` rule the pair `[key, row]`, so that the error shows rows with equal keys together.
+ * Null for a row that keeps every rule. Otherwise an example, and the indexes of the rules that the row breaks. The
+ * example is the row, or for a `unique` rule the pair `[key, row]`, so that the error shows rows with equal keys
+ * together.
  */
 type Finding = [example: unknown, broken: number[]] | null;
 
@@ -63,7 +64,9 @@ function testOf(operator: Operator, expectation: RowExpectation): Call {
 /** The index of a uniqueness rule in a finding. Such a rule never shares its verdict with another. */
 const UNIQUE_RULE = 0;
 
-/** Pushes a finding for each of the rows that share `key`. As in SQL, a key that is or contains null equals no other. */
+/**
+ * Pushes a finding for each of the rows that share `key`. As in SQL, a key that is or contains null equals no other.
+ */
 export function findDuplicates(key: unknown, rows: Iterable<unknown>, push: Push): void {
   const findingOf = (row: unknown): Finding => (hasNull(key) ? null : [[key, row], [UNIQUE_RULE]]);
   let head: unknown;
@@ -210,7 +213,10 @@ function assertWithinLimit({ rule, failed, extraLines, examples }: Tally, tested
   throw callError(call, 'LISPING_E_EXPECTATION', message, { hint });
 }
 
-/** Formats as many rows as fit. Rows are dropped rather than truncated, since any column may be the one that breaks the rule. */
+/**
+ * Formats as many rows as fit. Rows are dropped rather than truncated, since any column may be the one that breaks the
+ * rule.
+ */
 function showExamples(rows: readonly unknown[]): string[] {
   const lines: string[] = [];
   let length = 0;

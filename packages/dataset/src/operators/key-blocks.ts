@@ -42,7 +42,10 @@ const DIGIT_BITS = 6;
  */
 const BLOCK_KEYS = 2 ** DIGIT_BITS;
 const DIGIT_ZERO = 0x30;
-/** Starts an integer key, which goes on with the digits of its block and then its place. Other keys start with an array's tag. */
+/**
+ * Starts an integer key, which goes on with the digits of its block and then its place. Other keys start with an
+ * array's tag.
+ */
 const INTEGER_TAG = 0x22;
 
 /** The engine combines two values of a block by joining their lists of entries. */
@@ -56,8 +59,8 @@ const CONCATENATION: NonNullable<Shuffle['fold']> = {
 };
 
 /**
- * Returns a shuffle with the same rows as that of `aggregate`, in another order. Returns undefined unless the key is one
- * column and all accumulators have a fixed size, so that a block of them fits in memory.
+ * Returns a shuffle with the same rows as that of `aggregate`, in another order. Returns undefined unless the key is
+ * one column and all accumulators have a fixed size, so that a block of them fits in memory.
  */
 export function aggregateInBlocks(
   operator: Operator,
@@ -114,7 +117,9 @@ export function aggregateInBlocks(
   };
 }
 
-/** Returns a grouping that encodes integers by block and place. Equal keys, such as 1, 1n and decimal(1), still meet. */
+/**
+ * Returns a grouping that encodes integers by block and place. Equal keys, such as 1, 1n and decimal(1), still meet.
+ */
 function withIntegerKeys(plain: Grouping): Grouping {
   const out = new ByteWriter();
   const writeDigits = (word: number, digits: number): void => {

@@ -29,7 +29,9 @@ const FILE: Schema = {
   deletionVector: nullable(VECTOR),
 };
 
-/** The fields of each action, from "Checkpoint Schema" in PROTOCOL.md. A row has one action, and null for the others. */
+/**
+ * The fields of each action, from "Checkpoint Schema" in PROTOCOL.md. A row has one action, and null for the others.
+ */
 const ACTIONS: Readonly<Record<string, Schema>> = {
   txn: { appId: 'string?', version: 'bigint?', lastUpdated: 'bigint?' },
   add: { ...FILE, modificationTime: 'bigint?', stats: 'string?', tags: TEXTS },

@@ -74,7 +74,9 @@ function appendsUpTo(metadata: Metadata, target: Snapshot): Map<string, string> 
   return appends;
 }
 
-/** Returns a test for the sequence numbers of a snapshot's ancestors: all lower ones, except those that a fork skips. */
+/**
+ * Returns a test for the sequence numbers of a snapshot's ancestors: all lower ones, except those that a fork skips.
+ */
 function createAncestorTest(
   metadata: Metadata,
   snapshot: Snapshot,

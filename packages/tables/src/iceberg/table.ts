@@ -44,8 +44,9 @@ interface SnapshotManifests {
 }
 
 /**
- * Reads the snapshots in one state of a table's metadata. A `version` is the id of a snapshot, or the name of a tag or a
- * branch, and by default the current snapshot. The methods throw `LISPING_E_INPUT_MISSING` or `LISPING_E_TABLE_FORMAT`.
+ * Reads the snapshots in one state of a table's metadata. A `version` is the id of a snapshot, or the name of a tag or
+ * a branch, and by default the current snapshot. The methods throw `LISPING_E_INPUT_MISSING` or
+ * `LISPING_E_TABLE_FORMAT`.
  */
 export class SnapshotReader {
   readonly metadata: Metadata;

@@ -261,7 +261,9 @@ function describeLevel({ transform, column }: Level): string {
   return `partitions by ${transform} of ${source}`;
 }
 
-/** Returns the summary of a snapshot. Spark plans joins by its totals, and PyIceberg derives the next ones from them. */
+/**
+ * Returns the summary of a snapshot. Spark plans joins by its totals, and PyIceberg derives the next ones from them.
+ */
 function summarize(
   manifests: readonly Manifest[],
   added: readonly NewFile[],

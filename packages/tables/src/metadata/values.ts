@@ -16,8 +16,9 @@ export function isTime(type: string): boolean {
 }
 
 /**
- * Returns the one text that Lisping writes for a value, such as `2026-03-02T08:30:00.000000Z` for `2026-03-02 08:30:00`.
- * Returns undefined if the text is no value of the type. The text of a type that schemas lack stays as it is.
+ * Returns the one text that Lisping writes for a value, such as `2026-03-02T08:30:00.000000Z` for
+ * `2026-03-02 08:30:00`. Returns undefined if the text is no value of the type. The text of a type that schemas lack
+ * stays as it is.
  */
 export function canonicalText(type: string, text: string): string | undefined {
   const scalar = parseScalar(type, '')?.type;
@@ -26,7 +27,9 @@ export function canonicalText(type: string, text: string): string | undefined {
   return value === undefined ? undefined : scalar.toText(value, '');
 }
 
-/** Returns the text of an integer, or of a number of days or microseconds since 1970. Undefined if it is out of range. */
+/**
+ * Returns the text of an integer, or of a number of days or microseconds since 1970. Undefined if it is out of range.
+ */
 export function integerText(type: string, value: bigint): string | undefined {
   if (type === 'day') return dayAt(Number(value));
   if (!isTime(type)) return String(value);

@@ -83,7 +83,9 @@ async function isTable(
   return names.includes('metadata') && (await listIcebergMetadata(files, directory)).length > 0;
 }
 
-/** Deletes a directory if it holds no file, and otherwise its subdirectories that hold none. Returns true if it is gone. */
+/**
+ * Deletes a directory if it holds no file, and otherwise its subdirectories that hold none. Returns true if it is gone.
+ */
 export async function pruneDirectory(files: FileSystem, directory: string): Promise<boolean> {
   const entries = await files.list(directory);
   if (entries === null) return true;

@@ -61,7 +61,9 @@ async function send(prepared: PreparedCommit, name: string): Promise<string> {
   );
 }
 
-/** Says why files with the `old` columns do not fit the `current` ones, if they do not. `prefix` is their parent's path. */
+/**
+ * Says why files with the `old` columns do not fit the `current` ones, if they do not. `prefix` is their parent's path.
+ */
 function findMisfit(
   old: readonly TableColumn[],
   current: readonly TableColumn[],

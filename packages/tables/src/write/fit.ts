@@ -91,7 +91,10 @@ interface FitOptions {
   readonly newColumns: 'allowed' | 'need the flag' | 'impossible';
 }
 
-/** @throws `LISPING_E_OUTPUT_EXISTS` if the program has other partitions, or `LISPING_E_TABLE_MISMATCH` for other columns. */
+/**
+ * @throws `LISPING_E_OUTPUT_EXISTS` if the program has other partitions, or `LISPING_E_TABLE_MISMATCH` for other
+ * columns.
+ */
 export function assertFits(
   written: TableDefinition,
   table: LakeTable,
@@ -163,7 +166,9 @@ function isWritable({ type, children }: TableColumn): boolean {
   return children !== undefined || parseScalar(type, '') !== undefined;
 }
 
-/** Says why the `existing` columns cannot hold the `written` ones, if they cannot. `prefix` is the path of their parent. */
+/**
+ * Says why the `existing` columns cannot hold the `written` ones, if they cannot. `prefix` is the path of their parent.
+ */
 function findMisfit(
   written: readonly TableColumn[],
   existing: readonly TableColumn[],

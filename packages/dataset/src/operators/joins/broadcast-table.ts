@@ -8,7 +8,8 @@ import { IntList } from '../hashing/int-list.ts';
 import { ABSENT, KeyIndex } from '../hashing/key-index.ts';
 import type { TypedKey } from '../hashing/typed-key.ts';
 
-// A row is three integers: the index of its block, its start in that block, and the previous row of its key or `ABSENT`.
+// A row is three integers: the index of its block, its start in that block, and the previous row of its key or
+// `ABSENT`.
 const BLOCK = 0;
 const START = 1;
 const PREVIOUS = 2;

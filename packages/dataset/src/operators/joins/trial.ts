@@ -22,7 +22,9 @@ interface Meter {
   readonly total: () => number;
 }
 
-/** The last step of a trial. A task that exceeds its quota drops its remaining rows, and reports that it has stopped. */
+/**
+ * The last step of a trial. A task that exceeds its quota drops its remaining rows, and reports that it has stopped.
+ */
 export function trial(operator: Operator, join: TrialNode): Step {
   const openMeter = createMeter(operator, join, join.side);
   return (push, task) => openMeter(push, task).push;

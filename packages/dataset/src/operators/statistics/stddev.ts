@@ -55,7 +55,9 @@ function addSquare(squares: Sum, value: unknown): void {
     );
 }
 
-/** Adds the rounded square and its error (Dekker, "A floating-point technique for extending the available precision"). */
+/**
+ * Adds the rounded square and its error (Dekker, "A floating-point technique for extending the available precision").
+ */
 function addSquareOfNumber(squares: Sum, value: number): void {
   const magnitude = Math.abs(value);
   if (magnitude > MAGNITUDE_MAX || (magnitude < MAGNITUDE_MIN && magnitude > 0))
