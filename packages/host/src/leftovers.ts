@@ -1,6 +1,7 @@
 // Notices what a job leaves behind in its thread or process, which a later job must not see.
 import { createHook } from 'node:async_hooks';
 import { setImmediate } from 'node:timers/promises';
+import { DECLARATION_SCOPE } from '@lisping/core';
 
 /**
  * Call before the job's code runs. Call the result after `waitUntilIdle`. It resolves to true if the job has left a timer,
@@ -39,9 +40,9 @@ function trackBuiltIns(): () => boolean {
   };
 }
 
-/** Lisping's own list of declarations does not count, since each evaluation of a program replaces its content. */
+/** Returns true for a global that cannot be deleted. Lisping's own does not count, since it holds nothing between runs. */
 function isPermanentGlobal(key: string | symbol): boolean {
-  if (key === Symbol.for('lisping.declarations')) return false;
+  if (key === DECLARATION_SCOPE) return false;
   return Object.getOwnPropertyDescriptor(globalThis, key)?.configurable === false;
 }
 
