@@ -161,3 +161,29 @@ read('json', lines())
   .write(ids);
 export const save = <S extends Schema>(rows: Dataset<RowOf<S>>, schema: S): unknown =>
   rows.write(csv({ header: true, schema }));
+
+// With a zero, a sum is a Decimal even if it has no values.
+expectTypeOf(rowOf(bills.aggregate((a) => ({ tip: a.sum('tip', decimal(0)) })))).toEqualTypeOf<{
+  tip: Decimal;
+}>();
+// @ts-expect-error The values are not Decimals.
+trips.aggregate((a) => ({ delay: a.sum('delay', decimal(0)) }));
+
+// The columns of `asOf` have one ordered type.
+declare const names: Dataset<{
+  id: number;
+  name: string;
+  from: Date;
+  until: Date | null;
+  open: boolean;
+}>;
+const asOf = { at: 'at', from: 'from', until: 'until' } as const;
+expectTypeOf(
+  rowOf(trips.lookup(names, 'stop', 'id', ['name'], { asOf, required: true })).name,
+).toEqualTypeOf<string>();
+// @ts-expect-error A number is not comparable to a Date.
+trips.lookup(names, 'stop', 'id', ['name'], { asOf: { at: 'delay', from: 'from' } });
+// @ts-expect-error Nor is a string.
+trips.lookup(names, 'stop', 'id', ['name'], { asOf: { ...asOf, until: 'name' } });
+// @ts-expect-error A boolean is not a time.
+names.lookup(names, 'id', 'id', { n: 'name' }, { asOf: { at: 'open', from: 'open' } });

@@ -178,6 +178,20 @@ const OPERATORS = {
         ]),
       );
   },
+  lookupAsOf: ({ rows, other, pick }) => {
+    const periods = other.map(({ k, s, n, hash }) => ({
+      k,
+      s,
+      n,
+      end: hash % 4 ? (hash % 4) - 1 : null,
+    }));
+    const unique = periods.groupBy('k', 'n').sortBy('s').limit(1);
+    const asOf = { at: 'n', from: 'n', ...pick([{}, { until: 'end' } as const]) } as const;
+    const options = pick([{}, { broadcast: true }, {}, { broadcast: false }, { required: true }]);
+    return rows
+      .lookup(pick([unique, unique, unique, periods]), 'k', 'k', { t: 's' }, { ...options, asOf })
+      .map(({ k, t, hash }) => ({ k, s: t, n: null, hash }));
+  },
   merge: ({ rows, other, pick }) => {
     const valid = other
       .filter(({ k }) => k !== null)
@@ -391,7 +405,16 @@ const tables = (Object.keys(VALUES) as (keyof typeof VALUES)[]).map((type) =>
 /** Only the first steps after a read give tests to its reader, so many programs begin with some that can. */
 const beginnings = fc.array(
   fc.record({
-    operator: fc.constantFrom('where', 'where', 'semiJoin', 'join', 'antiJoin', 'select', 'lookup'),
+    operator: fc.constantFrom(
+      'where',
+      'where',
+      'semiJoin',
+      'join',
+      'antiJoin',
+      'select',
+      'lookup',
+      'lookupAsOf',
+    ),
     from: fc.constant(0),
     other: fc.nat(6),
     variant: fc.nat(99),

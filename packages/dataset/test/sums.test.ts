@@ -62,3 +62,26 @@ test('an operator on a Decimal fails with the hint to use its methods', async ()
     hint: expect.stringContaining('a.compare(b)'),
   });
 });
+
+test('with decimal(0), a sum of no values is a Decimal', async () => {
+  const tips = fromRows([
+    { id: 1, tip: null },
+    { id: 2, tip: decimal('0.5') },
+  ]);
+  const zero = decimal(0);
+  const sums = [
+    tips.filter(() => false).aggregate((a) => ({ sum: a.sum('tip', zero) })),
+    tips
+      .groupBy('id')
+      .aggregate((a) => ({ sum: a.sum('tip', zero) }))
+      .select('sum'),
+    tips
+      .groupBy('id')
+      .sortBy('id')
+      .window((w) => ({ sum: w.sum('tip', zero) }))
+      .select('sum'),
+  ].reduce((all, each) => all.union(each));
+  const { parts } = await runInMemory(sums.map(({ sum }) => sum.plus(1)).sortBy((sum) => sum));
+  expect(Object.values(parts).join('')).toBe('1\n1\n1\n1.5\n1.5\n');
+  expect(() => tips.aggregate((a) => ({ sum: a.sum('tip', decimal(1)) }))).toThrow('decimal(0)');
+});

@@ -4,7 +4,7 @@
 //
 // The search does not follow calls into other functions. It omits any doubtful case, to avoid false warnings.
 import { types } from 'node:util';
-import { EXAMPLE_RESULT, type Comparison } from '@lisping/core';
+import { EXAMPLE_RESULT, isDecimal, type Comparison } from '@lisping/core';
 import type { Variable } from 'eslint-scope';
 import type { MemberExpression, Node, Property } from 'estree';
 import { inspectFunction, type InspectedFunction } from './inspector.ts';
@@ -33,13 +33,57 @@ interface Candidate {
   readonly other: Node;
 }
 
+/** Returns the value of a literal, of a captured variable or of its property, and otherwise undefined. */
+type ConstantOf = (node: Node) => unknown;
+
+/** A comparison in a function. `path` is present if its operand `part` is a part of the row. */
+interface Found extends Candidate {
+  readonly path: Path | undefined;
+  readonly constantOf: ConstantOf;
+}
+
 /** Returns the comparisons that `f` makes of the wanted parts of its row. Implements `SourceAnalyzer.comparisonsIn`. */
 export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Comparison[] {
+  return findComparisons(f).flatMap(({ path, operator, other, constantOf }) => {
+    if (path === undefined || !isWanted(path)) return [];
+    const { value, call } = exampleOf(other, constantOf);
+    return typeof value === 'string'
+      ? { path, operator, constant: value, ...(call !== undefined && { call }) }
+      : [];
+  });
+}
+
+/** Finds a test such as `row.vat === decimal(0)`. Implements `SourceAnalyzer.testsDecimalIdentity`. */
+export function testsDecimalIdentity(f: object): boolean {
+  return findComparisons(f).some(({ path, operator, other, constantOf }) => {
+    // A constant can be identical to a local value, as in `(tip ?? ZERO) === ZERO`. A row holds only copies.
+    if (operator !== '===' || (other.type !== 'CallExpression' && path === undefined)) return false;
+    const { value } = exampleOf(other, constantOf);
+    return !types.isProxy(value) && isDecimal(value);
+  });
+}
+
+function findComparisons(f: object): Found[] {
   const parsed = parseFunction(f);
   const [row] = parsed?.node.params ?? [];
   if (parsed === undefined || row === undefined) return [];
   const parts = new RowParts(parsed.script);
   parts.bind(row, []);
+  const constantOf = createConstantOf(f, parsed.script);
+  const found: Found[] = [];
+  const visit = (node: Node): void => {
+    const initial =
+      node.type === 'VariableDeclarator' && node.init ? parts.pathOf(node.init) : undefined;
+    if (node.type === 'VariableDeclarator' && initial !== undefined) parts.bind(node.id, initial);
+    for (const each of candidatesAt(node))
+      found.push({ ...each, path: parts.pathOf(each.part), constantOf });
+    childrenOf(node).forEach(visit);
+  };
+  visit(parsed.node.body);
+  return found;
+}
+
+function createConstantOf(f: object, script: Script): ConstantOf {
   let inspected: InspectedFunction | undefined;
   const capturedValueOf = (name: string): unknown => {
     inspected ??= inspectFunction(f);
@@ -53,31 +97,10 @@ export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Com
     if (node.type === 'MemberExpression') return propertyOf(constantOf(node.object), nameOf(node));
     // A bundler calls an imported function as `(0, module.name)()`.
     if (node.type === 'SequenceExpression') return node.expressions.map(constantOf).at(-1);
-    const isCaptured = node.type === 'Identifier' && !parsed.script.variables.has(node);
+    const isCaptured = node.type === 'Identifier' && !script.variables.has(node);
     return isCaptured ? capturedValueOf(node.name) : undefined;
   };
-  const textOf = (node: Node): Pick<Comparison, 'constant' | 'call'> | undefined => {
-    if (node.type === 'CallExpression')
-      return exampleResultOf(node.callee, constantOf(node.callee));
-    const constant = constantOf(node);
-    return typeof constant === 'string' ? { constant } : undefined;
-  };
-
-  const found: Comparison[] = [];
-  const visit = (node: Node): void => {
-    const initial =
-      node.type === 'VariableDeclarator' && node.init ? parts.pathOf(node.init) : undefined;
-    if (node.type === 'VariableDeclarator' && initial !== undefined) parts.bind(node.id, initial);
-    for (const { part, operator, other } of candidatesAt(node)) {
-      const path = parts.pathOf(part);
-      if (path === undefined || !isWanted(path)) continue;
-      const text = textOf(other);
-      if (text !== undefined) found.push({ path, operator, ...text });
-    }
-    childrenOf(node).forEach(visit);
-  };
-  visit(parsed.node.body);
-  return found;
+  return constantOf;
 }
 
 /** Reads a property without running the user's code, which a getter or a proxy could have. */
@@ -87,18 +110,14 @@ function propertyOf(owner: unknown, name: string | undefined): unknown {
   return Object.getOwnPropertyDescriptor(owner, name)?.value;
 }
 
-/**
- * Returns an example of a call's result, if all results of the function have one format, as those of `toISOString()`
- * and `timestamp()` do. `value` is the function that `callee` refers to, if known.
- */
-function exampleResultOf(
-  callee: Node,
-  value: unknown,
-): Pick<Comparison, 'constant' | 'call'> | undefined {
-  if (callee.type === 'MemberExpression' && nameOf(callee) === 'toISOString')
-    return { constant: new Date(0).toISOString(), call: 'toISOString' };
-  if (typeof value !== 'function' || !(EXAMPLE_RESULT in value)) return undefined;
-  return { constant: String(value[EXAMPLE_RESULT]), call: value.name };
+/** Returns the value of a constant, or an example result of a `call` whose results have one format, such as `day()`. */
+function exampleOf(node: Node, constantOf: ConstantOf): { value?: unknown; call?: string } {
+  if (node.type !== 'CallExpression') return { value: constantOf(node) };
+  if (node.callee.type === 'MemberExpression' && nameOf(node.callee) === 'toISOString')
+    return { value: new Date(0).toISOString(), call: 'toISOString' };
+  const callee = constantOf(node.callee);
+  if (typeof callee !== 'function' || !(EXAMPLE_RESULT in callee)) return {};
+  return { value: callee[EXAMPLE_RESULT], call: callee.name };
 }
 
 /** Returns the ways to read a node as the comparison of a row's part with something else. */

@@ -3,7 +3,7 @@ import { unionOf, WHOLE, type Projection, type SourceAnalyzer } from '@lisping/c
 import type { Node } from 'estree';
 import { isOpaque } from './bindings.ts';
 import { comparedColumnsOf } from './compared-columns.ts';
-import { comparisonsIn } from './comparisons.ts';
+import { comparisonsIn, testsDecimalIdentity } from './comparisons.ts';
 import { projectionOfArgument, type CalleeResolver } from './data-flow.ts';
 import { Locator } from './locator.ts';
 import { childrenOf, parseFunction, type SourceFunction } from './script.ts';
@@ -21,6 +21,7 @@ export function createAnalyzer(): SourceAnalyzer {
     projectionOf: (f, result) => orElse(WHOLE, () => projectionOf(f, result, locator)),
     mayUseContext: (f) => orElse(true, () => mayUseContext(f)),
     assignsOutside: (f) => orElse(true, () => assignsOutside(f)),
+    testsDecimalIdentity: (f) => orElse(false, () => testsDecimalIdentity(f)),
     comparisonsIn: (f, isWanted) => orElse([], () => comparisonsIn(f, isWanted)),
     comparedColumnsOf: (f) => orElse([], () => comparedColumnsOf(f)),
   };

@@ -51,7 +51,7 @@ export interface Comparison {
   readonly call?: string;
 }
 
-/** The property of a function that holds an example of its results, if they all have the same spelling. */
+/** The property of a function that holds an example of its results, if they all have the same type and spelling. */
 export const EXAMPLE_RESULT: unique symbol = Symbol.for('lisping.exampleResult');
 
 /** Answers questions about the user's functions from their source. Where it is unsure, it assumes the worst. */
@@ -68,6 +68,8 @@ export interface FunctionAnalyzer {
 export interface SourceAnalyzer extends FunctionAnalyzer {
   /** Returns the comparisons that `f` certainly makes of the `wanted` parts of its first argument. */
   comparisonsIn(f: object, isWanted: (path: readonly string[]) => boolean): Comparison[];
+  /** Returns true if `f` certainly applies `===` or `!==` to a new Decimal, or to a constant one and a part of its row. */
+  testsDecimalIdentity(f: object): boolean;
   /**
    * Returns the columns of its first argument that `f` uses only as an operand of `<`, `<=`, `>` or `>=`, in a test for
    * null, or to read a property of the value. It is empty if `f` may use the argument in any other way.

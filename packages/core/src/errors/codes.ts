@@ -97,7 +97,7 @@ export const ERRORS = {
   LISPING_E_LOOKUP: {
     exit: 1,
     title: 'A row of a lookup has several matches, or lacks a required one',
-    hint: 'Give the other dataset exactly one row for each key.',
+    hint: 'Give the other dataset exactly one row for each key. With `asOf`, the periods of a key must not overlap, and must cover each required time.',
   },
   LISPING_E_ITERATIONS: {
     exit: 1,

@@ -148,6 +148,10 @@ export const WARNINGS = {
     summary: 'CSV fields beyond the last column were dropped',
     hint: 'Check for an unquoted delimiter in a field. To set such rows aside, remove `relaxColumnCount`, and use tryRead().',
   },
+  LISPING_W_DECIMAL_EQUALITY: {
+    summary: 'A Decimal is tested with === or !==, which compare objects and not their values',
+    hint: 'Use compare(), as in `row.vat.compare(0) === 0`.',
+  },
   LISPING_W_TIME_SPELLING: {
     summary: 'A day, timestamp or datetime is compared with a string of another spelling',
     hint: "Such a column is text, so its spelling decides the comparison. Convert the string, as in `row.at >= timestamp('2026-03-01T00:00:00Z')`.",

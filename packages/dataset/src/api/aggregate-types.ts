@@ -34,14 +34,9 @@ export type Results<K, A> = {
       : never;
 } & {};
 
-/** The type of a sum of `V`. A sum of no values is the number 0, whatever their type would be. */
-export type Total<V> = V extends null | 0
-  ? 0
-  : V extends number
-    ? number
-    : V extends bigint
-      ? bigint
-      : V;
+/** The type of a sum of `V`. A sum of no values is the number 0, whatever their type would be, unless there is a `Zero`. */
+export type SumOf<V, Zero> = [Zero] extends [never] ? Total<V> : Decimal;
+type Total<V> = V extends null | 0 ? 0 : V extends number ? number : V extends bigint ? bigint : V;
 
 /** A number or null. The name of a column of Decimals or bigints is listed in the error, followed by the `Remedy`. */
 type NumberValue<T, Remedy extends string> = Listed<
@@ -71,10 +66,16 @@ export interface Aggregators<T, Empty> {
    * numbers is rounded once. A sum of safe integers is an error if it would be rounded, and so are NaN and
    * infinities. Safe integers may be mixed with bigints and Decimals.
    *
+   * For Decimals, pass `decimal(0)` as `zero`. The sum is then always a Decimal, also if there are no values.
+   *
    * @example
    * orders.groupBy('customer').aggregate((a) => ({ spent: a.sum('total') }));
+   * orders.aggregate((a) => ({ spent: a.sum('total', decimal(0)) }));
    */
-  sum<V extends Value<T, Numeric | null>>(value: V): Aggregator<Total<TypeOf<T, V> | Empty>>;
+  sum<V extends Value<T, Numeric | null>, Zero extends Decimal & TypeOf<T, V> = never>(
+    value: V,
+    zero?: Zero,
+  ): Aggregator<SumOf<TypeOf<T, V> | Empty, Zero>>;
   /**
    * With `places`, it is the exact sum of Decimals, bigints or safe integers, divided by their count and rounded to `places` digits as by
    * `dividedBy`. It is null if there are none.

@@ -4,6 +4,7 @@ import { assertKnownOptions, describeValue, isStruct } from '@lisping/core';
 import { callError, type MethodCall } from '../logical/call.ts';
 import {
   isDescending,
+  type AsOf,
   type GroupKey,
   type JoinKey,
   type LookupColumn,
@@ -116,6 +117,17 @@ export function asLookupColumns(call: MethodCall, given: unknown): LookupColumn[
     expectArgument(call, typeof source === 'string', expected, source);
     return { name, source };
   });
+}
+
+/** Checks the option `asOf` of a lookup. */
+export function asTimeColumns(call: MethodCall, given: unknown): AsOf {
+  const expected = "the names of columns in asOf, as in `{ at: 'day', from: 'since' }`";
+  expectArgument(call, isStruct(given), expected, given);
+  const { at, from, until } = asOptions(call, given, ['at', 'from', 'until']);
+  expectArgument(call, typeof at === 'string', expected, at);
+  expectArgument(call, typeof from === 'string', expected, from);
+  expectArgument(call, until === undefined || typeof until === 'string', expected, until);
+  return { at, from, until: until ?? null };
 }
 
 /** Returns the options of a method, which may be left out. */

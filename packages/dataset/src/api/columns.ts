@@ -1,5 +1,5 @@
 // The `a` of `aggregate()` and the `w` of `window()`. Their methods only describe columns.
-import { isPlainObject } from '@lisping/core';
+import { isDecimal, isPlainObject } from '@lisping/core';
 import type { MethodCall } from '../logical/call.ts';
 import type { Aggregation, CustomFold, WindowColumn } from '../logical/expressions.ts';
 import type { Aggregators } from './aggregate-types.ts';
@@ -65,9 +65,7 @@ function createAggregators(
   call: MethodCall,
 ): Methods<keyof Aggregators<unknown, never>, Aggregation> {
   const ofValue =
-    (
-      kind: 'sum' | 'min' | 'max' | 'stddev' | 'collect' | 'countDistinct' | 'approxCountDistinct',
-    ) =>
+    (kind: 'min' | 'max' | 'stddev' | 'collect' | 'countDistinct' | 'approxCountDistinct') =>
     (value: unknown): Aggregation => ({ kind, value: asSelector(call, value) });
   const ofQuantile =
     (kind: 'quantile' | 'approxQuantile') =>
@@ -81,7 +79,7 @@ function createAggregators(
       kind: 'count',
       where: where === undefined ? null : asFunction(call, where),
     }),
-    sum: ofValue('sum'),
+    sum: (value, zero) => asSum(call, value, zero),
     mean: (value, places) => ({
       kind: 'mean',
       value: asSelector(call, value),
@@ -117,8 +115,19 @@ function createWindowFunctions(
     denseRank: () => ({ kind: 'denseRank' }),
     lag: ofOtherRow('lag'),
     lead: ofOtherRow('lead'),
-    sum: (value) => ({ kind: 'sum', value: asSelector(call, value) }),
+    sum: (value, zero) => asSum(call, value, zero),
   };
+}
+
+function asSum(call: MethodCall, value: unknown, zero: unknown): Aggregation & WindowColumn {
+  const isDecimalZero = isDecimal(zero) && zero.compare(0) === 0;
+  expectArgument(
+    call,
+    zero === undefined || isDecimalZero,
+    'decimal(0) as the second argument of sum()',
+    zero,
+  );
+  return { kind: 'sum', value: asSelector(call, value), isDecimal: isDecimalZero };
 }
 
 function asFold(call: MethodCall, fold: unknown): CustomFold {

@@ -30,6 +30,7 @@ import {
   asLookupColumns,
   asOptions,
   asOrder,
+  asTimeColumns,
   asPartitionColumns,
   expectArgument,
 } from './arguments.ts';
@@ -383,10 +384,18 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     options?: unknown,
   ): Dataset {
     const call = currentCall('lookup');
-    const { required = false, ...ofJoin } = asOptions(call, options, ['required', 'broadcast']);
+    const {
+      required = false,
+      asOf,
+      ...ofJoin
+    } = asOptions(call, options, ['asOf', 'required', 'broadcast']);
     expectArgument(call, typeof required === 'boolean', 'a boolean in required', required);
     const join = this.#joinNode(call, 'left', [other, key, otherKey, ofJoin]);
-    const parent: Node = { ...join, matches: required ? 'exactly-one' : 'at-most-one' };
+    const parent: Node = {
+      ...join,
+      matches: required ? 'exactly-one' : 'at-most-one',
+      asOf: asOf === undefined ? undefined : asTimeColumns(call, asOf),
+    };
     return new Dataset({ kind: 'attach', call, parent, columns: asLookupColumns(call, added) });
   }
 

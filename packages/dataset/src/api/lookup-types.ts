@@ -1,5 +1,5 @@
-// The types of the columns that `lookup()` adds.
-import type { Column, Listed } from './key-types.ts';
+// The types of the columns that `lookup()` adds or compares.
+import type { Column, Listed, Numeric } from './key-types.ts';
 
 /** A list of columns of `U`, or an object from new names to such columns. */
 export type LookupColumns<U> = Listed<
@@ -35,3 +35,20 @@ export type WithLookup<T, U, C, Required> = T extends unknown
   : never;
 
 type Flat<T> = { [N in keyof T]: T[N] } & {};
+
+/** The columns of `T` that can be the time of a lookup. */
+export type TimeColumn<T> = Listed<
+  Column<T, string | null> | Column<T, Numeric | null> | Column<T, Date | null>
+>;
+
+/** The option `asOf`. The columns of the match must have the type of the row's column `At`. */
+export interface AsOfColumns<T, U, At> {
+  /** The row's time. */
+  at: At;
+  /** The first time at which a match is valid. */
+  from: Column<U, Comparable<T[At & keyof T]> | null>;
+  /** The first time at which a match is no longer valid. [default: it is valid until the next `from` of its key] */
+  until?: Column<U, Comparable<T[At & keyof T]> | null>;
+}
+
+type Comparable<V> = V extends string ? string : V extends Numeric ? Numeric : V;

@@ -3,7 +3,13 @@ import type { ColumnsOfSchema, OutputFormat } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
 import type { RejectedRow } from '../logical/rejected.ts';
 import type { Column, Key, Listed, Order, OtherKey } from './key-types.ts';
-import type { FreeNames, LookupColumns, WithLookup } from './lookup-types.ts';
+import type {
+  AsOfColumns,
+  FreeNames,
+  LookupColumns,
+  TimeColumn,
+  WithLookup,
+} from './lookup-types.ts';
 import type { NewNames, WindowColumns, WindowFunctions, WindowResults } from './window-types.ts';
 
 /**
@@ -316,23 +322,30 @@ export interface Dataset<out T> {
    * The many-to-one join. Every row stays exactly once, and gains the listed columns of its match in `other`, or those of an
    * object under its new names. Without a match they are null. Keys are given as for `join`.
    *
+   * With `asOf`, a match must also be valid at the row's time, as in SQL's ASOF join. That means `from <= at < until`, where a
+   * null `until` is open. Without `until`, the match is the one with the greatest `from <= at`. A null `at` or `from` matches
+   * nothing. The periods of one key must fit in memory.
+   *
    * The run fails with `LISPING_E_LOOKUP` if a row has several matches, or with `required` if it has none, and with
    * `LISPING_E_JOB_SHAPE` if a row already has one of the names.
    *
    * @example
    * sales.lookup(products, 'product', 'id', ['brand']).lookup(shops, 'shop', 'id', { city: 'town' }, { required: true });
+   * const tiers = fromRows([{ customer: 7, since: '2026-03-01', tier: 'gold' }]);
+   * orders.lookup(tiers, 'customer', 'customer', ['tier'], { asOf: { at: 'day', from: 'since' } });
    */
   lookup<
     U,
     const K extends JoinKey<T>,
     const C extends LookupColumns<U>,
     const Required extends boolean = false,
+    const At extends TimeColumn<T> = never,
   >(
     other: Dataset<U>,
     key: K,
     otherKey: OtherKey<U, T, K>,
     columns: C & FreeNames<T, U, C>,
-    options?: JoinOptions & { required?: Required },
+    options?: JoinOptions & { required?: Required; asOf?: AsOfColumns<T, U, At> },
   ): Dataset<WithLookup<T, U, C, Required>>;
   /**
    * Applies changes by key, as SQL's MERGE does. A change replaces each row with its key, or is added if there is none. All

@@ -1,5 +1,6 @@
 // The types of windows.
-import type { Total } from './aggregate-types.ts';
+import type { Decimal } from '@lisping/core';
+import type { SumOf } from './aggregate-types.ts';
 import type { Numeric, TypeOf, Value } from './key-types.ts';
 
 /** One column that `window()` adds. */
@@ -62,10 +63,13 @@ export interface WindowFunctions<T> {
   lead<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
   /**
    * The sum over the rows up to and including this one, as exact as that of `aggregate`. Later rows with the same
-   * sort key are left out, as with `ROWS UNBOUNDED PRECEDING` in SQL.
+   * sort key are left out, as with `ROWS UNBOUNDED PRECEDING` in SQL. With `decimal(0)` as `zero`, it is always a Decimal.
    *
    * @example
    * orders.groupBy('customer').sortBy('day').window((w) => ({ soFar: w.sum('total') }));
    */
-  sum<V extends Value<T, Numeric | null>>(value: V): WindowColumn<Total<TypeOf<T, V>>>;
+  sum<V extends Value<T, Numeric | null>, Zero extends Decimal & TypeOf<T, V> = never>(
+    value: V,
+    zero?: Zero,
+  ): WindowColumn<SumOf<TypeOf<T, V>, Zero>>;
 }

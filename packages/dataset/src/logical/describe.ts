@@ -114,13 +114,15 @@ export function describeOrder({ columns }: Order): string {
 
 /** A join is named by its two datasets, and by its key if that consists of columns. */
 function describeJoin(
-  { left, other, keys }: Join,
+  { left, other, keys, asOf }: Join,
   { isBroadcast }: { readonly isBroadcast: boolean },
 ): string {
   const datasets = `${nameOfRows(left)} with ${nameOfRows(other)}`;
   if (keys === null) return datasets;
   const hasColumns = [keys.left].flat().every((selector) => typeof selector === 'string');
-  return `${datasets}${hasColumns ? ` on ${describeKey(keys.left)}` : ''}${isBroadcast ? ' (broadcast)' : ''}`;
+  const key = hasColumns ? ` on ${describeKey(keys.left)}` : '';
+  const time = asOf === undefined ? '' : ` as of ${asOf.at}`;
+  return `${datasets}${key}${time}${isBroadcast ? ' (broadcast)' : ''}`;
 }
 
 /** Returns the name of the first input from which the rows of a node derive. No rule changes it. */

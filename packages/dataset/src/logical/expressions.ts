@@ -45,7 +45,8 @@ export interface CustomFold {
 /** One column of an `aggregate`, such as `a.sum('price')`. */
 export type Aggregation =
   | { readonly kind: 'count'; readonly where: RowFunction | null }
-  | { readonly kind: 'sum' | 'min' | 'max' | 'stddev' | 'collect'; readonly value: Selector }
+  | SumExpression
+  | { readonly kind: 'min' | 'max' | 'stddev' | 'collect'; readonly value: Selector }
   /** With `places`, the mean is a Decimal. */
   | { readonly kind: 'mean'; readonly value: Selector; readonly places: number | null }
   | { readonly kind: 'countDistinct' | 'approxCountDistinct'; readonly value: Selector }
@@ -57,7 +58,21 @@ export type Aggregation =
 export type WindowColumn =
   | { readonly kind: 'rowNumber' | 'rank' | 'denseRank' }
   | { readonly kind: 'lag' | 'lead'; readonly value: Selector; readonly offset: number }
-  | { readonly kind: 'sum'; readonly value: Selector };
+  | SumExpression;
+
+interface SumExpression {
+  readonly kind: 'sum';
+  readonly value: Selector;
+  /** The user has passed `decimal(0)`, so even the sum of no values is a Decimal. */
+  readonly isDecimal: boolean;
+}
+
+/** The columns of a lookup as of a time. `at` belongs to the row, and the others to its match. */
+export interface AsOf {
+  readonly at: string;
+  readonly from: string;
+  readonly until: string | null;
+}
 
 export type GroupFunction = (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
 

@@ -170,8 +170,12 @@ export class Projections {
 
   #ofSides(join: JoinNode | BroadcastJoinNode, result: Projection): Projection[] {
     if (join.type === 'merge') return [WHOLE, WHOLE];
-    const leftKey = this.#ofKey(join.keys?.left ?? [], join.left);
-    const otherKey = this.#ofKey(join.keys?.other ?? [], join.other);
+    const { keys, asOf } = join;
+    const leftKey = this.#ofKey([keys?.left ?? [], asOf?.at ?? []].flat(), join.left);
+    const otherKey = this.#ofKey(
+      [keys?.other ?? [], asOf?.from ?? [], asOf?.until ?? []].flat(),
+      join.other,
+    );
     // A join sorts each shuffled or broadcast side by the bytes of its rows. If an output shows that order, the side
     // must stay whole, because pruning would change the order.
     const isOrdered = this.#orderedByWrite.has(join) && !isAdaptiveJoin(join);

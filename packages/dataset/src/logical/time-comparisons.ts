@@ -2,9 +2,10 @@
 // types are strings, so such a comparison is silently wrong for some values.
 import { createWarning, type Comparison, type SourceAnalyzer, type Warning } from '@lisping/core';
 import { describeNode } from './describe.ts';
-import type { Aggregation, JoinKey, RowFunction } from './expressions.ts';
+import type { JoinKey } from './expressions.ts';
 import type { JoinNode, Node, Plan } from './nodes.ts';
 import { isSemiOrAntiJoin } from './properties.ts';
+import { rowFunctionsOf } from './row-functions.ts';
 import { nodesOf } from './traverse.ts';
 
 /** The canonical text of each type, with 0 for a digit. */
@@ -23,8 +24,9 @@ const OPERATORS_FOR_PREFIXES: readonly Comparison['operator'][] = ['>=', '<', 's
 export function timeWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined): Warning[] {
   const nodes = nodesOf(plan);
   const comparisons = analyzer ? nodes.flatMap((node) => comparisonWarnings(node, analyzer)) : [];
-  const joins = nodes.flatMap((node) => (node.kind === 'join' ? joinWarnings(node) : []));
-  return [comparisons, joins].flatMap((all) =>
+  const joins = nodes.filter((node) => node.kind === 'join');
+  const spellings = [...comparisons, ...joins.flatMap(periodWarnings)];
+  return [spellings, joins.flatMap(joinWarnings)].flatMap((all) =>
     all.slice(0, 1).map((first) => ({ ...first, count: all.length })),
   );
 }
@@ -32,7 +34,7 @@ export function timeWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined)
 function comparisonWarnings(node: Node, analyzer: SourceAnalyzer): Warning[] {
   if (!('parent' in node)) return [];
   const typeAt = (path: readonly string[]): TimeType | undefined => timeTypeOf(node.parent, path);
-  const comparisons = functionsOf(node).flatMap((f) =>
+  const comparisons = rowFunctionsOf(node).flatMap((f) =>
     analyzer.comparisonsIn(f, (path) => typeAt(path) !== undefined),
   );
   return comparisons.flatMap((comparison) => {
@@ -67,21 +69,20 @@ function joinWarnings(join: JoinNode): Warning[] {
   });
 }
 
-/** Returns the user's functions that get the rows of a node's parent. */
-function functionsOf(node: Node): RowFunction[] {
-  if ('f' in node) return [node.f];
-  if (node.kind === 'expect')
-    return node.expectations.flatMap((each) => (each.kind === 'test' ? each.f : []));
-  if (node.kind !== 'aggregate' && node.kind !== 'flatMapGroups') return [];
-  const aggregations = node.kind === 'aggregate' ? Object.values(node.columns) : [];
-  return [node.key?.by, ...aggregations.map(selectorOf)].filter(
-    (each) => typeof each === 'function',
-  );
-}
-
-function selectorOf(aggregation: Aggregation): RowFunction | string | null {
-  if (aggregation.kind === 'count') return aggregation.where;
-  return 'value' in aggregation ? aggregation.value : null;
+/**
+ * A period may be given in days for a row with a timestamp, since a day sorts like its first instant. The reverse is wrong:
+ * '2026-03-01' sorts before '2026-03-01T00:00:00.000000Z', so the row would miss a period that begins at that midnight.
+ */
+function periodWarnings({ asOf, left, other }: JoinNode): Warning[] {
+  const ofRow = asOf && timeTypeOf(left, [asOf.at]);
+  if (asOf === undefined || ofRow === undefined) return [];
+  return [asOf.from, asOf.until].flatMap((column) => {
+    const ofPeriod = column === null ? undefined : timeTypeOf(other, [column]);
+    if (ofPeriod === undefined || SPELLINGS[ofRow].startsWith(SPELLINGS[ofPeriod])) return [];
+    const message = `lookup() compares the ${ofRow} "${asOf.at}" with the ${ofPeriod} "${column}", which is not spelled like it`;
+    const hint = `Convert "${asOf.at}" with ${ofPeriod}(…) in a map() before the lookup.`;
+    return [createWarning('LISPING_W_TIME_SPELLING', message, hint)];
+  });
 }
 
 /** Returns the type of a part of a node's rows, if that part is a column of a schema that no function has replaced. */

@@ -6,7 +6,7 @@ import { describeValue, isStruct } from '@lisping/core';
 import type { WindowColumn } from '../logical/expressions.ts';
 import { getterOf, type Getter } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
-import { addToSum, emptySum, sumOf } from './sum.ts';
+import { addToSum, decimalSumOf, emptySum, sumOf, type Sum } from './sum.ts';
 
 /** A row of a group, with its encoded sort key. */
 export interface SortedRow {
@@ -72,7 +72,7 @@ function openerOf(operator: Operator, column: WindowColumn): () => Column {
     }
     case 'sum': {
       const get = getterOf(operator, column.value);
-      return () => runningSum(operator, get);
+      return () => runningSum(operator, get, column.isDecimal ? decimalSumOf : sumOf);
     }
   }
 }
@@ -100,11 +100,11 @@ function lag(get: Getter, offset: number): Column {
   };
 }
 
-function runningSum(operator: Operator, get: Getter): Column {
+function runningSum(operator: Operator, get: Getter, resultOf: (sum: Sum) => unknown): Column {
   const total = emptySum();
   return (ahead) => {
     try {
-      return sumOf(addToSum(total, get(ahead(0)?.row)));
+      return resultOf(addToSum(total, get(ahead(0)?.row)));
     } catch (error) {
       throw operator.invalid('value', error);
     }

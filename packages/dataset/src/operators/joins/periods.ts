@@ -1,0 +1,160 @@
+// Finds the matches of a `lookup()` with `asOf`: among the rows of one key, those that are valid at a given time.
+//
+//   price  from  until        at 7 → A      at 12 → no match      at 25 → B and C, which the caller reports
+//   A         0     10
+//   B        15   null
+//   C        20     30
+//
+// A key may have many periods, so they are sorted by `from`, and a binary search finds the last one that has begun. An
+// earlier period may still be valid too, as B is at 25. So each period also notes the two best candidates among itself
+// and the earlier ones: those that end last or, without `until`, those with its own `from`. A second match is already an
+// error, so two are enough.
+import { describeValue, estimateBytes, isDate, isDecimal } from '@lisping/core';
+import type { AsOf } from '../../logical/expressions.ts';
+import { compareUtf8, textOf } from '../encoding.ts';
+import { createKeyEncoder, getterOf } from '../keys.ts';
+import { showRow, type Operator } from '../operator.ts';
+
+/** A key with fewer periods is sorted again when it returns. That costs less than remembering millions of such keys. */
+const REMEMBERED_PERIODS_MIN = 4;
+/** The estimated memory of a `Period`, apart from its row. */
+const PERIOD_BYTES = 250;
+
+/** The value of one of the three columns. Times of the same `type` have the order of their `text`. */
+interface Time {
+  readonly column: string;
+  readonly value: unknown;
+  readonly type: 'string' | 'numeric' | 'date';
+  readonly text: string;
+}
+
+interface Period {
+  readonly row: unknown;
+  readonly from: Time;
+  /** Null if the period is open, or if the lookup has no `until`. */
+  readonly until: Time | null;
+  /** At most two periods, which may be valid from this period's start to that of the next. */
+  candidates: readonly Period[];
+}
+
+type TimeOf = (row: unknown) => Time | null;
+
+/** Serves one lookup in one task. */
+export class PeriodFinder {
+  readonly #operator: Operator;
+  readonly #memoryBytes: number;
+  readonly #at: TimeOf;
+  readonly #from: TimeOf;
+  readonly #until: TimeOf | null;
+  /** A join passes the same collection whenever it matches the same key, so the collection identifies the key. */
+  readonly #remembered = new WeakMap<Iterable<unknown>, readonly Period[]>();
+
+  constructor(operator: Operator, { at, from, until }: AsOf, memoryBytes: number) {
+    this.#operator = operator;
+    this.#memoryBytes = memoryBytes;
+    this.#at = createTimeGetter(operator, at);
+    this.#from = createTimeGetter(operator, from);
+    this.#until = until === null ? null : createTimeGetter(operator, until);
+  }
+
+  /** Returns up to two of the rows in `ofKey` that are valid at the time of `row`. */
+  find(row: unknown, ofKey: Iterable<unknown> | null): unknown[] {
+    const at = this.#at(row);
+    if (at === null || ofKey === null) return [];
+    const periods = this.#remembered.get(ofKey) ?? this.#sortPeriods(ofKey);
+    const matches: unknown[] = [];
+    for (const period of this.#findLastBegun(periods, at)?.candidates ?? []) {
+      if (this.#endsAfter(period, at)) matches.push(period.row);
+    }
+    return matches;
+  }
+
+  #findLastBegun(periods: readonly Period[], at: Time): Period | undefined {
+    let last: Period | undefined;
+    let low = 0;
+    let high = periods.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const period = periods[middle]!;
+      if (this.#compare(at, period.from) < 0) {
+        high = middle;
+      } else {
+        last = period;
+        low = middle + 1;
+      }
+    }
+    return last;
+  }
+
+  #sortPeriods(ofKey: Iterable<unknown>): readonly Period[] {
+    const periods: Period[] = [];
+    let bytes = 0;
+    for (const row of ofKey) {
+      const from = this.#from(row);
+      if (from === null) continue;
+      periods.push({ row, from, until: this.#until?.(row) ?? null, candidates: [] });
+      if (periods.length >= REMEMBERED_PERIODS_MIN) bytes += PERIOD_BYTES + estimateBytes(row);
+      if (bytes > this.#memoryBytes)
+        throw tooManyPeriodsError(this.#operator, row, this.#memoryBytes);
+    }
+    periods.sort((a, b) => this.#compare(a.from, b.from));
+    let candidates: readonly Period[] = [];
+    for (const period of periods) {
+      candidates = this.#chooseCandidates(period, candidates);
+      period.candidates = candidates;
+    }
+    if (periods.length >= REMEMBERED_PERIODS_MIN) this.#remembered.set(ofKey, periods);
+    return periods;
+  }
+
+  /** Returns the candidates of a period, given those of the one before it. The better one comes first. */
+  #chooseCandidates(period: Period, [best, second]: readonly Period[]): readonly Period[] {
+    if (best === undefined) return [period];
+    if (this.#until === null)
+      return this.#compare(best.from, period.from) === 0 ? [period, best] : [period];
+    if (period.until === null || !this.#endsAfter(best, period.until)) return [period, best];
+    return second !== undefined && this.#endsAfter(second, period.until)
+      ? [best, second]
+      : [best, period];
+  }
+
+  #endsAfter({ until }: Period, time: Time): boolean {
+    return until === null || this.#compare(time, until) < 0;
+  }
+
+  #compare(a: Time, b: Time): number {
+    if (a.type === b.type) return compareUtf8(a.text, b.text);
+    throw this.#operator.error(
+      'LISPING_E_KEY',
+      `lookup() cannot compare ${describeValue(a.value)} in "${a.column}" with ${describeValue(b.value)} in "${b.column}"`,
+      'Give the columns of `asOf` one type, in their schemas or with map().',
+    );
+  }
+}
+
+function createTimeGetter(operator: Operator, column: string): TimeOf {
+  const get = getterOf(operator, column);
+  // An encoded key sorts by its exact value, also among numbers, bigints and Decimals. Encoding rejects NaN.
+  const encode = createKeyEncoder(operator);
+  return (row) => {
+    const value = get(row);
+    if (value === null) return null;
+    if (typeof value === 'string') return { column, value, type: 'string', text: value };
+    if (typeof value === 'number' || typeof value === 'bigint' || isDecimal(value))
+      return { column, value, type: 'numeric', text: textOf(encode(value)) };
+    if (isDate(value)) return { column, value, type: 'date', text: textOf(encode(value)) };
+    throw operator.error(
+      'LISPING_E_KEY',
+      `lookup() needs a time in "${column}", but it holds ${describeValue(value)}`,
+      'Name columns of days, timestamps, Dates, numbers or strings in `asOf`.',
+    );
+  };
+}
+
+function tooManyPeriodsError(operator: Operator, row: unknown, memoryBytes: number): Error {
+  return operator.error(
+    'LISPING_E_GROUP_MEMORY',
+    `The periods of one key need more than the ${Math.round(memoryBytes / 2 ** 20)} MiB of a task, for lookup(). One of them is ${showRow(row)}`,
+    'Raise `--max-memory`, or first filter() out the periods that no row can need.',
+  );
+}

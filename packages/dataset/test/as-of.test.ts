@@ -1,0 +1,97 @@
+// `lookup()` with `asOf`.
+import { decimal } from '@lisping/core';
+import { jsonLines } from '@lisping/formats';
+import { duckdb } from '@lisping/test-support/duckdb';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { fromRows, read } from '../src/index.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+const asOf = { at: 'at', from: 'from', until: 'until' } as const;
+const rowsOf = (parts: Record<string, string>): unknown[] =>
+  Object.values(parts)
+    .join('')
+    .trimEnd()
+    .split('\n')
+    .map((line): unknown => JSON.parse(line));
+
+test.each([true, false])(
+  "with broadcast: %s, it gives the rows of DuckDB's ASOF join",
+  async (broadcast) => {
+    const time = (hours: string): string =>
+      `timestamp '2026-01-01' + to_hours(nullif(${hours}, 77))`;
+    const tables = `with
+    uses as (select i::int id, nullif(i % 7, 6) plan, ${time('i * 37 % 500')} t from range(1500) r(i)),
+    prices as (select i::int price, i % 5 plan, ${time('i * 11 % 499')} t from range(200) r(i))`;
+    const fileOf = async (name: string) => [
+      (await duckdb(`${tables} select to_json(${name}) from ${name}`)).join('\n'),
+    ];
+    const columns = { plan: 'int?', t: 'datetime?' } as const;
+    const prices = read('prices', jsonLines({ schema: { ...columns, price: 'int' } }));
+    const program = read('uses', jsonLines({ schema: { ...columns, id: 'int' } }))
+      .lookup(prices, 'plan', 'plan', ['price'], { asOf: { at: 't', from: 't' }, broadcast })
+      .map(({ id, price }) => [id, price] as const)
+      .sortBy(([id]) => id);
+    const inputs = { uses: await fileOf('uses'), prices: await fileOf('prices') };
+    const { parts } = await runInMemory(program, inputs, { optimize: true, splitBytes: 20_000 });
+    expect(rowsOf(parts)).toEqual(
+      await duckdb(
+        `${tables} select id, price from uses asof left join prices using (plan, t) order by id`,
+      ),
+    );
+  },
+);
+
+type Period = { from: unknown; until: unknown };
+
+/** Returns the position of the period that is valid at a time. */
+async function periodAt(at: unknown, periods: readonly Period[]) {
+  const numbered = fromRows(
+    periods.map((period, n) => ({ key: 'a', n, ...(period as { from: number; until: number }) })),
+  );
+  const program = fromRows([{ key: 'a', at: at as number }])
+    .lookup(numbered, 'key', 'key', ['n'], { asOf, required: true })
+    .map(({ n }) => n);
+  return rowsOf((await runInMemory(program)).parts)[0];
+}
+
+test('a gap or an overlap fails the run only at a time within it', () => {
+  const time = fc.integer({ min: -6, max: 6 });
+  const period = fc.record({ from: time, until: fc.option(time) });
+  return fc.assert(
+    fc.asyncProperty(time, fc.array(period, { maxLength: 7 }), async (at, periods) => {
+      const valid = periods.flatMap(({ from, until }, n) =>
+        from <= at && at < (until ?? Infinity) ? n : [],
+      );
+      if (valid.length === 1) return expect(await periodAt(at, periods)).toBe(valid[0]);
+      const problem = valid.length === 0 ? 'no match' : 'more than one match';
+      await expect(periodAt(at, periods)).rejects.toThrow(`${problem} for the key "a" as of ${at}`);
+    }),
+  );
+});
+
+test.each([
+  [new Date(0), new Date(-1), new Date(0)],
+  [2n ** 64n + 1n, decimal('0.5'), 2n ** 64n + 1n],
+  [decimal('10.01'), 9, 10],
+])('%s is compared by its value', async (at, from, until) => {
+  expect(
+    await periodAt(at, [
+      { from, until },
+      { from: until, until: null },
+    ]),
+  ).toBe(1);
+});
+
+test('times of different types are an error', async () => {
+  await expect(periodAt('5', [{ from: 1, until: null }])).rejects.toThrow(
+    /cannot compare .* in "at" with .* in "from"/,
+  );
+});
+
+test('the periods of a key must fit in memory', async () => {
+  const periods = Array.from({ length: 1000 }, (_, from) => ({ from, until: from + 1 }));
+  await expect(periodAt(5, periods)).rejects.toMatchObject({
+    code: 'LISPING_E_GROUP_MEMORY',
+  });
+});
