@@ -68,6 +68,7 @@ export class Overview {
       context.fillRect(x(at), HEIGHT - 5, Math.max(2, x(until ?? at) - x(at)), 4);
     }
     if (shown.matches !== null) this.#marks(context, shown.matches, x, palette.match);
+    context.fillStyle = palette.fault;
     for (const { at, isViolation } of run.timeline)
       if (isViolation) context.fillRect(x(at) - 1, 0, 2, HEIGHT);
     context.fillStyle = palette.accent;

@@ -20,9 +20,8 @@ export function search(run: Run, query: string): Found {
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
-  const [only] = words;
-  if (only === undefined) return { matches: null, record: null };
-  const time = words.length === 1 ? TIME.exec(only)?.[1] : undefined;
+  if (words.length === 0) return { matches: null, record: null };
+  const time = TIME.exec(words.join(' '))?.[1];
   if (time !== undefined) {
     const at = Number(time) * 1e6;
     const record = lowerBound(run.count, (index) => run.at[index] ?? 0, at);
