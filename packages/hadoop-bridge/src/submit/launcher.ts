@@ -120,7 +120,7 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
         unused ?? (await retryWhileUnreachable(() => resourceManager.newApplication()));
       unused = null;
       await events.onAllocated(application.id);
-      return () => runOverHttp(route, application, { ...clients, job, events });
+      return () => new HttpPass(route, application, { ...clients, job, events });
     },
     attach: (application, options) => attachOverHttp(route, application, clients.hdfs, options),
   };
@@ -212,90 +212,124 @@ function runThroughCommand(
  */
 type ApplicationState = 'preparing' | 'submitted' | 'accepted' | 'ended' | 'not accepted';
 
-function runOverHttp(
-  route: HttpRoute,
-  application: NewApplication,
-  options: PassOptions,
-): RunningPass {
-  const { job, hdfs, hdfsOptions, events } = options;
-  const { resourceManager, cluster, configuration, user } = route;
-  const staging = stagingDirectory(cluster, user, application.id);
-  const tracked: TrackedApplication = {
-    resourceManager,
-    application: application.id,
-    onProgress: (progress) => reportProgress(progress, events),
-  };
-  let state: ApplicationState = 'preparing';
-  // A kill can be requested in any state, and takes effect later.
-  let isKillRequested = false;
-  const isIn = (...states: ApplicationState[]): boolean => states.includes(state);
-  const mayRun = (): boolean => isIn('submitted', 'accepted');
-  const kill = async (): Promise<void> => {
-    isKillRequested = true;
-    if (mayRun()) await killWithRetry(tracked, () => !mayRun());
-  };
-  const follow = async (submission: object): Promise<Application> => {
-    state = 'submitted';
-    events.onSubmitted(application.id);
-    const first = await submitApplication(tracked, submission, {
-      isRecoverable: route.configuration.get('yarn.resourcemanager.recovery.enabled') === 'true',
-      isKilled: () => isKillRequested,
-      onReceived: async () => {
-        if (isKillRequested) await kill();
-      },
-    });
-    const isOver = isLispingError(first) || first.state === 'FAILED' || first.state === 'KILLED';
-    state = isOver ? 'not accepted' : 'accepted';
-    if (isLispingError(first)) throw first;
-    if (first.state === 'FAILED') throw rejectedError(application.id, first.diagnostics);
-    events.onAccepted(application.id);
-    // The same page as `trackingUrl`, but at an address that this machine is known to reach.
-    events.onTrackingUrl(
-      `${redactUrl(resourceManager.service.url).replace(/\/$/, '')}/proxy/${application.id}/`,
-    );
-    const last = await waitUntilEnded(tracked);
-    if (state === 'accepted') state = 'ended';
-    return last;
-  };
-  const run = async (token: string | null): Promise<readonly HadoopCounter[] | null> => {
-    const submission = await prepareSubmission({
-      job,
-      hdfs,
-      cluster,
-      user,
-      application,
-      token,
-    });
+/**
+ * A pass that runs as a YARN application, submitted over HTTP. The constructor starts the pass. Its state normally goes
+ * from `preparing` through `submitted` and `accepted` to `ended`, and decides what the client must clean up.
+ */
+class HttpPass implements RunningPass {
+  readonly counters: Promise<readonly HadoopCounter[] | null>;
+  readonly #route: HttpRoute;
+  readonly #application: NewApplication;
+  readonly #options: PassOptions;
+  readonly #tracked: TrackedApplication;
+  #state: ApplicationState = 'preparing';
+  /** Whether `kill` was called. If YARN does not know the application yet, a later transition acts on the request. */
+  #isKillRequested = false;
+
+  constructor(route: HttpRoute, application: NewApplication, options: PassOptions) {
+    this.#route = route;
+    this.#application = application;
+    this.#options = options;
+    this.#tracked = {
+      resourceManager: route.resourceManager,
+      application: application.id,
+      onProgress: (progress) => reportProgress(progress, options.events),
+    };
+    this.counters = this.#runWithToken();
+  }
+
+  mayRun(): boolean {
+    return this.#isIn('submitted', 'accepted');
+  }
+
+  async kill(): Promise<void> {
+    this.#isKillRequested = true;
+    if (this.mayRun()) await killWithRetry(this.#tracked, () => !this.mayRun());
+  }
+
+  /** Runs the application with a delegation token for HDFS, if the cluster needs one. */
+  async #runWithToken(): Promise<readonly HadoopCounter[] | null> {
+    const { resourceManager, configuration } = this.#route;
+    const { hdfsOptions } = this.#options;
+    const { url } = resourceManager.service;
+    const token = await getApplicationToken(hdfsOptions, configuration, url);
     try {
-      if (isKillRequested) {
-        state = 'not accepted';
-        throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted before the job was submitted');
-      }
-      const last = await follow(submission);
+      return await this.#run(token);
+    } finally {
+      // YARN cancels the token of an application that it has started, after aggregating the logs.
+      if (token !== null && this.#isIn('preparing', 'not accepted'))
+        await cancelToken(hdfsOptions, token);
+    }
+  }
+
+  /** Stages the application's files, takes the application through its states, and deletes the files. */
+  async #run(token: string | null): Promise<readonly HadoopCounter[] | null> {
+    const { resourceManager, cluster, user } = this.#route;
+    const { job, hdfs } = this.#options;
+    const application = this.#application;
+    const staging = stagingDirectory(cluster, user, application.id);
+    const submission = await prepareSubmission({ job, hdfs, cluster, user, application, token });
+    try {
+      if (this.#isKillRequested) this.#abandon();
+      const reply = await this.#submit(submission);
+      this.#acceptOrReject(reply);
+      const last = await this.#waitForEnd();
       if (last.state === 'KILLED') {
         await waitForMasterExit(resourceManager, application.id);
         await deleteUntilGone(hdfs, staging);
       }
       return await outcomeOf(historyServerAt(cluster.historyServer, user), application.id, last);
     } finally {
-      // The application master deletes the staging directory, unless it was killed or never
-      // started.
-      if (isIn('ended', 'not accepted'))
+      // The application master deletes the staging directory, unless it was killed or never started.
+      if (this.#isIn('ended', 'not accepted'))
         await hdfs.delete(staging, { recursive: true }).catch(() => false);
     }
-  };
-  const runWithToken = async (): Promise<readonly HadoopCounter[] | null> => {
-    const { url } = resourceManager.service;
-    const token = await getApplicationToken(hdfsOptions, configuration, url);
-    try {
-      return await run(token);
-    } finally {
-      // YARN cancels the token of an application that it has started, after aggregating the logs.
-      if (token !== null && isIn('preparing', 'not accepted'))
-        await cancelToken(hdfsOptions, token);
-    }
-  };
-  return { counters: runWithToken(), mayRun, kill };
+  }
+
+  /** Goes from `preparing` to `not accepted`, after a kill that was requested while the files were staged. */
+  #abandon(): never {
+    this.#state = 'not accepted';
+    throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted before the job was submitted');
+  }
+
+  /** Goes from `preparing` to `submitted`. Resolves to YARN's reply: the application's status, or a refusal. */
+  #submit(submission: object): Promise<Application | LispingError> {
+    const { configuration } = this.#route;
+    this.#state = 'submitted';
+    this.#options.events.onSubmitted(this.#application.id);
+    return submitApplication(this.#tracked, submission, {
+      isRecoverable: configuration.get('yarn.resourcemanager.recovery.enabled') === 'true',
+      isKilled: () => this.#isKillRequested,
+      onReceived: async () => {
+        if (this.#isKillRequested) await this.kill();
+      },
+    });
+  }
+
+  /** Goes from `submitted` to `accepted` or `not accepted`. Throws for a rejection, whereas `#run` reports a kill. */
+  #acceptOrReject(reply: Application | LispingError): void {
+    const { id } = this.#application;
+    const { events } = this.#options;
+    const isOver = isLispingError(reply) || reply.state === 'FAILED' || reply.state === 'KILLED';
+    this.#state = isOver ? 'not accepted' : 'accepted';
+    if (isLispingError(reply)) throw reply;
+    if (reply.state === 'FAILED') throw rejectedError(id, reply.diagnostics);
+    events.onAccepted(id);
+    // The same page as `trackingUrl`, but at an address that this machine is known to reach.
+    const address = redactUrl(this.#route.resourceManager.service.url).replace(/\/$/, '');
+    events.onTrackingUrl(`${address}/proxy/${id}/`);
+  }
+
+  /** Goes from `accepted` to `ended`, and returns the application's last status. */
+  async #waitForEnd(): Promise<Application> {
+    const last = await waitUntilEnded(this.#tracked);
+    if (this.#state === 'accepted') this.#state = 'ended';
+    return last;
+  }
+
+  #isIn(...states: ApplicationState[]): boolean {
+    return states.includes(this.#state);
+  }
 }
 
 function attachOverHttp(

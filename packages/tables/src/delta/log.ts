@@ -58,6 +58,27 @@ export interface LogListing {
   readonly newest: number;
 }
 
+/**
+ * The files of a log that give one version of the table, such as checkpoint 10 and commits 11 and 12 for version 12.
+ * `selectSegment` guarantees that:
+ *
+ * - the checkpoint is the newest one, up to `version`, of which all parts were listed;
+ * - the commits start right after the checkpoint, or at version 0 if there is no checkpoint;
+ * - the commits ascend without a gap, and end at `version`. There are none if the checkpoint is of that version.
+ *
+ * Commits are selected by their numbers, so a commit's file may be missing. Reading the segment then fails.
+ */
+interface LogSegment {
+  readonly root: string;
+  readonly version: number;
+  /** The version of the checkpoint, or `NO_VERSION` if there is none. */
+  readonly checkpointVersion: number;
+  /** The names of the checkpoint's files in the directory of the log. */
+  readonly checkpointParts: readonly string[];
+  /** The locations of the commits. */
+  readonly commits: readonly string[];
+}
+
 export function logDirectoryOf(root: string): string {
   return `${root}/_delta_log`;
 }
@@ -107,7 +128,9 @@ export async function listLog(files: ReadableFiles, root: string): Promise<LogLi
 /** Returns the current version of a table, or null if it has no commit. @throws `LISPING_E_TABLE_FORMAT` */
 export async function readCurrent(files: ReadableFiles, root: string): Promise<Snapshot | null> {
   const log = await listLog(files, root);
-  return log.newest === NO_VERSION ? null : await replayLog(files, root, log, log.newest);
+  return log.newest === NO_VERSION
+    ? null
+    : await replaySegment(files, selectSegment(root, log, log.newest));
 }
 
 /** @throws `LISPING_E_INPUT_MISSING` if the log lacks that version, or `LISPING_E_TABLE_FORMAT`. */
@@ -119,7 +142,7 @@ export async function readVersion(
   const log = await listLog(files, root);
   const version = parseVersion(root, wanted, log.newest);
   const hasStart = log.commits[0] === 0 || log.checkpoints.some((each) => each.version <= version);
-  if (hasStart) return await replayLog(files, root, log, version);
+  if (hasStart) return await replaySegment(files, selectSegment(root, log, version));
   throw missingVersionError(
     root,
     wanted,
@@ -127,20 +150,18 @@ export async function readVersion(
   );
 }
 
-async function replayLog(
-  files: ReadableFiles,
-  root: string,
-  log: LogListing,
-  version: number,
-): Promise<Snapshot> {
+/** Selects the files that give a version of the table. @throws `LISPING_E_TABLE_FORMAT` as `commitsBetween` does. */
+function selectSegment(root: string, log: LogListing, version: number): LogSegment {
   const checkpoint = log.checkpoints.findLast((each) => each.version <= version);
   const checkpointVersion = checkpoint?.version ?? NO_VERSION;
   const commits = commitsBetween(root, log, checkpointVersion, version);
-  const { actions, sidecars } = await readCheckpoint(
-    files,
-    logDirectoryOf(root),
-    checkpoint?.names ?? [],
-  );
+  return { root, version, checkpointVersion, checkpointParts: checkpoint?.names ?? [], commits };
+}
+
+/** Reads the files of a segment, and applies first the checkpoint and then each commit in order. */
+async function replaySegment(files: ReadableFiles, segment: LogSegment): Promise<Snapshot> {
+  const { root, version, checkpointVersion, checkpointParts, commits } = segment;
+  const { actions, sidecars } = await readCheckpoint(files, logDirectoryOf(root), checkpointParts);
   const replay = new Replay(root);
   replay.apply(actions);
   for (const commit of await requestAll(commits, (location) => readActions(files, location)))
