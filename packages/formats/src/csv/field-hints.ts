@@ -1,27 +1,16 @@
 // The hint for a CSV field that does not fit its column. It names one change, after which the field is read
 // with its value. Other rows may need a further change, but the types only get wider.
-import { digitsOf, parseDecimal, type Decimal } from '@lisping/core';
+import { parseDecimal } from '@lisping/core';
 import { survivesDouble } from '../preview/guess.ts';
 import type { ScalarType } from '../types/column-type.ts';
-import { decimalType, isValidDecimalType } from '../types/decimal.ts';
-import { BIGINT, BOOLEAN, FLOAT32, INT, INT32, NUMBER } from '../types/numbers.ts';
+import { BOOLEAN, NUMBER } from '../types/numbers.ts';
 import { BYTES } from '../types/strings.ts';
+import { canWiden, widenDecimal, widerTypesOf } from '../types/widen.ts';
 import { isEscapedText } from './escaped-text.ts';
 import type { CheckedCsvOptions, CsvColumn } from './options.ts';
 
 /** Only these are offered as spellings of null. Any other word may be a value, which `nulls` would lose. */
 const USUAL_NULL = /^(?:|#?n\/?a|null|\(null\)|nil|none|missing|unknown|\\N|-+|\?|\.)$/i;
-/** The largest precision that Spark, Hive and DuckDB read. */
-const PORTABLE_PRECISION = 38;
-
-/** The types to try before a decimal, for a numeral that a type refuses. */
-const WIDER_TYPES = new Map<ScalarType, readonly ScalarType[]>([
-  [INT32, [INT, BIGINT, NUMBER]],
-  [INT, [BIGINT, NUMBER]],
-  [BIGINT, []],
-  [FLOAT32, [NUMBER]],
-  [NUMBER, []],
-]);
 
 /** A field that does not fit. `spelling` differs from `text` if the field has escapes. */
 export interface RefusedField {
@@ -61,7 +50,7 @@ export function suggestFix(
     const call = text.startsWith('\\x') ? " with `Buffer.from(text.slice(2), 'hex')`" : '';
     return `Bytes are Base64 in text. For another encoding, ${asString}${call}.`;
   }
-  if (!WIDER_TYPES.has(type) && type.json !== 'decimal') return null;
+  if (!canWiden(type)) return null;
   const wider = findWiderType(type, text);
   if (wider === undefined) return `Correct the input, or ${asString}.`;
   return `To read this value, ${declare(wider.name)}.`;
@@ -89,15 +78,5 @@ function findWiderType(type: ScalarType, text: string): ScalarType | undefined {
   if (value === undefined) return undefined;
   const holds = (wider: ScalarType): boolean =>
     wider.fromText(text) !== undefined && (wider !== NUMBER || survivesDouble(value));
-  return WIDER_TYPES.get(type)?.find(holds) ?? widenDecimal(type, value);
-}
-
-function widenDecimal(type: ScalarType, value: Decimal): ScalarType | undefined {
-  const { precision = 0, scale = 0 } = type.parquet.element;
-  const { before, after } = digitsOf(value);
-  const widerScale = Math.max(scale, after);
-  const digits = Math.max(precision - scale, before) + widerScale;
-  const widerPrecision = Math.max(digits, PORTABLE_PRECISION);
-  if (!isValidDecimalType(widerPrecision, widerScale)) return undefined;
-  return decimalType(widerPrecision, widerScale);
+  return widerTypesOf(type).find(holds) ?? widenDecimal(type, value);
 }

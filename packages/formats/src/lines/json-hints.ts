@@ -1,10 +1,10 @@
 // The hints for JSON that cannot be read. Each names a change after which the value is read as it was written.
-import { digitsOf, parseDecimal, type Decimal } from '@lisping/core';
+import { parseDecimal } from '@lisping/core';
 import { childrenOf, type ColumnType, type Field, type ScalarType } from '../types/column-type.ts';
 import { allowNullHint, isRow } from '../types/convert.ts';
-import { PRECISION_MAX } from '../types/decimal.ts';
-import { BIGINT, FLOAT32, INT, INT32, NUMBER } from '../types/numbers.ts';
+import { BIGINT, INT, NUMBER } from '../types/numbers.ts';
 import { BYTES, STRING } from '../types/strings.ts';
+import { canWiden, widenDecimal, widerTypesOf } from '../types/widen.ts';
 import { Numeral, PropertyName } from './json-numerals.ts';
 
 const JQ_VERSION = 'Use jq 1.7 or later, which keeps all digits of a number.';
@@ -13,20 +13,6 @@ export const SEVERAL_VALUES_HINT: string = `Put each value on its own line with 
 export const INVALID_JSON_HINT: string = `Each line must be one complete JSON value. If values span several lines, convert the file with \`jq -c .\`. ${JQ_VERSION}`;
 
 const WITHOUT_SCHEMA = 'use jsonLines() without a schema, and convert the values in map().';
-/** The most digits that Spark, Hive and DuckDB read. */
-const USUAL_PRECISION = 38;
-
-/** The types, other than decimals, that hold every value of a numeric type. */
-const WIDER_TYPES: ReadonlyMap<ColumnType, readonly ScalarType[]> = new Map<
-  ColumnType,
-  ScalarType[]
->([
-  [INT32, [INT, BIGINT, NUMBER]],
-  [INT, [BIGINT, NUMBER]],
-  [BIGINT, []],
-  [FLOAT32, [NUMBER]],
-  [NUMBER, []],
-]);
 
 /**
  * Returns the hint for a value that does not fit `field`, which is within one of `columns`. Returns undefined if the
@@ -44,9 +30,9 @@ export function mismatchHint(
       ? `The key of a map cannot be null. To read it, ${WITHOUT_SCHEMA}`
       : undefined;
   const { type } = field;
-  if (type.kind === 'scalar' && type !== STRING && type !== BYTES && !isNumeric(type))
+  if (type.kind === 'scalar' && type !== STRING && type !== BYTES && !canWiden(type))
     return undefined;
-  const wider = isNumeric(type) ? numericTypeFor(value, type) : undefined;
+  const wider = canWiden(type) ? numericTypeFor(value, type) : undefined;
   if (wider !== undefined) return `To read this number, declare it as ${spell(wider, field)}.`;
   const hint = otherKindHint(field, value);
   if (hint === undefined)
@@ -85,24 +71,9 @@ function numericTypeFor(value: unknown, current: ColumnType): string | undefined
     const isNumber = typeof read === 'number' || typeof read === 'bigint';
     return isNumber && parseDecimal(String(read))?.compare(exact) === 0;
   };
-  const candidates = isNumeric(current) ? (WIDER_TYPES.get(current) ?? []) : [INT, BIGINT, NUMBER];
-  return (
-    candidates.find(holds)?.name ?? decimalTypeFor(exact, current) ?? [NUMBER].find(holds)?.name
-  );
-}
-
-function decimalTypeFor(value: Decimal, current: ColumnType): string | undefined {
-  const declared = current.kind === 'scalar' ? current.parquet.element : undefined;
-  const { precision: oldPrecision = 0, scale: oldScale = 0 } = declared ?? {};
-  const { before, after } = digitsOf(value);
-  const scale = Math.max(after, oldScale);
-  const needed = Math.max(before, oldPrecision - oldScale) + scale;
-  if (needed > PRECISION_MAX) return undefined;
-  return `decimal(${Math.max(needed, USUAL_PRECISION)},${scale})`;
-}
-
-function isNumeric(type: ColumnType): boolean {
-  return WIDER_TYPES.has(type) || (type.kind === 'scalar' && type.json === 'decimal');
+  const candidates = canWiden(current) ? widerTypesOf(current) : [INT, BIGINT, NUMBER];
+  const wider = candidates.find(holds) ?? widenDecimal(current, exact) ?? [NUMBER].find(holds);
+  return wider?.name;
 }
 
 function isText(value: unknown): boolean {

@@ -4,7 +4,7 @@ import { structOf, unsupported, type Describe } from '../binary/description.ts';
 import { Numeral } from '../lines/json-numerals.ts';
 import type { ScalarType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
-import { decimalType } from '../types/decimal.ts';
+import { decimalType, PORTABLE_PRECISION } from '../types/decimal.ts';
 import { orNull, type ScalarName } from '../types/declaration.ts';
 import { BIGINT, BOOLEAN, INT, NUMBER } from '../types/numbers.ts';
 import { DATETIME, DAY, TIMESTAMP } from '../types/times.ts';
@@ -14,8 +14,6 @@ const NULLS = ['NA', 'N/A', 'NULL', 'null', '\\N'];
 /** Text that a type would accept, but not preserve: an integer with a leading zero or a plus sign. */
 const LOSSY = /^[+-]?0\d+$|^\+\d+$/;
 const ZONE = /:\d\d(?:\.\d+)?(?:Z|[+-][\d:]+)$/;
-/** The largest that Spark, Hive and DuckDB read. */
-const PRECISION = 38;
 const TIMES = [DAY, DATETIME, TIMESTAMP];
 /** If this share of the values of a JSON field is of one kind, the other values are taken for dirty data. */
 const USUAL_KIND_SHARE = 0.9;
@@ -48,8 +46,11 @@ function looksLikeBooleans(texts: readonly string[]): boolean {
 
 function numericTypesFor(texts: readonly string[]): ScalarType[] {
   const decimals = texts.flatMap((text) => (/e/i.test(text) ? [] : (parseDecimal(text) ?? [])));
-  const scale = Math.min(PRECISION, Math.max(0, ...decimals.map((each) => digitsOf(each).after)));
-  const exact = decimalType(PRECISION, scale);
+  const scale = Math.min(
+    PORTABLE_PRECISION,
+    Math.max(0, ...decimals.map((each) => digitsOf(each).after)),
+  );
+  const exact = decimalType(PORTABLE_PRECISION, scale);
   const fitsDoubles = decimals.every(survivesDouble);
   return fitsDoubles ? [INT, BIGINT, NUMBER, exact] : [INT, BIGINT, exact, NUMBER];
 }

@@ -82,9 +82,6 @@ export function typedConstantsBelow(
   );
 }
 
-/** The types whose values `<` orders as a table orders their minimum and maximum. */
-const ORDERED_TYPES = ['int32', 'int', 'bigint', 'number', 'day', 'date', 'timestamp', 'datetime'];
-
 /** Implements `TableInput.rangesBelow`. It leaves out a range whose ends do not fit its column. */
 export function typedRangesBelow(
   columns: readonly Field[],
@@ -93,7 +90,7 @@ export function typedRangesBelow(
   const typed = new Map<string, ColumnRange<unknown>>();
   for (const [name, range] of ranges ?? []) {
     const column = columns.find((each) => each.name === name);
-    if (column === undefined || !ORDERED_TYPES.includes(column.type.name)) continue;
+    if (column === undefined || !isScalar(column) || !column.type.isOrdered) continue;
     const min = parsePartitionValue(column, range.min);
     const max = parsePartitionValue(column, range.max);
     if (min === undefined || max === undefined) continue;

@@ -2,22 +2,26 @@
 import { type TableColumn } from '@lisping/core';
 import { childrenOf, isScalar, type Field } from '../types/column-type.ts';
 import {
+  byTypeName,
   mapOf,
   orNull,
   parseColumn,
   parseScalar,
   type Declaration,
   type ScalarName,
+  type SimpleScalarName,
 } from '../types/declaration.ts';
 
-/** A table has one type for integers of 64 bits, and one for instants. */
-const TYPES_IN_TABLE: ReadonlyMap<string, string> = new Map([
-  ['int', 'bigint'],
-  ['date', 'timestamp'],
-]);
+/** The types that a lake table stores as another type. It has one type for integers of 64 bits, and one for instants. */
+type AliasName = 'int' | 'date';
+
+/** The scalar types, other than decimals, that both schemas and lake tables have. */
+export type LakeScalarName = Exclude<SimpleScalarName, AliasName>;
+
+const TYPES_IN_TABLE = byTypeName<AliasName, LakeScalarName>({ int: 'bigint', date: 'timestamp' });
 
 /** The types of a schema that can read the types of a table which schemas lack. */
-const WIDER_TYPES: ReadonlyMap<string, ScalarName> = new Map([
+const READ_AS: ReadonlyMap<string, ScalarName> = new Map([
   ['byte', 'int32'],
   ['short', 'int32'],
   ['time', 'int'],
@@ -48,7 +52,7 @@ export function toDeclaration(column: TableColumn): Declaration | null {
 function declareType({ type, children }: TableColumn): Declaration | null {
   if (children === undefined) {
     const isKnown = parseScalar(type, '') !== undefined;
-    return isKnown ? (type as ScalarName) : (WIDER_TYPES.get(type) ?? null);
+    return isKnown ? (type as ScalarName) : (READ_AS.get(type) ?? null);
   }
   const fields = new Map<string, Declaration>();
   for (const child of children) {

@@ -2,9 +2,9 @@
 export { Cursor } from '../binary/cursor.ts';
 export { timestampText } from '../binary/exact-values.ts';
 export { convertValue } from '../schema/typed-values.ts';
-export { parseScalar } from '../types/declaration.ts';
+export { byTypeName, parseScalar } from '../types/declaration.ts';
 export { dayAt } from '../types/times.ts';
-export { toDeclaration, toTableColumn } from './columns.ts';
+export { toDeclaration, toTableColumn, type LakeScalarName } from './columns.ts';
 export {
   countDeletedRows,
   DeletedRowsEncoder,

@@ -31,6 +31,9 @@ interface ScalarValues {
   bytes: Uint8Array;
 }
 
+/** The names of the scalar types without parameters, which are all but the decimals. */
+export type SimpleScalarName = keyof ScalarValues;
+
 export type ScalarName = keyof ScalarValues | `decimal(${number},${number})`;
 
 /**
@@ -108,6 +111,19 @@ const SCALARS: { readonly [Name in keyof ScalarValues]: ScalarType<ScalarValues[
 export const SCALAR_NAMES: readonly string[] = Object.keys(SCALARS);
 /** Each level takes two in Parquet, whose readers stop at 255. */
 const DEPTH_MAX = 100;
+
+/**
+ * Returns a map from the name of a type to one of its properties. The record must name every type, so the compiler
+ * reports each call when a type is added. A type whose entry is null lacks the property, and is not in the map.
+ */
+export function byTypeName<Name extends SimpleScalarName, Property>(
+  properties: Readonly<Record<Name, Property | null>>,
+): ReadonlyMap<string, Property> {
+  const byName = new Map<string, Property>();
+  for (const [name, property] of Object.entries<Property | null>(properties))
+    if (property !== null) byName.set(name, property);
+  return byName;
+}
 
 /** Parses a declaration such as `'int?'`. Returns undefined if there is no such type. */
 export function parseScalar(

@@ -1,5 +1,6 @@
 // Converts between the schema of a Delta Lake table, which is Spark's JSON, and columns.
 import { assert, type TableColumn } from '@lisping/core';
+import { byTypeName, type LakeScalarName } from '@lisping/formats/tables';
 import * as v from 'valibot';
 import { corruptError, unsupportedError } from '../errors.ts';
 import {
@@ -12,16 +13,20 @@ import {
 } from '../metadata/json.ts';
 import { logDirectoryOf, type Snapshot } from './log.ts';
 
-/** Delta Lake's name and a schema's name for each scalar type whose names differ. */
-const TYPE_NAMES: readonly (readonly [delta: string, own: string])[] = [
-  ['long', 'bigint'],
-  ['integer', 'int32'],
-  ['double', 'number'],
-  ['float', 'float32'],
-  ['binary', 'bytes'],
-  ['date', 'day'],
-  ['timestamp_ntz', 'datetime'],
-];
+/** Delta Lake's name for each scalar type of a schema. A decimal has the same name in both. */
+const DELTA_NAMES = byTypeName<LakeScalarName, string>({
+  string: 'string',
+  boolean: 'boolean',
+  bigint: 'long',
+  int32: 'integer',
+  number: 'double',
+  float32: 'float',
+  bytes: 'binary',
+  day: 'date',
+  timestamp: 'timestamp',
+  datetime: 'timestamp_ntz',
+});
+const SCHEMA_NAMES = new Map([...DELTA_NAMES].map(([own, delta]) => [delta, own]));
 
 type DeltaType = string | StructType | ArrayType | MapType;
 
@@ -136,7 +141,7 @@ export function parseSchema(snapshot: Snapshot): DeltaSchema {
 }
 
 function scalarTypeOf(name: string): string {
-  return TYPE_NAMES.find(([delta]) => delta === name)?.[1] ?? name.replaceAll(' ', '');
+  return SCHEMA_NAMES.get(name) ?? name.replaceAll(' ', '');
 }
 
 function columnMappingOf({ root, metadata, protocol }: Snapshot): ColumnMapping {
@@ -193,7 +198,7 @@ function formatStruct(columns: readonly TableColumn[]): StructType {
 }
 
 function formatType({ type, children }: TableColumn): DeltaType {
-  if (children === undefined) return TYPE_NAMES.find(([, own]) => own === type)?.[0] ?? type;
+  if (children === undefined) return DELTA_NAMES.get(type) ?? type;
   if (type === 'struct') return formatStruct(children);
   const [first, second] = children;
   assert(first !== undefined, 'a list has an item, and a map has a key');

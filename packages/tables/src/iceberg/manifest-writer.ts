@@ -7,7 +7,13 @@ import type { NewFile } from '../lake-table.ts';
 import { encodeAvroFile, type AvroField, type AvroType } from './avro-writer.ts';
 import { CONTENT, STATUS, type ListedManifest, type ManifestEntry } from './manifests.ts';
 import { schemaOf, specOf, type Metadata } from './metadata.ts';
-import { storedTypeOf, type Level, type StoredType, type StoredValue } from './partitions.ts';
+import {
+  STORED_TYPES,
+  storedTypeOf,
+  type Level,
+  type StoredType,
+  type StoredValue,
+} from './partitions.ts';
 
 type Status = keyof typeof STATUS;
 
@@ -113,7 +119,7 @@ export function describeNewFile(
         ? []
         : {
             key: id,
-            value: boundBytes(type === 'int32' || type === 'day' ? 'int' : 'long', bounds[end]),
+            value: boundBytes(STORED_TYPES.get(type)?.avro === 'int' ? 'int' : 'long', bounds[end]),
           },
     );
   return {

@@ -2,7 +2,13 @@
 // For example, a table partitioned by `month(at)` stores March 2026 as 674, the months since 1970. Its text is
 // `2026-03`.
 import { assert, isDate, type PartitionTransform, type TableColumn } from '@lisping/core';
-import { convertValue, parseScalar, periodOf } from '@lisping/formats/tables';
+import {
+  byTypeName,
+  convertValue,
+  parseScalar,
+  periodOf,
+  type LakeScalarName,
+} from '@lisping/formats/tables';
 import type { PartitionValues } from '../lake-table.ts';
 import { specOf, type Metadata } from './metadata.ts';
 
@@ -117,15 +123,21 @@ export interface StoredType {
 }
 
 const TIME = { logicalType: 'timestamp-micros' };
-const STORED_TYPES: ReadonlyMap<string, StoredType> = new Map<string, StoredType>([
-  ['boolean', { avro: 'boolean' }],
-  ['int32', { avro: 'int' }],
-  ['bigint', { avro: 'long' }],
-  ['string', { avro: 'string' }],
-  ['day', { avro: 'int', logical: { logicalType: 'date' } }],
-  ['timestamp', { avro: 'long', logical: { ...TIME, 'adjust-to-utc': true } }],
-  ['datetime', { avro: 'long', logical: { ...TIME, 'adjust-to-utc': false } }],
-]);
+/** How a manifest stores a value of each type. Null if Lisping cannot write a partition of that type. */
+export const STORED_TYPES: ReadonlyMap<string, StoredType> = byTypeName<LakeScalarName, StoredType>(
+  {
+    boolean: { avro: 'boolean' },
+    int32: { avro: 'int' },
+    bigint: { avro: 'long' },
+    string: { avro: 'string' },
+    day: { avro: 'int', logical: { logicalType: 'date' } },
+    timestamp: { avro: 'long', logical: { ...TIME, 'adjust-to-utc': true } },
+    datetime: { avro: 'long', logical: { ...TIME, 'adjust-to-utc': false } },
+    number: null,
+    float32: null,
+    bytes: null,
+  },
+);
 
 /**
  * Returns the type in which a manifest stores a level's values, or undefined if Lisping cannot write that type. Lisping

@@ -1,19 +1,23 @@
 // Converts between the schema of an Iceberg table and columns.
 import { assert, type TableColumn } from '@lisping/core';
+import { byTypeName, type LakeScalarName } from '@lisping/formats/tables';
 import * as v from 'valibot';
 import { Count, parseJsonAs, type Schema } from '../metadata/json.ts';
 
-/** Iceberg's name and a schema's name for each scalar type whose names differ. */
-const TYPE_NAMES: readonly (readonly [iceberg: string, own: string])[] = [
-  ['long', 'bigint'],
-  ['int', 'int32'],
-  ['double', 'number'],
-  ['float', 'float32'],
-  ['binary', 'bytes'],
-  ['date', 'day'],
-  ['timestamp', 'datetime'],
-  ['timestamptz', 'timestamp'],
-];
+/** Iceberg's name for each scalar type of a schema. A decimal has the same name in both. */
+const ICEBERG_NAMES = byTypeName<LakeScalarName, string>({
+  string: 'string',
+  boolean: 'boolean',
+  bigint: 'long',
+  int32: 'int',
+  number: 'double',
+  float32: 'float',
+  bytes: 'binary',
+  day: 'date',
+  timestamp: 'timestamptz',
+  datetime: 'timestamp',
+});
+const SCHEMA_NAMES = new Map([...ICEBERG_NAMES].map(([own, iceberg]) => [iceberg, own]));
 
 type IcebergType = string | StructType | ListType | MapType;
 
@@ -157,7 +161,7 @@ function partsOf(type: Exclude<IcebergType, string>): readonly IcebergField[] {
 
 function scalarTypeOf(name: string): string {
   if (name.startsWith('fixed[')) return 'fixed';
-  return TYPE_NAMES.find(([iceberg]) => iceberg === name)?.[1] ?? name.replaceAll(' ', '');
+  return SCHEMA_NAMES.get(name) ?? name.replaceAll(' ', '');
 }
 
 /**
@@ -226,7 +230,7 @@ export class SchemaBuilder {
   }
 
   #createType({ type, children }: TableColumn): IcebergType {
-    if (children === undefined) return TYPE_NAMES.find(([, own]) => own === type)?.[0] ?? type;
+    if (children === undefined) return ICEBERG_NAMES.get(type) ?? type;
     const fields = this.extendFields([], children);
     if (type === 'struct') return { type, fields };
     const [first, second] = fields;

@@ -1,18 +1,40 @@
 // The text of the values that a table's metadata holds: those of partitions, and the bounds of columns.
-import { dayAt, parseScalar, timestampText } from '@lisping/formats/tables';
+import {
+  byTypeName,
+  dayAt,
+  parseScalar,
+  timestampText,
+  type LakeScalarName,
+} from '@lisping/formats/tables';
 
-/** The types whose minimum and maximum all writers get right. Strings are cut short, and floats may be NaN. */
-const RANGED_TYPES = ['byte', 'short', 'int32', 'bigint', 'day', 'timestamp', 'datetime'];
+/**
+ * What the minimum and maximum of a column count, for the types whose bounds all writers get right. Null if Lisping does
+ * not use the type's bounds: writers truncate strings, for example, and a float may be NaN.
+ */
+const RANGE_UNITS = byTypeName<LakeScalarName, 'integer' | 'day' | 'microsecond'>({
+  int32: 'integer',
+  bigint: 'integer',
+  day: 'day',
+  timestamp: 'microsecond',
+  datetime: 'microsecond',
+  string: null,
+  bytes: null,
+  boolean: null,
+  number: null,
+  float32: null,
+});
+/** The integer types that Delta Lake has, and schemas lack. */
+const SMALL_INTEGERS = ['byte', 'short'];
 /** The microseconds from 1970 to the years 0 and 10000, between which a time has a text. */
 const TIME_MIN = -62_167_219_200_000_000n;
 const TIME_END = 253_402_300_800_000_000n;
 
 export function hasRanges(type: string): boolean {
-  return RANGED_TYPES.includes(type);
+  return RANGE_UNITS.has(type) || SMALL_INTEGERS.includes(type);
 }
 
 export function isTime(type: string): boolean {
-  return type === 'timestamp' || type === 'datetime';
+  return RANGE_UNITS.get(type) === 'microsecond';
 }
 
 /**
@@ -31,7 +53,7 @@ export function canonicalText(type: string, text: string): string | undefined {
  * Returns the text of an integer, or of a number of days or microseconds since 1970. Undefined if it is out of range.
  */
 export function integerText(type: string, value: bigint): string | undefined {
-  if (type === 'day') return dayAt(Number(value));
+  if (RANGE_UNITS.get(type) === 'day') return dayAt(Number(value));
   if (!isTime(type)) return String(value);
   if (value < TIME_MIN || value >= TIME_END) return undefined;
   const text = timestampText(value, 6);

@@ -1,0 +1,48 @@
+// Finds wider types for a number that does not fit its column, so that the hint of the error can name one. For example,
+// 3000000000 in an `int32` column needs `int`, and 1.234 in a `decimal(6,2)` column needs `decimal(38,3)`.
+import { digitsOf, type Decimal } from '@lisping/core';
+import type { ColumnType, ScalarType } from './column-type.ts';
+import { decimalType, isValidDecimalType, PORTABLE_PRECISION } from './decimal.ts';
+import { byTypeName, type SimpleScalarName } from './declaration.ts';
+import { BIGINT, INT, NUMBER } from './numbers.ts';
+
+/** The types, other than decimals, that hold every value of a type, narrowest first. Null if the type is not numeric. */
+const WIDER_TYPES = byTypeName<SimpleScalarName, readonly ScalarType[]>({
+  int32: [INT, BIGINT, NUMBER],
+  int: [BIGINT, NUMBER],
+  bigint: [],
+  float32: [NUMBER],
+  number: [],
+  string: null,
+  boolean: null,
+  bytes: null,
+  date: null,
+  day: null,
+  timestamp: null,
+  datetime: null,
+});
+
+/** Returns true for a numeric type. The variants from `exact.ts` are excluded, since they have hints of their own. */
+export function canWiden(type: ColumnType): boolean {
+  if (type.kind !== 'scalar' || type.refusesRounding) return false;
+  return WIDER_TYPES.has(type.name) || type.json === 'decimal';
+}
+
+/** Returns the types to try before a decimal, narrowest first. */
+export function widerTypesOf(type: ColumnType): readonly ScalarType[] {
+  return WIDER_TYPES.get(type.name) ?? [];
+}
+
+/**
+ * Returns a decimal type that holds `value`, and also every value of `type` if that is a decimal. Returns undefined if
+ * no decimal has enough digits.
+ */
+export function widenDecimal(type: ColumnType, value: Decimal): ScalarType | undefined {
+  const { precision = 0, scale = 0 } = type.kind === 'scalar' ? type.parquet.element : {};
+  const { before, after } = digitsOf(value);
+  const widerScale = Math.max(scale, after);
+  const digits = Math.max(precision - scale, before) + widerScale;
+  const widerPrecision = Math.max(digits, PORTABLE_PRECISION);
+  if (!isValidDecimalType(widerPrecision, widerScale)) return undefined;
+  return decimalType(widerPrecision, widerScale);
+}
