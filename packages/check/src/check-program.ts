@@ -20,7 +20,7 @@ import type { Check, CheckHost, CheckSettings } from './request.ts';
 import type { CheckResult } from './result.ts';
 import { checkSamples } from './sample/engine.ts';
 
-/** However long the compiler and the loader have taken, this share of the limit remains. */
+/** However long type checking and evaluation have taken, this share of the limit remains. */
 const SHARE_MIN = 1 / 4;
 
 /**

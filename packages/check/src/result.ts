@@ -127,7 +127,7 @@ export interface CheckedFunction {
 export interface CheckResult {
   /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, the name of its file. */
   readonly job: string;
-  /** The passes of a `dataset` take and give rows, and those of a `job` pairs. Absent if a type error has prevented loading. */
+  /** The passes of a `dataset` take and give rows, and those of a `job` pairs. Absent if a type error has prevented evaluation. */
   readonly kind?: ProgramKind;
   /** Pass it as `seed` to repeat the check. */
   readonly seed: string;

@@ -150,7 +150,7 @@ export class ReevaluationRequest extends Error {
   readonly changes: Partial<RunSettings>;
 
   constructor(changes: Partial<RunSettings>) {
-    super('The program must be loaded with other settings');
+    super('The program must be evaluated with other settings');
     this.changes = changes;
   }
 }

@@ -19,7 +19,7 @@ import type { Output } from './terminal/output.ts';
 interface Operator {
   readonly text: string;
   readonly where?: SourceRef | undefined;
-  /** The pass whose output it loads into memory. */
+  /** The pass whose output it holds in memory. */
   readonly side?: number | undefined;
   /** For a `read`: the operator because of which no column is skipped. */
   readonly needsAllColumns?: Pick<Operator, 'text' | 'where'> | undefined;

@@ -9,7 +9,7 @@ export function oppositeOf(side: JoinSide): JoinSide {
 }
 
 /**
- * What the map tasks of a join load into memory: the rows of one side for a broadcast, a filter of one side's keys
+ * What the map tasks of a join build in memory: a broadcast table of the rows of one side, a filter of one side's keys
  * before a shuffle, or nothing for a plain shuffle.
  */
 export type JoinBuild = JoinSide | `${JoinSide}-keys` | 'nothing';
@@ -59,7 +59,7 @@ export interface AdaptiveJoin<Pass = number> {
 
 /** The limit for a broadcast that must be chosen alike on every host. See `driver/src/joins/chooser.ts`. */
 export interface FixedLimit<Pass = number> {
-  /** The fraction of the fixed limit that the join's table may use. */
+  /** The fraction of the fixed limit that the join's broadcast table may use. */
   readonly share: number;
   /** The pass that sorts the rows of one side into one part, and writes none if their total size exceeds the quota. */
   readonly exactTrial: Pass;

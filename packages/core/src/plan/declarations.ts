@@ -1,4 +1,4 @@
-// Collects the inputs, side files and expectations that a job file declares while the loader evaluates it. The plan of a
+// Collects the inputs, side files and expectations that a job file declares while its host evaluates it. The plan of a
 // dataset does not show them all: an input or an expectation may be unused, and a side file is used only inside a function.
 
 /** The global property that holds a `DeclarationScope`. It is shared by all copies of Lisping. */
@@ -28,6 +28,6 @@ interface DeclarationScope {
 
 /** Returns the declarations of the job file that is being evaluated, or undefined if none is being evaluated. */
 export function declarations(): Declarations | undefined {
-  // oxlint-disable-next-line no-restricted-globals -- read() has no other way to reach its loader
+  // oxlint-disable-next-line no-restricted-globals -- read() has no other way to reach its host
   return (globalThis as { [DECLARATION_SCOPE]?: DeclarationScope })[DECLARATION_SCOPE]?.getStore();
 }

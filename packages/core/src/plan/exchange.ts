@@ -45,7 +45,7 @@ export interface TaskInstructions {
   readonly lacksRows?: boolean | undefined;
 }
 
-/** The limits for one map task of a trial, in bytes of table memory. */
+/** The limits for one map task of a trial, in bytes of a broadcast table. */
 export interface TrialQuota {
   /** The most that the task may collect. */
   readonly bytes: number;

@@ -92,7 +92,7 @@ export interface OperatorRef {
   readonly text: string;
   /** The stack trace of the call that defined the operator. */
   readonly site: string;
-  /** The index of the pass whose output the operator loads into memory. */
+  /** The index of the pass whose output the operator holds in memory. */
   readonly side?: number | undefined;
   /** For a `read` that supports column pruning: the call that prevents pruning by using all columns, if any. */
   readonly needsAllColumns?: Pick<OperatorRef, 'text' | 'site'> | undefined;
@@ -104,7 +104,7 @@ export interface CountedBroadcast {
   readonly operator: number;
   /** The input whose map tasks run the join, or null if the reduce tasks run it. */
   readonly input: number | null;
-  /** The dataset that the tasks load. */
+  /** The dataset from which the tasks build the broadcast table. */
   readonly side: JoinSide;
   /** The index of the pass that stores that dataset. */
   readonly pass: number;

@@ -1,11 +1,11 @@
-// What the loader of a job file provides to a dataset program.
+// What the host of a job file provides to a dataset program.
 import type { SourceAnalyzer } from '../codec/projection.ts';
 import type { Context } from '../job/context.ts';
 
 /** What a pure function must not read. */
 export type ImpureSource = 'clock' | 'random';
 
-/** The services and options that the loader provides to a dataset program, which does no I/O of its own. */
+/** The services and options that the host provides to a dataset program, which does no I/O of its own. */
 export interface ProgramHost {
   /** The name of the program's file, if it has one. */
   readonly name?: string | undefined;

@@ -9,7 +9,7 @@ export interface CountedOperator {
   readonly name: string;
   /** The stack trace of the call that defined the operator. */
   readonly site: string;
-  /** The place of that call. Present once the loader of a job file has looked it up. */
+  /** The place of that call. Present once the host of a job file has looked it up. */
   readonly where?: SourceRef | undefined;
   /** For a join: the names of the datasets whose unmatched rows matter. That is always the first, and may be the second. */
   readonly sides?: readonly string[];
@@ -25,7 +25,7 @@ export class RowCounts {
   rejected = 0;
   /** The rows of the first dataset of a join that have a match. */
   matched = 0;
-  /** 1 if the task has loaded the first dataset for a broadcast. The sum over a pass says how often its rows were counted. */
+  /** 1 if the task has built a broadcast table of the first dataset. The sum over a pass says how often its rows were counted. */
   builds = 0;
   /** The next three counts are the same for the second dataset of a join. */
   secondIn = 0;

@@ -57,7 +57,7 @@ export type RowsByName<M> = {
 /** The options of a join. */
 export interface JoinOptions {
   /**
-   * With `true`, every task loads `other` into memory, and the join needs no shuffle. With `false`, both
+   * With `true`, every task holds `other` in memory, and the join needs no shuffle. With `false`, both
    * datasets are shuffled. [default: a dataset is broadcast if it turns out to fit in memory]
    */
   broadcast?: boolean;

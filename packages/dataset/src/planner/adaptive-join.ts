@@ -49,7 +49,7 @@ export function planAlternatives(
     branches.map((branch) => ({ ...branch, choices: [...branch.choices, { join, loaded }] }));
   const asJoinInput = (side: JoinSide, branches = sides[side]): Branch[] =>
     branches.map((branch) => joinInput(branch, join, side));
-  /** Returns the branches of a side, validated as a shuffle would, and followed by a step that loads `sideInput`. */
+  /** Returns the branches of a side, validated as a shuffle would, and followed by a step that reads `sideInput`. */
   const throughStep = (side: JoinSide, node: StepNode, sideInput: Pass): Branch[] =>
     sides[side].map((branch) =>
       followedBy(validated(branch, join[side], projectionOfSide(join, side)), node, sideInput),

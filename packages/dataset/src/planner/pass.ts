@@ -69,7 +69,7 @@ export interface FusedStep {
   readonly node: StepNode;
   /** Another branch computes the same rows and reports their counters and warnings, so this step must not. */
   readonly isRepeated: boolean;
-  /** For a broadcast join or a runtime filter: the pass whose output each task loads. */
+  /** For a broadcast join or a runtime filter: the pass whose output each task reads. */
   readonly side: Pass | null;
 }
 
@@ -188,7 +188,7 @@ export function mainNodeOf(pass: Pass): Node | undefined {
   return branch?.steps.findLast(({ node }) => node.kind !== 'copy')?.node ?? source;
 }
 
-/** Returns the passes whose output the tasks of `pass` load as side files: broadcast tables, filters and samples. */
+/** Returns the passes whose output the tasks of `pass` read as side files: broadcast tables, filters and samples. */
 export function sidesOf(pass: Pass): Pass[] {
   const inMap = branchesOf(pass).flatMap(({ steps }) => steps.map(({ side }) => side));
   const inReduce =

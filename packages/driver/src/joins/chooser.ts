@@ -65,7 +65,7 @@ const QUICK_SHARE = 1 / 64;
 /** Shuffling a byte of input takes about as long as building this many bytes of a broadcast table. */
 const SHUFFLE_COST = 8;
 /** Shuffling a side takes about as long as building its broadcast table in this many tasks. */
-const FREE_LOADS = 4;
+const FREE_BUILDS = 4;
 /** About the least memory that a row takes in a broadcast table. In a Bloom filter, a row takes about 4 bytes. */
 const ROW_BYTES_MIN = 128;
 /**
@@ -394,9 +394,9 @@ export class JoinChooser {
   #hostLimitFor({ inputs, bytes, tasks }: Side): number {
     const free = (this.#options.taskMemoryBytes ?? 0) * TABLE_SHARE - this.#bytesBuiltBy(inputs);
     // Every task builds the whole table, so a broadcast of a table of size T costs `tasks * T`. A shuffle of both sides
-    // costs `SHUFFLE_COST * bytes + FREE_LOADS * T`. `worthwhile` is the T at which the two costs are equal.
+    // costs `SHUFFLE_COST * bytes + FREE_BUILDS * T`. `worthwhile` is the T at which the two costs are equal.
     const worthwhile =
-      tasks <= FREE_LOADS ? Infinity : (SHUFFLE_COST * bytes) / (tasks - FREE_LOADS);
+      tasks <= FREE_BUILDS ? Infinity : (SHUFFLE_COST * bytes) / (tasks - FREE_BUILDS);
     return Math.min(free, Math.max(worthwhile, SMALL_BYTES));
   }
 

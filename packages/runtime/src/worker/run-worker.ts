@@ -48,7 +48,7 @@ export interface ToWorker {
 
 export type WorkerEvent = TaskEvent | { readonly kind: 'response'; readonly response: unknown };
 
-/** Listens only while idle, so that Node ends the thread if a job file waits forever on loading. */
+/** Listens only while idle, so that Node ends the thread if the evaluation of a job file never ends. */
 async function receive({ requests }: WorkerData): Promise<ToWorker> {
   return (await once(requests, 'message'))[0] as ToWorker; // only the pool writes to this port
 }
