@@ -63,7 +63,10 @@ test('a gap or an overlap fails the run only at a time within it', () => {
       const valid = periods.flatMap(({ from, until }, n) =>
         from <= at && at < (until ?? Infinity) ? n : [],
       );
-      if (valid.length === 1) return expect(await periodAt(at, periods)).toBe(valid[0]);
+      if (valid.length === 1) {
+        expect(await periodAt(at, periods)).toBe(valid[0]);
+        return;
+      }
       const problem = valid.length === 0 ? 'no match' : 'more than one match';
       await expect(periodAt(at, periods)).rejects.toThrow(`${problem} for the key "a" as of ${at}`);
     }),
