@@ -15,7 +15,10 @@ interface SpecialCharacters {
   readonly other: number;
 }
 
-/** Includes TAB, LF and CR. It excludes the higher control characters, which a dataset's keys use as separators. */
+/**
+ * The characters that send escaped text to the slow path. They include TAB, LF and CR, but not the higher control
+ * characters, which a dataset's keys use as separators.
+ */
 const SPECIAL_IN_TEXT: SpecialCharacters = { below: 0x0e, other: BACKSLASH };
 const SPECIAL_IN_JSON: SpecialCharacters = { below: 0x20, other: QUOTE };
 
@@ -146,7 +149,10 @@ function hasSpecialByte(
   return (found & 0x8080_8080) !== 0;
 }
 
-/** Subtracting from an ASCII byte sets its high bit only if it, or a byte before it, is too small. */
+/**
+ * Tests four ASCII bytes at once: some byte of the result has its high bit set if any of them is special. Subtracting
+ * sets that bit in a byte that is too small, and XOR first turns a byte that equals a special character into zero.
+ */
 function specialBits(word: number, below: number, other: number): number {
   return (word - below) | ((word ^ other) - ONES) | ((word ^ (BACKSLASH * ONES)) - ONES);
 }

@@ -193,7 +193,7 @@ export function withSite(error: LispingError, site: string): LispingError {
   return error;
 }
 
-/** Returns an error whose stack is `site`, for a locator to find. */
+/** Returns an error with the stack trace `site`, for code that finds a source position from the stack of an error. */
 export function errorAt(site: string): Error {
   return Object.assign(new Error(), { stack: site });
 }

@@ -1,6 +1,8 @@
 // Exact floating-point summation. The accumulator is an expansion, a list of doubles whose bits do
 // not overlap, so additions lose nothing and their order does not matter. See J. R. Shewchuk,
 // "Adaptive Precision Floating-Point Arithmetic and Fast Robust Geometric Predicates" (1997).
+//
+// For example, 1e100 + 1 is held as [1, 1e100]. Adding -1e100 then leaves [1], where plain addition would give 0.
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { createFold, type Fold } from './fold.ts';

@@ -1,5 +1,7 @@
 // The tests with which a columnar reader drops rows before it builds them (ADR 81). A test only predicts what the
 // task would do: every filter still runs, so keeping a row is always correct.
+//
+// For example, with `filter((row) => row.country === 'DE')`, the test of `country` rejects the value 'FR'.
 
 /**
  * What a test says about the rows that have one value. `unknown` keeps them, as `accepts` does, but has cost an
@@ -9,7 +11,7 @@ export type ColumnVerdict = 'accepts' | 'rejects' | 'unknown';
 
 export interface ColumnTest {
   readonly column: string;
-  /** Takes a value as a row would have it. */
+  /** Tests one value of the column, given in the form that it has in a row. */
   readonly judge: (value: unknown) => ColumnVerdict;
 }
 

@@ -5,7 +5,7 @@ import type { FilePlace } from './table-file.ts';
 export interface InputBytes {
   /** The name that `context.input.file` and error messages show. */
   readonly path: string;
-  /** As in `FormatContext`. */
+  /** The file's metadata from its lake table, or else the input directory that the user has named. */
   readonly place?: FilePlace | undefined;
   /** The contents, already decompressed. */
   readonly bytes: Uint8Array;

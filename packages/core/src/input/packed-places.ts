@@ -1,5 +1,6 @@
-// Serializes the places of many files. JSON would repeat a table's columns for each of its files, so they are listed
-// once, and each file refers to them by number.
+// Serializes the places of many input files. A file's place is either the input directory that the user has named, or
+// the file's metadata from its lake table, which includes the table's columns. JSON would repeat those columns for each
+// file, so they are listed once: all files of the first table get `columns: 0`, an index into that list.
 import { isTableFile, type FilePlace, type TableColumn, type TableFile } from './table-file.ts';
 
 type Columns = readonly TableColumn[];

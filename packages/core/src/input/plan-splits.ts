@@ -14,7 +14,7 @@ export interface InputFile {
   readonly size: number;
   /** Absent if the file system has no blocks. */
   readonly blockSize?: number;
-  /** As in `FormatContext`. */
+  /** The file's metadata from its lake table, or else the input directory that the user has named. */
   readonly place?: FilePlace;
   /** The index of the pass's input that the file belongs to. [default: 0] */
   readonly input?: number | undefined;

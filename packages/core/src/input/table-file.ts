@@ -33,8 +33,8 @@ export interface TableFile {
 }
 
 /**
- * Where a file belongs. For a plain file, the directories at the start of its path that the user has named as the input,
- * with a final `/`.
+ * Where an input file belongs. A file of a lake table has a `TableFile`. A plain file has the start of its path that
+ * the user has named as the input, with a final `/`: `sales/` for `sales/day=1/a.csv` under `--input sales`.
  */
 export type FilePlace = string | TableFile;
 

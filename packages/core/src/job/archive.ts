@@ -54,7 +54,7 @@ interface OpenFile {
   records: number;
 }
 
-/** Its methods return the next bytes of the archive. */
+/** Builds one archive. Each method returns the next bytes of the archive, which are empty while output is buffered. */
 class ArchiveWriter {
   readonly #format: OutputFormat;
   readonly #files = new Map<string, OpenFile>();
@@ -132,11 +132,15 @@ function append(out: ByteWriter, output: string | Uint8Array): void {
   else writeUtf8(out, String(output));
 }
 
-/** A file of a binary format needs its extension, and is invalid if it is empty. An archive gives both. */
+/**
+ * Wraps a binary format in an archive, and returns any other output unchanged. A plain part has no extension and may
+ * have zero bytes, which would be an invalid binary file. An archive records the extension, and can hold no file.
+ */
 export function archivedIfBinary<T>(output: T): T | OutputFormat {
   return isOutputFormat(output) && output.binary ? inDirectories(output, () => '') : output;
 }
 
+/** Returns true if `directory` is a relative path that cannot lead out of the output directory. */
 function isInside(directory: string): boolean {
   return directory === '' || directory.split('/').every((name) => !/^\.{0,2}$|[\\\0]/.test(name));
 }

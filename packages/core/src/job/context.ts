@@ -66,7 +66,7 @@ export interface Context {
   readonly skipRest?: (() => void) | undefined;
   /** @internal In a map task: returns about how many bytes of the split lie before the current record. */
   readonly bytesRead?: (() => number) | undefined;
-  /** @internal In a map task of a job with a fold: returns the way past the engine's fold table, if there is one. */
+  /** @internal In a map task of a job with a fold: returns a sink for accumulators that the job has folded itself. */
   readonly totalsSink?: (() => TotalsSink | undefined) | undefined;
 }
 
@@ -86,6 +86,6 @@ export interface TotalsSink {
 export interface MapContext extends Context {
   /** The location of the current record. */
   readonly input: InputPosition;
-  /** @internal Returns the `place` of the current file, as in `FormatContext`. */
+  /** @internal Returns the current file's metadata from its lake table, or else its input directory. */
   readonly place?: () => FilePlace | undefined;
 }

@@ -88,6 +88,7 @@ export function pipeline(jobs: readonly AnyJob[], ...none: []): Pipeline {
   );
 }
 
+/** Throws `LISPING_E_JOB_SHAPE` if the second job cannot read what the first one writes. */
 function assertCanFollow(
   { name: previous, output }: AnyJob,
   { name, source, input }: AnyJob,
@@ -161,6 +162,7 @@ const PAIRS: OutputFormat = {
   },
 };
 
+/** Connects two jobs through encoded `[key, value]` rows, and returns the adapted writer and reader. */
 function asPairs(writer: AnyJob, reader: AnyJob): AnyJob[] {
   // Each record is a pair that `PAIRS` has written.
   const identity: AnyJob['map'] = (pair, emit) => emit((pair as Result)[0], (pair as Result)[1]);

@@ -1,5 +1,9 @@
 // The strategies of an adaptive join, among which the driver chooses at run time (ADR 66). The graph of passes is
 // static and contains all strategies. Each input of a pass lists the choices under which it is read.
+//
+// For example, in `sales.join(shops, ...)`, a trial pass tries to store `shops` within a size limit. If the rows fit,
+// each map task of `sales` builds a hash table of them (a broadcast table), and the join needs no shuffle. Otherwise
+// both sides are shuffled, possibly after a Bloom filter of one side's keys has dropped rows of the other.
 
 /** `left` is the dataset whose method was called, and `other` is its argument. */
 export type JoinSide = 'left' | 'other';
@@ -57,7 +61,10 @@ export interface AdaptiveJoin<Pass = number> {
   readonly filteringSides: readonly JoinSide[];
 }
 
-/** The limit for a broadcast that must be chosen alike on every host. See `driver/src/joins/chooser.ts`. */
+/**
+ * The size limit for a broadcast that affects the output. The output must be the same on every host, so this limit
+ * cannot depend on the host's memory. See `driver/src/joins/chooser.ts`.
+ */
 export interface FixedLimit<Pass = number> {
   /** The fraction of the fixed limit that the join's broadcast table may use. */
   readonly share: number;

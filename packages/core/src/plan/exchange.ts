@@ -29,11 +29,14 @@ export function isReservedName(name: string): boolean {
 
 /** What the driver tells the tasks of a dataset's pass. */
 export interface TaskInstructions {
-  /** The `ProgramFacts.analysis` that was computed when the run was planned. Absent if the optimizer is off. */
+  /** The serialized analysis of the user's functions, so that all tasks prune alike. Absent if the optimizer is off. */
   readonly analysis?: string | undefined;
-  /** For an update that keeps files: the input that is its table. This changes the passes of the program. */
+  /**
+   * For an `--update` that rewrites only the changed files: the name of the input that is the updated table. The
+   * program then gets passes that search for those files.
+   */
   readonly searchedInput?: string | undefined;
-  /** For a trial: when a task stops. */
+  /** For a trial, the pass that tries to store one side of a join for a broadcast: the size at which a task stops. */
   readonly quota?: TrialQuota | undefined;
   /** For the pass that samples the keys of a sort: the size of the sample. */
   readonly sampleSize?: SampleSize | undefined;
@@ -140,7 +143,7 @@ const PRIVATE_COUNTERS = {
   stoppedTasks: 'lisping.stopped_tasks',
   /** The tasks of a trial that have given up before their quota, because they collected rows too fast. */
   earlyTasks: 'lisping.early_tasks',
-  /** The rows that a verdict has tested, if it has a rule with a `maxFailed`. */
+  /** The rows that the expectations have tested, if one of them has a `maxFailed`. */
   testedRows: 'lisping.tested_rows',
   /** The map tasks that have read `context.input` on CSV files whose header defines the columns. */
   tasksReadingFileName: 'lisping.reads_file_name',

@@ -48,7 +48,10 @@ export interface PassLinks {
   readonly directory: string | null;
   /** The columns whose `column=value` directories divide `directory`, outermost first. */
   readonly partitionBy?: readonly PartitionColumn[] | undefined;
-  /** In an update: the rows of the pass are the paths of the changed files within their table, and the driver reads them. */
+  /**
+   * True for the search of an `--update`: the pass that finds the files with changed rows. Its output is their paths
+   * within the table, which the driver reads.
+   */
   readonly isSearch?: true;
   /** The loops that end with this pass, innermost first. */
   readonly loops?: readonly PassLoop[] | undefined;

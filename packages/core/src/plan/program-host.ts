@@ -23,13 +23,13 @@ export interface ProgramHost {
   readonly memoryBytes: number;
   /** Finds the columns that the user's functions read. Absent in a task, and if the optimizer is off. */
   readonly analyzer?: SourceAnalyzer | undefined;
-  /** In a task: the `ProgramFacts.analysis` that was computed when the run was planned. */
+  /** In a task: the serialized analysis of the user's functions, which was computed when the run was planned. */
   readonly analysis?: string | undefined;
   /** True if the job file was bundled again after the analysis, which changes the source text of its functions. */
   readonly isRebundled?: boolean | undefined;
   /** True if only the first rows of each output are needed, as in `lisping head`. */
   readonly isPreview?: boolean | undefined;
-  /** See `TaskInstructions.searchedInput`. */
+  /** For an `--update` that rewrites only the changed files: the name of the input that is the updated table. */
   readonly searchedInput?: string | undefined;
   /** The name of the only member of `outputs()` to compile. Ignored if the program has no such member. */
   readonly member?: string | undefined;
@@ -38,7 +38,7 @@ export interface ProgramHost {
    * Node 22, where it works around a slow path in V8.
    */
   readonly warmUpSpread?: ((row: unknown) => void) | undefined;
-  /** Returns the source that any code has last read since the previous call, as far as the host can see. */
+  /** Returns which impure source was read last, or null if the host has seen no such read since the previous call. */
   readonly takeImpureSource?: (() => ImpureSource | null) | undefined;
   /** Creates an empty file, for the rows that a task cannot hold in memory. */
   readonly createSpillFile: (context: Context) => SpillFile;

@@ -32,7 +32,9 @@ export interface JobProgram extends BaseProgram {
 /** A dataset, or the output of one. */
 export interface DatasetProgram extends BaseProgram {
   readonly kind: 'dataset';
-  /** Compiles this instance of the program again, for an audit. */
+  /**
+   * Compiles this instance of the program again, so that `lisping check` can observe each call of a user's function.
+   */
   readonly recompile: (options: RecompileOptions) => AuditedProgram;
 }
 
@@ -98,7 +100,7 @@ export interface JoinRef {
 export interface PartitionFilter {
   /** Says `skip` only if no row below the directory can affect the output or the counters. */
   readonly judge: (directory: InputDirectory) => PartitionVerdict;
-  /** The columns whose `ranges` can help it. */
+  /** The columns whose minimum and maximum in a file can help `judge` to skip that file. */
   readonly comparedColumns: readonly string[];
 }
 

@@ -1,5 +1,7 @@
 // The rows into and out of the operators of a dataset (ADR 88). A task reports them as counters, which name an operator by
 // its position among the counted operators of its pass.
+//
+// For example, `lisping.rows.2.out` counts the rows that leave the third counted operator.
 import type { SourceRef } from '../errors/lisping-error.ts';
 
 /** An operator whose rows a run counts. */

@@ -1,4 +1,8 @@
 // Appends keys to a buffer, in the encoding of key-format.ts.
+//
+// A value is a tag, its content and an END byte, chosen so that the bytes sort as the values do. For example, the key 1
+// is `$bff`: the tag of numbers, and the double in hexadecimal with its sign bit flipped. Trailing zeros and the final
+// END are dropped.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
 import type { Encoder } from '../bytes/utf8-encode.ts';
 import {
@@ -87,6 +91,10 @@ function writeNumber(out: ByteWriter, tag: number, value: number): void {
   dropTrailingZeros(out);
 }
 
+/**
+ * Appends a Decimal so that it sorts among the doubles. If no double equals it, it is written as the next smaller
+ * double, followed by its own exponent and digits. Those are inverted for a negative value, to reverse their order.
+ */
 function writeDecimal(out: ByteWriter, value: Decimal): void {
   const nearest = value.toNumber();
   const excess = roundingErrorSign(value);

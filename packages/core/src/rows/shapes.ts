@@ -1,6 +1,9 @@
 // The shape of an object is the list of its property names. It is encoded as its items and END. An item is
 // a name as a string, or a run of consecutive columns of the program's schemas as one small number. So the
 // shape of a table's row takes a few bytes, and no dictionary has to travel with the rows.
+//
+// For example, with the columns `id`, `day` and `price`, the shape of `{ day, price, note }` has two items: the run of
+// 2 columns from column 1, and the string 'note'.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import type { Block } from '../codec/codec.ts';

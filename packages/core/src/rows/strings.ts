@@ -77,7 +77,10 @@ function isPlain(view: DataView, start: number, end: number): boolean {
   return found === 0;
 }
 
-/** Subtracting from an ASCII byte sets its high bit only if it, or a byte before it, is too small. */
+/**
+ * Tests four bytes at once. Returns 0 if all are ASCII and need no escape. Otherwise the lowest set bit marks the first
+ * other byte: a non-ASCII byte has its high bit set already, and the subtraction sets it in one that is too small.
+ */
 function specialBits(word: number): number {
   return ((word - PLAIN_MIN) | word) & HIGH_BITS;
 }

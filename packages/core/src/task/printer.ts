@@ -24,6 +24,7 @@ const BACKSLASH = 0x5c;
 const BOM = '\uFEFF';
 const SAMPLE_LENGTH = 80; // the characters of a key or value that a warning shows
 
+// Escape tables: for each byte, the character to write after a backslash, or 0 if the byte is not escaped.
 const BREAKS_LINE: Uint8Array = new Uint8Array(256);
 BREAKS_LINE[0x0a] = 0x6e;
 BREAKS_LINE[0x0d] = 0x72;

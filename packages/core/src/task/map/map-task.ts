@@ -38,7 +38,10 @@ export interface MapTask {
   readonly formatContext: FormatContext;
   /** Calls the job's `mapSetup`. */
   start(): void;
-  /** Sets the file of the records that follow. `place` is as in `FormatContext`, and `start` as in `MapInput`. */
+  /**
+   * Sets the file of the records that follow. `place` is the file's metadata from its lake table, or else its input
+   * directory. `start` is the byte offset at which reading begins.
+   */
   beginFile(path: string, place: FilePlace | undefined, start?: number): void;
   /** Maps one record. */
   readonly record: OnRecord<unknown>;
