@@ -1,6 +1,6 @@
-// Caches builds on disk, so that running an unchanged job does not start esbuild. An entry is used
-// only if its probes find the file system as it was during the build. The cache is optional: any
-// problem with it results in an ordinary build.
+// Caches builds on disk, so that running an unchanged job does not start esbuild. An entry has probes, which name the
+// files and directories that the build depends on, and a hash of their state. It is used only while that hash is the
+// same. The cache is optional: any problem with it results in an ordinary build.
 import { readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -55,7 +55,10 @@ export async function cachedBuild(
   return second;
 }
 
-/** Includes this package's code, which changes without a new version during development. */
+/**
+ * Identifies the build tools, for the cache key. It includes this package's code, which changes without a new version
+ * during development.
+ */
 function builderVersion(): string[] {
   const here = new URL('.', import.meta.url);
   const code = readdirSync(here).filter((name) => /^[\w-]+\.[jt]s$/.test(name));

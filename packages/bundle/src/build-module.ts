@@ -59,7 +59,8 @@ export async function buildModule(options: ModuleOptions): Promise<BuiltModule> 
   const aliases = await tsconfigPlugin(
     localJobFile === undefined ? directory : dirname(localJobFile),
   );
-  // The cache's probes do not know where an alias looks for files.
+  // A build with the path aliases of a tsconfig.json is not cached, since the cache does not know which directories an
+  // alias searches, and so could miss a change.
   if (aliases !== null) return await runEsbuild(options, [aliases]);
   return await cachedBuild(key, () => runEsbuild(options, []));
 }

@@ -29,7 +29,10 @@ export function privateDirectory(name: string): string | null {
   return user === undefined || (uid === user && (mode & 0o077) === 0) ? directory : null;
 }
 
-/** Node's recursive `mkdirSync` never returns on a file system such as /proc. */
+/**
+ * Creates a directory and its missing parents. Node's recursive `mkdirSync` never returns on a file system such as
+ * /proc.
+ */
 function createDirectory(path: string): void {
   if (existsSync(path)) return;
   createDirectory(dirname(path));
@@ -61,7 +64,7 @@ export function evict(directory: string): void {
   }
 }
 
-/** A cache is optional, so its errors are ignored. */
+/** Returns the result of `action`, or null if it throws. A cache is optional, so its errors are ignored. */
 export function nullOnError<T>(action: () => T): T | null {
   try {
     return action();

@@ -18,10 +18,16 @@ const LOADERS: Readonly<Record<string, Loader>> = { js: 'js', jsx: 'jsx', ts: 't
 
 const USES_COMMONJS_PATHS = /\b(__dirname|__filename|require\.resolve)\b/;
 const RESOLVE = '__lispingResolve';
-/** It is nested so that a path is still recognized after `../..`. */
+/**
+ * The made-up directory of all modules in a bundle for another machine. It is nested, so that a path still starts with
+ * `PLACEHOLDER_ROOT` after `../..`.
+ */
 const PLACEHOLDER = `${PLACEHOLDER_ROOT}lisping/files-next-to-the-code-are-not-bundled`;
 
-/** Placeholders for a portable bundle. The path in an ENOENT error then explains the problem. */
+/**
+ * The values of `import.meta`, `__dirname` and `__filename` in a bundle for another machine. If a job reads a file next
+ * to its code, the path in the ENOENT error explains the problem.
+ */
 export const PORTABLE_PATHS: Readonly<Record<string, string>> = {
   'import.meta.url': `"file://${PLACEHOLDER}/job.js"`,
   'import.meta.dirname': `"${PLACEHOLDER}"`,

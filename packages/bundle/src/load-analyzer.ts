@@ -1,4 +1,5 @@
-// Loads the analyzer of the user's functions where a run is planned. It must not ship with a job.
+// Imports the analyzer, which reads the source of the user's functions for the optimizer. Only the planning of a run
+// needs it, so it must not ship with a job.
 import {
   isJob,
   isPipeline,

@@ -1,6 +1,9 @@
-// Describes the state of the file system that a build depends on. Besides the bundled files, that
-// includes files whose creation would change how an import resolves, such as a util.ts next to
-// util.js, or a closer node_modules. The probes err on the side of too many.
+// Describes the state of the file system that a build depends on. Besides the bundled files, that includes files whose
+// creation would change how an import resolves, such as a util.ts next to util.js, or a closer node_modules. The probes
+// err on the side of too many.
+//
+// A probe names one thing to examine, such as `file:/app/util.js` or `similar:/app/util`. The build cache reuses a
+// build while all its probes give the same results.
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
@@ -95,7 +98,7 @@ export function stateOf(probes: readonly Probe[]): string {
   return sha256Of(JSON.stringify([probes, states]));
 }
 
-/** Ignores case, as some file systems do. */
+/** Returns a name without its extensions, and in lower case, since some file systems ignore case. */
 function stemOf(name: string): string {
   return name.toLowerCase().replace(/(?<=.)\..*$/, '');
 }

@@ -16,7 +16,10 @@ export function replaceClock(now: () => number): () => void {
   };
 }
 
-/** Without an argument, `format()` and `formatToParts()` read the system's clock, and not `Date`. */
+/**
+ * Makes `Intl.DateTimeFormat` read the time from `now`, and returns a function that undoes this. Without an argument,
+ * `format()` and `formatToParts()` read the system's clock, and not `Date`.
+ */
 function replaceTimeOfFormats(now: () => number): () => void {
   const { prototype } = Intl.DateTimeFormat;
   const { format, formatToParts } = Object.getOwnPropertyDescriptors(prototype);

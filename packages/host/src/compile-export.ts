@@ -1,5 +1,5 @@
-// Compiles what a job file exports. It gives a dataset program what it cannot get
-// by itself: the parameters, the analysis of its functions, and files.
+// Compiles what a job file exports into MapReduce passes. The dataset compiler is pure, so this module supplies what it
+// needs from outside: the run's parameters, the analysis of the user's functions, and access to files.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
@@ -21,7 +21,10 @@ import { watchCallbacks } from './pending-work.ts';
 import { warmUpSpread } from './slow-spread.ts';
 import { createSpillFile, readBlocks } from './task-files.ts';
 
-/** Where the optimizer gets its knowledge of the user's functions. Without either source, it is off. */
+/**
+ * What the optimizer knows of the user's functions: an `analyzer` of their source, or the `analysis` that an earlier
+ * compilation has made. Without either, the optimizer is off.
+ */
 export type Optimizer = Pick<ProgramHost, 'analyzer' | 'analysis' | 'isRebundled'>;
 
 /**

@@ -7,7 +7,7 @@ export interface CurrentRecord {
   readonly begin: (input: string | null) => void;
   /** The job is working on the record at `offset`. Null while the engine reads, sorts or spills. */
   readonly at: (offset: number | null) => void;
-  /** Implements `ReduceOptions.onKey`. */
+  /** The job is reducing `key`, or no key if it is null. */
   readonly atKey: (key: string | null) => void;
 }
 
@@ -24,7 +24,7 @@ export function createSharedRecord(): SharedRecord {
   return new SharedArrayBuffer(HEADER_BYTES + TEXT_BYTES);
 }
 
-/** Creates the task's side. */
+/** Creates the object through which a task publishes its position in `shared`. */
 export function createRecordWriter(shared: SharedRecord): CurrentRecord {
   const header = new Float64Array(shared, 0, 2);
   const bytes = Buffer.from(shared, HEADER_BYTES);

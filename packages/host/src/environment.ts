@@ -59,7 +59,10 @@ export function jobEnvironment(
   return { passed, unpassed: Object.keys(local).filter((name) => !Object.hasOwn(passed, name)) };
 }
 
-/** Node silently uses UTC for a `TZ` that it does not know, or that has the wrong case. */
+/**
+ * Returns the canonical name of a time zone, and throws for an unknown one. Node silently uses UTC for a `TZ` that it
+ * does not know, or that has the wrong case.
+ */
 function canonicalZone(timeZone: string): string {
   try {
     const known = new Intl.DateTimeFormat(LOCALE, { timeZone }).resolvedOptions().timeZone;

@@ -1,5 +1,8 @@
-// Gives a program the same time and the same random numbers whenever it is evaluated during one run, and records the
-// last read of either, so that the planner can tell an impure filter (ADR 85).
+// Gives a program the same time and the same random numbers whenever it is evaluated during one run (ADR 85). Each task
+// evaluates the job file anew, so a top-level `const cutoff = Date.now()` would otherwise differ between tasks.
+//
+// It also records the last use of the clock or a random generator. The planner calls filters to skip partitions, and
+// must know if a filter's result depends on more than its row.
 import crypto, { createCipheriv, createHash, type Cipher } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import type { ImpureSource } from '@lisping/core';
@@ -79,7 +82,7 @@ export class Evaluation {
   }
 }
 
-/** Implements `ProgramHost.takeImpureSource`. */
+/** Returns which of the clock and a random generator was used last since the previous call, or null if neither was. */
 export function takeImpureSource(): ImpureSource | null {
   const source = lastSource;
   lastSource = null;

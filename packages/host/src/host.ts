@@ -37,7 +37,7 @@ export const NO_WATCHERS: Watchers = {
  * Enters the environment of the job's tasks, and starts the watchers. Call it once, before any of the
  * job's code runs. `evaluateProgram` does so.
  *
- * @param jobFile - Null in a portable bundle.
+ * @param jobFile - Null in a portable bundle, which is a job that was packed to run on another machine.
  */
 export function prepareHost(jobFile: string | null, options: HostOptions): Watchers {
   printSynchronously();

@@ -46,14 +46,17 @@ function isPermanentGlobal(key: string | symbol): boolean {
   return Object.getOwnPropertyDescriptor(globalThis, key)?.configurable === false;
 }
 
-/** Calls no getter, because Node's getters load modules. */
+/** Returns the values of an object's own properties. It calls no getter, because Node's getters load modules. */
 function valuesOf(object: object): unknown[] {
   return Reflect.ownKeys(object).map(
     (key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value,
   );
 }
 
-/** Unlike `process.getActiveResourcesInfo()`, this also sees timers and sockets after `unref()`. */
+/**
+ * Returns a function that tells whether a timer, socket or other handle that was created since this call is still open.
+ * Unlike `process.getActiveResourcesInfo()`, this also sees timers and sockets after `unref()`.
+ */
 function trackHandles(): () => Promise<boolean> {
   const open = new Set<number>();
   const created = createHook({

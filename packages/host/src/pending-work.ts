@@ -71,7 +71,10 @@ export function printSynchronously(): void {
   });
 }
 
-/** The kinds of asynchronous resources whose callbacks can fill a table. */
+/**
+ * The kinds of asynchronous resources with which a job might fetch data: timers, files, the network and child
+ * processes.
+ */
 const CALLBACK = /^(Timeout|Immediate|FSREQ|GETADDRINFOREQ|TCPCONNECT|PROCESSWRAP)/;
 /** Node's streams start to read in these ticks. Others belong to printing and the like. */
 const STREAM_TICK = /^(constructNT|resume_|emitReadable_)$/;

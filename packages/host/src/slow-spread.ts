@@ -6,10 +6,12 @@ import { NODE_MAJOR } from './environment.ts';
 
 const FIRST = Symbol('first');
 const SECOND = Symbol('second');
-/** The pairs of several joins are nested. */
+/** How deep to follow arrays. A join yields the pair `[left, right]`, and several joins yield nested pairs. */
 const DEPTH_MAX = 4;
 
-/** See `ProgramHost.warmUpSpread`. */
+/**
+ * Converts a row to dictionary mode, so that a spread of it switches to the general path. Undefined from Node 22 on.
+ */
 export const warmUpSpread: ((row: unknown) => void) | undefined =
   NODE_MAJOR < 22 ? toDictionaryMode : undefined;
 

@@ -1,8 +1,8 @@
 // Maps a stack trace in a bundle back to a position in the user's source.
 //
-// Node's --enable-source-maps does the same, but slows down every stack trace in the process. This
-// module parses the source map only after a failure. It is a separate entry point because portable
-// bundles include it, and they must not include esbuild.
+// Node's --enable-source-maps does the same, but slows down every stack trace in the process. This module parses the
+// source map only after a failure. It must not import esbuild, because it is part of portable bundles: the
+// self-contained modules in which a job is shipped to other machines.
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
 import { fileURLToPath } from 'node:url';

@@ -11,7 +11,7 @@ const CHUNK_BYTES = 64 * 1024;
 const BLOCK_BYTES = 1024 * 1024;
 const LF = 0x0a;
 
-/** Implements `ProgramHost.readBlocks`. */
+/** Yields a file in blocks of whole lines, each of about 1 MiB unless a line is longer. */
 export function* readBlocks(path: string): Generator<Uint8Array> {
   const fd = openSync(path, 'r');
   try {
@@ -32,7 +32,10 @@ export function* readBlocks(path: string): Generator<Uint8Array> {
   }
 }
 
-/** The file has no name once it is open, so a task that is killed leaves nothing behind. */
+/**
+ * Creates a temporary file for lines that do not fit in memory. The file has no name once it is open, so a task that is
+ * killed leaves nothing behind.
+ */
 export function createSpillFile({ scratchDirectory = tmpdir() }: Context): SpillFile {
   const path = join(scratchDirectory, `lisping-spill-${randomUUID()}`);
   const fd = withWriteErrors(path, () => openSync(path, 'wx+', 0o600));

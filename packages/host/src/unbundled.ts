@@ -1,5 +1,9 @@
-// Notices the modules and files that a job uses but its bundle lacks, even if the job catches the
-// error (ADR 59). It ships with the job, so it must not import esbuild.
+// Notices the modules and files that a job uses but its bundle lacks, even if the job catches the error (ADR 59). It
+// ships with the job, so it must not import esbuild.
+//
+// For example, `readFileSync('./rates.csv')` works in a local run. But a cluster gets only a portable bundle, which is
+// one module with the job's code and imports, so its tasks would not find the file. This module intercepts `require`
+// and the reads of `node:fs`, and turns such uses into warnings.
 import fs from 'node:fs';
 import { createRequire, isBuiltin, Module } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
@@ -146,7 +150,10 @@ function callerOf({ stack = '' }: Error): Error {
   return Object.assign(new Error(), { stack: caller ?? '' });
 }
 
-/** A module that Node would not find either, such as an optional dependency, changes nothing. */
+/**
+ * Returns true if Node might find the module `name` from the file `caller`. A module that Node would not find either,
+ * such as an optional dependency, changes nothing.
+ */
 function mayResolve(name: string, caller: string): boolean {
   try {
     createRequire(caller).resolve(name);
@@ -157,6 +164,10 @@ function mayResolve(name: string, caller: string): boolean {
   }
 }
 
+/**
+ * Returns true if `path` seems to belong to the user's project: it is relative, in node_modules, or in the package of
+ * one of `sources`.
+ */
 function isBeside(path: string, sources: readonly string[]): boolean {
   // Every host has its own Node, which npm may have installed under node_modules.
   if (path === process.execPath) return false;
@@ -171,7 +182,10 @@ function packageOf(file: string): string {
   return dirname(file);
 }
 
-/** A missing file is missing on every host, and a task can create its own files on every host. */
+/**
+ * Returns true if a file exists, and was created by `time`. Other files need no warning: a missing file is missing on a
+ * cluster too, and a task can create its own files there.
+ */
 function existedAt(time: number, path: string): boolean {
   return fs.existsSync(path) && fs.statSync(path).birthtimeMs <= time;
 }

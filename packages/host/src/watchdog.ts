@@ -1,7 +1,11 @@
 /**
- * Stops user code that makes no progress, so that an infinite loop becomes an error instead of
- * hanging `sim` or `check` (ADR 9). The watchdog can only abort or restart an action; it never
- * changes a completed result.
+ * Stops user code that makes no progress, so that an infinite loop becomes an error instead of hanging `sim` or `check`
+ * (ADR 9). The watchdog can only abort or restart an action; it never changes a completed result.
+ *
+ * Synchronous code can be stopped only by a deadline that is set before it starts. So the action reports each step of
+ * progress, and the time of its last step tells a hang from slow work. With a timeout of 10 s, the first deadline is 12
+ * s. If the last step was at 1 s, the action hangs. If it was at 11 s, the action starts again, with a deadline of 12 +
+ * 3 × 11 = 45 s.
  */
 import vm from 'node:vm';
 import { errorCode, type AnyJob } from '@lisping/core';
@@ -19,9 +23,15 @@ export type Step = () => void;
 
 const now = performance.now.bind(performance); // bound early, since `check` replaces the timer that a job sees
 
-/** The first deadline exceeds the timeout, so that a loop near the start needs no second run. */
+/**
+ * The base of each deadline, as a multiple of the timeout. It exceeds 1, so that a hang soon after the start is
+ * recognized without a restart.
+ */
 const TIMEOUT_FACTOR = 1.2;
-/** A run gets this many times as long as the action is known to make progress, on top of that. */
+/**
+ * A deadline is extended by this multiple of the time for which the previous try made progress, or at first, of the
+ * expected duration.
+ */
 const PROGRESS_FACTOR = 3;
 
 /**
@@ -106,7 +116,10 @@ export function withGroupSteps(job: AnyJob, step: Step): AnyJob {
   };
 }
 
-/** Changes the engine's iterator in place, so that it keeps its checks against misuse. */
+/**
+ * Calls `step` for each value that is read. The engine's iterator is changed in place, so that it keeps its checks
+ * against misuse.
+ */
 export function withValueSteps(values: Iterable<unknown>, step: Step): IterableIterator<unknown> {
   const iterator = values as IterableIterator<unknown>; // the values are their own iterator
   const next = iterator.next.bind(iterator);

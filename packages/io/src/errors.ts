@@ -66,7 +66,10 @@ export function withFileErrors<T>(file: string, write: () => T): T {
   }
 }
 
-/** Runs `action` on an output. The local disk would report a failure to look at a path as one of an input. */
+/**
+ * Runs `action` on an output, and turns read errors into write errors. The local file system reports any failure to
+ * examine a path as "Cannot read input", which would mislead here.
+ */
 export async function asOutputErrors<T>(location: string, action: () => Promise<T>): Promise<T> {
   try {
     return await action();

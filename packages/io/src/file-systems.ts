@@ -1,4 +1,7 @@
 // Selects the file system of a location by its URL scheme, and connects to it on first use.
+//
+// There is one connection for each origin, such as `hdfs://prod` or `s3://sales`. `delegate` collects the credentials
+// with which another machine can act as this user, as a JSON array of `[origin, secret]` pairs.
 import { assert, parseJson, type ByteRange } from '@lisping/core';
 import {
   type Content,
@@ -149,7 +152,10 @@ export class FileSystems implements Required<FileSystem> {
   }
 }
 
-/** The credentials may come from another machine. Without them, the file system denies access. */
+/**
+ * Parses a result of `delegate`. It may come from another machine, so malformed entries are skipped, and leave their
+ * origin without credentials.
+ */
 function entriesOf(credentials: string | null): [origin: string, credentials: string][] {
   const entries = parseJson(credentials);
   return (Array.isArray(entries) ? (entries as unknown[]) : [])

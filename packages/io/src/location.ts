@@ -38,7 +38,10 @@ export function prefixesOf(path: string): string[] {
   return names.map((_, depth) => names.slice(0, depth + 1).join('/'));
 }
 
-/** Resolves links, as far as the path exists, and appends a separator. One cluster has many URLs, so only their paths are compared. */
+/**
+ * Returns a form of a location in which a prefix test shows containment: links are resolved as far as the path exists,
+ * and a separator is appended. An HDFS URL loses its host, since one cluster has many URLs.
+ */
 export function canonical(location: string): string {
   if (isS3(location)) return posix.normalize(`${location}/`);
   if (isUrl(location)) return `:${posix.normalize(`${location.replace(/^.*?\/\/[^/]*/, '')}/`)}`;

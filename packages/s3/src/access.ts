@@ -7,10 +7,13 @@ import { roleCredentials } from './role-credentials.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** Node's error about an invalid header would quote it. */
+/**
+ * A credential, which must be printable ASCII. It may go into an HTTP header, and Node's error about an invalid header
+ * would quote it.
+ */
 const Key = v.pipe(v.string(), v.regex(/^[ -~]+$/));
 
-/** The output of `aws configure export-credentials`, and the place where it is valid. */
+/** The output of `aws configure export-credentials`, with the region and the endpoint. */
 const Access = v.object({
   AccessKeyId: Key,
   SecretAccessKey: Key,

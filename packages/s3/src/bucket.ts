@@ -29,7 +29,10 @@ export interface PendingUpload extends UploadId {
   readonly etags: readonly string[];
   /** In bytes. */
   readonly size: number;
-  /** Also in the object's metadata, so that the object can be recognized after a lost response. */
+  /**
+   * A random id. It is also in the object's metadata, which shows whether a completion whose response was lost has
+   * taken effect.
+   */
   readonly token: string;
 }
 
@@ -109,7 +112,11 @@ export class Bucket {
     }
   }
 
-  /** Resumes an interrupted transfer. @throws `LISPING_E_INPUT_CHANGED` if the object has another ETag. */
+  /**
+   * Yields a range of an object, and resumes the transfer if it is interrupted.
+   *
+   * @throws `LISPING_E_INPUT_CHANGED` if the object has another ETag.
+   */
   async *read(key: string, etag: string, range: ByteRange): AsyncGenerator<Uint8Array, void> {
     const changed = (): LispingError => inputChangedError({ path: this.client.locationOf(key) });
     if (range.length === 0 && (await this.head(key))?.etag !== etag) throw changed();
@@ -135,7 +142,8 @@ export class Bucket {
           }
           if (at !== end) throw this.client.unexpected(request);
         } finally {
-          // A reader that stops at its last byte must not cost the connection.
+          // Drain a response that has fully arrived, so that its connection can be reused even if the reader has
+          // stopped early.
           if (response.complete) response.resume();
           else response.destroy();
         }
@@ -160,7 +168,7 @@ export class Bucket {
     for (const key of keys)
       for (let at = key.indexOf('/', prefix.length); at >= 0; at = key.indexOf('/', at + 1))
         directories.add(key.slice(0, at + 1));
-    // A URL would resolve these segments, and name another object.
+    // Refuse a key with a `.` or `..` segment. A URL would resolve the segment, and name another object.
     const odd = keys.find((key) => /\/\.\.?(\/|$)/.test(key));
     if (odd !== undefined) throw pathError(`Cannot delete ${this.client.locationOf(odd)}`);
     await inParallel(CONCURRENCY, keys, (key) => this.delete(key));

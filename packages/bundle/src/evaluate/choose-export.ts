@@ -30,7 +30,8 @@ export async function compileNamedExport(
   const members = main?.passes.flatMap(({ links }) => links.directory || []) ?? [];
   if (main !== null && members.some((directory) => isInOutput(directory, name))) return main;
 
-  // A function comes after the members, since it may be a step that has the name of its result.
+  // An exported function is tried last. It may be a helper such as `totals(rows)`, whose result is a member that is
+  // also called `totals`.
   const path = displayPath(file);
   if (typeof exported === 'function') {
     const call = (context: unknown): unknown => Reflect.apply(exported, undefined, [context]);
@@ -53,7 +54,10 @@ export async function compileNamedExport(
   });
 }
 
-/** The function gets the job's context. A step expects rows instead, so it throws or returns no dataset. */
+/**
+ * Compiles an exported function by calling it with the job's context. A helper that expects a dataset (a "step") then
+ * throws or returns no dataset, and gets a hint.
+ */
 async function compileFunction(
   call: (context: unknown) => unknown,
   { name, path }: { readonly name: string; readonly path: string },

@@ -23,8 +23,8 @@ import { createSourceLocator } from './source-locator.ts';
 export interface EvaluatedJob extends JobFactory, Pick<JobModule, 'hash' | 'warnings'> {
   readonly compiled: CompiledProgram;
   /**
-   * The program and each pass have an `instantiate` function, which gives a task its own module-level state. That function
-   * is synchronous, so a job file that uses top-level `await` is not isolated.
+   * True if the program and each pass have an `instantiate` function, which gives a task its own module-level state.
+   * That function is synchronous, so this is false for a job file that uses top-level `await`.
    */
   readonly isIsolated: boolean;
 }

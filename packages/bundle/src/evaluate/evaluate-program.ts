@@ -1,5 +1,6 @@
-// The one way to evaluate a program: it prepares the host, and then evaluates the job file as often as
-// the host asks (ADR 59). It ships with the job, so it must not import esbuild.
+// Evaluates a compiled job file (ADR 59). It prepares the host, which is the thread or process that runs the job's
+// code, and returns a factory of instances. Each instance runs the file's top level again, so that a `let count = 0`
+// there starts at 0 in every task. This module ships with the job, so it must not import esbuild.
 import { errorAt, type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
 import {
   findPortableSourceLocation,
@@ -34,11 +35,17 @@ export interface PortableModule {
 
 export interface EvaluationOptions {
   readonly parameters: JobParameters;
-  /** Null leaves the calling thread as it is, for a tool that evaluates several jobs of its own. */
+  /**
+   * How to patch this thread for the job. Null leaves the calling thread as it is, for a tool that evaluates several
+   * jobs of its own.
+   */
   readonly host: HostOptions | null;
   /** The result of `prepareHost`, from a caller that prepares its thread once for several runs. */
   readonly watchers?: Watchers;
-  /** Given where a run is planned. It gets the job file's default export. */
+  /**
+   * Returns the analyzer of the user's functions, given the job file's default export. Present only where a run is
+   * planned.
+   */
   readonly loadAnalyzer?: (exported: unknown) => Promise<SourceAnalyzer | undefined>;
 }
 
@@ -125,7 +132,7 @@ async function evaluateUnder(evaluation: Evaluation, evaluate: Evaluate): Promis
   }
 }
 
-/** Records in the program's facts whether it depends on the conditions of its evaluation. */
+/** Records in the program's facts whether it has read the clock or drawn a random number while it was evaluated. */
 export function withFactsOfEvaluation(
   program: CompiledProgram,
   evaluation: Evaluation,
@@ -146,7 +153,8 @@ async function importEvaluator(module: JobModule, options: ImportOptions): Promi
   try {
     return (await importDefault(module.url)) as Evaluate; // written by `compileJobModule`
   } catch (error) {
-    // Only the unchanged bundle has an invalid import at the position that the source map knows.
+    // The import may have failed because one of the job's own imports is invalid. `module.url` has those moved to its
+    // end, where the source map does not apply. So import the unchanged bundle, for an error with the right position.
     const locator = createSourceLocator(module, module.bundleUrl);
     await evaluateJobFile(() => importDefault(module.bundleUrl), { ...options, locator });
     throw error;

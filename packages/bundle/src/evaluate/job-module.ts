@@ -1,5 +1,8 @@
-// Turns a bundled job file into a module that can be evaluated once per task. Importing the bundle
-// again would leak, since Node never unloads a module. So the bundle's body becomes a function.
+// Turns a bundled job file into a module that can be evaluated once per task. Importing the bundle again would leak,
+// since Node never unloads a module. So the bundle's body becomes a function.
+//
+// In outline, `import x from 'x'; var job = f(x); export { job as default }` becomes `export default async () => { var
+// job = f(x); return job; }; import x from 'x';`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -67,7 +70,10 @@ export async function writeSynchronousModule(
   return writeModule(directory, 'synchronous.mjs', factory);
 }
 
-/** A data: URL would need no file, but would put the whole bundle in every stack trace. */
+/**
+ * Writes a module to a file, and returns its URL. A data: URL would need no file, but would put the whole bundle in
+ * every stack trace.
+ */
 function writeModule(directory: string, name: string, code: string): string {
   withWriteErrors(directory, () => writeFileSync(join(directory, name), code));
   return pathToFileURL(join(directory, name)).href;

@@ -41,12 +41,15 @@ export class InputFinder {
     this.#cache = new ListingCache(files, onNotice, activity);
   }
 
-  /** Like the function `findPaths`. */
+  /** Expands a glob into locations, in Hadoop's order, including hidden files. */
   findPaths(location: string): Promise<string[]> {
     return pathsAt(this.#cache, location);
   }
 
-  /** Like the function `locateTable`. A path that cannot be examined is no table, and `find` reports the error. */
+  /**
+   * Returns where the metadata of a lake table is, or null if `location` is no such table. A path that cannot be
+   * examined also gives null, and `find` reports the error.
+   */
   async locateTable(location: string): Promise<TableLocation | null> {
     return await locateTable(this.#cache, location).catch(() => null);
   }
@@ -79,7 +82,8 @@ export class InputFinder {
       try {
         found.push(await filesAt(this.#treeOf(location), location, options));
       } catch (error) {
-        // A commit may have moved the input aside, and a table format has subdirectories.
+        // Look for a better explanation: a missing input may have been moved aside by a running commit, and an
+        // unexpected subdirectory may belong to a lake table.
         if (ERRORS_OF_LAYOUT.includes(errorCode(error))) await this.assertReadable();
         throw inFileSystem(location, error);
       }
@@ -156,7 +160,10 @@ export async function findConsistently<T>(
   }
 }
 
-/** A file that another program has added to a known directory is no change, since a commit never does that. */
+/**
+ * Returns the location of a file that differs between two searches, if there is one. A file that another program has
+ * added to a known directory is no change, since a commit never does that.
+ */
 function findChanged(before: Versions, after: Versions): string | undefined {
   for (const [location, version] of before) if (after.get(location) !== version) return location;
   const directories = new Set([...before.keys()].map((location) => posix.dirname(location)));

@@ -8,7 +8,10 @@ const POLL_MS = 1000;
 
 export type OnNotice = (message: string) => void;
 
-/** It also remembers failures, so a prefetch does not change which error a walk reports. */
+/**
+ * A view of a file system that remembers every listing and status. It also remembers failures, so a prefetch does not
+ * change which error a walk reports.
+ */
 export class ListingCache implements Listing {
   readonly #files: Listing;
   readonly #onNotice: OnNotice | undefined;

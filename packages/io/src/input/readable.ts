@@ -1,4 +1,5 @@
-// Checks that no input lies in a table that Lisping cannot read correctly.
+// Checks that no input file lies in a table that cannot be read as plain files. For example, a file below a Delta Lake
+// table may hold deleted rows, and a directory in the middle of a commit may lack some of its files.
 import { posix } from 'node:path';
 import { compareStrings } from '@lisping/core';
 import type { FileStatus, FileSystem } from '../file-system.ts';
@@ -44,7 +45,10 @@ export async function assertReadable(
   });
 }
 
-/** The findings are in the order of the responses, on which an error must not depend. */
+/**
+ * Sorts entries by path. They were added as concurrent responses arrived, and which error is reported must not depend
+ * on that timing.
+ */
 function sortedByPath<T>(byPath: ReadonlyMap<string, T>): [string, T][] {
   return [...byPath].sort(([a], [b]) => compareStrings(a, b));
 }

@@ -16,7 +16,9 @@ export interface TableLocation {
   readonly version?: string | undefined;
 }
 
-/** Takes any text for a version, so that the table can say what is wrong with it. */
+/**
+ * Splits `TABLE@VERSION`. It accepts any text as the version, so that the table's reader can say what is wrong with it.
+ */
 const WITH_VERSION = /^(.+)@(.*)$/s;
 const METADATA_FILE = /\.metadata\.json(\.gz)?$/;
 /** Captures the version of a metadata file whose creation is the commit, as in Iceberg's HadoopCatalog. */
@@ -58,7 +60,7 @@ async function tableAt(files: Listing, location: string): Promise<TableLocation 
   const candidates = (await namesIn(files, directory)).filter((name) => METADATA_FILE.test(name));
   // Only a catalog knows which of its files is current. The newest may belong to a commit that has failed.
   if (!candidates.every((name) => NUMBERED_METADATA_FILE.test(name))) return null;
-  // `version-hint.text` may lag behind.
+  // Take the highest number, and ignore `version-hint.text`, which may lag behind.
   const versionOf = (name: string): number => Number(NUMBERED_METADATA_FILE.exec(name)?.[1]);
   const newest = candidates.sort((a, b) => versionOf(a) - versionOf(b)).at(-1);
   return newest === undefined

@@ -5,7 +5,10 @@ import type { FileRef, FileStatus, Listing } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';
 import { childOf } from '../location.ts';
 
-/** A directory may hold many other files, so a listing replaces only this many requests or more. */
+/**
+ * A remote directory is listed if at least this many of its files must be checked. For fewer, one request per file is
+ * used, since the directory may hold many other files.
+ */
 const LISTED_FILES_MIN = 8;
 
 /** @throws `LISPING_E_INPUT_CHANGED` if one of the files was modified, replaced or deleted. */

@@ -94,7 +94,10 @@ function createPrune(tree: FileTree, pattern: string, skipper: PartitionSkipper)
   };
 }
 
-/** Notes the directories of a file that `pattern` names before its first wildcard. */
+/**
+ * Sets a file's `place` to the directories that `pattern` names before its first wildcard. For the pattern
+ * `sales/day=*` and the file `sales/day=1/a.csv`, that is `sales/`.
+ */
 function withBasePath<T extends Pick<InputFile, 'path'>>(file: T, pattern: string): T {
   const given = pattern.split('/');
   const directories = file.path.split('/').slice(0, -1);

@@ -1,5 +1,6 @@
-// The staging area on the local disk. It is private, but what it publishes has the group, the mode and
-// the ACL that it would have got in the table.
+// The staging area on the local disk, which holds a run's files until they are renamed into the output. Only its owner
+// can enter it. A rename keeps a file's permissions, so the staged files and directories are given the group, the mode
+// and the ACL that they would have got if they had been created in the output.
 import {
   chmodSync,
   chownSync,
@@ -112,7 +113,10 @@ async function createBeside(target: string): Promise<LocalWorkspace> {
   }
 }
 
-/** Node's `recursive` option would loop forever on a file system that keeps returning ENOENT. */
+/**
+ * Creates one directory, unless it exists. Node's `recursive` option would loop forever on a file system that keeps
+ * returning ENOENT.
+ */
 function createUnlessPresent(directory: string): void {
   try {
     mkdirSync(directory);

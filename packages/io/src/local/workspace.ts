@@ -72,7 +72,10 @@ function tryDelete(path: string): void {
   }
 }
 
-/** A rename fails if the target's parent is read-only, or is on another mount. */
+/**
+ * Renames a path, and returns whether that succeeded. A rename fails if the target's parent is read-only, or is on
+ * another mount.
+ */
 export function tryRename(source: string, target: string): boolean {
   try {
     renameSync(source, target);

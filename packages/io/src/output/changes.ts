@@ -1,4 +1,7 @@
 // Compares the staged files with the existing output, and decides what a commit removes and adds.
+//
+// For example, a table has `day=1` and `day=2`, and a run has staged `day=2` and `day=3`. With `--overwrite-partitions
+// written`, the commit removes the old `day=2`, adds the two staged directories, and keeps `day=1`.
 import { posix } from 'node:path';
 import { compareStrings } from '@lisping/core';
 import type { ListedFile, Listing } from '../file-system.ts';

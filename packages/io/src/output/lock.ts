@@ -1,6 +1,8 @@
-// The lock of a table: a file that one process creates exclusively, and that identifies this process. The lock
-// has no timeout. Another process breaks the lock only if the owner is provably dead, or the user declares it
-// dead.
+// The lock of a table: a file that one process creates exclusively, and that identifies this process. The lock has no
+// timeout. Another process breaks the lock only if the owner is provably dead, or the user declares it dead.
+//
+// The proof is a liveness socket, which is a Unix socket on which the owner listens while it holds the lock. Without
+// one, as in HDFS or S3, the proof is that the owner's pid no longer exists in this PID namespace.
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';

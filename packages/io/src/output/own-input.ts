@@ -1,5 +1,8 @@
-// Protects a table from a run that reads it and writes it back (ADR 76). Such a run must not delete rows that
-// it has not read: rows that another run commits meanwhile, and rows outside the run's input paths.
+// Protects a table from a run that reads it and writes it back (ADR 76). Such a run must not delete rows that it has
+// not read: rows that another run commits meanwhile, and rows outside the run's input paths.
+//
+// For example, a run with the input `sales/day=1` and the output `sales` may not replace all partitions, since it would
+// delete `day=2` without having read it.
 import { resolve, sep } from 'node:path';
 import { isLispingError, isUrl, LispingError, shellQuote } from '@lisping/core';
 import type { FileRef, Listing } from '../file-system.ts';

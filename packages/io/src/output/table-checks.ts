@@ -99,8 +99,8 @@ async function isHiveTransaction(files: Listing, location: string): Promise<bool
 }
 
 /**
- * Checks that no commit to the table `directory` overlaps `paths`. `marker` is the name of the file to read:
- * the lock or the intent. Both files record which output of the table is changing.
+ * Checks that no commit to the table `directory` overlaps `paths`. `recordName` is the name of the file to read: the
+ * table's lock, or the intent in which a commit lists its changes. Both record which output of the table is changing.
  *
  * @throws `UnfinishedCommitError` if a commit to `directory` affects one of the `paths` below it.
  */

@@ -1,4 +1,5 @@
-// The local engine as `submit` uses it for small passes, whose input and side files are remote.
+// The local engine as `submit` uses it, to run a small pass on the user's machine and save a Hadoop job. The input and
+// the side files of such a pass are remote.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LocalCopies, type Engine } from '@lisping/driver';
@@ -11,7 +12,10 @@ interface ClientHost extends Pick<LocalOptions, 'jobFile' | 'pool' | 'fileSystem
   readonly workspace: () => string;
 }
 
-/** The parts of a pass are local files. Its `discard` also deletes the copies of its side files. */
+/**
+ * Creates the engine. It writes the parts of a pass to local files. The `discard` of a result deletes those, and the
+ * local copies of the side files.
+ */
 export function clientEngine(options: ClientEngineOptions & ClientHost): Engine {
   return {
     async runPass(plan, onProgress) {

@@ -37,13 +37,16 @@ export interface ClusterRun {
 
 /** A run's use of a cluster. It ends with one call of `release` or `abandon`. */
 export interface ClusterSession {
-  /** Returns the conditions under which the program must be evaluated. A client that attaches gets those of the first. */
+  /**
+   * Returns the time and the random seed with which the program must be evaluated. With `--attach`, they are those of
+   * the client that submitted the job.
+   */
   evaluationConditions(): EvaluationConditions;
-  /** For a client that attaches: returns the versions of the tables that the first one has read. */
+  /** With `--attach`: returns the versions of the lake tables that the submitting client has read. */
   tableVersions(
     context: Pick<EngineContext, 'signal' | 'onNotice'>,
   ): Promise<TableVersions | undefined>;
-  /** The result creates the engine, once the input can be read. */
+  /** Connects to the cluster. Returns a function that creates the engine, to be called once the input can be read. */
   connect(context: EngineContext): Promise<(run: ClusterRun) => Engine>;
   /** Deletes the cluster's copy of the output, which has been delivered. Returns the job id. */
   release(): Promise<string>;

@@ -204,7 +204,10 @@ function removeAll(): void {
   for (const workspace of unremoved) workspace.remove();
 }
 
-/** A process that is killed runs no handler. A later run removes its directories. */
+/**
+ * Wraps a workspace so that it is also removed when the process exits. A process that is killed runs no handler. A
+ * later run removes its directories.
+ */
 function removedAtExit(workspace: LocalWorkspace): LocalWorkspace {
   if (unremoved.size === 0) process.on('exit', removeAll);
   unremoved.add(workspace);

@@ -27,7 +27,7 @@ type Store = (location: string, context: EngineContext) => Promise<string>;
 /** The inputs of one run. A placeholder stands for each stream, so that the other inputs are checked before it is read. */
 export class StreamedInputs {
   readonly arguments: readonly InputArgument[];
-  /** By the location of the placeholder. */
+  /** The function that copies each stream, by the location of the stream's placeholder. */
   readonly #stores = new Map<string, Store>();
 
   /** @throws `LISPING_E_USAGE` if stdin is named twice. The other inputs throw as in `inputsOf`. */

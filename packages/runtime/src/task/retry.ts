@@ -33,7 +33,10 @@ export async function withRetries<T>(
   }
 }
 
-/** A failure such as a full disk is unrelated to the record that was being processed. */
+/**
+ * Removes the input record from an error. A failure such as a full disk is unrelated to the record that was being
+ * processed.
+ */
 function withoutRecord({ code, message, hint, cause }: LispingError): LispingError {
   return new LispingError(code, message, { hint, cause });
 }

@@ -91,7 +91,7 @@ export class Planner {
     if (this.#workspace !== undefined) removeQuietly(this.#workspace);
   }
 
-  /** A worker takes one request at a time. */
+  /** Wraps a worker, which takes one request at a time, so that concurrent calls wait for their turn. */
   #queue(worker: TaskWorker): TaskWorker {
     return {
       finish: () => worker.finish(),

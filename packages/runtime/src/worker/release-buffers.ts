@@ -5,6 +5,7 @@ import { runInNewContext } from 'node:vm';
 /** Below this, a collection costs more time than the memory is worth. */
 const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
 
+/** The fraction by which the heap may grow after a collection, on top of `GARBAGE_BYTES_MIN`, before the next one. */
 const HEAP_GROWTH = 0.25;
 
 let gc = globalThis.gc;

@@ -35,7 +35,9 @@ interface RunStart {
   readonly environment: JobEnvironment;
   /** The variables of the calling thread, which may have changed since this thread started. */
   readonly inherited: NodeJS.ProcessEnv;
-  /** The thread should wait for another run after this one, if it is clean. */
+  /**
+   * Whether the thread waits for another run after this one, provided that the job has left no state or work behind.
+   */
   readonly mayStay: boolean;
 }
 

@@ -37,7 +37,7 @@ export interface SupervisorOptions<Progress> {
   readonly resourceLimits?: ResourceLimits;
   /** The objects in the task to transfer to the worker rather than clone. */
   readonly transferred?: readonly MessagePort[];
-  /** Continues the sentence that the job ran out of memory. */
+  /** Returns the text to append to "The job ran out of memory", such as " in map task 3". */
   readonly describePlace?: () => string;
 }
 

@@ -39,8 +39,9 @@ export class RunThreads {
   }
 
   /**
-   * Call before `take`. Only the compiled code shows whether an idle thread fits, so this waits for it. If no thread is
-   * idle, it does not, and the first one boots in the meantime.
+   * Waits for the job file to be compiled if any thread is idle, since `take` needs the code to find a thread with the
+   * same program. Otherwise it returns at once, so that a new thread boots during the compilation. Call it before
+   * `take`.
    */
   async prepare(): Promise<void> {
     if (idle.size > 0) this.#compiled = await this.#run.module;
@@ -73,7 +74,9 @@ export class RunThreads {
   }
 }
 
-/** What a thread fixes when it starts, other than its program. */
+/**
+ * Returns the time zone and the working directory as one key. A thread is reused only if they are as when it started.
+ */
 function currentConditions(): string {
   return JSON.stringify([process.env['TZ'], process.cwd()]);
 }
