@@ -13,7 +13,10 @@ interface ConnectorOptions extends NamedClusters {
   readonly onWait: (message: string) => void;
 }
 
-/** Precedes the token of LISPING_HDFS_TOKEN in credentials. Lisping must not cancel that one. */
+/**
+ * A prefix that marks delegated credentials as the user's own token, from LISPING_HDFS_TOKEN. Lisping cancels the
+ * tokens that it has requested itself, but must not cancel that one.
+ */
 const BORROWED = '=';
 
 /**
@@ -29,7 +32,8 @@ export function hdfsConnector({ onWait, ...clusters }: ConnectorOptions): Connec
     const options = { ...resolve(`${origin}/`).options, onWait };
     const token = credentials?.slice(credentials.startsWith(BORROWED) ? BORROWED.length : 0);
     const connect = await selectClient(clusters.environment);
-    // A client delegates only for the clusters that its user has named.
+    // Credentials from another machine imply trust, since that machine delegates them only for clusters that its user
+    // has named.
     const isTrusted = credentials !== null || areNamed(options.nameNodes, clusters);
     if (!isTrusted) return hdfsFileSystem(connect({ ...options, isUntrusted: true }));
     return {

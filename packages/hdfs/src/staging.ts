@@ -68,7 +68,8 @@ export async function createWorkspace(
     return path;
   };
   return await moveTo(beside).catch((error: unknown) => {
-    // A user may own a table, but not the directory of its database. The table may also be an encryption zone.
+    // The move out of the output can fail: a user may own a table but not its parent, or the table may be an encryption
+    // zone. The workspace then stays inside.
     if (!isLispingError(error)) throw error;
     return moveTo(childOf(output, name));
   });

@@ -42,7 +42,7 @@ export function s3Connector({
   return async (origin, credentials) => {
     const name = /^s3:\/\/(\w[\w.-]*)$/.exec(origin)?.[1];
     if (name === undefined) {
-      // The URL may contain a secret.
+      // The message does not quote the URL, which may contain a secret.
       throw new LispingError('LISPING_E_USAGE', 'Invalid bucket name in an s3:// URL', {
         hint: 'Write s3://BUCKET/KEY. Put credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and the server in AWS_ENDPOINT_URL.',
       });
@@ -73,7 +73,8 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
       try {
         object = key === '' ? null : await bucket.head(key);
       } catch (error) {
-        // The response to HEAD has no reason, and a policy may allow only the keys below this one.
+        // A policy may deny this key, but allow those below it, so try a listing. If that is denied too, its error has
+        // a reason, which a response to HEAD lacks.
         if (errorCode(error) === 'LISPING_E_S3_DENIED' && (await hasChildren())) return DIRECTORY;
         throw error;
       }
@@ -130,7 +131,10 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
   };
 }
 
-/** A URL cannot express a key with the segment `.` or `..`. */
+/**
+ * Returns the key of a location: `a/b` for `s3://bucket/a/b`. It refuses the segments `.` and `..`, which the URL of a
+ * request cannot express.
+ */
 function keyOf(location: string): string {
   const segments = splitOrigin(location)[1].split('/').filter(Boolean);
   if (segments.some((segment) => segment === '.' || segment === '..'))

@@ -74,7 +74,7 @@ async function ofWebIdentity(get: GetVariable, tokenFile: string): Promise<objec
   return reply.AssumeRoleWithWebIdentityResponse.AssumeRoleWithWebIdentityResult.Credentials;
 }
 
-/** The file is read for each request, since the platform rotates the token. */
+/** Reads a token from a file. The file is read for each request, since the platform rotates the token. */
 async function readToken(source: string, path: string): Promise<string> {
   try {
     return (await readFile(path, 'utf8')).trim();
@@ -83,7 +83,10 @@ async function readToken(source: string, path: string): Promise<string> {
   }
 }
 
-/** Neither the error of `fetch` nor the body of a reply is quoted, since either may hold the token. */
+/**
+ * Sends a request for credentials, and returns the body of the reply. Neither the error of `fetch` nor the body of a
+ * reply is quoted, since either may hold the token.
+ */
 async function request(source: string, url: string, init: RequestInit): Promise<string> {
   const options = { ...init, redirect: 'error', signal: AbortSignal.timeout(TIMEOUT_MS) } as const;
   const reply = await fetch(url, options)

@@ -42,7 +42,10 @@ export function s3Staging(bucket: Bucket, prefix: string): S3Staging {
   };
 }
 
-/** Implements `FileSystem.findWorkspaces`. The uploads of killed runs are invisible, but they are billed. */
+/**
+ * Lists the unfinished uploads of parts below `prefix`, for `lisping repair`. Those that a killed run leaves are
+ * invisible, but they are billed.
+ */
 export async function findPendingUploads(
   bucket: Bucket,
   prefix: string,

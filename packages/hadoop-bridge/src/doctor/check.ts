@@ -31,7 +31,10 @@ export interface CheckRunner {
   readonly skip: (names: readonly string[], message: string) => void;
 }
 
-/** Has no request of its own. It is reported when a server first asks another check for a ticket. */
+/**
+ * The name of the Kerberos check. That check sends no request of its own, and is reported when a server first asks
+ * another check for a ticket.
+ */
 export const KERBEROS = 'kerberos';
 
 export function createCheckRunner(onCheck: (check: Check) => void): CheckRunner {

@@ -1,5 +1,5 @@
-// Checks the addresses, permissions and programs that a job needs on a cluster, and removes the
-// files that it creates along the way.
+// Implements `lisping doctor`. Checks the addresses, permissions and programs that a job needs on a cluster, and
+// removes the files that it creates along the way.
 import { randomBytes } from 'node:crypto';
 import { LispingError } from '@lisping/core';
 import {
@@ -253,5 +253,6 @@ class Doctor {
   }
 }
 
+/** The name of the check that runs the trial job: one task, which shows that the cluster's machines can run Node. */
 const TRIAL = 'node-on-cluster';
 const HDFS_CHECKS = ['namenode', 'permissions', 'datanode', TRIAL];

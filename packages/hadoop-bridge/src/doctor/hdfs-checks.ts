@@ -52,7 +52,10 @@ export async function checkWritable(hdfs: Hdfs, directory: string): Promise<void
   await hdfs.delete(probe);
 }
 
-/** A new user often has no home directory and no permission to create one. */
+/**
+ * Adds a hint to a permission error if `directory` does not exist. A new user often has no home directory and no
+ * permission to create one.
+ */
 function denied(error: LispingError, directory: string, existing: string): LispingError {
   const hint =
     existing === directory

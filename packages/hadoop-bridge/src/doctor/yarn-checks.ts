@@ -70,7 +70,8 @@ export async function checkNodes(yarn: ResourceManager): Promise<Finding> {
 }
 
 /**
- * Jobs run without a history server, but Lisping cannot get their counters or diagnose failures.
+ * Checks that the history server answers, and returns its URL. Jobs run without a history server, but Lisping cannot
+ * get their counters or diagnose failures.
  */
 export async function checkHistoryServer(historyServer: Service): Promise<string> {
   const { url } = historyServer;
@@ -84,7 +85,10 @@ export async function checkHistoryServer(historyServer: Service): Promise<string
   });
 }
 
-/** A 401 that asks for Kerberos never gets here. */
+/**
+ * Throws for HTTP 401. `request` has already answered any Kerberos challenge, so the server wants another kind of
+ * login.
+ */
 function assertAuthenticated({ name, url }: Service, { status }: RestResponse): void {
   if (status !== 401) return;
   const message = `The ${name} at ${redactUrl(url)} requires authentication, but does not offer Kerberos (HTTP 401)`;

@@ -1,4 +1,5 @@
-// Bundles a job with the Streaming child, so that one file serves as both mapper and reducer.
+// Bundles a job with child.ts, the program that Hadoop Streaming starts for each task, so that one file serves as both
+// mapper and reducer.
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {

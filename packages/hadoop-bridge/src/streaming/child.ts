@@ -69,11 +69,17 @@ const inputFd = isolateInput();
 const output = new ByteOutput(isolateOutput());
 let settings: ChildSettings;
 let watchers = NO_WATCHERS;
-/** Ends the evaluation, which lasts from `prepareChild` until the exported function has returned. */
+/**
+ * Restores the real clock and random numbers. From `prepareChild` until the job file's export is compiled, they are
+ * fixed, so that every task builds the same program.
+ */
 let endEvaluation = (): void => {};
 let currentRecord = (): RecordRef | undefined => undefined;
 
-/** Must run before the job module is evaluated, so that errors of the evaluation are reported too. */
+/**
+ * Installs the error handlers, reads the settings of the pass, and sets up the job's environment. Must run before the
+ * job module is evaluated, so that errors of the evaluation are reported too.
+ */
 export function prepareChild(): void {
   process.on('uncaughtException', (cause) => fail(wrapUncaught(cause)));
   process.on('exit', (code) => {
@@ -122,7 +128,10 @@ export async function runChild(exported: unknown): Promise<void> {
   }
 }
 
-/** Only a task knows which Node it got: that of its machine, of `--node` or of `--ship-node`. */
+/**
+ * Adds a warning if the task's major version of Node differs from the client's. Only a task knows which Node it got:
+ * that of its machine, of `--node` or of `--ship-node`.
+ */
 function reportNodeVersion(counters: Counters): Counters {
   const all = new CounterSet();
   all.merge(counters);
@@ -208,6 +217,7 @@ function fail(error: LispingError): never {
   process.exit(1);
 }
 
+/** Classifies a failure, so that the client can choose a hint that suits a cluster. */
 function causeOf(error: LispingError): TaskFailure['cause'] {
   // The job may have wrapped the error in one of its own.
   if (causesOf(error).some((cause) => errorCode(cause) === 'ENOENT')) return 'missing-file';

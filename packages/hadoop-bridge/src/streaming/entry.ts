@@ -1,4 +1,4 @@
-// The first import of a bundle, so that the child is set up before the job module is evaluated.
+// The first import of a job's bundle for Hadoop. It sets up the task's process before the job file is evaluated.
 import { prepareChild } from './child.ts';
 
 prepareChild();

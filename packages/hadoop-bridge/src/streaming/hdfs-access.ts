@@ -85,6 +85,7 @@ export async function startReader(options: AccessOptions, self: URL): Promise<Re
 interface Upload {
   /** The local file to which the task has written its part. */
   readonly path: string;
+  /** Whether the part is an archive, which packs several files, such as one per partition. */
   readonly task: number;
   readonly writesArchives: boolean;
   readonly naming: PartNaming;

@@ -1,5 +1,6 @@
-// The input of a pass whose mappers read their splits themselves. It has one line per map task, and
-// Hadoop gives each task one line.
+// The manifest: a file that Hadoop gets as its input when it cannot read the real input as lines, as with Parquet. It
+// has one line of JSON per map task, with the files and byte ranges of that task's split. Hadoop gives each mapper one
+// line, and the mapper reads those ranges itself.
 import {
   PlacePacker,
   unpackPlace,
@@ -16,7 +17,10 @@ export interface ManifestLine {
   readonly slices: TaskSlices<FileRef>;
 }
 
-/** A line as it is stored, with the columns of each table only once. */
+/**
+ * A line as it is stored. Each file of a lake table carries the table's columns, so those are moved to `tables`, and
+ * stored only once.
+ */
 interface PackedLine {
   readonly task: number;
   readonly slices: TaskSlices<WithPlace<FileRef, PackedPlace>>;

@@ -1,4 +1,7 @@
 // The Streaming mapper: parses standard input into records and writes pairs to standard output.
+//
+// Hadoop normally sends the split's lines, each as `offset TAB line`. For input that is not lines, such as Parquet, it
+// sends one line of a manifest, which names the byte ranges that the mapper then reads itself.
 import {
   createStreamingMapTask,
   type Counters,
@@ -33,9 +36,12 @@ export interface MapChild {
   readonly settings: ChildSettings;
   /** The header of the split's file, if the input format needs one. */
   readonly header?: Uint8Array | undefined;
-  /** As in `FormatContext`. */
+  /**
+   * Where the file lies in its table: the directory that the input path names, or what a lake table's metadata says
+   * about the file.
+   */
   readonly place?: FilePlace | undefined;
-  /** In the mode `manifest`: the task's line, which was all of its standard input. */
+  /** The split that the task's line of the manifest describes. Absent if Hadoop sends the records. */
   readonly direct?: DirectSplit | undefined;
   readonly input: ByteStream;
   readonly output: ByteOutput;
@@ -87,6 +93,10 @@ interface CountingInput extends MapInput {
   recordsRead(): number;
 }
 
+/**
+ * Presents the `offset TAB line` records on standard input as the task's split, and counts them, so that the client can
+ * check that none was lost.
+ */
 function numberedLines({ config: { job, file }, header, place, input }: MapChild): CountingInput {
   const format = inputFormatOf(job);
   const openNumbered = format.openNumbered?.bind(format);

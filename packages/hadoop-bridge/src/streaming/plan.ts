@@ -32,16 +32,22 @@ export interface ChildSettings {
   readonly pass: number;
   readonly reduces: number;
   readonly input: InputMode;
-  /** See {@link StreamingOptions.headers}. */
+  /**
+   * The input files' headers in base64, by path. A mapper whose split starts within a file does not receive its header
+   * from Hadoop.
+   */
   readonly headers: Readonly<Record<string, string>>;
-  /** What the plan says about a file, by its path on Hadoop, if that path does not say it all. */
+  /**
+   * By a file's path on Hadoop: the path that the job sees, the file's base directory, and the number of its input. A
+   * file is listed only if its Hadoop path does not imply these.
+   */
   readonly aliases: Readonly<Record<string, Pick<InputFile, 'path' | 'place' | 'input'>>>;
   readonly pairs: PartitionMode;
   /** The tasks that write output upload it themselves. */
   readonly writesFiles: boolean;
-  /** How they name those files. */
+  /** The suffixes, the compression and the spelling of partitions for the output's files. */
   readonly naming: PartNaming;
-  /** The directory in S3 to which they upload it, if it is not Hadoop's own. */
+  /** The directory in S3 to which tasks upload the output. Absent if the output goes to HDFS. */
   readonly s3Output?: string | undefined;
   /** Present if tasks read a manifest or write files. */
   readonly hdfs?: HdfsSettings | undefined;
@@ -69,7 +75,7 @@ export interface StreamingOptions extends Partial<
   /** The result of `readHeaders`: the input files' headers in base64, by path. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly parameters?: Readonly<Record<string, string>>;
-  /** See {@link ChildSettings.files}. */
+  /** For each side file's name, its file name in the task's working directory. */
   readonly files?: Readonly<Record<string, string>>;
   readonly environment?: JobEnvironment;
   /** The command that starts Node, as arguments without double quotes. Default: `['node']`. */
@@ -160,7 +166,10 @@ const LOSSLESS_PROPERTIES: Readonly<Record<string, string>> = {
   'mapreduce.reduce.failures.maxpercent': '0',
 };
 
-/** Version 2 of the committer would leave the files of finished tasks visible if the job is killed. */
+/**
+ * The properties for tasks that write their own files, so that Hadoop writes none and only commits them. Version 2 of
+ * the committer would leave the files of finished tasks visible if the job is killed.
+ */
 const OWN_FILES_PROPERTIES: Readonly<Record<string, string>> = {
   'mapred.output.format.class': 'org.apache.hadoop.mapred.lib.NullOutputFormat',
   'mapreduce.fileoutputcommitter.algorithm.version': '1',

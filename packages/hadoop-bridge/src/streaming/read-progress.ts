@@ -3,8 +3,9 @@
 import type { ByteRange } from '@lisping/core';
 
 /**
- * Takes the smaller of two figures. The position of the reads is too high in a file with a footer, and the
- * offset of a record is too high in a compressed file.
+ * Estimates the progress as the smaller of two figures: the position of the reads, and the offset of the current
+ * record. The first is too high in a file whose footer is read first, and the second in a compressed file, where
+ * offsets count decompressed bytes.
  */
 export class ReadProgress {
   readonly #ranges: readonly ByteRange[];

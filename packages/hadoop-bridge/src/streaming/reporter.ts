@@ -18,7 +18,10 @@ const STATUS_EVERY_MS = 1000;
 const NAME_MAX = 63; // Hadoop truncates a longer counter name
 const GROUP_MAX = 127; // Hadoop truncates a longer group name
 const COUNTERS_MAX = 60; // Hadoop fails a job with more than 120 counters, including its own
-/** The tasks of a job may run different operators, and Hadoop's limit is on all their counters together. */
+/**
+ * The most dataset operators whose rows are counted. A limit per task would not do: the tasks of a job may run
+ * different operators, and Hadoop's limit is on all their counters together.
+ */
 const COUNTED_OPERATORS_MAX = 8;
 const ROW_COUNTERS_MAX = 24;
 const GROUPS_MAX = 30; // Hadoop fails a job with more than 50 groups, including its own

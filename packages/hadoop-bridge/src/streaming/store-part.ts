@@ -11,6 +11,7 @@ import {
 import type { S3FileSystem } from '@lisping/s3';
 
 export interface PartDestination {
+  /** Whether the part is an archive, which packs several files, such as one per partition. */
   readonly writesArchives: boolean;
   readonly naming: PartNaming;
   /** Creates a file in HDFS. `name` is relative to the directory of the pass. */
@@ -20,7 +21,7 @@ export interface PartDestination {
   readonly signal?: AbortSignal;
 }
 
-/** `file` is on the local disk. */
+/** Stores the output of one task, which is in the local file `file`, at its destination. */
 export async function storePart(
   file: FileRef,
   task: number,

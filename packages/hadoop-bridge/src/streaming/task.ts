@@ -87,7 +87,10 @@ export function runTask(options: Task): ChildResult {
   }
 }
 
-/** Hadoop Streaming would turn a CR in the output into an LF. Codecs escape it, but formats do not. */
+/**
+ * Returns a job that throws if its output format writes a carriage return. Hadoop Streaming would turn a CR in the
+ * output into an LF. Codecs escape it, but formats do not.
+ */
 function rejectingCarriageReturns(job: AnyJob): AnyJob {
   if (!isOutputFormat(job.output)) return job;
   const part = job.output.openOutput();

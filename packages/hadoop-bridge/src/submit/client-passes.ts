@@ -1,4 +1,5 @@
-// Runs the small passes of a dataset on the client, and stores their parts as Hadoop would (ADR 69).
+// Runs the small passes of a dataset on the client, which is the machine that runs `lisping submit`, to save the start
+// of a YARN application. It stores their output files as Hadoop would (ADR 69).
 import { assert, isLispingError, LispingError, withMemoryRemedy } from '@lisping/core';
 import { CallerWatch, type Engine, type PassPlan } from '@lisping/driver';
 import { childOf, DEFAULT_NAMING, inParallel, type FileSystem } from '@lisping/io';
@@ -26,9 +27,9 @@ interface ClientOptions {
 }
 
 /**
- * Returns true if the pass should run on the client: it is a dataset pass that reads at most `localBytes`. The
- * first pass always runs on YARN, so that a run on a small sample still tests the cluster. So does a
- * tentative pass, whose file is large enough to divide.
+ * Returns true if the pass should run on the client: it is a dataset pass that reads at most `localBytes`. The first
+ * pass always runs on YARN, so that a run on a small sample still tests the cluster. So does a tentative pass, which
+ * tries to divide a large CSV file at offsets that may lie within quoted fields.
  */
 export function belongsOnClient(
   { step, kind, files, sideFiles, isTentative }: PassPlan,

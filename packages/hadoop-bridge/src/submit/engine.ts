@@ -1,4 +1,9 @@
 // Runs a planned pass on YARN, as one Streaming job.
+//
+// Where it can, Hadoop reads the input and pipes its lines to the mappers. Otherwise, as for Parquet or S3, the job's
+// input is a manifest: a file with one line per map task, which names the byte ranges that the task reads itself.
+//
+// To adopt an application is to follow one that an earlier client has submitted, after `--resume`.
 import {
   compressionOf,
   isLispingError,

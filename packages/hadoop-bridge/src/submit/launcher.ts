@@ -66,7 +66,10 @@ export interface Launcher {
    * first.
    */
   readonly createsOutput: boolean;
-  /** Whether Hadoop's map task i is guaranteed to read line i of a manifest. */
+  /**
+   * Whether Hadoop's map task i is guaranteed to read line i of a manifest, the file that lists the splits for mappers
+   * that read their input themselves.
+   */
   readonly keepsTaskOrder: boolean;
   readonly historyServer: Service;
   readonly resourceManager: ResourceManager | null;

@@ -1,4 +1,7 @@
 // Divides a task container's memory between the JVM and Node. Hadoop's defaults assume only a JVM.
+//
+// For example, a default container of 1,024 MB has a JVM with 820 MB of heap and 150 MB of overhead, which leaves 54
+// MB. So the container is enlarged to 1,226 MB, and Node gets a heap of 256 MB.
 import { LispingError } from '@lisping/core';
 import type { Configuration } from '@lisping/hdfs';
 import { dataBytesOf } from '@lisping/host';

@@ -34,7 +34,10 @@ export type SubmitSummary = Omit<
   'output' | 'via' | 'parts' | 'partitions' | keyof TableCommits
 >;
 
-/** Returns the summary with the place where each pass ran. `places` has one entry for each pass of the summary. */
+/**
+ * Adds to each pass of a summary whether it ran on YARN or on the client, and its application id. `places` has one
+ * entry for each pass.
+ */
 export function withPlaces(summary: RunSummary, places: readonly PassPlace[]): SubmitSummary {
   const passes = summary.passes.map((pass, step) => {
     const place = places[step];
@@ -57,7 +60,8 @@ function applicationsOf(passes: readonly SubmittedPass[]): string[] {
 
 /** Adds `yarn logs` commands to the hint of a warning whose full description did not fit into Hadoop's counters. */
 function withLogsHint(warning: Warning, passes: readonly SubmittedPass[]): Warning {
-  // An abandoned trial has the index of its join, but its warnings were discarded.
+  // Find the passes that can have logged the warning. A trial is a pass that tries one strategy for a join. If it was
+  // abandoned, it has the same index as the pass that replaced it, but its warnings were discarded.
   const ofPass = passes.filter(
     ({ index, round, trial }) =>
       index === (warning.pass?.index ?? 0) &&

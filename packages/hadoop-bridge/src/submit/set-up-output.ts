@@ -74,6 +74,7 @@ export async function setUpOutput(
   const layouts = outputLayouts(passes);
   const request = describeRun(context, planned, memory);
   const resumed = await findRun(request);
+  // A pass that divides a CSV file at arbitrary offsets may have to be repeated, which needs the client.
   const mayRepeat = tentativeInputsOf(passes, inputs, context.options.settings.splitBytes).size > 0;
   const isSinglePass = resumed === null && stepsMax(passes) === 1 && !mayRepeat;
   if (isSinglePass && canCommitInPlace(context.output, target, layouts))

@@ -1,5 +1,9 @@
-// The engine that the driver sees in a submission. It runs each pass on YARN or on the client, unless
-// the log of the run has its result (ADR 69, ADR 70).
+// The engine through which the driver runs the passes of `lisping submit`. It runs each pass on YARN, or on the client
+// (the submitting machine) if the pass is small (ADR 69). It records each result in the run's log in HDFS, so that
+// `--resume` can reuse it (ADR 70).
+//
+// For example, if a client dies during the third pass, the next one takes the first two results from the log, and
+// adopts the third pass: it waits for the application that was already submitted.
 import { createWarning, passName, type Warning } from '@lisping/core';
 import {
   DISCARDED,
@@ -144,7 +148,10 @@ export class SubmissionEngine implements Engine {
     return await this.#finish(plan, target, outcome);
   }
 
-  /** Deletes what a failed tentative pass has written, and logs the failure, so that a resumed run does not repeat it. */
+  /**
+   * Handles the failure of a tentative pass, which has divided a CSV file at offsets that may lie within quoted fields.
+   * Deletes what a failed tentative pass has written, and logs the failure, so that a resumed run does not repeat it.
+   */
   async #discard(plan: PassPlan, target: string): Promise<FinishedStep> {
     const { files, log, onNote } = this.#options;
     onNote(

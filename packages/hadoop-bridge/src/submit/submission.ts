@@ -1,5 +1,6 @@
-// Runs a program on Hadoop: chooses the route, runs all preflight checks before it writes anything,
-// gives the program to the driver, and reads the output.
+// Runs a program on Hadoop. It chooses the route (YARN's REST API or the `hadoop` command), and runs all preflight
+// checks before it writes anything. Then the driver plans and runs the passes, and the output is committed and read
+// back for the summary.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createWarning, isLispingError, LispingError, type Warning } from '@lisping/core';

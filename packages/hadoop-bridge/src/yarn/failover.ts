@@ -129,7 +129,10 @@ type Refusals = Map<
   { readonly kind: 'standby' } | { readonly kind: 'unreachable'; readonly error: LispingError }
 >;
 
-/** A standby redirects to the active one. If it knows none, it omits `Location` or says so. */
+/**
+ * Returns true if a response comes from a standby ResourceManager. A standby redirects to the active one. If it knows
+ * none, it omits `Location` or says so.
+ */
 function isFromStandby({ status, text }: RestResponse): boolean {
   return status === 307 || text.startsWith('There is no active RM');
 }

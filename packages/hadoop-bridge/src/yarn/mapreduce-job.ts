@@ -56,10 +56,16 @@ export function historyServerAt(url: string, user: string): Service {
   return { name: 'history server', url, user };
 }
 
-/** The history server learns of a job only after its application master has exited. */
+/**
+ * How long to wait for a job to appear in the history server. The history server learns of a job only after its
+ * application master has exited.
+ */
 const KNOWN_WITHIN_MS = 10_000;
 const POLL_MS = 200;
-/** With more map tasks, the finished ones show the progress well, and summing their counters takes long. */
+/**
+ * The most map tasks for which the progress of running tasks is fetched. With more, the number of finished tasks shows
+ * the progress well, and summing the counters takes long.
+ */
 const DETAILED_MAPS_MAX = 100;
 
 /** Repeats a history server request until it returns a result. Returns null on timeout. */

@@ -94,7 +94,7 @@ function parseConfiguration(response: RestResponse): ReadonlyMap<string, string>
   return new Map(properties.map(({ key, value }) => [key, value]));
 }
 
-/** `stop` ends a wait for a failover, except in the calls that follow or kill an application. */
+/** Creates the client. `stop` ends a wait for a failover, except in the calls that follow or kill an application. */
 export function createResourceManager(options: YarnOptions, stop?: AbortSignal): ResourceManager {
   const failover = new Failover(options);
   const call = (given: FailoverCall): Promise<RestResponse> => failover.request(given);

@@ -179,7 +179,10 @@ async function create(
   }
 }
 
-/** The package sends only piped data, and emits `finish` even after an error. */
+/**
+ * Writes `source` to the package's stream, and returns the number of bytes. The package sends only piped data, and
+ * emits `finish` even after an error.
+ */
 async function send(target: NodeJS.WritableStream, source: ByteSource): Promise<number> {
   let sent = 0;
   const counted = async function* (): AsyncGenerator<Uint8Array> {

@@ -73,7 +73,10 @@ export function createHdfsResolver({
 
 const HDFS_URI = /^(s?webhdfs|hdfs):\/\/([^/]*)(\/.*)?$/s;
 
-/** An explicit NameNode serves one cluster. Never read or delete another cluster's paths on it. */
+/**
+ * Returns a function that throws if paths name two clusters while the user has given an explicit NameNode. That
+ * NameNode serves only one of them, so the other's paths would be read or deleted on the wrong cluster.
+ */
 function singleClusterGuard(explicit: readonly string[]): (authority: string) => void {
   let first: string | null = null;
   return (authority) => {

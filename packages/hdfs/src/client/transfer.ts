@@ -154,7 +154,10 @@ async function getFile(
   return { from: status.path, to, bytes: status.length };
 }
 
-/** A hard link never overwrites, unlike a rename. Without links, check first and then rename. */
+/**
+ * Gives a downloaded file its final name, which must be unused. A hard link never overwrites, unlike a rename. Without
+ * links, check first and then rename.
+ */
 async function publishExclusively(temporary: string, to: string): Promise<void> {
   try {
     await link(temporary, to);

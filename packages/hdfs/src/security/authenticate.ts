@@ -28,7 +28,10 @@ class Session {
 }
 
 const sessions = new AsyncLocalStorage<Session>();
-/** A command has one user, so it needs no session of its own. */
+/**
+ * The session of requests outside `withKerberosSession`. It suffices for the command line, where a process has one
+ * user.
+ */
 const processSession = new Session(process.env);
 const currentSession = (): Session => sessions.getStore() ?? processSession;
 
@@ -111,7 +114,10 @@ function unverifiedError(url: URL): Error {
   );
 }
 
-/** Hadoop also sends an empty cookie, to delete an invalid one. */
+/**
+ * Stores the authentication cookie of a response in the session. It ignores an empty one, which Hadoop sends to delete
+ * an invalid cookie.
+ */
 function keepCookie({ origin }: URL, setCookie: readonly string[]): void {
   for (const header of setCookie) {
     const cookie = /^hadoop\.auth="?[^";][^;]*/.exec(header)?.[0];

@@ -8,7 +8,10 @@ import { createClient, type Client, type Operation } from '../client/http/client
 import type { DataLocation } from '../client/http/redirect.ts';
 import type { HdfsOptions, RetryConfig } from '../client/options.ts';
 
-/** A cancellation delays the exit, also after Ctrl-C, and the token expires in any case. */
+/**
+ * Short timeouts for canceling a token. A cancellation delays the exit, also after Ctrl-C, and the token expires in any
+ * case.
+ */
 const CANCEL_RETRY_CONFIG: Partial<RetryConfig> = {
   connectTimeoutMs: 3_000,
   responseTimeoutMs: 3_000,

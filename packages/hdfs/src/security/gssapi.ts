@@ -51,7 +51,10 @@ export async function withToken<T>(
   }
 }
 
-/** A crash must not select curl, which does not verify the server. */
+/**
+ * Returns the error for a crash of the child process. A crash must not count as "GSSAPI is unavailable": the caller
+ * would then fall back to curl, which does not verify the server.
+ */
 function crashError(url: URL, reason: string): Error {
   return kerberosError(
     url,

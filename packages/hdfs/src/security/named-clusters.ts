@@ -42,7 +42,10 @@ function resolveWebOrigins(origin: string, options: ResolverOptions): string[] {
   }
 }
 
-/** The protocol and the port count too: a table must not turn HTTPS into HTTP, or choose another process on the host. */
+/**
+ * Returns the form in which addresses are compared, such as `http://nn:9870`. The protocol and the port count too: a
+ * table must not turn HTTPS into HTTP, or choose another process on the host.
+ */
 function toWebOrigin(url: string): string {
   return urlOf(parseServer(url), '/').origin;
 }

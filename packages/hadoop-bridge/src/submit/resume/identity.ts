@@ -41,7 +41,8 @@ export function identityOf(run: RunDescription): RunIdentity {
       identity[key] = digestOf([identity[key], digestOfFile(file)]);
     }
   }
-  // A table is one entry, so that the runs of two days are not told apart by their numbers of files.
+  // A lake table is one entry, and not one per file. `--resume` chooses the earlier run with the fewest differing
+  // entries, and a table's number of files must not decide that.
   for (const { input, location, table, files } of run.inputs.tables ?? []) {
     if (table.version === null) continue; // the first run may have created it
     const key = `the table ${location} of "${input}"`;

@@ -30,7 +30,7 @@ export interface RunStart {
    * joins.
    */
   readonly taskMemoryBytes: number;
-  /** The conditions under which the first client evaluated the program, if the program has used them. */
+  /** The time and the random seed with which the first client evaluated the program, if the program has used either. */
   readonly loading?: EvaluationConditions | undefined;
   /** Names the directory of the run's files, if the output is a Delta Lake or Iceberg table. */
   readonly runId?: string | undefined;
@@ -47,7 +47,10 @@ export interface FinishedStep extends PassOutcome {
   readonly target: string;
   /** The intermediate parts of the pass. Empty if the pass has written to the output. */
   readonly parts: readonly FileRef[];
-  /** True for a tentative pass that has failed, and whose target has been deleted. */
+  /**
+   * True if the pass tried to divide a CSV file at arbitrary offsets, and failed. Its target is deleted, and the driver
+   * repeats it with the file undivided.
+   */
   readonly isDiscarded?: true;
 }
 

@@ -1,5 +1,5 @@
-// Step two of a data operation: the request to a DataNode. If it fails, the client asks the
-// NameNode for a different DataNode, or retries the same one if there is no other.
+// The second step of a WebHDFS read or write: the request to the DataNode to which the NameNode has redirected. If it
+// fails, the client asks the NameNode for a different DataNode, or retries the same one if there is no other.
 import { lookup } from 'node:dns/promises';
 import type { Client, Operation } from './client.ts';
 import type { HttpResponse } from './exchange.ts';
@@ -38,7 +38,7 @@ export async function withDataNode<T>(
   }
 }
 
-/** Redirects contain host names, but `excludedatanodes` accepts only IP addresses. */
+/** Resolves a DataNode's host name. Redirects contain host names, but `excludedatanodes` accepts only IP addresses. */
 async function addressOf(host: string): Promise<string> {
   return await lookup(host, 4).then(
     ({ address }) => address,

@@ -14,7 +14,10 @@ export interface NameNodes {
 
 interface NameNodeRequest<T> {
   readonly send: (nameNode: Server) => Promise<T>;
-  /** If false, an indeterminate failure is thrown instead of retried. */
+  /**
+   * Whether the request is safe to repeat. If not, a failure after which it may have taken effect is thrown, and not
+   * retried.
+   */
   readonly idempotent: boolean;
 }
 

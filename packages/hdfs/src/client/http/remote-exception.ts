@@ -61,7 +61,10 @@ export function remoteFailure(json: unknown, request: string, status: number): H
   return new HdfsFailure(code, full, { retryAction, indeterminate: status >= 500 });
 }
 
-/** Running out of space has no exception class of its own. Other 5xx errors are retried. */
+/**
+ * Classifies an exception that `CLASSIFICATIONS` does not list. Running out of space has no exception class of its own.
+ * Other 5xx errors are retried.
+ */
 function classifyUnlisted(exception: string, message: string, status: number): Classification {
   const isSpace =
     exception === 'IOException' &&

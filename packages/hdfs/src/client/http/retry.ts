@@ -1,5 +1,8 @@
-// Retry with exponential backoff. Transient errors are limited by a number of attempts, and waiting
-// for an unavailable NameNode by a total time.
+// Retry with exponential backoff. Transient errors are limited by a number of attempts, and waiting for an unavailable
+// NameNode by a total time.
+//
+// For example, with two NameNodes that refuse connections, the default waits are 0, 100, 0, 200, 0, 400 ms and so on:
+// the other server is tried at once, and the backoff doubles after each round.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HdfsFailure } from '../failure.ts';
 import type { RetryConfig } from '../options.ts';

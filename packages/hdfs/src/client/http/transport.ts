@@ -73,7 +73,10 @@ export function openTransport(retry: RetryConfig, tls: TlsOptions): Transport {
   };
 }
 
-/** A mapped host may present a certificate for either its advertised or its mapped name. */
+/**
+ * Returns the TLS options for a server whose advertised name, `ownName`, the user has mapped to `host`. Its certificate
+ * may have either name.
+ */
 function acceptEitherName(ownName: string, host: string): ConnectionOptions {
   return {
     servername: ownName,
