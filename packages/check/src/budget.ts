@@ -1,5 +1,7 @@
-// Bounds the work of a check. The unit is the millisecond, or the row if the result must not depend on the
-// machine. A budget is a part of the limit, and can be divided again.
+// Bounds the work of a check. Work is measured in milliseconds, or in rows if the result must not depend on the
+// machine. One `Meter` measures the whole check, and a `Budget` allots a part of its limit to one step.
+//
+// For example, with 30 s left, `budget.part(1 / 3)` ends in 10 s. If that step takes only 4 s, 26 s remain.
 import { errorCode, LispingError } from '@lisping/core';
 import { realNow } from './instrument/timers.ts';
 
@@ -9,8 +11,9 @@ export type Limit = { readonly seconds: number } | { readonly rows: number };
 /** The limit of the check that `lisping sim` runs. */
 export const SIM_ROW_LIMIT = 1_000_000;
 
-/** Fast rows read the clock only once in this many ticks. */
+/** Reading the clock is costly, so `tick` skips this many readings after two that were less than 1 ms apart. */
 const TICKS_PER_READING = 16;
+/** The minimum time between two calls of `onStep`. */
 const STEP_INTERVAL_MS = 10;
 
 /** Measures how much of a limit has been spent. */
@@ -79,7 +82,7 @@ export class Budget {
   readonly end: number;
   readonly #start: number;
 
-  /** [default: all that the meter has left] */
+  /** `end` is the reading of the meter at which the budget is spent. [default: the meter's limit] */
   constructor(meter: Meter, end: number = meter.limit) {
     this.meter = meter;
     this.end = end;
@@ -94,7 +97,7 @@ export class Budget {
     return Math.max(0, this.end - this.meter.spent);
   }
 
-  /** Reads the meter, which `left` does not. */
+  /** Returns true if nothing is left. It takes a new reading of the meter, whereas `left` uses the last one. */
   isSpent(): boolean {
     return this.meter.read() >= this.end;
   }

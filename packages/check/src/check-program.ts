@@ -1,5 +1,5 @@
-// Checks a program on the calling thread. A dataset is audited while it runs on its input. A job or a pipeline
-// runs many times on a sample.
+// Checks a program on the calling thread. A dataset program is audited: it runs on its input while the calls of its
+// functions are watched and repeated. A job or a pipeline runs many times on a sample, and the outputs are compared.
 import { withJobDirectory } from '@lisping/bundle/evaluate';
 import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
@@ -20,7 +20,9 @@ import type { Check, CheckHost, CheckSettings } from './request.ts';
 import type { CheckResult } from './result.ts';
 import { checkSamples } from './sample/engine.ts';
 
-/** However long type checking and evaluation have taken, this share of the limit remains. */
+/**
+ * Type checking and evaluating the job file count toward the time limit, but leave at least this share for the tests.
+ */
 const SHARE_MIN = 1 / 4;
 
 /**
@@ -72,7 +74,7 @@ async function prepare(
       : optimizedInputs;
   const hasFiles = [...optimizedInputs.files.values()].some(({ length }) => length > 0);
   const request = {
-    // If every partition is skipped, their rows can still test the filters.
+    // If the program's filters have skipped every file, read the skipped files, so that the filters are tested on rows.
     inputs: hasFiles ? optimizedInputs : await findPlainInputs(),
     // A check chooses its own splits and parts, and its caller applies `strict` to the whole result.
     settings: { ...run, parts: null, splitBytes: null, strict: false },

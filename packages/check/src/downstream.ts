@@ -7,7 +7,9 @@ import { readRecords } from './sample/read.ts';
 
 const UNLIMITED = { files: Infinity, records: Infinity, bytes: Infinity };
 
-/** Runs the later jobs of a pipeline on an outcome of the subject, and returns that of the last. */
+/**
+ * Passes the output of the job under test through the later jobs of its pipeline, and returns the last job's outcome.
+ */
 export function finalOutcome(subject: Subject, outcome: Outcome): Outcome {
   const [job, ...later] = subject.later ?? [];
   if (job === undefined || outcome.error !== null) return outcome;

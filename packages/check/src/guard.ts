@@ -17,6 +17,7 @@ export interface Tracker {
   readonly step: Step;
 }
 
+/** Handles `process.exit()` for the innermost running call of `guarded`. */
 let onExit: ((code: number) => never) | null = null;
 
 /**

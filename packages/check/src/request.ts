@@ -20,7 +20,7 @@ export interface CheckSettings {
   readonly inputs: readonly InputArgument[];
   readonly run: RunSettings;
   readonly seed: string;
-  /** With `rows`, the seed fixes the result. [default: none] */
+  /** The most time or rows to spend. With a limit in rows, the same seed gives the same result. [default: none] */
   readonly limit?: Limit | undefined;
   /** The time at which the limit began to run, as from `Date.now()`. [default: now] */
   readonly startedAt?: number | undefined;
@@ -37,7 +37,7 @@ export interface CheckSettings {
 /** The thread on which a check runs. An exception from `progress` stops the check. */
 export interface CheckHost extends Pick<SubjectOptions, 'locate' | 'progress' | 'onLate'> {
   readonly fileSystems: FileSystems;
-  /** Those of the thread that has evaluated the job file. */
+  /** Report the job's use of environment variables and files that it would not have on a cluster. */
   readonly watchers: Watchers;
   /** Evaluates the job file again. It is needed if the program has no synchronous `instantiate`. */
   readonly evaluateInstance?: (() => Promise<CompiledProgram>) | undefined;
@@ -49,7 +49,7 @@ export interface Check extends CheckHost {
   /** `compiled`, as the driver sees it. */
   readonly program: Program;
   readonly settings: CheckSettings;
-  /** For the driver. Its inputs can all be opened on this thread. */
+  /** The request from which the driver plans the passes. Its inputs can all be opened on this thread. */
   readonly request: RunRequest;
   /** The inputs as a run finds them. They differ from those of `request` only if the filters skip every file. */
   readonly optimizedInputs: ResolvedInputs;

@@ -39,7 +39,7 @@ export interface Counterexample {
   }[];
   /** The number of further records that it takes, if the input could not be shrunk to a few. */
   readonly omitted?: number;
-  /** In that case, one key whose output differs. `records` and `outputs` are then those of this key. */
+  /** If records are omitted: one key whose output differs. `records` and `outputs` then cover only this key. */
   readonly group?: {
     readonly key: string;
     /** The first few of the `count` values that `map` emitted for it. */
@@ -102,7 +102,10 @@ export interface CheckedPass extends Pick<PassRef, 'index' | 'name'> {
   readonly recordsIn: number;
   /** The number of records that it wrote. */
   readonly recordsOut: number;
-  /** For a join that has become a broadcast: the rows of its table. If it has run on no others, a later pass joins them. */
+  /**
+   * For a broadcast join: the rows of its broadcast table. If the pass has read no other rows, a later pass does the
+   * join.
+   */
   readonly broadcastRows?: number;
   /** Present if it has left out some of its records or groups to save time. */
   readonly isCutShort?: true;

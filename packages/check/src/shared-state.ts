@@ -3,8 +3,8 @@ import { createWarning, type CompiledProgram, type Warning } from '@lisping/core
 import { keepsTaskState } from './harness.ts';
 
 /**
- * Returns no warning unless one of the file's jobs keeps state for the duration of a task. A dataset may keep none, and
- * its audit tests that on separate instances.
+ * Warns that tasks will share variables, if one of the file's jobs has setup or cleanup functions and so keeps state. A
+ * dataset program needs no warning: its functions must not keep state, which `lisping check` tests separately.
  */
 export function sharedStateWarnings(path: string, { kind, passes }: CompiledProgram): Warning[] {
   if (kind === 'dataset' || !passes.some(keepsTaskState)) return [];

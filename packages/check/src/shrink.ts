@@ -2,6 +2,9 @@
 // those of delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing
 // Input", 2002), preceded by whole key groups: records that fail together usually share a key,
 // however far apart they are in the input.
+//
+// For example, of 8 records it tries those of each half of the keys, then each half of the records, then quarters and
+// their complements, and so on. It starts over from the first candidate that still fails.
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 

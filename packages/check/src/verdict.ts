@@ -29,7 +29,7 @@ export function noRecordsError(
   return new LispingError('LISPING_E_USAGE', message, { hint });
 }
 
-/** Returns the error of a check that has stopped at the warning of `runs`. */
+/** Returns the error of an inconclusive check. `stopped` is the warning that the job has thrown on partial input. */
 export function inconclusiveError(stopped: PropertyResult): LispingError {
   const message = `The check stopped at an error that may come from reading only a part of the input: ${stopped.message}`;
   const { hint: _, ...rest } = stopped;

@@ -32,8 +32,9 @@ export interface PassSummary extends PassRef {
   /** The duration of the pass, including its planning. */
   readonly wallMilliseconds: number;
   /**
-   * For a pass that has measured one side of a join: whether the join has used the stored rows. The counters of an
-   * abandoned trial are empty, since its rows are read again.
+   * Present if the pass is a trial: it has computed one side of a join, to see whether that side is small enough to
+   * send to every task. `collected` means that the join has used the stored rows. The counters of an `abandoned` trial
+   * are empty, since its rows are read again.
    */
   readonly trial?: 'collected' | 'abandoned';
 }
@@ -185,8 +186,9 @@ function inPass(warning: Warning, { pass }: PassPlan): Warning {
 }
 
 function taskWarnings({ result, headers }: FinishedPass): Warning[] {
-  // Different headers are expected in a hand-written join, which is recognized by its counters. A pass that ended early
-  // has incomplete counters, so its headers are not compared.
+  // CSV files with different headers cause a warning, unless a `job()` joins them itself and tells them apart by file
+  // name. The counters show whether it has read the file name. A pass that ended early (`parts` is null) has incomplete
+  // counters, so its headers are not compared.
   const compared = result.parts === null ? [] : headers;
   return [
     ...warningsWithHeaders(sumCounters([result.counters]), compared),
@@ -201,6 +203,8 @@ function ignoredReducesWarnings(
   { name, hasReduce, reduces }: PassPlan,
 ): Warning[] {
   if (wanted === null || !hasReduce || reduces === wanted) return [];
+  // The flag still applies to any pass that does not set `reduces`. A dataset's passes (`independentOfSplits`) need no
+  // warning either: their rows are the same for any number of reduce tasks, and the user has not set their `reduces`.
   if (passes.some((pass) => pass.reduces === null || pass.independentOfSplits)) return [];
   const message = `--reduces ${wanted} was ignored: job "${name}" sets \`reduces: ${reduces}\``;
   return [createWarning('LISPING_W_REDUCES_IGNORED', message)];

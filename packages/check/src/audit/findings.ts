@@ -22,7 +22,10 @@ const DEFAULTS: readonly (readonly [PropertyName, Finding])[] = [
 const SEVERITY: readonly Finding['status'][] = ['skipped', 'passed', 'warning', 'failed'];
 
 export class Findings {
-  /** The finding for a fold whose lists depend on row order. It is a failure only if that order affects an output. */
+  /**
+   * The pending finding for an `a.fold()` that collects rows in a list, such as `[a, b]` or `[b, a]` depending on which
+   * row came first. A later step may sort the list, so this is a failure only if reversing the rows changes an output.
+   */
   unorderedFold: Finding | undefined;
   readonly #settings: CheckSettings;
   readonly #results = new Map<PropertyName, PropertyResult>();
@@ -54,6 +57,8 @@ export class Findings {
     this.#results.set(name, result);
     if (this.#hasFailed) return;
     this.#hasFailed = finding.status === 'failed';
+    // The property `runs` claims that no task throws, and gets a finding only if one did. If that finding is merely a
+    // warning, the error may come from reading only a part of the input, which makes the check inconclusive.
     if (this.#hasFailed) this.#error = propertyError(result).with({ pass });
     else if (name === 'runs') this.#error = inconclusiveError(result).with({ pass });
   }

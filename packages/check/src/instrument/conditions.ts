@@ -56,7 +56,10 @@ class Readings {
   }
 }
 
-/** A job may keep a reference such as `const { now } = Date`, which then follows the same control. */
+/**
+ * Replaces the built-in sources with functions that follow the current `Conditions`. They are installed once and then
+ * switched with `apply`, since a job may keep a reference such as `const { now } = Date`.
+ */
 export class ConditionControl {
   readonly #onUse: (source: Source) => void;
   #readings = new Readings(usualConditions());

@@ -89,8 +89,8 @@ let blocker: Blocker | null = null;
 let isIntercepting = false;
 
 /**
- * Wraps Node's functions, and returns a function that restores them. A job may keep references to
- * them when it loads, so a thread that only checks a job calls this first.
+ * Wraps Node's functions, and returns a function that restores them. A job file may keep references to them when it is
+ * evaluated, so a thread that only checks a job calls this before evaluating the file.
  */
 export function interceptSideEffects(): () => void {
   if (isIntercepting) return () => {};

@@ -8,6 +8,7 @@ import { oncePerSubject, passed, property, report, skipped, type Property } from
 const NO_FUNCTION = skipped('The job has no combine function');
 const CAUSE = 'how often the combiner runs';
 
+/** Compares a run without the combiner with runs that apply it in various ways, and returns any difference. */
 const search = oncePerSubject((subject) => {
   const regroups = regroupsOf(subject);
   const cuts = randomCuts(subject, 3);
@@ -26,7 +27,9 @@ const search = oncePerSubject((subject) => {
   });
 });
 
-/** A combiner that changes the type is blamed only if the output changes too. */
+/**
+ * The property that a combiner keeps the key and the type of values. A changed type fails only if the output changes.
+ */
 export const combinerTypes: Property = property('combiner-types', (subject) => {
   if (subject.job.combine.kind !== 'function') return NO_FUNCTION;
   const holds = passed('The combiner keeps the keys and the type of the values');
@@ -60,7 +63,7 @@ export const combiner: Property = property(
   [combinerTypes],
 );
 
-/** Groupings that keep the order of the values, which is the subject of another property. */
+/** Returns ways to apply the combiner to groups of a key's values. All keep the order, which `value-order` tests. */
 function regroupsOf(subject: Subject): Pick<Variant, 'label' | 'combine'>[] {
   const cuts = randomCuts(subject, 4);
   const regroups: Record<string, Regroup> = {

@@ -1,5 +1,6 @@
-// The job reads no environment variable that was not passed. It fails if such a variable is seen to
-// change the output. Otherwise the variable may only control logging, which is a warning.
+// Tests that the job reads no environment variable that was not passed with `--env`. If the job reads one, such as
+// `STAGE`, it runs again with likely values, such as `STAGE=production`. A changed output is a failure. Otherwise the
+// variable may only control logging, and the result is a warning.
 import { existsSync, readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import type { SourceRef } from '@lisping/core';
@@ -24,7 +25,10 @@ interface VariableRead {
   readonly where: SourceRef | undefined;
 }
 
-/** Leaves out libraries, which look for DEBUG, NO_COLOR and the like. The user need not pass those. */
+/**
+ * Returns the first few variables that the user's own code has read. `reads` has the stack of each read, by name.
+ * Libraries are left out: they look for DEBUG, NO_COLOR and the like, which the user need not pass.
+ */
 export function userReads(
   reads: ReadonlyMap<string, Error>,
   locate: Subject['locate'],

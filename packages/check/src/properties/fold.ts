@@ -1,6 +1,9 @@
 // The laws of a custom fold: a neutral start, associativity and commutativity. They are judged by
 // the job's output, since accumulators may differ in ways that `reduce` ignores, as when it sorts a
 // list.
+//
+// A fold is a combiner of the form `{ start, add, merge }`. Each law compares adding a key's values in order with other
+// ways to fold them. For example, a sum whose `start()` returns 1 changes when it is merged with `start()`.
 import { isDeepStrictEqual } from 'node:util';
 import { cloneValue, json, type AnyJob, type FoldDefinition } from '@lisping/core';
 import { cut, findDifference, randomCuts, type Variant } from '../difference.ts';

@@ -1,5 +1,5 @@
-// `reduce` does not hold a whole group in memory. The heuristic repeats the values of the largest
-// group, and warns if the live heap grows with the number of values that `reduce` has read.
+// Tests that `reduce` does not hold all values of a key in memory, as `[...values]` would. The test repeats the values
+// of the largest group, and warns if the live heap grows with the number of values that `reduce` has read.
 import { getHeapStatistics } from 'node:v8';
 import type { AnyJob } from '@lisping/core';
 import { collectGarbage } from '@lisping/runtime';
@@ -10,7 +10,7 @@ import { passed, property, skipped, type Finding, type Property } from './invari
 /** The heap is measured after these numbers of values. A top-N list is full before the first. */
 const FIRST = 20_000;
 const LAST = 120_000;
-/** An array takes at least 8 bytes for each value. */
+/** The heap growth per value that causes the warning. An array of the values would take at least 8 bytes for each. */
 const BYTES_PER_VALUE = 5;
 const TIMEOUT_MS = 2_000;
 
@@ -72,7 +72,7 @@ function* repeated(
     yield bytes && codec.decode(bytes);
   }
   sizes.push(liveHeapBytes());
-  // What `reduce` does with a copy of the values may take quadratic time.
+  // Stop `reduce` here, since its remaining work on a copy of the values may take quadratic time.
   throw new RangeError('The group has been measured');
 }
 

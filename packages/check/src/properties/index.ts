@@ -15,14 +15,14 @@ import { stringOrder } from './string-order.ts';
 import { unusualRecords } from './unusual-records.ts';
 import { valueOrder } from './value-order.ts';
 
-/** Properties that `check` skips after another has failed, since the same bug would fail both. */
+/** For a property, the others whose failure causes it to be skipped, since the same bug would fail both. */
 export const ROOT_CAUSES: Partial<Record<PropertyName, readonly PropertyName[]>> = {
   state: ['partition'],
   splits: ['partition', 'retry', 'state'],
   'value-order': ['partition', 'retry', 'state'],
 };
 
-/** In the order in which they are tested. The job runs without an error on `subject.records`. */
+/** The properties, in the order of testing. Each assumes that the job runs on the sample without an error. */
 export const JOB_PROPERTIES: readonly (readonly [PropertyName, Property])[] = [
   // Tasks depend on nothing but their input.
   ['partition', partition],

@@ -1,5 +1,6 @@
-// Keys that are equal in meaning should be equal in bytes. Meaning cannot be decided, so this warns
-// of two keys that have the same canonical form, or that `reduce` itself spells alike.
+// Warns of keys that look like two spellings of one key, such as "Oslo" and "oslo". The shuffle groups by bytes, so
+// they are reduced separately. Two keys are suspect if a rule, such as lowercasing, makes them equal, or if `reduce`
+// itself writes both with the same spelling.
 import { compareStrings, isStruct, parseJson } from '@lisping/core';
 import { finalOutcome } from '../downstream.ts';
 import { keyText, watchingReduce, type Pair, type Subject } from '../harness.ts';
@@ -11,7 +12,10 @@ interface Rule {
   readonly differsIn: string;
   readonly fix: string;
   readonly apply: (text: string) => string;
-  /** Running text has "The" and "the", or "1" and "01", which a word count may well keep apart. */
+  /**
+   * Applies the rule only if no record emits several pairs, which suggests that keys are fields rather than words.
+   * Running text has "The" and "the", or "1" and "01", which a word count may well keep apart.
+   */
   readonly onlyForFields?: true;
 }
 

@@ -35,7 +35,7 @@ export const partition: Property = property('partition', (subject) => {
   return againstOneReduce(subject, counts) ?? passed(message);
 });
 
-/** Warns of a result for each reduce task, such as a maximum, where one for the job may be meant. */
+/** Warns if several reduce tasks give other lines than one, as when each task emits its own maximum. */
 function againstOneReduce(subject: Subject, counts: readonly number[]): Finding | null {
   const adapt = (job: AnyJob): AnyJob => ({ ...job, partition: null });
   const isSerious = (kind: string | null): boolean => kind === 'content' || kind === 'error';

@@ -1,4 +1,6 @@
-// A retried task gives the same output, whatever the time, the locale and the random numbers.
+// Tests that a retried task gives the same output. The job runs once while its use of the clock, the locale and random
+// numbers is recorded, and then again with one condition changed at a time. For example, a job that has called
+// `Date.now()` runs again with the clock about a year ahead.
 import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
 import {
   usualConditions,
@@ -13,7 +15,7 @@ import { oncePerSubject, passed, property, skipped, type Property } from './inva
 
 const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;
-/** Changes the year, month, day, weekday, hour, minute and second. */
+/** A shift of the clock that changes the year, month, day, weekday, hour, minute and second. */
 export const NEXT_YEAR_MS: number = YEAR_MS + (((36 * 24 + 7) * 60 + 13) * 60 + 17) * 1000;
 
 /** A retry that differs from the first attempt in one respect. */
@@ -104,7 +106,10 @@ export const retry: Property = property('retry', (subject) => {
   return { status: 'failed', message, hint, ...(where && { where }), counterexample };
 });
 
-/** If the attempts share the job's variables, an unexplained change is blamed on these. */
+/**
+ * Returns a counterexample if a job object gives another output on a retry under the same conditions. Unlike a job
+ * file, it cannot be evaluated anew, so variables left by the first attempt are the likely cause.
+ */
 export function stateSeenOnRetry(subject: Subject): Counterexample | null {
   const found = firstChange(subject);
   const isShared = subject.job.instantiate === undefined && !keepsTaskState(subject.job);

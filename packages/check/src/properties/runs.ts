@@ -14,7 +14,11 @@ function propertyOf(error: LispingError): PropertyName {
   return error.code === 'LISPING_E_COMBINE_KEY' ? 'combiner-types' : 'runs';
 }
 
-/** @throws The job's error if the command is at fault, as with a missing parameter. */
+/**
+ * Returns the result of the property `runs` for a sampled pass.
+ *
+ * @throws The job's error if the command is at fault, as with a missing parameter.
+ */
 export function runs({
   scanned,
   outcome,
@@ -30,12 +34,17 @@ export function runs({
   }
   if (error.exit !== 1) throw error;
   const records = describeRecords(causeOf(error, scanned));
-  // The input of a later pass is then not what a real run would give it: its totals are too low.
+  // Sampling itself can cause an error: an earlier pass may have given this one totals that are too low, or `reduce`
+  // may have received only some of a key's values.
   const mayBeIncomplete = !isInputWhole || (!isWhole && isFromReduce(error));
   return { ...base, name: propertyOf(error), ...errorFinding(error, records, { mayBeIncomplete }) };
 }
 
-/** An error that may come from reading only a part of the input is a warning. @throws As `runs` does. */
+/**
+ * Reports a job's error as a failure, or as a warning if it may come from reading only a part of the input.
+ *
+ * @throws The error itself if the job is not at fault, that is, if its exit code is not 1.
+ */
 export function errorFinding(
   error: LispingError,
   records: Counterexample['records'],
@@ -66,7 +75,7 @@ function causeOf(error: LispingError, subject: Subject): readonly InputRecord[] 
   const hasKey = ({ keyBytes }: Pair): boolean => keyBytes === bytes;
   const suspects =
     found.length > 0 ? found : subject.records.filter((each) => subject.pairsOf(each).some(hasKey));
-  // Each candidate would wait for the timeout.
+  // Do not shrink the input of a job that hangs, since each failing candidate would wait for the timeout.
   if (code === 'LISPING_E_TASK_STUCK') return suspects.slice(0, RECORDS_SHOWN_MAX);
   const shrunk = (records: readonly InputRecord[]): readonly InputRecord[] | undefined =>
     shrink(

@@ -1,5 +1,7 @@
 // The output does not depend on where the input is split. The combine function is turned off, so
 // that it is not blamed here.
+//
+// For example, a `map` that numbers its records with a counter gives 1, 2 in one split, but 1, 1 in two splits.
 import { cut, findDifference, randomCuts, type Difference, type Variant } from '../difference.ts';
 import type { Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
@@ -48,7 +50,10 @@ function test(subject: Subject): Finding {
   };
 }
 
-/** Both runs have the same map tasks, so a job's use of its task does not excuse a difference. */
+/**
+ * Compares giving `reduce` one accumulator per key with giving it one from each map task. Both runs have the same map
+ * tasks, so a difference is a bug even in a job that uses `context.task` or `context.random`.
+ */
 function foldDifference(subject: Subject): Difference | 'unstable' | null {
   return findDifference(
     subject,

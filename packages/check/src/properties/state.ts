@@ -1,4 +1,8 @@
-// No state leaks between records or tasks. Only the output counts, so a cache is not a leak.
+// Tests that no state leaks between records or tasks. An instance is one evaluation of the job file, with its own
+// module-level variables. Runs that share an instance are compared with runs that get fresh ones.
+//
+// For example, a `map` that drops duplicates with a module-level `Set` emits a repeated line once with a shared
+// instance, and twice with a fresh one for each call. Only the output counts, so a cache is not a leak.
 import type { AnyJob } from '@lisping/core';
 import { byFile, keepsTaskState, type Outcome, type Plan, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
@@ -13,7 +17,7 @@ import { retry, stateSeenOnRetry } from './retry.ts';
  * those for the records that depend on their predecessors.
  */
 const FRESH_CALLS = 30;
-/** The limit for a `reduce` that is known to keep state. */
+/** The number of keys that get their own instance if `reduce` is known to keep state. */
 const FRESH_KEYS = 2000;
 
 export const state: Property = property('state', test, [retry]);
@@ -60,6 +64,7 @@ function withReduceOf({ reduce, reduceSetup }: AnyJob, job: AnyJob): AnyJob {
   return { ...job, reduce, reduceSetup };
 }
 
+/** Finds state that one call of `map` or `reduce` leaves for a later call in the same task. */
 function betweenCalls(subject: Subject): Counterexample | null {
   const suspects = dependOnPredecessors(subject);
   const keysMax = reduceKeepsState(subject) ? FRESH_KEYS : FRESH_CALLS;
@@ -146,6 +151,7 @@ function betweenMapTasks(subject: Subject): Counterexample | null {
 
 const RUNS = ['first run', 'second run in the same process'] as const;
 
+/** Finds state that a whole run leaves for a second run on the same instance. */
 function betweenRuns(subject: Subject): Counterexample | null {
   return findCounterexample(subject, (records: readonly InputRecord[]) => {
     const first = subject.run({ splits: [records] });

@@ -18,7 +18,8 @@ export const stringOrder: Property = property('string-order', (subject) => {
   const valueOrder = otherOrder(job.value, [...new Set(values)]);
   if (keyOrder === null && valueOrder === null) return holds;
   const isNumeric = (valueOrder ?? keyOrder) === byNumber;
-  // Numeric ids are often sorted only to list them in some fixed order.
+  // Numeric ids are often sorted only to list them in some fixed order. So for numbers, ignore outputs that merely
+  // rearrange the same characters, such as "10,9" and "9,10".
   const matters = ({ kind, outcomes: [left, right] }: Difference): boolean =>
     kind === 'content' && !(isNumeric && sortedCharacters(left) === sortedCharacters(right));
   const difference = findDifference(

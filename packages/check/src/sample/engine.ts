@@ -132,7 +132,7 @@ class SamplingEngine implements Engine {
       onLate,
       scale: this.#scale,
       open: fileSystems.open,
-      // The limits of a sample are in rows already.
+      // Only a time limit is passed on. A limit in rows is not needed, since a sample has a bounded number of records.
       budget: budget.meter.countsRows ? undefined : budget,
     };
     return samplePass(options, plan.files, this.#isOutputWhole);
@@ -188,7 +188,7 @@ class SamplingEngine implements Engine {
     return results;
   }
 
-  /** The sample is sized to fit the budget. If a property still exceeds the limit, it is left untested. */
+  /** Tests a property, or reports it as skipped if time runs out, although the sample was sized to fit the limit. */
   #withinBudget(
     plan: PassPlan,
     name: PropertyName,
@@ -236,6 +236,7 @@ class SamplingEngine implements Engine {
   }
 }
 
+/** The properties that test nothing unless `map` emits something. */
 const NEED_PAIRS: readonly PropertyName[] = [
   'value-order',
   'splits',
@@ -256,7 +257,8 @@ function untestedOn({ job, records, run }: Subject): Partial<Record<PropertyName
     return Object.fromEntries(
       NEED_PAIRS.map((name) => [name, 'Not tested: map() emitted nothing']),
     );
-  // A cleanup function emits more values when there are more splits.
+  // With as many pairs as groups, each key has one value, and there is nothing to reorder or combine. A job with
+  // `mapCleanup` is an exception, since it emits more values when there are more splits.
   if (pairs !== reduceInputGroups || job.mapCleanup !== null) return {};
   const message = 'Not tested: no key in the sample has more than one value';
   return { 'value-order': message, combiner: message };

@@ -1,5 +1,8 @@
 // Reads a bounded number of records from input of any size. Every file gets an equal share of the
 // budget, so the small side of a join is read whole, and a large file is read at several places.
+//
+// Files are read smallest first, and pass on what they do not use. With a budget of 2,000 KiB, a file of 100 KiB is
+// read whole, and a text file of 1 GiB supplies the other 1,900 KiB from 16 evenly spaced ranges, called windows.
 import {
   compressionOf,
   CounterSet,
@@ -52,7 +55,7 @@ const SCAN_BYTES_MAX = 2 ** 30;
 /** Records are dropped in blocks, because neighbors often share a key. */
 const BLOCK_RECORDS = 32;
 
-/** Stops a parser or a source. */
+/** Thrown from the record callback to stop a parser or a source once the quota is spent. */
 const FULL = new Error('The budget is spent');
 
 /** Reads the job's `source` or its files. Errors are those of a real run. */
@@ -184,8 +187,8 @@ function sampleRange(
 }
 
 /**
- * Collects the records of `read` until the quota is spent, but at least one. Until it keeps only one
- * block in `strideMax`, it then drops every other block and continues.
+ * Collects the records of `read` until the quota is spent, but at least one. To reach further into the input, it may
+ * then drop every other block of records and read on, keeping one block in 2, then one in 4, up to `strideMax`.
  */
 function collect(
   file: string,
@@ -225,5 +228,5 @@ function blockOf(index: number): number {
   return Math.floor(index / BLOCK_RECORDS);
 }
 
-/** A `source` may do all its work before its first record, and a disk may be slow. */
+/** The timeout for a record. It is long, since a `source` may do all its work first, and a disk may be slow. */
 const READ_TIMEOUT_MS = 4 * CALL_TIMEOUT_MS;

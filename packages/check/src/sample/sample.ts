@@ -1,5 +1,7 @@
 // Samples the input of a pass in two steps. It scans a bounded part of the input, on which the job
 // runs once, and selects a smaller part of that, on which the properties run the job many times.
+//
+// For example, of a million short lines it scans up to 100,000, and selects about 5,000 of those.
 import { sumCounters, type Counters, type LispingError } from '@lisping/core';
 import type { FileRef, OpenFile } from '@lisping/io';
 import { isOutOfBudget, type Budget } from '../budget.ts';
@@ -25,7 +27,7 @@ const PRUNINGS_MAX = 4;
 /** A scan that takes more than this share of the time is repeated on far fewer records. */
 const SCAN_SHARE = 1 / 4;
 const SLOW_JOB_DIVISOR = 32;
-/** The properties run a job about half this many times. */
+/** The number of runs to reserve time for. Testing all properties takes about half as many. */
 const RUNS_PER_PASS = 100;
 const SLOW_RUN_MS = 20;
 const SLOW_RECORD_MS = 0.1;
@@ -126,7 +128,7 @@ function sampleOf(options: SampleOptions, scan: Scan, isInputWhole: boolean): Sa
 /** Returns the share of the records that the properties have time for, given what one run on them has spent. */
 function affordableShare(budget: Budget, records: number): number {
   budget.meter.read();
-  // For any other job, the seed fixes the sample.
+  // Only a slow job's sample depends on the measured time. Otherwise the same seed always gives the same sample.
   const isSlow = budget.spent > SLOW_RUN_MS && budget.spent / records > SLOW_RECORD_MS;
   return isSlow ? budget.left / (RUNS_PER_PASS * budget.spent) : 1;
 }

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { RunningCopy } from '@lisping/bundle';
 import { getTsconfig, type TsConfigResult } from 'get-tsconfig';
 
-/** Without a tsconfig.json. They accept what the bundler accepts, and any library without declarations. */
+/** The options for a project without a tsconfig.json. They are chosen to accept what the bundler accepts. */
 const DEFAULTS = {
   strict: true,
   target: 'esnext',
@@ -16,7 +16,7 @@ const DEFAULTS = {
   allowJs: true,
 };
 
-/** The compiler writes nothing, and leaves the style of the code to the project's own checks. */
+/** Options that replace the project's own, so that the compiler writes no files and does not judge style. */
 const OVERRIDES = {
   noEmit: true,
   allowImportingTsExtensions: true,
@@ -86,14 +86,17 @@ function pathsOf(project: TsConfigResult | null): Record<string, string[]> {
   );
 }
 
-/** The job runs with this copy of Lisping, whether or not its project has installed one. */
+/**
+ * Maps Lisping's module names to the declarations of the running copy, which the job uses whatever its project
+ * installs.
+ */
 function declarationsOf(running: RunningCopy): Record<string, string[]> {
   const require = createRequire(running.lisping);
   const declarationOf = (name: string): string => require.resolve(name).replace(/\.js$/, '.d.ts');
   return Object.fromEntries(Object.keys(running).map((name) => [name, [declarationOf(name)]]));
 }
 
-/** No file imports a project's global declarations, so they are found by its `include`. */
+/** Narrows the project's `files` and `include` to `.d.ts` files, which may declare globals that no import reaches. */
 function declarationPatterns(project: TsConfigResult | null): string[] {
   if (project === null) return [];
   const { files = [], include = files.length === 0 ? ['**/*'] : [] } = project.config;

@@ -1,4 +1,7 @@
 // Cancels a job, or whichever pass of its pipeline is running.
+//
+// Each pass is a job of its own on the primary, and the id of one gives the ids of all. If pass 2 of 3 succeeds just
+// before its cancellation arrives, pass 3 is canceled instead, even if it has not been submitted yet.
 import { LispingError } from '@lisping/core';
 import type { JobId, JobStatus } from '@lisping/protocol';
 import { withConnection, type Connection, type ConnectionOptions } from './connection.ts';
@@ -76,8 +79,8 @@ async function cancelPasses(
     signal,
   );
   if (first.status === 'unknown') return null;
-  // A pass that has not been submitted yet is rejected when it arrives. The primary cannot have
-  // forgotten it, since it still knows an earlier one.
+  // Canceling a pass that has not been submitted yet makes the primary reject it when it arrives. An unknown pass
+  // cannot be one that has ended and been forgotten, since the primary still knows an earlier one.
   for (const pass of passes) {
     const status = await requestCancel(connection, pass, signal, first.endedJobs);
     if (status === 'succeeded') continue;

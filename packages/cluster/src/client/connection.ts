@@ -1,5 +1,6 @@
-// A client's connection to the primary: the client state machine on a control link, and the data
-// plane. Once it is open, it waits for a primary that has gone away, up to a timeout.
+// A client's connection to the primary. It runs the client state machine over a WebSocket (the control link), and
+// transfers files over HTTP (the data plane). Once it is open, it waits for a primary that has gone away, up to a
+// timeout.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LispingError } from '@lisping/core';
 import {
@@ -35,14 +36,18 @@ export interface ConnectionOptions {
 /** An effect of the client, a job status that it has received, or a link that has come up. */
 type ClientEvent = HostEffect | JobStatus | { readonly kind: 'connected' };
 
-/** A client uses only the poll interval, which does not depend on the lease. */
+/** The protocol's timing. The lease is arbitrary: a client uses only the poll interval, which does not depend on it. */
 const TIMING = timingForLease(10_000_000);
-/** Longer than a link takes to notice that the primary is paused. */
+/**
+ * When to report a primary that is connected but silent. If it were merely paused, the link would have closed by then.
+ */
 const SILENCE_NOTICE_SECONDS = 15;
 const RETRY_DELAY_SECONDS = 0.25;
 
 export class Connection {
-  /** Read it, but make calls through `driver`. */
+  /**
+   * The state machine. Read its state directly, but call its methods through `driver`, which performs their effects.
+   */
   readonly client: Client;
   readonly driver: Driver<Client>;
   readonly api: PrimaryApi;

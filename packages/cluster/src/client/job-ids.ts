@@ -1,8 +1,10 @@
-// The ids of a run's jobs: `DIGEST-START`, or `DIGEST-START-1`, `-2` and so on if it may have several. The
-// digest covers everything that determines the output, so that a client can attach only with the
-// same command. START is the time at which the run started and some random digits, so that such a client can evaluate
-// the program as the first one did (ADR 85). In the second form, START ends with the most jobs that the run may have, so the id
-// of any job gives those of the others (ADR 40). Many runs need fewer, so that number is not set apart.
+// The ids of a run's jobs. Each pass is one job on the cluster. The only job of a run is `DIGEST-START`, and the jobs
+// of a run with at most three passes are `DIGEST-START3-1`, `DIGEST-START3-2` and `DIGEST-START3-3`. So the id of any
+// job gives those of the others (ADR 40). The 3 is not set apart, since many runs need fewer jobs than their maximum.
+//
+// With `--attach ID`, a second client continues a run. DIGEST is a hash of everything that determines the output, so
+// that only the same command can attach. START is the time at which the run started and some random digits, so that the
+// second client can evaluate the job file with the same clock and random numbers as the first (ADR 85).
 import { createHmac, randomBytes } from 'node:crypto';
 import { sha256Of } from '@lisping/bundle';
 import { formatCount, LispingError } from '@lisping/core';
@@ -31,7 +33,10 @@ export function startOfRun(attach: string | undefined): string {
   return attach.slice(DIGEST_LENGTH + 1, DIGEST_LENGTH + 1 + START_LENGTH);
 }
 
-/** Returns the conditions of a run. Its seed depends on the cluster's secret, since the ids of jobs are not secret. */
+/**
+ * Returns the time and the random seed with which a run evaluates its job file. The seed also depends on the cluster's
+ * secret, since the ids of jobs are not secret.
+ */
 export function evaluationConditionsOf(start: string, { key }: Secret): EvaluationConditions {
   const seed = createHmac('sha256', key).update(`load ${start}`).digest('hex');
   return { time: Number.parseInt(start.slice(0, TIME_LENGTH), 16), seed };

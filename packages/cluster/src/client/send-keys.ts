@@ -4,10 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobId } from '@lisping/protocol';
 import type { TransferContext } from './transfers.ts';
 
-/** Well within the time for which a replica waits for the keys. */
+/** The time between two sends. It is well below the time for which a replica waits for missing keys. */
 const INTERVAL_MS = 2000;
 
-/** `urls` are in S3, and `credentials` may cover other file systems too. Returns a function that stops it. */
+/**
+ * Starts sending the current keys for the S3 `urls`, together with the job's `credentials` for other file systems.
+ * Returns a function that stops the sending.
+ */
 export function keepSendingKeys(
   { connection, fileSystems }: TransferContext,
   job: JobId,

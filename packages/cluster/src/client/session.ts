@@ -1,5 +1,7 @@
 // Runs the passes of a run on a cluster, one job each. The output of every pass stays on the primary
 // until the run has ended, so that a client can attach to a pipeline at any point (ADR 40).
+//
+// To attach is to continue the run of a client that has gone away, by repeating its command with `--attach JOB_ID`.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Of } from '@lisping/bundle';
@@ -57,7 +59,10 @@ const RECONNECT_TIMEOUT_DEFAULT = 600;
 /** How long the end of a run waits for the primary. Its retention removes any output that is left. */
 const CLEANUP_TIMEOUT_MS = 5000;
 
-/** It is not the number of slots, since a client that attaches must make the same plan. */
+/**
+ * The number of concurrent tasks to plan for. It is fixed, rather than the cluster's current number of slots, since a
+ * client that attaches later must make the same plan.
+ */
 const PARALLELISM = 16;
 
 /** Failures of the client's own disk or connection, after which the job is still good. */
@@ -100,7 +105,7 @@ class Session implements ClusterSession {
   /** The passes that have been submitted, and the state of the last one. */
   readonly #submitted: JobId[] = [];
   #state: 'unsubmitted' | 'running' | 'succeeded' | 'failed' = 'unsubmitted';
-  /** A client that attaches needs the output of every pass. */
+  /** Whether a loop has deleted the output of a pass. No client can then attach, since it would need every output. */
   #hasDiscarded = false;
   /** Invalidates the credentials with which replicas read the remote input of the current pass. */
   #revoke: (() => Promise<void>) | null = null;
@@ -303,7 +308,7 @@ class Session implements ClusterSession {
         warnings: [...connection.nodeMajors].flatMap((major) =>
           nodeVersionWarnings(major, NODE_MAJOR),
         ),
-        // The rounds of a loop could fill the primary's disk.
+        // Let the driver delete a round's output once it is not needed, or a long loop could fill the primary's disk.
         ...(plan.pass?.round !== undefined && {
           discard: () => {
             this.#hasDiscarded = true;

@@ -20,7 +20,7 @@ import type { FileSource } from '../manifest.ts';
 import { type Digest, type StoredFile, type StoredPart } from '../transport/primary-api.ts';
 import type { Connection } from './connection.ts';
 
-/** Hides the latency of a request, and of the sync that ends it, when files are small. */
+/** The number of files in transfer at once. For small files, it hides the latency of each request and disk sync. */
 const CONCURRENT_FILES = 4;
 
 export interface TransferContext extends EngineContext {
@@ -180,7 +180,9 @@ interface Transfer {
   readonly run: (onBytes: (done: number) => void) => Promise<void>;
 }
 
-/** Throws the first error. That ends the run, whose signal stops the other transfers. */
+/**
+ * Runs a few transfers at a time, and reports progress. The first error ends the run, whose signal stops the others.
+ */
 async function runTransfers(
   { onProgress, signal }: TransferContext,
   phase: 'upload' | 'download',

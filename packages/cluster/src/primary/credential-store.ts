@@ -7,7 +7,7 @@ import type { JobSpec } from '@lisping/protocol';
 import { withoutS3Keys } from '@lisping/io';
 import { nullIfMissing, syncDirectory } from '../disk.ts';
 
-/** Callers validate the job ids. */
+/** Stores one file per job. A job's id becomes the file name, so callers must validate it. */
 export class CredentialStore {
   readonly #directory: string;
   readonly #inMemory = new Map<string, string>();
@@ -16,7 +16,7 @@ export class CredentialStore {
     this.#directory = directory;
   }
 
-  /** Need not be atomic: the client submits the job only after this has succeeded. */
+  /** Stores a job's credentials. The write need not be atomic, since the client submits the job only afterward. */
   async put(job: string, credentials: string): Promise<void> {
     const stored = withoutS3Keys(credentials);
     if (stored !== (await this.#read(job))) {

@@ -6,6 +6,8 @@
 //
 // An upload is one file, so that one rename publishes it: a header that describes it, the part, and
 // the captured pairs. A job's directory is named after it, so it cannot belong to another job.
+//
+// Captured pairs are what a task has emitted, kept so that `run()` can return them as values.
 import { createHash } from 'node:crypto';
 import {
   closeSync,
@@ -129,7 +131,9 @@ export class OutputStore {
     return header;
   }
 
-  /** Keeps the file, because the output would look complete without it. No later run reads it. */
+  /**
+   * Logs a corrupt part, and returns its error. The file is kept, because the output would look complete without it.
+   */
   #onCorrupt(path: string): LispingError {
     this.#log.error({ event: 'file-corrupt', path }, "A job's output is corrupt. Check the disk");
     return corruptError(path);

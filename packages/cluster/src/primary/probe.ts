@@ -14,7 +14,10 @@ const probeSchema = v.object({
   endpoint: v.pipe(v.string(), v.maxLength(300)),
 });
 
-/** Fetches no segments from the replica that asks. A failure is logged, and is the response. */
+/**
+ * Serves `POST /probe`: sends an empty shuffle request to the replica that asks. The response is null if that works,
+ * and otherwise a description of the failure, which is also logged.
+ */
 export function probeRoute(secret: Secret, log: Logger): Route {
   return {
     method: 'POST',

@@ -1,5 +1,5 @@
-// Stores the versions of the tables that a run reads, so that a client that attaches finds the same files after a table
-// has changed.
+// Stores the versions of the lake tables that a run reads. A client that continues the run with `--attach` then finds
+// the same files, even if a table has changed since.
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseJson } from '@lisping/core';
@@ -15,7 +15,7 @@ export class VersionStore {
     this.#directory = directory;
   }
 
-  /** Need not be atomic: the client submits its first job only after this has succeeded. */
+  /** Stores a run's versions. The write need not be atomic, since the client submits its first job only afterward. */
   async put(run: string, versions: TableVersions): Promise<void> {
     await writeFile(join(this.#directory, run), JSON.stringify(versions), { flush: true });
     await syncDirectory(this.#directory);

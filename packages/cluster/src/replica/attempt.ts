@@ -232,7 +232,7 @@ export class Attempt {
         onOutput: async (name, bytes) => await handles[name]?.appendFile(bytes),
         onPrint: (bytes) => this.#printed.add(bytes),
       });
-      // A changed input also explains a failed map best.
+      // Verify the input even if the task has failed, since a file that changed meanwhile is the likelier cause.
       await input?.verify();
       return await this.#accept(outcome, order);
     } finally {
@@ -318,7 +318,10 @@ export class Attempt {
   }
 }
 
-/** The process asks for a file by its position, and does not learn its source. */
+/**
+ * Describes a range of a file for the task process. The file's source is replaced by its position in the split, by
+ * which the process asks the replica for its bytes.
+ */
 function forProcess(
   { file, range }: FileSlice<ManifestFile>,
   position: number,
@@ -340,7 +343,7 @@ function failed(error: TaskError): EffectResult {
   };
 }
 
-/** The manifest comes from a client, so only a sanitized suffix becomes part of the path. */
+/** Returns the path of a side file in a process's directory. The suffix comes from a client, so it is sanitized. */
 function sideFilePath(directory: string, { suffix }: SideFile, index: number): string {
   return join(directory, `side-file-${index}${sideFileSuffix(suffix)}`);
 }

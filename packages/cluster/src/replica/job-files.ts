@@ -17,11 +17,14 @@ import type { PrimaryApi } from '../transport/primary-api.ts';
 /** The limit of each of the two caches. */
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;
 const CACHE_ENTRIES_MAX = 16;
-/** Rides out a restart of the primary. After a longer outage, the lease ends the attempt anyway. */
+/**
+ * Enough tries of a request to outlast a restart of the primary. After a longer outage, the replica's lease expires,
+ * which ends the attempt anyway.
+ */
 const TRIES_MAX = 20;
 const RETRY_DELAY_MS = 500;
 
-/** Returns the way to the remote file systems, given the settings of a job's client. */
+/** Returns a function that connects to remote file systems such as HDFS, given the settings of a job's client. */
 export type ConnectRemote = (settings: FileSystemSettings) => Connect;
 
 /** An input file that a map task reads. */
@@ -48,7 +51,7 @@ export class JobFiles {
     this.manifests = new BlobCache(download, (data) => decodeManifest(data, version));
   }
 
-  /** Reads are streams, so the network's buffers read ahead while the task maps. */
+  /** Opens an input file wherever it is stored. Reads are streams, so the network reads ahead while the task maps. */
   async open(
     { path, size, source }: ManifestFile,
     { job, fileSystems }: { readonly job: string; readonly fileSystems: FileSystemSettings },

@@ -5,6 +5,8 @@
 //   the length and the checksum of the index, as two doubles
 //
 // A restarted replica rebuilds its outputs from the indexes. Reducers verify the segments.
+//
+// A segment is a map's output for one reduce task. It consists of runs, each a sorted sequence of pairs.
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checksum, totalLength, type SegmentInfo } from '@lisping/core';
@@ -51,7 +53,7 @@ interface Output {
 
 /** An open segment. The caller closes it. */
 interface OpenSegment extends SegmentInfo {
-  /** The reducer's checksum reveals a short read. */
+  /** Reads bytes of the output's file. A short read is not detected here, but by the reducer's checksum. */
   read(position: number, length: number): Promise<Buffer>;
   close(): Promise<void>;
 }

@@ -11,13 +11,16 @@ import { join } from 'node:path';
 import { Sandbox } from './sandbox.ts';
 import { TaskProcess } from './task-process.ts';
 
-/** A slot normally gets its next attempt within a round trip, or else a heartbeat. */
+/** How long an idle process is kept. The next attempt normally arrives within a round trip, or else a heartbeat. */
 const IDLE_TIMEOUT_MS = 5000;
 
 interface ProcessRequest {
   /** Identifies the job, its code and its side files. */
   readonly job: string;
-  /** A process that traces records is new, and runs only one attempt. */
+  /**
+   * Whether the process writes each record to a file first, so that a crash can name the record. Such a process is
+   * always new, and runs only one attempt.
+   */
   readonly isTraced: boolean;
   /** Writes the job's files to the directory of a process that is about to start. */
   readonly install: (directory: string) => Promise<void>;
@@ -34,7 +37,7 @@ export class ProcessPool {
   #capacity: number;
   #started = 0;
 
-  /** `cleanUp` receives the end of each process, with the deletion of its directory. */
+  /** For each process that is stopped, `cleanUp` receives a promise of its exit and the deletion of its directory. */
   constructor(
     directory: string,
     { slots, taskMemoryMiB }: { readonly slots: number; readonly taskMemoryMiB: number },

@@ -77,7 +77,7 @@ export interface ReplicaDaemonOptions {
   readonly version: string;
   readonly log: Logger;
   readonly connectRemote: ConnectRemote;
-  /** The replica shares the primary's process, whose address is the one that is logged. */
+  /** Whether the replica runs inside the primary's process. It then does not log its own address. */
   readonly isLocal?: boolean;
 }
 
@@ -107,7 +107,7 @@ export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemo
   const secret = readSecret(options.secretFile);
   const directory = await openDataDirectory(dataDir, 'replica', [OUTPUTS, ATTEMPTS, LOGS]);
   try {
-    // The permission model compares real paths, and takes `*` for a wildcard.
+    // Tasks are confined by Node's permission model, which compares real paths and takes `*` for a wildcard.
     const path = await realpath(directory.path);
     if (path.includes('*')) {
       const hint = 'Choose another --data-dir. The task sandbox cannot confine tasks to this one.';
@@ -316,7 +316,8 @@ class ReplicaDaemon implements Daemon {
       return this.#attemptOf(effect.attempt)
         .run(effect)
         .then((result) => {
-          // The state machine abandons every attempt when it ends, except a map that has an output.
+          // An attempt's directory is normally deleted by the effect `abandon`. A successful map gets no such effect,
+          // so its directory is deleted here.
           if (result?.kind === 'mapped') this.#cleanUp(this.#remove(effect.attempt));
           return result;
         });

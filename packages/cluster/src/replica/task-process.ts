@@ -1,5 +1,6 @@
-// Supervises a task process: gives it attempts, feeds it input, receives its output, and explains
-// its death. The process runs user code, so its frames are validated like those of a peer.
+// Supervises a task process: gives it attempts, feeds it input, receives its output, and explains its death. The two
+// sides exchange frames, which are length-prefixed messages on pipes. The process runs user code, so its frames are
+// validated.
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, createReadStream, openSync } from 'node:fs';
 import { join } from 'node:path';
@@ -57,11 +58,11 @@ const messageSchema: v.GenericSchema<unknown, TaskMessage> = v.variant('kind', [
   v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
 ]);
 
-/** The start of Node on a busy machine must not count against a short timeout. */
+/** The minimum timeout until an attempt first reports, since Node may be slow to start on a busy machine. */
 const START_TIMEOUT_MS = 60_000;
-/** Enough for the index of a map with two million runs. */
+/** The largest frame accepted. It is enough for the index of a map with two million sorted runs. */
 const FRAME_BYTES_MAX = 64 * 2 ** 20;
-/** Limits the effect of a leak, and of changes to built-in objects. */
+/** The most attempts that one process runs. It limits the effect of a leak, and of changes to built-in objects. */
 const ATTEMPTS_MAX = 100;
 const RECORD_BYTES_MAX = 16 * 1024;
 /** Enough of the end of stderr to hold V8's report of a fatal error. */
@@ -314,7 +315,10 @@ class InputFeeder {
     this.#onError = onError;
   }
 
-  /** A process asks for a range only once it has the previous one, whose transfer may still be ending. */
+  /**
+   * Queues a requested range. A process asks only once it has the previous range, whose transfer may still be ending,
+   * so more than two pending requests are invalid.
+   */
   enqueue({ file, start, length }: FileRange): void {
     if (start + length > (this.#sizes[file] ?? -1) || ++this.#pending > 2)
       throw new InvalidResultError();

@@ -57,7 +57,10 @@ export function receiveOrder(): TaskOrder {
   return JSON.parse(json) as TaskOrder; // written by the replica
 }
 
-/** Opens a file of the current map, whose location is its position in the slices. The replica detects whether it changes. */
+/**
+ * Opens an input file of the current map, whose bytes come from the replica. `location` is the file's position in the
+ * task's split. The replica detects whether the file changes.
+ */
 export const openInput: OpenFile = ({ size, location }, opened) => {
   const request = (range: ByteRange): void => {
     while (requested > 0) readInput(Buffer.allocUnsafe(Math.min(requested, PAYLOAD_BYTES_MAX)));

@@ -17,7 +17,9 @@ export class Pacer {
     this.#report = report;
   }
 
-  /** Notes progress on the record path. The faster the steps, the fewer of them read the clock. */
+  /**
+   * Notes one record, value or emitted pair. Reading the clock is costly, so the faster the steps, the fewer read it.
+   */
   step(): void {
     if (++this.#steps < this.#stepsPerCheck) return;
     this.#steps = 0;
@@ -56,7 +58,10 @@ export function traceRecords(fd: number, where: () => RecordRef | undefined): Tr
   return { before: () => write(JSON.stringify(where())), after: () => write('') };
 }
 
-/** As on Hadoop, reading a record or value, emitting, counters and status all count as progress. */
+/**
+ * Returns the job with functions that report progress to `pacer`, which keeps the task from timing out. As on Hadoop,
+ * reading a record or value, emitting, counters and status all count as progress.
+ */
 export function instrument(job: AnyJob, pacer: Pacer, trace: Trace | null): AnyJob {
   const { map, combine, reduce } = job;
   const pacedEmit = memoizeLast(
@@ -103,7 +108,9 @@ function paceValues(values: Iterable<unknown>, pacer: Pacer): Iterable<unknown> 
   return iterator;
 }
 
-/** These calls always read the clock, so a job can rely on them to stay alive. */
+/**
+ * Returns a context whose `counter` and `status` always read the clock, so a slow job can use them to avoid a timeout.
+ */
 function paceContext<C extends Context>(context: C, pacer: Pacer): C {
   // Copy the descriptors, because spreading would invoke the getters.
   const prototype = Reflect.getPrototypeOf(context);

@@ -2,6 +2,9 @@
 //
 // The lock is a Unix socket on which the owner listens, so it is never stolen and never outlives a
 // crash. Each contender creates its own socket before it probes the others.
+//
+// So if two daemons start at once, at least one finds the other's socket listening, and fails. A socket on which nobody
+// listens was left by a crash, and is deleted.
 import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';

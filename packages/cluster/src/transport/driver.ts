@@ -3,6 +3,9 @@
 //
 // If LISPING_RECORD names a directory, each driver writes a file of JSON Lines there: first
 // `{ role, options }`, then `{ method, args, effects }` for every call into the machine.
+//
+// A state machine does no I/O. Each call leaves a list of effects, such as "send this message" or "set this timer". The
+// driver starts them, and passes their results back as further calls.
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';

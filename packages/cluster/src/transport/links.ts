@@ -23,7 +23,10 @@ import { clientTlsOptions } from './tls.ts';
 const SOCKET_OPTIONS = { maxPayload: 16 * 1024 * 1024, perMessageDeflate: false };
 const BUFFERED_BYTES_MAX = 4 * 1024 * 1024;
 const PING_INTERVAL_MS = 2000;
-/** Intervals are counted, not timed, so that a node does not blame its peers for its own pause. */
+/**
+ * A link is closed after this many ping intervals without a response. Intervals are counted, not timed, so that a node
+ * that was itself paused does not close healthy links.
+ */
 const SILENT_INTERVALS_MAX = 5;
 const BACKOFF_MIN_MS = 50;
 const BACKOFF_MAX_MS = 1000;

@@ -1,4 +1,7 @@
-// The primary's data plane as replicas and clients call it. primary/routes.ts is the other side.
+// The client of the primary's HTTP routes (primary/routes.ts), through which replicas and clients transfer files.
+//
+// A blob is an uploaded file, named by its SHA-256. A part is one task's output file. Its captured pairs are what the
+// task has emitted, kept so that `run()` can return them as values.
 import { buffer } from 'node:stream/consumers';
 import { sha256Of } from '@lisping/bundle';
 import { isLispingError } from '@lisping/core';
@@ -243,7 +246,7 @@ export class PrimaryApi {
     return this.#http.json(this.#endpoint, request, v.nullable(v.string()));
   }
 
-  /** `run` is the text that the ids of all jobs of a run contain. */
+  /** Stores the versions of the lake tables that a run reads. `run` is the text that all its job ids contain. */
   async putTableVersions(
     run: string,
     versions: TableVersions,

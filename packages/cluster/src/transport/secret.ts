@@ -4,7 +4,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { errorCode, LispingError } from '@lisping/core';
 import { withWriteErrors } from '@lisping/io';
 
-/** Anyone who records a handshake can test guesses offline, so a password is not enough. */
+/** The minimum length of a secret. A recorded handshake allows guessing offline, so a short password is not enough. */
 const SECRET_LENGTH_MIN = 32;
 const KEY_BYTES = 32;
 
