@@ -60,8 +60,8 @@ function applicationsOf(passes: readonly SubmittedPass[]): string[] {
 
 /** Adds `yarn logs` commands to the hint of a warning whose full description did not fit into Hadoop's counters. */
 function withLogsHint(warning: Warning, passes: readonly SubmittedPass[]): Warning {
-  // Find the passes that can have logged the warning. A trial is a pass that tries one strategy for a join. If it was
-  // abandoned, it has the same index as the pass that replaced it, but its warnings were discarded.
+  // Find the passes that can have logged the warning. A trial is a pass that measures one side of a join. If it was
+  // abandoned, it has the same index as the pass of its join, but its warnings were discarded.
   const ofPass = passes.filter(
     ({ index, round, trial }) =>
       index === (warning.pass?.index ?? 0) &&

@@ -27,7 +27,10 @@ export interface Destination {
   /** Null for HDFS. */
   readonly bucket: S3FileSystem | null;
   readonly staging: StagingArea;
-  /** `written` are the files that the successful attempts have left in HDFS. */
+  /**
+   * Prepares the commit. `written` are the files that the successful attempts have left in HDFS: for S3, their
+   * receipts.
+   */
   beforeCommit(written: readonly FileRef[]): Promise<void>;
   beforeAbort(): Promise<void>;
 }
