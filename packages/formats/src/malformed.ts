@@ -21,7 +21,7 @@ export interface MalformedOption {
 export interface MalformedRecord {
   /** Says what is wrong, but not where. It must depend only on the record, since `tryRead()` writes it. */
   readonly problem: string;
-  /** Follows the place in a message. The same holds for it. */
+  /** More about the problem, shown after the file and offset. Like `problem`, it must depend only on the record. */
   readonly detail?: string;
   readonly record: Omit<RecordRef, 'kind'>;
   /** A remedy other than skipping the record. */

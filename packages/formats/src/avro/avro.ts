@@ -52,7 +52,7 @@ export function avro<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,
 ): InputFormat<RowOf<S>>;
 export function avro<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
-/** No call matches this form. Its type error names the mistake in a schema. */
+/** An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
 export function avro<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & MalformedOption,
 ): never;
@@ -114,7 +114,7 @@ function typeOf(json: string): AvroType {
   return lastSchema.type;
 }
 
-/** Snappy data is followed by the CRC-32 of what it holds. */
+/** Decompresses a block. In Avro, Snappy data ends with the CRC-32 of the decompressed bytes, which is verified. */
 function decompress(codec: BlockCodec | null, block: Buffer): Uint8Array {
   if (codec !== 'raw-snappy') return decompressed(codec, block).bytes;
   const { bytes } = decompressed(codec, block.subarray(0, -4));

@@ -6,7 +6,10 @@ import type { AvroType } from './types.ts';
 
 const SCALE_MAX = 1000;
 
-/** As the specification requires, an unknown or invalid logical type is ignored. */
+/**
+ * Returns `base` with the conversion that its schema's `logicalType` asks for, such as from an int to a Date for
+ * `date`. As the specification requires, an unknown or invalid logical type is ignored.
+ */
 export function logicalType(base: AvroType, schema: Readonly<Record<string, unknown>>): AvroType {
   const { type, logicalType: name, precision, scale = 0, size } = schema;
   const isLocal = String(name).startsWith('local-');

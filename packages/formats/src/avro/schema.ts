@@ -1,4 +1,7 @@
 // Compiles an Avro schema to a function that decodes its values.
+//
+// Avro data has no field names or type tags, so the schema alone says what comes next. For example, the union
+// `["null", "string"]` becomes a function that reads the index of a branch, and then nothing or a string.
 import type { Cursor } from '../binary/cursor.ts';
 import { exactly, structOf, unsupported, widened } from '../binary/description.ts';
 import { createToObject } from '../compile.ts';
@@ -146,7 +149,7 @@ function record(schema: Schema, name: string, named: Names): AvroType {
   };
 }
 
-/** If several branches are not null, a value names its branch, as in Avro's JSON encoding. */
+/** Compiles a union. If several branches are not null, a value names its branch, as in `{ int: 7 }`. */
 function union(branches: readonly AvroType[]): AvroType {
   const others = branches.filter(({ name }) => name !== 'null');
   const readers = branches.map(({ name, read }) =>

@@ -3,7 +3,10 @@ import { Cursor } from '../binary/cursor.ts';
 import type { ReadText } from '../binary/synced-format.ts';
 import type { Describe } from '../binary/description.ts';
 
-/** A null or an empty record takes no bytes, so a corrupt count of them would never reach the end. */
+/**
+ * How many more items than bytes a block may have. A null or an empty record takes no bytes, so a corrupt count of them
+ * would never run into the end of the block.
+ */
 const EMPTY_ITEMS_MAX = 1_000_000;
 
 /** A cursor in a block. */
@@ -24,7 +27,7 @@ export class Decoder extends Cursor {
 }
 
 export interface AvroType {
-  /** What a union calls it. */
+  /** The name of the type, which labels its values in a union of several types. */
   readonly name: string;
   readonly read: (decoder: Decoder) => unknown;
   /** Moves past a value, if that is faster or safer than reading it. */

@@ -18,7 +18,7 @@ export interface BinaryFormat<R> {
   readonly name: string;
   /** Completes "… is not a valid", such as `Parquet file`. */
   readonly kind: string;
-  /** As in `InputFormat`. */
+  /** About how many times larger the rows that a program shuffles are than their file. [default: 1] */
   readonly compressionRatio?: number;
   readonly planSplits: NonNullable<InputFormat<R>['planSplits']>;
   /** Emits the records of the blocks that start in the split. */

@@ -4,9 +4,9 @@ import type { Declaration, ScalarName } from '../types/declaration.ts';
 
 /** Collects where a schema differs from the file. Each entry starts with the path of a field. */
 export interface TypeNotes {
-  /** A copy has the values, with another type. */
+  /** The fields whose exact type a schema lacks. A copy of the file would hold their values with another type. */
   readonly widened: string[];
-  /** A copy lacks the field. */
+  /** The fields that no type of a schema can hold. A copy of the file would lack them. */
   readonly omitted: string[];
 }
 
@@ -36,12 +36,15 @@ export function decimalOf(precision: number, scale: number): Describe {
   return isValidDecimalType(precision, scale) ? exactly(name) : widened(name, 'string');
 }
 
-/** Such columns usually hold whole microseconds. A finer value is an error, and is never rounded. */
+/**
+ * Describes a column of nanoseconds by a type with microseconds, which is all that such columns usually hold. Reading a
+ * finer value is an error, so nothing is rounded.
+ */
 export function nanoseconds(original: string, declared: 'timestamp' | 'datetime'): Describe {
   return widened(`${original}, in nanoseconds,`, declared);
 }
 
-/** The struct has the fields that a type holds. */
+/** Describes a struct, leaving out the fields that no type can hold. */
 export function structOf(fields: readonly (readonly [name: string, Describe])[]): Describe {
   return (path, notes) => {
     const entries = fields.flatMap(([name, describe]) => {

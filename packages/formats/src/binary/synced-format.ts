@@ -1,6 +1,8 @@
 // What Avro files and SequenceFiles have in common: a header, and then blocks with a random sync
 // marker between them. The planner searches for markers, so a split is an exact range of blocks. The
 // reader never searches, so it cannot skip a corrupt block.
+//
+// For example, to plan a split of 128 MiB, the planner jumps about that far ahead, and cuts at the next marker.
 import {
   LispingError,
   type ByteRange,
@@ -14,9 +16,9 @@ import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { binaryFormat, offsetInBlock } from './binary-format.ts';
 import { Cursor, EndOfBytes } from './cursor.ts';
 
-/** Each piece is one request to a remote file system. */
+/** How much is read at a time from a split. On a remote file system, each piece is one request. */
 const PIECE_BYTES = 1024 * 1024;
-/** For a header, or the distance to the next marker, which writers keep to about 100 KB. */
+/** How much is read at a time to parse a header or to find a marker. Writers put markers up to about 100 KB apart. */
 const PROBE_BYTES = 128 * 1024;
 /** The limit of a header or a block, before and after decompression. */
 const BLOCK_BYTES_MAX = 256 * 1024 * 1024;
@@ -124,6 +126,7 @@ class Window {
     return this.#start + this.#cursor.at;
   }
 
+  /** Runs `parse` at the current position. If it runs out of bytes, reads more and runs it again from that position. */
   *parse<T>(parse: (cursor: Cursor) => T): RangeReader<T> {
     for (;;) {
       const { at } = this.#cursor;

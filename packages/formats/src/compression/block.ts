@@ -76,7 +76,7 @@ function decodeAll(codec: Compression, compressed: Uint8Array, bytesMax: number)
   return pieces.length === 1 ? pieces[0]! : plain(Buffer.concat(pieces));
 }
 
-/** A small Buffer shares its memory with others, and its `slice` does not copy. */
+/** Converts a Buffer to a Uint8Array that owns its memory. Small Buffers share theirs, and `slice` does not copy it. */
 function plain(buffer: Buffer): Uint8Array {
   const isWhole = buffer.length === buffer.buffer.byteLength;
   return isWhole ? new Uint8Array(buffer.buffer) : new Uint8Array(buffer);

@@ -24,7 +24,7 @@ export function createSnappyDecoder(): MemberDecoder {
   };
 }
 
-/** Three bytes of Snappy stand for at most 64. */
+/** The highest possible compression ratio, since three bytes of Snappy stand for at most 64. */
 const RATIO_MAX = 22;
 let uncompress: ((input: Uint8Array, length: number) => Uint8Array) | undefined;
 

@@ -1,8 +1,11 @@
 // Notices that the job reads a column that its file lacks (ADR 54).
+//
+// Without a schema, a misspelled `row.pirce` is just undefined. So some rows are watched for reads of missing
+// properties, which become a warning.
 import type { FormatContext } from '@lisping/core';
 import { missingColumnError } from '../schema/read-row.ts';
 
-/** This many rows at the start of a split are watched. It is also the stride after them. */
+/** This many rows at the start of a split are watched, and after them one row in this many. */
 const ROWS_WATCHED = 1_000;
 /** Libraries read such properties of any object, to find out what it is. */
 const PROBED = /^(toJSON|then|length|nodeType|inspect)$|^(__|\$\$|@@)/;

@@ -91,7 +91,7 @@ export function csv<const C extends string>(
 export function csv(
   options?: CsvDialect & { readonly header?: false },
 ): InputFormat<string[]> & OutputFormat;
-/** No call matches this form. Its type error names the mistake in a schema. */
+/** An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
 export function csv<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & CsvTableOptions & CsvDialect,
 ): never;
@@ -133,7 +133,7 @@ function fileSchemaOf(options: CheckedCsvOptions, columns: DeclaredColumns | nul
   return { format: 'csv', columns, hasHeader: header, delimiter, quote, escape, nulls };
 }
 
-/** A guess would either read a header as a row, or lose the first row. */
+/** Throws unless `header` is set. A wrong default would either read a header as a row, or lose the first row. */
 function assertHeaderIsGiven({ header }: CsvOptions): void {
   if (header !== undefined) return;
   const hint =

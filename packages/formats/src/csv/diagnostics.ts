@@ -10,7 +10,7 @@ import type { CsvFields } from './rows.ts';
 /** This many rows at the start of a split must be passed to `checkDelimiter`. */
 export const DELIMITER_ROWS = 2;
 
-/** Further into a split, a row of another length does not suggest a title. */
+/** A row of the wrong length among this many first rows gets the hint that a title may have been read as the header. */
 const TITLE_ROWS_MAX = 20;
 const TITLE_HINT = 'If there is a title above the header, skip its lines with `skipLines`.';
 const SURPLUS_HINT =

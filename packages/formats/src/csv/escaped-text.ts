@@ -26,7 +26,7 @@ const LETTERS = new Map([
   ['\n', 'n'],
   ['\r', 'r'],
 ]);
-/** PostgreSQL would read a byte from such digits, and MySQL the digits. Neither writes them. */
+/** An octal or hexadecimal escape, which is refused: PostgreSQL would read it as a byte, and MySQL as plain text. */
 const NUMERIC_ESCAPE = /^(?:[1-7]|x[\da-fA-F])/;
 
 /** The options of this dialect. */

@@ -1,4 +1,4 @@
-// The options of `csv()`, which are validated when the job is loaded.
+// The options of `csv()`, which are validated when the job file is evaluated.
 import { type MalformedOption, skipsMalformed } from '../malformed.ts';
 import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
 import { asScalar, columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';

@@ -1,5 +1,8 @@
 // Finds the boundaries of records in CSV whose quoted fields may contain line breaks. In valid CSV,
 // a line break ends a record if the number of quotes before it is even.
+//
+// For example, in `1,"a LF b" LF`, the first LF follows one quote and is data. The second follows two and ends the
+// record.
 import { HEADER_BYTES_MAX, type ByteRange, type RangeReader } from '@lisping/core';
 import { csvHeaderLength } from './header.ts';
 import type { CheckedCsvOptions } from './options.ts';
@@ -13,7 +16,7 @@ export function hasPairedQuotes(options: CheckedCsvOptions): boolean {
   return isScannable && escape === quote && comment === null && !relaxQuotes && !skipsMalformed;
 }
 
-/** Implements `CsvInput.scanSplits`. */
+/** Divides a file into ranges of about `splitBytes` that are cut between records. It reads most of the file. */
 export function* scanSplits(
   options: CheckedCsvOptions,
   size: number,

@@ -41,7 +41,8 @@ export function createTypedRecords(
   onMalformed: OnMalformed,
 ): TypedRecords {
   const { nulls, escape } = options;
-  // Unlike `NA`, such a null cannot be text. The text `\N` is spelled `\\N`.
+  // A null that is spelled with an escape, such as `\N`, must not be read as text in a column that forbids null. `NA`
+  // could be text there, but the text `\N` would be spelled `\\N`.
   const isEscapedNull = (spelling: string | undefined): boolean =>
     spelling !== undefined &&
     escape !== false &&

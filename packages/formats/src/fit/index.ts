@@ -1,4 +1,7 @@
 // Finds out whether an output fits a file of the table that it is loaded into (ADR 76).
+//
+// Old and new files must stay readable with one schema. For example, if a file has the columns `id` and `price`, an
+// output that adds a nullable `note` fits it, and one that lacks `price` does not.
 import {
   assert,
   compressionOf,
@@ -56,7 +59,10 @@ export function* compareWithFile(
   }
 }
 
-/** Compares the types of some columns with those in a Parquet file. See `compareParquetTypes`. */
+/**
+ * Compares the types of the columns `names`, by default all that a Parquet file has, with those in that file. Returns
+ * the first misfit, or else the names of the columns whose type the file does not show.
+ */
 export function compareTypes(
   columns: DeclaredColumns,
   { size }: InputFile,

@@ -15,7 +15,7 @@ import {
   type Misfit,
 } from './misfit.ts';
 
-/** The objects that stand for a header. One is not enough, since some writers leave out a null. */
+/** How many objects are read to learn a file's columns. One is not enough, since some writers leave out a null. */
 const SAMPLE_OBJECTS = 100;
 
 export function* compareJson(

@@ -17,7 +17,7 @@ type Statistics = ColumnMetaData['statistics'];
 
 /** What the footer says about the values of a file. */
 interface Evidence {
-  /** Those of a leaf, in each row group. */
+  /** Returns the statistics of a leaf (a scalar column, or a scalar within a nested one) in each row group. */
   statisticsOf(leaf: SchemaTree): Statistics[];
   /** False if the table has other files, which may have nulls where this one has none. */
   readonly isWholeTable: boolean;
@@ -49,7 +49,10 @@ function describeField(node: SchemaTree, evidence: Evidence): Describe {
   };
 }
 
-/** Most writers mark every field as optional, so the statistics say more. A null counts in all its leaves. */
+/**
+ * Returns false if a field is required, or if the statistics show that the whole table has no null in it. Most writers
+ * mark every field as optional, so that mark alone says little. A null in a nested field counts in all its leaves.
+ */
 function mayBeNull(node: SchemaTree, evidence: Evidence): boolean {
   if (node.element.repetition_type === 'REQUIRED') return false;
   const hasNoNulls = (leaf: SchemaTree): boolean =>

@@ -1,13 +1,16 @@
 // Builds the dictionary of a column chunk. It compares encoded values, so one hash table serves all
 // types, and -0 stays different from 0.
+//
+// For example, the values DE, FR, DE, DE become the entries DE, FR and the indexes 0, 1, 0, 0.
 import { ByteWriter } from '@lisping/core';
 import { locateValues, type PlainValues } from './plain.ts';
 
 /** An index has at most 16 bits. */
 const ENTRIES_MAX = 0xffff;
 /**
- * The search ends early if it finds this many different values in hardly more runs of equal values. Such
- * a column is nearly unique, or is sorted, and then compresses better without a dictionary.
+ * The dictionary is abandoned if the first `TRIAL_ENTRIES` different values come in fewer than `TRIAL_RUNS` runs of
+ * equal values, so that hardly any value returns after its run. Such a column is nearly unique, or is sorted, and
+ * compresses better without a dictionary.
  */
 const TRIAL_ENTRIES = 2048;
 const TRIAL_RUNS = TRIAL_ENTRIES + TRIAL_ENTRIES / 16;
@@ -123,7 +126,7 @@ function hashValue(view: DataView, start: number, end: number): number {
   return hash;
 }
 
-/** The first word of a BYTE_ARRAY is its length, so nothing is read beyond a shorter entry. */
+/** Compares a value with an entry. A BYTE_ARRAY starts with its length, so nothing is read beyond a shorter entry. */
 function areEqual(
   view: DataView,
   start: number,

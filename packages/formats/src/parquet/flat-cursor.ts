@@ -1,4 +1,7 @@
 // The position in a scalar column of a row group. It decodes only the pages and the values that are asked for.
+//
+// A column is stored as a sequence of pages. With pages of 1,000 rows, reading row 2,500 parses only the headers of the
+// first two pages, and decompresses the third.
 import type { DecodedArray } from 'hyparquet';
 import type { FlatVector } from '../schema/vectors.ts';
 import {

@@ -1,5 +1,8 @@
 // Selects the rows of a Parquet file that its table has not deleted, and that pass a task's column tests (ADR 81). A
 // test judges each entry of a dictionary once, however many rows have it.
+//
+// A column test predicts from one column that the program's filters will drop a row. For `row.country === 'DE'` and the
+// dictionary DE, FR, it is called twice, and the rows with FR are then dropped by their dictionary index.
 import type { ColumnTest, ColumnTests } from '@lisping/core';
 import type { FileColumns } from '../binary/table-input.ts';
 import type { FlatVector, Vector } from '../schema/vectors.ts';
@@ -7,8 +10,8 @@ import type { ColumnCursor } from './column-cursor.ts';
 import { ReusedArray } from './pages.ts';
 
 /**
- * A test runs only while it has credit, so one that drops few rows costs little. The unit is about the time of
- * one call of a filter.
+ * A test earns credit for each row that it drops, pays `COST` for its work, and runs only while it has credit. So a
+ * test that drops few rows soon stops. The unit is about the time of one call of a filter.
  */
 const CREDIT = {
   initial: 32_768,

@@ -1,5 +1,9 @@
 // Reads and writes Parquet's hybrid of repeated and bit-packed runs, which holds levels and dictionary indexes.
 // See "Run Length Encoding / Bit-Packing Hybrid" in Encodings.md of apache/parquet-format.
+//
+// Each run starts with a varint whose lowest bit gives its kind. For example, 30 ones are the header 60 (twice the
+// count) and the value 1. Eight mixed values are the header 3 (twice the number of groups of eight, plus 1) and their
+// bits.
 import type { ByteWriter } from '@lisping/core';
 
 /** A bit-packed run consists of groups of this many values. */

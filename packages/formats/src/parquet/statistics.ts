@@ -57,7 +57,7 @@ export function findBounds(values: PlainValues): Bounds | null {
   }
 }
 
-/** Both are NaN if a number is. */
+/** Returns the minimum and the maximum. Both are NaN if any of the numbers is. */
 function findRange(numbers: Int32Array | Float32Array | Float64Array) {
   let min = Infinity;
   let max = -Infinity;
@@ -103,7 +103,7 @@ function int64Bounds(words: Int32Array, view: DataView): Bounds {
   return { min: view.getBigInt64(4 * min, true), max: view.getBigInt64(4 * max, true) };
 }
 
-/** Only the first byte has a sign. */
+/** Compares two big-endian integers in two's complement, in which only the first byte has a sign. */
 function compareBigEndian({ bytes, view, starts }: PlainValues, a: number, b: number): number {
   const difference = view.getInt8(starts[a]!) - view.getInt8(starts[b]!);
   if (difference !== 0) return difference;

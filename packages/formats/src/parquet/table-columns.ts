@@ -1,5 +1,7 @@
 // Gives the columns of a Parquet file the names that they now have in its table. A table can rename, drop and add
 // columns without rewriting its files, so it identifies a column by a field id or by a name that never changes.
+//
+// For example, if the file calls field 2 `cost` and the lake table now calls it `price`, the column is read as `price`.
 import { isTableFile, type FilePlace, type TableColumn } from '@lisping/core';
 import { shapeOf, type ColumnNode } from './values.ts';
 
@@ -8,7 +10,7 @@ const UUID_BYTES = 16;
 interface AppliedColumns {
   /** The file's columns, in their order. */
   readonly nodes: readonly ColumnNode[];
-  /** The file's place, with a constant for each column of the table that the file lacks. */
+  /** The file's metadata from its lake table, with a constant added for each column that the file lacks. */
   readonly place: FilePlace | undefined;
 }
 

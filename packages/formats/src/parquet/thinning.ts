@@ -5,7 +5,10 @@
 import { mix32 } from '@lisping/core';
 import type { Group } from './footer.ts';
 
-/** The driver chooses the share for rows of a typical size. A larger row counts as several, or hardly any would be read. */
+/**
+ * The size above which a row counts as several. The share to sample is chosen for rows of a typical size, so a file of
+ * few, large rows would otherwise contribute hardly any.
+ */
 const ROW_BYTES_MAX = 4096;
 
 /** Returns a mask with 1 for each row to skip. `deleted` is such a mask too, and its rows stay skipped. */

@@ -31,7 +31,7 @@ export interface ColumnNode extends SchemaTree {
   readonly defaults?: readonly { readonly name: string; readonly text: string }[];
 }
 
-/** The parameter has the physical type of the column. */
+/** Converts one stored value. Its type depends on the column, so the parameter is `never`, and callers cast to that. */
 export type Convert = (value: never) => unknown;
 
 const identity: Convert = (value) => value;

@@ -12,14 +12,14 @@ import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
 
 const CHUNK_BYTES = 256 * 1024;
-/** After this many bytes, only the records that are shown are still read. */
+/** After this many bytes, reading continues only until the caller's minimum of records is reached. */
 const SAMPLE_BYTES = 4 * 1024 * 1024;
 /** Keeps a quote that is never closed, or a file without line breaks, from being read to its end. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024;
 /** Stops a parser. Formats pass on a LispingError, and would wrap any other. */
 const ENOUGH = new LispingError('LISPING_E_INTERRUPTED', 'Enough records were read');
 
-/** Returns `max` records, or only `min` or more if they are large. */
+/** Returns up to `max` records. After `SAMPLE_BYTES` of the file, it stops reading as soon as it has `min`. */
 export function* firstRecords<R>(
   format: InputFormat<R>,
   file: InputFile,

@@ -1,4 +1,7 @@
 // Guesses the types of columns, and the dialect of CSV, from a sample of text.
+//
+// A column gets the first type that holds all its sampled values. For example, `1` and `2.5` give `number`, but `007`
+// gives `string`, since a number would lose the zeros.
 import { digitsOf, parseDecimal, type Decimal } from '@lisping/core';
 import { structOf, unsupported, type Describe } from '../binary/description.ts';
 import { Numeral } from '../lines/json-numerals.ts';

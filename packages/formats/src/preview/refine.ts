@@ -8,7 +8,7 @@ import { BIGINT, INT } from '../types/numbers.ts';
 import { STRING } from '../types/strings.ts';
 import { DATE } from '../types/times.ts';
 
-/** They hold large integers, fine or distant times, and distant days. */
+/** The types to try if the declared one fails: for large integers, for fine or distant times, and for distant days. */
 const FALLBACKS: readonly ScalarType[] = [BIGINT, STRING, DATE];
 
 export interface Sample {
@@ -17,7 +17,7 @@ export interface Sample {
   readonly isComplete: boolean;
 }
 
-/** `values` are those of the field, as the format reads them without a schema. */
+/** Returns a declaration of the field that fits `values`, its sampled values as they are read without a schema. */
 export function refine(field: Field, values: readonly unknown[], sample: Sample): Declaration {
   const present = values.filter((value) => value !== null);
   const hasNulls = present.length < values.length;

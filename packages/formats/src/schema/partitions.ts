@@ -1,4 +1,6 @@
 // Hive's `column=value` directories, which hold the columns that a table's files leave out.
+//
+// For example, every row of `sales/day=2026-03-01/part-00000` has that `day`, although the file does not store it.
 import {
   describeValue,
   InvalidValueError,
@@ -34,9 +36,9 @@ export interface Partition {
 }
 
 /**
- * Returns the values that the directories of a file, or its table, give to columns. `place` is as in `FormatContext`.
- * If several directories below it name one column, the outermost counts, so that a directory can be
- * skipped without a look inside.
+ * Returns the values that the directories of a file, or its lake table, give to columns. `place` is the file's metadata
+ * from that table, or else the input directory that the user has named. If several directories below the input name one
+ * column, the outermost counts, so that a directory can be skipped without a look inside.
  */
 export function partitionsOf(path: string, place: FilePlace = ''): Map<string, Partition> {
   if (isTableFile(place)) {
@@ -67,7 +69,9 @@ export function overridingTexts({ path, place }: InputDirectory): Map<string, st
   );
 }
 
-/** Implements `TableInput.constantsBelow`. It leaves out a value that does not fit its column. */
+/**
+ * Returns the values that all rows below a directory share, by column. It leaves out one that does not fit its type.
+ */
 export function typedConstantsBelow(
   columns: readonly Field[],
   directory: InputDirectory,
@@ -82,7 +86,10 @@ export function typedConstantsBelow(
   );
 }
 
-/** Implements `TableInput.rangesBelow`. It leaves out a range whose ends do not fit its column. */
+/**
+ * Converts the minimum and maximum that a lake table records for a file's columns from text to values. It leaves out a
+ * range whose type is not ordered, or whose ends do not fit that type.
+ */
 export function typedRangesBelow(
   columns: readonly Field[],
   { ranges }: InputDirectory,
@@ -190,7 +197,7 @@ function nameOf(column: string, text: string | null): string {
   return name.replace(/\._COPYING_$/, '._COPYING%5F'); // readers would skip an unfinished upload
 }
 
-/** As in a key, -0 is 0. */
+/** Returns a value as the name of a directory spells it, before escaping. -0 becomes 0, since they are one key. */
 function typedText(type: ScalarType, value: unknown, path: string): string {
   if (isDate(value)) return dateText(value);
   const text = type.toText(value === 0 ? 0 : value, path);

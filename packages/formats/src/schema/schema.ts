@@ -129,7 +129,8 @@ export function inputOf(
     forDataset: (input) =>
       readsAlike(input, own) ? input : withOverrides(input, { table: OPAQUE_TABLE }),
     select: (names) => inputOf(format, names.map(find), reader, options, schema),
-    // A bad value in any column that is read removes its record.
+    // With `malformed: 'skip'`, a bad value in any column that is read removes its record. Reading fewer columns could
+    // then change the rows, so none may be pruned.
     prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
     typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
     constantsBelow: (directory) => typedConstantsBelow(columns, directory),

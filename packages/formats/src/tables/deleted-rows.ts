@@ -1,6 +1,8 @@
 // The positions of a file's deleted rows, in the compact text in which they reach a task. The text is Base64 of varints:
 // the length of a gap, the length of a run of deleted rows, the next gap, and so on. A few bytes can stand for billions
 // of rows, so nothing here expands a run into its positions.
+//
+// For example, the deleted rows 3, 4, 5 and 9 are the varints 3, 3, 3, 1.
 
 const VARINT_BASE = 128;
 const VARINT_BYTES_MAX = 8;

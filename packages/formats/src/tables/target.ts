@@ -12,7 +12,7 @@ import type { OutputColumns } from '../schema/write-row.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 import { DATE, TIMESTAMP } from '../types/times.ts';
 
-/** A table has only one type for instants. */
+/** The type `date`, stored in microseconds, because a lake table has no type for instants in milliseconds. */
 const DATE_IN_MICROSECONDS: ScalarType<Date> = {
   ...DATE,
   parquet: { ...TIMESTAMP.parquet, store: (value) => BigInt(value.getTime()) * 1000n },

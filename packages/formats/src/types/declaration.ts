@@ -109,7 +109,7 @@ const SCALARS: { readonly [Name in keyof ScalarValues]: ScalarType<ScalarValues[
 };
 
 export const SCALAR_NAMES: readonly string[] = Object.keys(SCALARS);
-/** Each level takes two in Parquet, whose readers stop at 255. */
+/** The deepest nesting of a column. A list or a map takes two levels in Parquet, whose readers stop at 255. */
 const DEPTH_MAX = 100;
 
 /**

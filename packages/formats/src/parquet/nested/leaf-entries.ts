@@ -8,7 +8,7 @@ import { ROW_LEVELS, withinList, withinOptional, type Levels } from './levels.ts
 
 /** With up to this many nodes from a column to its leaf, a level fits in one byte. */
 const DEPTH_MAX = 255;
-/** A leaf is decoded whole before the next one begins, so all share these. A page of a list can fill megabytes. */
+/** The buffers for decoding pages, which can fill megabytes. Leaves are decoded one at a time, so all share them. */
 const BUFFERS = /* @__PURE__ */ new PageBuffers();
 
 export interface LeafEntries {

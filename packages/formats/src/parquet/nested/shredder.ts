@@ -1,4 +1,7 @@
 // Distributes the values of a row to the leaves of its columns, with the levels that `levels.ts` explains.
+//
+// A leaf is a scalar within a column, and Parquet stores each leaf separately. For example, the list
+// `[{ sku: 'a', n: 1 }, { sku: 'b', n: 2 }]` adds 'a' and 'b' to the leaf `sku`, and 1 and 2 to the leaf `n`.
 import type { Field, PhysicalValue } from '../../types/column-type.ts';
 import type { LeafColumn, LeafWriter } from '../leaf-writer.ts';
 import { ROW_LEVELS, withinList, withinOptional } from './levels.ts';
@@ -22,7 +25,7 @@ interface Node {
   readonly repetition: number;
 }
 
-/** Holds no values, so all files and row groups of an output share one. */
+/** Splits rows into the entries of their leaves. It holds no values, so all files of an output share one. */
 export class Shredder {
   /** In the order of the file's chunks. */
   readonly leaves: LeafColumn[] = [];
