@@ -1,6 +1,9 @@
 // Passes the client's analysis of the user's functions to every task (ADR 65). Tasks have no analyzer, yet all tasks
 // must drop the same columns. So the client records the analyzer's answers, and each task replays them after
 // verifying that it has evaluated the same program.
+//
+// The analyzer reads the source of a function. For `(sale) => sale.amount > 0`, it answers that only the column
+// `amount` is read, that the context is not used, and that no outer variable is assigned.
 import {
   hashText,
   assert,
@@ -17,7 +20,7 @@ export interface Analysis extends FunctionAnalyzer {
   readonly toText: () => string;
 }
 
-/** A projection as JSON. */
+/** A projection (the part of a row that a function reads) as JSON. Null means the whole value. */
 type Entries = readonly (readonly [string, Entries])[] | null;
 
 /** The analyzer's answers, with the fingerprints by which a task verifies that it has the same program. */
@@ -83,8 +86,8 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
 function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost): Analysis {
   const recording = JSON.parse(json) as Recording; // written by `record`
   const { shape, functions, columns } = outlinePlan(plan);
-  // A bundler renames variables and folds expressions, so only the names of properties can be compared.
-  // This weaker test misses a function that differs in any other way.
+  // If the task's code was bundled again, its source text differs: a bundler renames variables and folds expressions.
+  // So check only that no function reads a column that it did not name on the client. This misses any other difference.
   const readsNoOtherColumn = (source: string, at: number): boolean =>
     propertiesIn(source).every(
       (name) => !columns.includes(name) || recording.columns[at]?.includes(name),

@@ -2,6 +2,9 @@
 // with a probe row that has only the directory's partition columns. A filter that returns false without accessing
 // anything else would return false for every row in that directory. A file of a table is judged in the same way, and
 // also by the ranges of its columns.
+//
+// For example, `(row) => row.day >= '2026-03-02'` returns false for `day=2026-03-01/`, which is skipped.
+// `(row) => row.amount > 0` accesses a column that the probe row lacks, so the directory is read.
 import {
   assert,
   WHOLE,
@@ -23,7 +26,7 @@ import { branchesOf, type Pass } from './planner/pass.ts';
  */
 const DISQUALIFYING: readonly Unknown['cause'][] = ['clock', 'random', 'context'];
 
-/** Returns a partition filter, by input name, for each input that has a `LeadingFilter` in every use of its rows. */
+/** Returns a partition filter, by input name, for each input whose rows are filtered first wherever they are used. */
 export function createPartitionFilters(
   passes: readonly Pass[],
   host: ProbeHost,
@@ -116,6 +119,7 @@ class DirectoryJudge {
       const inRanges = found && this.#askForRanges(step, known, found);
       if (found === null || inRanges === null) return 'skip';
       obstacles.push({ ...inRanges, site: step.call.site });
+      // Later filters cannot justify skipping if this one has modified the row, or might count rows in its context.
       if (probe.hasModifiedRow || (found.cause !== 'accepts' && step.mayUseContext)) break;
     }
     const obstacle = obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0];
@@ -136,8 +140,9 @@ class DirectoryJudge {
   }
 
   /**
-   * Like `#ask`, for a filter that has been stopped by an unknown column, as `found` says. It calls the filter for every
-   * combination of choices that the ranges leave open.
+   * Asks a filter again after it has accessed a column without a known value, as `found` says. A lake table may give
+   * that column's range in the file. A comparison that the range does not decide is tried both ways, and the result is
+   * null only if the filter rejects the row every time.
    */
   #askForRanges(
     { f, compares }: LeadingFilter,

@@ -90,7 +90,10 @@ async function cancelPasses(
   return { status: 'succeeded', hadEnded: true };
 }
 
-/** Cancels one job, and waits until its outcome is decided. `since` is as for `Client.cancel`. */
+/**
+ * Cancels one job, and waits until its outcome is decided. `since` is a number of jobs that are known to have ended
+ * before this one. It is used only if this client is not yet tracking the job.
+ */
 export async function requestCancel(
   connection: Connection,
   job: JobId,

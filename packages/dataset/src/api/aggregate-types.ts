@@ -25,7 +25,9 @@ export type KeyColumns<K> = [K] extends [Scalar | readonly Key[]]
   : [Key] extends [K]
     ? { key: Scalar | readonly Key[] | undefined }
     : K;
+/** Rejects an aggregate that has the name of a key column. The string appears in the compiler's error. */
 export type Unused<K> = { [N in keyof K]?: 'This name is already a column of the key' };
+/** A row of the result of `aggregate()`: the key columns `K`, and the value of each aggregate in `A`. */
 export type Results<K, A> = {
   [N in keyof K | keyof A]: N extends keyof K
     ? K[N]
@@ -34,7 +36,9 @@ export type Results<K, A> = {
       : never;
 } & {};
 
-/** The type of a sum of `V`. A sum of no values is the number 0, whatever their type would be, unless there is a `Zero`. */
+/**
+ * The type of a sum of `V`. Null becomes 0, the sum of no values. If `decimal(0)` is passed as `Zero`, it is Decimal.
+ */
 export type SumOf<V, Zero> = [Zero] extends [never] ? Total<V> : Decimal;
 type Total<V> = V extends null | 0 ? 0 : V extends number ? number : V extends bigint ? bigint : V;
 

@@ -104,7 +104,10 @@ function rejectionLimitOf(call: MethodCall, options: unknown): number | undefine
   return maxRejected === undefined ? undefined : asFraction(call, maxRejected, 'a maxRejected');
 }
 
-/** Returns the two results of a `tryMap` or a `tryRead`, given its outcomes and its `maxRejected`. */
+/**
+ * Returns the two results of a `tryMap` or a `tryRead`. `outcomes` has a result or a rejection for each input row, and
+ * `limit` is the option `maxRejected`.
+ */
 function separate(outcomes: Node, limit: number | undefined): Record<'rows' | 'rejected', Node> {
   const { call } = outcomes;
   const countsLines = outcomes.kind === 'read' && outcomes.format.csv !== undefined;

@@ -27,13 +27,16 @@ export type Column<T, V = Key> = Listed<keyof ColumnsOf<T, V> & string>;
 type ColumnsOf<T, V> = T extends Scalar | readonly unknown[]
   ? {}
   : { [C in keyof T & string as NameOf<C, T[C], V> | GenericNameOf<C, T[C], V>]: unknown };
-/** The second name exists only to appear in the error about the first. */
+/**
+ * The name `C` if its column holds a `V`. For a column that may also be undefined, it is a sentence instead, which the
+ * compiler shows among the valid names when it rejects `C`.
+ */
 type NameOf<C extends string, Actual, V> = [Actual] extends [V]
   ? C
   : [Actual] extends [V | undefined]
     ? `${C} may be undefined: use ?? null`
     : never;
-/** For a column whose own type is generic, as in `{ id: T['id'] }`. */
+/** Like `NameOf`, but it also resolves for a column whose own type is generic, as in `{ id: T['id'] }`. */
 type GenericNameOf<C extends string, Actual, V> = C &
   keyof (Actual extends V ? Record<C, unknown> : {});
 
@@ -63,6 +66,7 @@ type OfAnyLength<U, C> = C extends keyof U
 type SameColumns<U, K> = K extends readonly Key[]
   ? { readonly [I in keyof K]: Column<U, Like<K[I]>> }
   : never;
+/** The keys that can be compared with `K`. For example, `Like<'a'>` is `string | null`. */
 type Like<K> =
   null | (K extends readonly Key[] ? { readonly [I in keyof K]: Widen<K[I]> | null } : Widen<K>);
 type Widen<K> = K extends string

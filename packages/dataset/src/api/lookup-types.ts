@@ -12,8 +12,11 @@ type Added<U, C> = C extends readonly string[]
   ? { [N in C[number]]: U[N & keyof U] }
   : { -readonly [N in keyof C]: U[C[N] & keyof U] };
 
-/** `unknown` if the rows can take the columns of `C`, and otherwise a text that appears in the error. After a misspelled
- * column, `C` is its whole constraint, which gives the better error. */
+/**
+ * Checks that the rows `T` do not already have the columns that `C` adds. It is `unknown` if they do not, and otherwise
+ * a sentence that appears in the compiler's error. After a misspelled column, TypeScript infers the whole constraint
+ * for `C`. The check is then skipped, so that the error is about the spelling.
+ */
 export type FreeNames<T, U, C> = (T extends readonly unknown[]
   ? { verdict: 'The row must be an object: map() the pairs of a join first' }
   : {
@@ -22,7 +25,7 @@ export type FreeNames<T, U, C> = (T extends readonly unknown[]
         : Verdict<keyof T & keyof Added<U, C> & string, T, C>;
     })['verdict'];
 
-/** A row with an index signature may have any name, so only the run can tell. */
+/** The error text for the `Taken` names, or `unknown`. A row with an index signature is checked only at run time. */
 type Verdict<Taken extends string, T, C> = [Taken] extends [never]
   ? unknown
   : string extends keyof T

@@ -79,7 +79,7 @@ export interface Separated<T, R> {
   readonly rejected: Dataset<R>;
 }
 
-/** A `Column`. An error would show an imported alias by its name, and not list the columns. */
+/** The name of a column of `T` that holds a `V`. It wraps `Column`, so that errors list the names and not the alias. */
 type Name<T, V = Key> = Listed<Column<T, V> & string>;
 type JoinKey<T> = Listed<Name<T> | ((row: T) => Key) | readonly Name<T>[] | PairHint<T>>;
 /** The only name that the pairs of a join have. It exists to appear in the error about any other. */
@@ -435,8 +435,9 @@ export type Sorted<T> = Dataset<T> & {
 
 type KeyFunction<T, K> = (row: T) => K;
 /**
- * `C` is a function, or the names of columns. After a wrong name it is its whole constraint, which has both. The
- * key then has every column and takes no name, so that the next steps add no errors to the first.
+ * The result of `groupBy()`, where `C` is a key function or the names of columns. After a misspelled name, TypeScript
+ * infers the whole constraint for `C`, which has both. The last branch handles that: the key has every column and
+ * reserves no name, so that the next steps add no errors to the first.
  */
 type GroupsBy<T, K, C> = [Extract<C, string>] extends [never]
   ? Groups<K, T>

@@ -40,6 +40,7 @@ export function unusedExpectationWarnings(plan: Plan): Warning[] {
     );
 }
 
+/** Identifies where the rows come from: the name of each input, and the call site of each `fromRows()`. */
 function sourcesOf(roots: readonly Node[]): string[] {
   return nodesOf(roots).flatMap((node) => {
     if (node.kind === 'read') return [node.name];

@@ -10,7 +10,10 @@ export interface WindowColumn<R> {
 }
 
 export type WindowColumns = Record<string, WindowColumn<unknown>>;
-/** It has this form for generic functions, as explained at `Column`. */
+/**
+ * Rejects a window column whose name the row already has. The strings appear in the compiler's error. The conditional
+ * type is indexed by `names`, because TypeScript would not evaluate a bare one in a generic function.
+ */
 export type NewNames<T> = (T extends readonly unknown[]
   ? { names: Record<string, 'The row must be an object: map() the pairs of a join first'> }
   : { names: { [N in keyof T]?: 'This name is already a column of the row' } })['names'];

@@ -1,4 +1,5 @@
-// Lists the operators whose rows a run counts (ADR 88). Rules copy and replace nodes, so an operator is identified by its call.
+// Lists the operators whose rows in and out a run counts for its summary (ADR 88). Optimizer rules copy and replace
+// nodes, so an operator is identified by the method call that created it.
 import type { CountedOperator } from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';

@@ -85,7 +85,7 @@ function describeArguments(node: Node): string {
   }
 }
 
-/** Returns the name of a rule. */
+/** Returns the quoted name of an expectation, such as `"at least 10 rows"`. */
 export function describeExpectation(expectation: Expectation): string {
   switch (expectation.kind) {
     case 'test':

@@ -1,5 +1,7 @@
 // Finds the calls of `sortBy` that have no effect, in a plan as the API has built it. An order is used
 // only by an output, by `limit`, or by sorted groups.
+//
+// For example, in `sales.sortBy('day').groupBy('shop').flatMapGroups(f)`, the shuffle loses the order before `f` runs.
 import { describeNode, describeOrder } from './describe.ts';
 import type { Aggregation, Order } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';

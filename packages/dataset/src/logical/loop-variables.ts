@@ -1,4 +1,7 @@
 // Finds the loop variables that each node depends on. A node must be computed inside the loops of those variables.
+//
+// In `start.iterate((current) => current.union(extra.filter(f)), …)`, the loop variable is `current`. The union depends
+// on it, and runs in every round. The filter does not, and runs once before the loop.
 import { callError } from './call.ts';
 import type { Node, Plan, VariableNode } from './nodes.ts';
 import { nodesOf, parentsOf } from './traverse.ts';

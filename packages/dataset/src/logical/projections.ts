@@ -1,4 +1,8 @@
 // Finds the part of each node's rows that a program can observe, from its outputs back to its inputs.
+//
+// Such a part is called a projection: `WHOLE`, `NOTHING`, or a map from column names to their own projections. In
+// `sales.filter((s) => s.amount > 0).select('shop')`, the output observes `shop` of the filter's rows, and so the
+// filter observes `shop` and `amount` of `sales`. No other column has to be read.
 import {
   NOTHING,
   projectionAt,
@@ -146,7 +150,10 @@ export class Projections {
     }
   }
 
-  /** The row keeps any column with one of the new names, so that such a column is an error with and without pruning. */
+  /**
+   * Returns what a lookup observes of each `[row, match]` pair. The row keeps any column that has one of the new names,
+   * so that the name clash is an error with and without pruning.
+   */
   #ofPair({ columns }: AttachNode, result: Projection): Projection {
     const ofRow = unionOf(result, presenceOf(columns.map(({ name }) => name)));
     const ofMatch = columns

@@ -21,7 +21,7 @@ export type RejectedRecord = {
 
 /** A row for which the function of `tryMap()` threw. */
 export type RejectedRow<T> = {
-  /** As in `RejectedRecord`. It is null wherever `context.input` is not valid. */
+  /** The row's file, relative to the directory of the input. It is null wherever `context.input` is not valid. */
   file: string | null;
   offset: number | null;
   row: T;
@@ -49,7 +49,7 @@ export function outcomesOf(format: InputFormat<unknown>): InputFormat<unknown> {
   return withAllColumns(tagging);
 }
 
-/** A bad value in any column rejects its record, so no rule may narrow the format. */
+/** Disables column pruning for a format. A bad value in any column must reject its record, even if it is unused. */
 function withAllColumns<R>(format: InputFormat<R>): InputFormat<R> {
   if (format.table === undefined) return format;
   return withOverrides(format, { table: { ...format.table, select: null, prunable: undefined } });

@@ -1,5 +1,7 @@
 // Finds the places where a program compares a `day`, `timestamp` or `datetime` with text of another spelling. These
 // types are strings, so such a comparison is silently wrong for some values.
+//
+// For example, `row.at <= '2026-03-02'` is false for the timestamp '2026-03-02T00:00:00.000000Z', which is longer.
 import { createWarning, type Comparison, type SourceAnalyzer, type Warning } from '@lisping/core';
 import { describeNode } from './describe.ts';
 import type { JoinKey } from './expressions.ts';
@@ -17,7 +19,10 @@ const SPELLINGS = {
 
 type TimeType = keyof typeof SPELLINGS;
 
-/** A prefix sorts before every text that starts with it, so it is the first instant of its period. */
+/**
+ * The operators that are safe with a prefix such as '2026-03'. A prefix sorts before every text that starts with it, so
+ * it acts as the first instant of its period.
+ */
 const OPERATORS_FOR_PREFIXES: readonly Comparison['operator'][] = ['>=', '<', 'startsWith'];
 
 /** Returns the warnings for a plan as the API has built it. Without an analyzer, it looks only at the keys of joins. */
@@ -70,8 +75,9 @@ function joinWarnings(join: JoinNode): Warning[] {
 }
 
 /**
- * A period may be given in days for a row with a timestamp, since a day sorts like its first instant. The reverse is wrong:
- * '2026-03-01' sorts before '2026-03-01T00:00:00.000000Z', so the row would miss a period that begins at that midnight.
+ * Warns if the time columns of an `asOf` lookup have types that compare wrongly. A period may be given in days for a
+ * row with a timestamp, since a day sorts like its first instant. The reverse is wrong: '2026-03-01' sorts before
+ * '2026-03-01T00:00:00.000000Z', so the row would miss a period that begins at that midnight.
  */
 function periodWarnings({ asOf, left, other }: JoinNode): Warning[] {
   const ofRow = asOf && timeTypeOf(left, [asOf.at]);

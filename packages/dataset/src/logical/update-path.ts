@@ -50,8 +50,9 @@ export function updateFactsOf(plan: Plan): UpdateFacts[] {
       const selection = findSelection(path, (node) => isMerge(node) || node.kind === 'union');
       return { input, obstacle: findSchemaObstacle(path.read, write), selection };
     }
-    // `orders.filter(isToday).merge(…).sortBy('id')` has no path, but makes the same mistake. A union is allowed here,
-    // since its sides may divide the table between them, as in `old.map(f).union(recent.map(g))`.
+    // `orders.filter(isToday).merge(…).sortBy('id')` has no path, but its filter would still delete all other rows. A
+    // union is allowed here, since its sides may divide the table between them, as in
+    // `old.map(f).union(recent.map(g))`.
     const chain = findPath(write.parent, input, receiversOf);
     const selection = chain === null ? undefined : findSelection(chain, isMerge);
     return { input, obstacle: describeEnd(write.parent, input), selection };

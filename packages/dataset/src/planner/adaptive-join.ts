@@ -23,7 +23,9 @@ import {
 const SIDES: readonly JoinSide[] = ['left', 'other'];
 
 export interface JoinAlternatives {
-  /** The auxiliary passes. They have no stand-in yet. */
+  /**
+   * The passes that the driver may run for the join. The planner adds the stand-ins, which replace the shuffle pass.
+   */
   readonly passes: JoinPasses;
   /** The inputs of the shuffle join, for each side. None of them is read if the driver chooses a broadcast. */
   readonly shuffled: readonly (readonly Branch[])[];
@@ -32,9 +34,12 @@ export interface JoinAlternatives {
 }
 
 /**
- * Plans the auxiliary passes, the shuffle and the broadcasts of an adaptive join. The branches in `sides`, which produce
- * the rows of each side, are copied into every alternative. Exactly one copy of each branch runs to completion, so no
- * copy is marked as repeated. `fixedShare` is the `share` of the join's `FixedLimit`, if it has one.
+ * Plans the auxiliary passes, the shuffle and the broadcasts of an adaptive join. `sides` has the branches (a source
+ * and its map steps) that produce each side. They are copied into every alternative. Exactly one copy runs to
+ * completion, so every copy may report counters.
+ *
+ * A join that leads to an output must choose the same strategy on every host, so its memory limit is fixed.
+ * `fixedShare` is then its fraction of that limit.
  */
 export function planAlternatives(
   join: JoinNode,

@@ -54,11 +54,14 @@ export type JoinPasses = AdaptiveJoin<Pass>;
 export interface Branch {
   readonly source: Source;
   readonly steps: readonly FusedStep[];
-  /** The branch runs only if the driver has made all these choices. */
+  /** The branch runs only if, for each of these joins, the driver has chosen that tasks hold `loaded` in memory. */
   readonly choices: readonly { readonly join: JoinNode; readonly loaded: JoinBuild }[];
 }
 
-/** Where a branch reads its rows: an input, an earlier pass or a loop variable. For `isRepeated`, see `FusedStep`. */
+/**
+ * Where a branch reads its rows: an input, an earlier pass or a loop variable. `isRepeated` means that another branch
+ * reads the same input, and reports its counters and warnings.
+ */
 export type Source =
   | { readonly kind: 'input'; readonly node: SourceNode; readonly isRepeated: boolean }
   | { readonly kind: 'pass'; readonly pass: Pass }

@@ -1,5 +1,9 @@
 // Cuts a logical plan into passes: one pass per shuffle, with the steps around it fused into its map and
 // its reduce, as in FlumeJava (Chambers et al., PLDI 2010).
+//
+// For example, `read(…).filter(f).distinct().map(g)` is one pass: `f` runs in its map tasks, and `g` in its reduce
+// tasks. A step is an operator that takes one row at a time. A branch is one input of a pass: a source and its map
+// steps. An adaptive join is one that the driver may turn into a broadcast at run time, so both ways are planned.
 import { type FinalShuffle, assert, WHOLE } from '@lisping/core';
 import { LoopVariables } from '../logical/loop-variables.ts';
 import type {
@@ -72,7 +76,10 @@ class Planner {
   readonly #storedInOnePart = new Map<Node, Pass>();
   /** Caches the results of `#branchesOfAdaptive`, so that each join is planned only once. */
   readonly #fused = new Map<Node, readonly Branch[]>();
-  /** The `share` of each join that has a `FixedLimit`. */
+  /**
+   * For each adaptive join that leads to an output: its fraction of the memory limit for broadcast tables. That limit
+   * is the same on every host, since the strategy of such a join decides the order of the output.
+   */
   readonly #fixedShares = new Map<JoinNode, number>();
   /** The nodes that an earlier branch runs. A repeated node must not increment its counters again. */
   readonly #counted: (SourceNode | StepNode)[] = [];

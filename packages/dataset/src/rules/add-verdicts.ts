@@ -8,7 +8,7 @@ import type { ExpectNode, Node, Plan } from '../logical/nodes.ts';
 import { countUses, parentsOf, transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
-/** Each rule with a `maxFailed` reports its failures in a counter, and Hadoop limits the counters of a pass. */
+/** The most rules with a `maxFailed` in one verdict. Each needs a counter, and Hadoop limits the counters of a pass. */
 const TOLERANT_RULES_MAX = 16;
 
 export function addVerdicts(plan: Plan, { isPreview }: RuleContext): Plan {
@@ -40,7 +40,7 @@ function canShareVerdict(node: Node): node is ExpectNode {
   );
 }
 
-/** Returns a node that has one finding for each row. A `unique` rule is the only rule of its node. */
+/** Returns a node with one finding per row, which says what rules it breaks. A `unique` rule is alone in its node. */
 function findingsOf({ call, parent, expectations }: ExpectNode): Node {
   const key = expectations.find((each) => each.kind === 'unique')?.key;
   if (key === undefined)

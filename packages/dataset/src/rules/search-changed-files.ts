@@ -6,6 +6,9 @@
 //   orders.semiJoin(changes, 'id', 'id').map(fileOfRow).distinct()
 //
 // The rule copies the path, so every other use of the table, or of a dataset on the path, still sees all rows.
+//
+// The path is the chain of operators from the read to the write. Each passes on unchanged the rows that it does not
+// touch.
 import { assert } from '@lisping/core';
 import type { JoinNode, Node, Plan, SearchAction } from '../logical/nodes.ts';
 import { findPath, type UpdatePath } from '../logical/update-path.ts';
