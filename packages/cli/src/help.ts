@@ -1,4 +1,4 @@
-// Connects oclif's generated help to --json, NO_COLOR and our exit codes.
+// Groups the commands in oclif's generated help, and connects that help to --json, NO_COLOR and our exit codes.
 import { stripVTControlCharacters } from 'node:util';
 import { Help, type Hook, type Interfaces } from '@oclif/core';
 import { normalizeArgv } from '@oclif/core/help';
@@ -9,6 +9,15 @@ import { success } from './outcome.ts';
 
 const MAX_WIDTH = 100;
 const HELP_ARGS = ['--help', '-h', 'help'];
+
+/** The sections of `lisping --help`, with the ids of their commands and topics. The rest are listed under OTHER. */
+const SECTIONS = {
+  PROGRAMS: ['init', 'head', 'run', 'explain'],
+  TABLES: ['table:history', 'table:restore', 'table:vacuum', 'repair'],
+  TESTING: ['check', 'sim', 'replay'],
+  HADOOP: ['submit', 'doctor', 'hdfs'],
+  'YOUR OWN CLUSTER': ['primary', 'replica', 'status', 'logs', 'cancel'],
+};
 
 /** The `helpClass` in package.json. */
 export default class LispingHelp extends Help {
@@ -22,6 +31,24 @@ export default class LispingHelp extends Help {
       const plain = stripVTControlCharacters(this.#text);
       return success({ help: plain }, stdout.hasColor ? this.#text : plain);
     });
+  }
+
+  protected override async showRootHelp(): Promise<void> {
+    const listed = Object.values(SECTIONS).flat();
+    const others = visibleIds(this.config).filter(
+      (id) => !id.includes(':') && !listed.includes(id),
+    );
+    const width = Math.max(...[...listed, ...others].map(({ length }) => length));
+    this.log(`${this.formatRoot()}\n`);
+    for (const [title, ids] of Object.entries({ ...SECTIONS, OTHER: others })) {
+      const rows = ids.map((id) => [id.replace(':', ' ').padEnd(width), this.#summaryOf(id)]);
+      this.log(`${this.section(title, this.renderList(rows, { indentation: 2 }))}\n`);
+    }
+  }
+
+  #summaryOf(id: string): string | undefined {
+    const command = this.config.findCommand(id);
+    return command === undefined ? this.config.findTopic(id)?.description : this.summary(command);
   }
 
   protected override log(...args: string[]): void {

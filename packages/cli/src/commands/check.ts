@@ -6,7 +6,7 @@ import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class CheckCommand extends BaseCommand {
-  static override summary = 'Find bugs in a job that would only show on a cluster';
+  static override summary = 'Find bugs in a program that would only show on a cluster';
   static override usage = 'check JOB [--input PATH]... [FLAGS]';
   static override description = `Runs the TypeScript compiler on the job file, and then tests the program on its input. No output is written.
 

@@ -1,4 +1,4 @@
-// `lisping init`: creates a project with a job, sample input and tests.
+// `lisping init`: creates a project with a program, sample input and tests.
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
 import { stringArg } from '../flags/types.ts';

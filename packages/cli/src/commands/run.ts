@@ -16,7 +16,7 @@ import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class RunCommand extends BaseCommand {
-  static override summary = 'Run a job on this machine or on a cluster';
+  static override summary = 'Run a program on this machine or on a cluster';
   static override usage = 'run JOB --input PATH... --output DIR [FLAGS]';
   static override description = `Splits, partitions and sorts as Hadoop does, so the output is byte-identical to that of "lisping submit".
 

@@ -8,7 +8,7 @@ import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class SimCommand extends BaseCommand {
-  static override summary = 'Test a job on a simulated cluster with injected faults';
+  static override summary = 'Test a program on a simulated cluster with injected faults';
   static override usage = 'sim [JOB] [FLAGS]';
   static override description = `Runs the job on a deterministic simulation of a cluster, compares its output with a sequential run, and checks the protocol's invariants. One such run, with all its passes, is called a schedule. A failing schedule is minimized and printed with an ID for "lisping replay". Of a dataset's input that is too large for memory, only the start is simulated.
 

@@ -17,7 +17,7 @@ import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class SubmitCommand extends BaseCommand {
-  static override summary = 'Run a job on a Hadoop cluster';
+  static override summary = 'Run a program on a Hadoop cluster';
   static override usage = 'submit JOB --input PATH... --output PATH [FLAGS]';
   static override description = `Bundles the job, runs it with Hadoop Streaming and waits for it to finish. Ctrl-C asks whether to kill the job on the cluster.
 

@@ -9,7 +9,9 @@ afterAll(() => sandbox.remove());
 test.each([[[]], [['help']], [['-h']]])('%j lists the commands', { tags: 'long' }, async (args) => {
   const result = await sandbox.lisping(...args);
   expect(result).toMatchObject({ code: 0, stderr: '' });
-  expect(result.stdout).toMatch(/\n {2}hdfs [^]*\n {2}replay [^]*\n {2}run [^]*\n {2}sim /);
+  expect(result.stdout).toMatch(
+    /\n {2}run +Run [^]*\n {2}table history [^]*\n {2}sim [^]*\n {2}hdfs +Manage [^]*\n {2}version /,
+  );
 });
 
 test.each([
