@@ -182,3 +182,15 @@ test('refuses ORC', { tags: 'long' }, async () => {
   const { code, stderr } = await sandbox.lisping('head', 'table.orc');
   expect([code, stderr]).toEqual([2, expect.stringContaining('it is an ORC file')]);
 });
+
+test('a table has `int` in its nested columns, unless a value needs `bigint`', async () => {
+  const { fromRows, mapOf, parquet, run } = lisping;
+  const schema = { items: [{ n: 'int', id: 'bigint' }], votes: mapOf('bigint', 'int') } as const;
+  const votes: [bigint, number][] = [[2n ** 60n, 2]];
+  const rows = fromRows([{ items: [{ n: 1, id: 2n ** 60n }], votes }]);
+  await run(rows.write(parquet({ schema })), { output: sandbox.file('delta'), delta: true });
+  expect((await show('delta')).fields).toMatchObject({
+    options: { schema },
+    rows: [{ items: [{ n: 1 }] }],
+  });
+});

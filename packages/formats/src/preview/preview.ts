@@ -179,13 +179,15 @@ function withoutZones(row: Row, columns: Columns): Row {
 
 function sentencesOf(format: string, { widened, omitted }: TypeNotes): string[] {
   const sentences: string[] = [];
+  // A dataset can read JSON without a schema, but not Parquet or Avro.
+  const place = format === 'jsonLines' ? '' : ', in a job()';
   if (widened.length > 0)
     sentences.push(
       `A copy has the same values, but other types, in: ${widened.join(', ')}. It fails at a value that does not fit.`,
     );
   if (omitted.length > 0)
     sentences.push(
-      `A schema has no type for these columns: ${omitted.join(', ')}. To read these too, use ${format}() without a schema, in a job().`,
+      `A schema has no type for these columns: ${omitted.join(', ')}. To read these too, use ${format}() without a schema${place}.`,
     );
   return sentences;
 }

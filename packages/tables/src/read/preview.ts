@@ -23,14 +23,17 @@ export async function previewTable(
   // Suggest `int`, a JavaScript number, for a 64-bit column, unless one of its known values needs a `bigint`.
   const safe = safeIntegerColumns(table, found);
   const schema = schemaOf(
-    table.columns.map((column) => (safe.has(column) ? { ...column, type: 'int' } : column)),
+    table.columns.map((column) =>
+      safe.has(column)
+        ? { ...column, type: 'int' }
+        : narrowChildren(
+            column,
+            found.map((row) => row[column.name]),
+          ),
+    ),
   );
-  const rows = found.map((row) => {
-    const numbers = [...safe].map(
-      ({ name }) => [name, row[name] === null ? null : Number(row[name])] as const,
-    );
-    return { ...row, ...Object.fromEntries(numbers) };
-  });
+  // Read the rows again, so that they have the types of the suggested schema.
+  const rows = await firstRows(files, table, schema, count);
   const version = table.version === null ? 'without a commit' : `at version ${table.version}`;
   const notes = [`${table.kind} table ${version}, with ${plural(table.files.length, 'file')}.`];
   const omitted = table.columns
@@ -76,7 +79,6 @@ async function firstRows(
 
 /** Returns the columns of 64 bits whose values in `rows` and in the table's metadata are all safe integers. */
 function safeIntegerColumns({ columns, files }: LakeTable, rows: readonly Row[]): Set<TableColumn> {
-  const isSafe = (value: unknown): boolean => Number.isSafeInteger(Number(value ?? 0));
   const safe = new Set(
     columns.filter(
       ({ name, type, initialValue }) =>
@@ -92,4 +94,33 @@ function safeIntegerColumns({ columns, files }: LakeTable, rows: readonly Row[])
     }
   }
   return safe;
+}
+
+/**
+ * Changes `bigint` to `int` inside a list, a map or a struct, wherever the column's `values` have only safe integers. The
+ * ranges of a table's files cover only top-level columns, so they cannot help here.
+ */
+function narrowChildren(column: TableColumn, values: readonly unknown[]): TableColumn {
+  const children = column.children?.map((child, position) => {
+    const inner = values.flatMap((value) => childValues(column, child, position, value));
+    const isInt = child.type === 'bigint' && [child.initialValue, ...inner].every(isSafe);
+    return isInt ? { ...child, type: 'int' } : narrowChildren(child, inner);
+  });
+  return { ...column, children };
+}
+
+/** Returns the values of `child` within one value of `parent`. A map is an array of `[key, value]` pairs. */
+function childValues(
+  parent: TableColumn,
+  child: TableColumn,
+  position: number,
+  value: unknown,
+): unknown[] {
+  if (typeof value !== 'object' || value === null) return [];
+  if (!Array.isArray(value)) return [Reflect.get(value, child.name)];
+  return parent.type === 'map' ? value.map((pair: readonly unknown[]) => pair[position]) : value;
+}
+
+function isSafe(value: unknown): boolean {
+  return Number.isSafeInteger(Number(value ?? 0));
 }
