@@ -76,7 +76,9 @@ function formatDeclaration(context, model, level) {
     .map(({ name, comment }) => `- \`${name}\`: ${partials.comment(comment).trim()}`);
   const comments = [model, ...signatures].flatMap(({ comment }) => comment ?? []);
   const bases = model.extendedTypes?.filter(({ reflection }) => reflection?.isDeclaration()) ?? [];
-  const isOwn = ({ inheritedFrom }) => bases.length === 0 || !inheritedFrom;
+  // A member that comes from a base type without a section is listed here, since it would otherwise appear nowhere.
+  const isOwn = ({ name, inheritedFrom }) =>
+    !inheritedFrom || !bases.some(({ reflection }) => reflection.getChildByName([name]));
   const members = [
     ...(model.children?.filter(isOwn) ?? []),
     ...[model, ...parameters]
