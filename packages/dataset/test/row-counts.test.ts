@@ -102,3 +102,62 @@ test('rejecting every record is a warning, unless there is a limit', async () =>
   expect(await warningsOf()).toEqual(['tryRead shops has rejected every row: 4 rows in all']);
   expect(await warningsOf({ maxRejected: 1 })).toEqual([]);
 });
+
+async function passOperatorsOf(program: unknown, optimize = true) {
+  const { summary } = await runInMemory(program, INPUTS, { optimize, taskMemoryBytes: 1e6 });
+  return summary.passOperators?.map(({ pass, name, rowsIn, rowsOut }) => [
+    pass,
+    name,
+    rowsIn,
+    rowsOut,
+  ]);
+}
+
+test.each([
+  ['broadcast', true, 1],
+  ['shuffled', false, 0],
+])(
+  'a %s join and its neighbors are listed in the pass that runs them',
+  async (_, optimize, pass) => {
+    const program = sales
+      .semiJoin(shops, 'shop', 'id')
+      .flatMap(({ id }) => [id, id, id])
+      .map((id) => id % 2)
+      .distinct();
+    expect(await passOperatorsOf(program, optimize)).toEqual(
+      expect.arrayContaining([
+        [0, 'read shops', 4, 4],
+        [pass, 'read sales', 100, 100],
+        [pass, 'semiJoin sales with shops on shop', 100, 40],
+        [pass, 'flatMap', 40, 120],
+        [pass, 'map', 120, 120],
+        [1, 'distinct', 120, 2],
+      ]),
+    );
+  },
+);
+
+test('an operator after a union has the rows of all branches, and unknown rows are null', async () => {
+  const program = sales
+    .map(({ id }) => ({ id }))
+    .union(shops)
+    .flatMap((row) => [row, row])
+    .flatMap((row) => [row])
+    .filter(({ id }) => id === 2);
+  expect(await passOperatorsOf(program)).toEqual([
+    [0, 'read sales', 100, 100],
+    [0, 'map', 100, 100],
+    [0, 'read shops', 4, 4],
+    [0, 'flatMap', 104, null],
+    [0, 'flatMap', null, null],
+    [0, 'filter', 208, 6],
+  ]);
+});
+
+test('a read that a verdict repeats names the pass that counts its rows', async () => {
+  const { summary } = await runInMemory(shops.expectCount({ min: 1 }), INPUTS);
+  expect(summary.passOperators).toMatchObject([
+    { pass: 0, name: 'read shops', rowsOut: null, countingPass: 1 },
+    { pass: 1, name: 'read shops', rowsOut: 4 },
+  ]);
+});

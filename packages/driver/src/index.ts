@@ -81,4 +81,5 @@ export {
   type TableVersions,
 } from './table-inputs.ts';
 export { openOutput, type OutputPlan, type OutputTarget } from './output-target.ts';
+export type { PassOperator } from './pass-operators.ts';
 export type { OperatorSummary } from './operator-rows.ts';

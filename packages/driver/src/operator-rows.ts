@@ -8,7 +8,7 @@ import {
   plural,
   rowCountsIn,
   statisticsOf,
-  type CountedOperator,
+  type ProgramOperator,
   type RowCounts,
   type SourceRef,
   type Warning,
@@ -17,7 +17,7 @@ import type { PassPlan, PassResult } from './engine.ts';
 
 /** The rows into and out of one operator of a dataset. In a loop, they are the sums over all rounds. */
 export interface OperatorSummary {
-  readonly kind: CountedOperator['kind'];
+  readonly kind: ProgramOperator['kind'];
   /** The display name, such as `join sales with shops on shop`. */
   readonly name: string;
   /** The call in the job file. Absent for a program that was passed as an object. */
@@ -39,28 +39,35 @@ export interface OperatorSummary {
   readonly droppedEarly?: number;
 }
 
-interface CountedPass {
+export interface CountedPass {
   readonly plan: PassPlan;
   readonly result: PassResult;
 }
 
 /** Returns the summaries of the operators. An operator is omitted if a pass that ran it has incomplete counters. */
 export function summarizeOperators(
-  operators: readonly CountedOperator[],
+  operators: readonly ProgramOperator[],
   passes: readonly CountedPass[],
 ): OperatorSummary[] {
-  return operators.flatMap((operator, index) => {
-    if (operator.kind === 'expect') return summarizeExpectation(operator, index, passes) ?? [];
-    const counts = countsOf(index, passes);
-    return counts === null ? [] : summarize(operator, counts);
-  });
+  return operators.flatMap((operator, index) => summarizeOperator(operator, index, passes) ?? []);
+}
+
+/** Sums the rows of the operator at `index` over `passes`. Returns null if none has counted them, or one has lost its counts. */
+export function summarizeOperator(
+  operator: ProgramOperator,
+  index: number,
+  passes: readonly CountedPass[],
+): OperatorSummary | null {
+  if (operator.kind === 'expect') return summarizeExpectation(operator, index, passes);
+  const counts = countsOf(index, passes);
+  return counts === null ? null : summarize(operator, counts);
 }
 
 /**
  * Summarizes an `expect()`. Returns null if no rows were checked against its limit, as in a run on a part of the input.
  */
 function summarizeExpectation(
-  { kind, name, where }: CountedOperator,
+  { kind, name, where }: ProgramOperator,
   index: number,
   passes: readonly CountedPass[],
 ): OperatorSummary | null {
@@ -78,7 +85,7 @@ function summarizeExpectation(
 
 /** Warns of each `tryRead` or `tryMap` without a limit that has rejected all its rows. */
 export function allRejectedWarnings(
-  operators: readonly CountedOperator[],
+  operators: readonly ProgramOperator[],
   passes: readonly CountedPass[],
 ): Warning[] {
   return operators.flatMap(({ name, hasLimit = false }, index) => {
@@ -116,7 +123,7 @@ function addUncountedRows(counts: RowCounts, { side, rows }: PassPlan['broadcast
 }
 
 function summarize(
-  { kind, name, where, sides }: CountedOperator,
+  { kind, name, where, sides }: ProgramOperator,
   counts: readonly RowCounts[],
 ): OperatorSummary {
   const firsts = counts.map((each) => sideOf(each.in, each.matched, each.builds));

@@ -18,6 +18,7 @@ import type { PassPlan, PassResult } from './engine.ts';
 import { warningsWithHeaders } from './headers.ts';
 import type { JoinSummary } from './joins/chooser.ts';
 import { allRejectedWarnings, summarizeOperators, type OperatorSummary } from './operator-rows.ts';
+import { listPassOperators, type PassOperator } from './pass-operators.ts';
 import type { PlanRequest } from './plan.ts';
 import type { Header } from './program.ts';
 import { summarizeScan, type TableSummary } from './table-inputs.ts';
@@ -62,6 +63,8 @@ export interface RunSummary {
    * operator is listed after the operators whose rows it reads.
    */
   readonly operators: readonly OperatorSummary[];
+  /** For a dataset: all the operators that each pass has run, including those that `operators` leaves out, such as `map`. */
+  readonly passOperators?: readonly PassOperator[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;
   /** Problems that may have made the output wrong or the run slow, one per code and pass. */
@@ -109,6 +112,9 @@ export function summarize(
     passes,
     joins: [...forcedJoins, ...history.joins].sort((a, b) => a.pass - b.pass),
     operators: summarizeOperators(program.facts.operators, finished),
+    ...(program.kind === 'dataset' && {
+      passOperators: listPassOperators(program, finished.filter(producesRows)),
+    }),
     counters: sumCounters(passes.map(({ counters }) => counters)),
     warnings: collectWarnings(program, request, history),
   };
@@ -126,6 +132,11 @@ export function summarizeSkippedRun({ facts }: ProgramOutline): RunSummary {
     counters: {},
   };
   return { job: facts.name, ...nothing, warnings: [] };
+}
+
+/** Returns false for a sample and for an abandoned trial, whose operators a later pass runs again on all rows. */
+function producesRows({ plan, trial }: FinishedPass): boolean {
+  return plan.role !== 'sample' && trial !== 'abandoned';
 }
 
 function summarizePass({ plan, result, wallMilliseconds, trial }: FinishedPass): PassSummary {
@@ -239,6 +250,5 @@ function emptyOutputWarnings(
   if (firstEmpty === undefined || !outputs.every(isEmpty)) return [];
   if (kind === 'job')
     return [inPass(emptyOutputWarning(firstEmpty.result.counters), firstEmpty.plan)];
-  const hint = 'Check the --input paths, and the rows into and out of each pass.';
-  return [createWarning('LISPING_W_EMPTY_OUTPUT', 'The output has no rows', hint)];
+  return [createWarning('LISPING_W_EMPTY_OUTPUT', 'The output has no rows')];
 }

@@ -10,6 +10,7 @@ export type {
   GraphNode,
   LabeledText,
   Report,
+  ReportedOperators,
   ReportedProblem,
 } from './format/report.ts';
 export { renderDashboard, renderReport, REPORT_SIGNATURE } from './write/html.ts';

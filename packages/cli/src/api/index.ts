@@ -3,7 +3,7 @@ export { ERRORS, isLispingError, LispingError } from '@lisping/core';
 export type { Counters, ErrorCode, ErrorReport, Warning } from '@lisping/core';
 export type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
 export type { InMemoryFile, Input, OperatorSummary, RunInput, RunProgress } from '@lisping/driver';
-export type { SettingOptions } from '@lisping/driver';
+export type { PassOperator, SettingOptions } from '@lisping/driver';
 export type { RunOptions, RunOutputs, RunResult, RunResults } from '@lisping/runtime';
 export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/check';
 export { check, type CheckOptions } from './check/check.ts';

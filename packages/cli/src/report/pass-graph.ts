@@ -1,18 +1,21 @@
 // Describes the inputs, passes and outputs of a program as the graph at the top of its report.
 import { describePass, type PassOutline } from '@lisping/core';
-import type { PassSummary } from '@lisping/driver';
+import type { PassOperator, PassSummary } from '@lisping/driver';
 import type { GraphNode } from '@lisping/report';
+import { describeFlow, describeMove, describeSharedTime } from '../render/run/operators.ts';
 import { passTotals } from '../render/run/pass-totals.ts';
 import { visiblePass } from '../render/visible-pass.ts';
 
 /**
  * Returns no nodes for a single pass. `steps` are the passes as they ran, with one entry for each
- * round of a loop. `stopped` is the index of the pass that failed or was interrupted, if any.
+ * round of a loop. `stopped` is the index of the pass that failed or was interrupted, if any. Only a real run
+ * of a dataset that has succeeded has `passOperators`.
  */
 export function passGraph(
   passes: readonly PassOutline[],
   steps: readonly PassSummary[],
   stopped: number | undefined,
+  passOperators: readonly PassOperator[] = [],
 ): GraphNode[] {
   if (passes.length < 2) return [];
   const names = passes.flatMap(({ inputs }) => inputs.flatMap(({ origin }) => origin?.input ?? []));
@@ -21,6 +24,7 @@ export function passGraph(
   const data = (title: string, reads: number[]): GraphNode => ({
     title,
     facts: [],
+    operators: [],
     reads,
     pass: null,
     status: 'data',
@@ -34,20 +38,30 @@ export function passGraph(
       ),
       ...Object.values(sideFiles).map(nodeOf),
     ];
-    const node = { title: describePass(outline), reads, pass: index };
+    const operators = passOperators.filter(({ pass }) => pass === index);
+    const node = {
+      title: describePass(outline),
+      operators: operators.map((each) => [each.name, describeFlow(each)] as const),
+      reads,
+      pass: index,
+    };
     const own = steps.filter((step) => step.index === index);
     const { rounds, records, duration } = passTotals(own);
-    const time = [duration, ...rounds].join(' in ');
+    const time = [describeSharedTime(duration, operators), ...rounds].join(' in ');
     if (index === stopped) return { ...node, facts: ['did not succeed', time], status: 'failed' };
     // A join that has become a broadcast has run only auxiliary passes.
     const isBroadcast =
       outline.join !== undefined &&
       index < (stopped ?? Infinity) &&
       own.every(({ role }) => role === 'trial' || role === 'merge');
-    if (isBroadcast)
-      return { ...node, facts: ['broadcast', time], status: own.length > 0 ? 'ran' : 'skipped' };
+    if (isBroadcast) {
+      const facts = [['broadcast', ...describeMove(index, passOperators)].join(', ')];
+      return { ...node, facts, status: own.length > 0 ? 'ran' : 'skipped' };
+    }
     if (own.length === 0) return { ...node, facts: ['not run'], status: 'skipped' };
-    return { ...node, facts: [...records, time], status: rounds.length > 0 ? 'repeated' : 'ran' };
+    // The records of the whole pass would be mistaken for the rows of the operator in its title.
+    const facts = operators.length > 0 ? [time] : [...records, time];
+    return { ...node, facts, status: rounds.length > 0 ? 'repeated' : 'ran' };
   });
   return [
     ...inputs.map((name) => data(name || 'input', [])),

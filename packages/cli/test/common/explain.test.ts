@@ -52,7 +52,7 @@ test('the summary of a run has one row for all rounds of a pass', async () => {
     '--output=out',
   );
   expect(stdout).toMatch(
-    /Pass {2}3: map \| crossJoin current with rows: broadcast \| 3 rounds\s+6 → 6 records\s.*\n +Pass {2}4: sortBy/,
+    /Pass {2}3: map \| crossJoin current with rows: broadcast \| 3 rounds\s+6 → 6 records\s.*\n( +Rows .*\n)+ +Pass {2}4: sortBy/,
   );
   expect(sandbox.readDirectory('out')['part-00000']).toBe('8\n16\n');
 });

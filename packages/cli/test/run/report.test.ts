@@ -16,6 +16,11 @@ const sandbox = createSandbox({
   'in/a.txt': 'a\nb\na\n',
   'in/b.txt': 'c\n',
   'many.txt': `${'x'.repeat(99)}\n`.repeat(20_000),
+  'lookup.ts': `import { fromRows, lines, read } from 'lisping';
+export default read('words', lines())
+  .map((word) => ({ word }))
+  .lookup(fromRows([{ word: 'a', n: 1 }]), 'word', 'word', ['n'])
+  .distinct();`,
   'throws.ts': jobFile("map(line) { if (line === 'c') throw new Error('no c'); },"),
 });
 afterAll(() => sandbox.remove());
@@ -53,6 +58,24 @@ test('has the attempts, counters and partitions of each pass', async () => {
     spills: '0',
   });
   expect(data.runs[1]?.strings).toContainEqual(expect.stringContaining('once'));
+});
+
+test('a broadcast lookup has no time, and is listed in the pass that runs it', async () => {
+  const flags = '--input in --output looked-up --report lookup.html';
+  const { stdout } = await sandbox.lisping('run', 'lookup.ts', ...flags.split(' '));
+  expect(stdout).toContain('broadcast its second dataset (1 row) | runs in pass 2\n');
+  expect(stdout).toMatch(
+    /Pass {2}2: distinct .*s for 4 operators\n.*read words.*\n.*lookup.ts:3 map \| 4 → 4 rows\n.*:4 lookup/,
+  );
+  const { graph } = readReport(sandbox.file('lookup.html'));
+  const [lookup, distinct] = graph.filter(({ pass }) => pass !== null);
+  expect(lookup?.facts).toEqual(['broadcast, runs in pass 2']);
+  expect(distinct?.operators).toEqual([
+    ['read words', '4 rows'],
+    ['map', '4 → 4 rows'],
+    ['lookup words with rows on word', '4 → 4 rows'],
+    ['distinct', '4 → 3 rows'],
+  ]);
 });
 
 test('counts spills', async () => {

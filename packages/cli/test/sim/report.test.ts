@@ -147,35 +147,43 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
     expect(await page.innerText('.rows')).toContain('journal');
   });
 
-  test.each(['sim', 'run --output counted'])(
-    '%s starts with the graph of passes',
-    async (command) => {
-      await sandbox.lisping(
-        ...`${command} dataset.ts --input tables --report graph.html`.split(' '),
-      );
-      const page = await open('graph.html');
-      expect(await page.locator('.passes .data').allInnerTexts()).toEqual([
-        'left',
-        'right',
-        'output',
-      ]);
-      const passes = page.locator('.passes button');
-      expect(await passes.allInnerTexts()).toEqual([
-        expect.stringMatching(/^1: semiJoin.*\n4 → 3 records\n[\d.]+s$/),
-        expect.stringMatching(/^2: distinct\n7 → 6 records\n[\d.]+s in 3 rounds$/),
-        expect.stringMatching(/^3: aggregate\n2 → 1 record\n/),
-      ]);
-      await passes.nth(1).click();
-      await painted(page);
-      expect(await page.innerText('.passes [aria-pressed=true] b')).toBe('2: distinct');
-      expect(await page.getAttribute('.scroller canvas', 'aria-label')).toMatch(
-        /^Pass 2 of 3: distinct \(round 3\)/,
-      );
-      await page.setViewportSize({ width: 360, height: 800 });
-      await painted(page);
-      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
-    },
-  );
+  test.each([
+    [
+      'sim',
+      [
+        /^1: semiJoin.*\n4 → 3 records\n[\d.]+s$/,
+        /^2: distinct\n7 → 6 records\n[\d.]+s in 3 rounds$/,
+        /^3: aggregate\n2 → 1 record\n/,
+      ],
+    ],
+    [
+      'run --output counted',
+      [
+        /^1: semiJoin.*\n[\d.]+s for \d operators\n[^]*read left\n/,
+        /^2: distinct\n.* in 3 rounds\n[^]*distinct\n7 → 6 rows$/,
+        /^3: aggregate\n[^]*\n2 → 1 row/,
+      ],
+    ],
+  ])('%s starts with the graph of passes', async (command, texts) => {
+    await sandbox.lisping(...`${command} dataset.ts --input tables --report graph.html`.split(' '));
+    const page = await open('graph.html');
+    expect(await page.locator('.passes .data').allInnerTexts()).toEqual([
+      'left',
+      'right',
+      'output',
+    ]);
+    const passes = page.locator('.passes button');
+    expect(await passes.allInnerTexts()).toEqual(texts.map((text) => expect.stringMatching(text)));
+    await passes.nth(1).click();
+    await painted(page);
+    expect(await page.innerText('.passes [aria-pressed=true] b')).toBe('2: distinct');
+    expect(await page.getAttribute('.scroller canvas', 'aria-label')).toMatch(
+      /^Pass 2 of 3: distinct \(round 3\)/,
+    );
+    await page.setViewportSize({ width: 360, height: 800 });
+    await painted(page);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+  });
 
   test('explains a failure before the graph, which marks the pass', async () => {
     const flags = '--input tables --output none --param fail=yes --report stopped.html';

@@ -21,8 +21,8 @@ export const WARNINGS = {
     hint: 'Remove the link or the path, or narrow --input.',
   },
   LISPING_W_EMPTY_OUTPUT: {
-    summary: 'The job wrote no output',
-    hint: 'Check the --input paths, and that the job calls emit(key, value).',
+    summary: 'The program wrote no output',
+    hint: 'Check the --input paths, and the rows of each pass in the summary. If the output may be empty, add `--allow LISPING_W_EMPTY_OUTPUT` to `--strict`.',
   },
   LISPING_W_ENCODING: {
     summary: 'The input has bytes that are invalid in its encoding',

@@ -113,6 +113,27 @@ export interface CountedBroadcast {
   readonly pass: number;
 }
 
+/** A source, a step or a shuffle through which the rows of a pass flow. */
+export interface ChainStep {
+  /** The index in `ProgramFacts.operators`, and the display name. Null for a step that a summary does not list. */
+  readonly operator: { readonly index: number; readonly name: string } | null;
+  /**
+   * What is known about the rows that enter and leave the step.
+   *
+   * - `counted`: the operator's counts give both.
+   * - `input-counted`: they give only the first, as for a `tryMap`, which also passes its rejected rows on.
+   * - `output-counted`: they give only the second, as for a join that streams its second dataset.
+   * - `one-to-one`: the step is not counted, but both numbers are equal.
+   */
+  readonly rows: 'counted' | 'input-counted' | 'output-counted' | 'one-to-one' | 'unknown';
+}
+
+/** The steps in the map tasks of each input of a pass, and those in its reduce tasks. */
+export interface PassChains {
+  readonly inputs: readonly (readonly ChainStep[])[];
+  readonly reduce: readonly ChainStep[];
+}
+
 /** The operators that a pass was compiled from. */
 export interface PassOperators {
   /**
@@ -124,6 +145,8 @@ export interface PassOperators {
   readonly reduce: readonly OperatorRef[];
   /** The indexes in `ProgramFacts.operators` of the operators whose rows the pass counts, by their positions. */
   readonly counted: readonly number[];
+  /** The steps under every join strategy, from which the summary of a run lists those that have run. */
+  readonly chains: PassChains;
   /** The broadcast joins among the counted operators. */
   readonly broadcasts: readonly CountedBroadcast[];
   /** True if the shuffle groups rows by a user-defined key, as `aggregate`, `distinct` and `flatMapGroups` do. */

@@ -1,5 +1,5 @@
 // A compiled program: the passes of a job, a pipeline or a dataset, and the facts about the whole program.
-import type { CountedOperator } from './row-counts.ts';
+import type { ProgramOperator } from './row-counts.ts';
 import { assert } from '../errors/assert.ts';
 import type { Warning } from '../errors/warnings.ts';
 import type { InputDirectory } from '../input/format.ts';
@@ -70,8 +70,8 @@ export interface ProgramFacts {
   /** For a dataset with one output: what `--update` can do with each input. */
   readonly updates: readonly UpdateFacts[];
   readonly joins: readonly JoinRef[];
-  /** The operators whose rows a run counts, each after those that it reads. */
-  readonly operators: readonly CountedOperator[];
+  /** The operators of a dataset. Those whose rows a run counts come first, each after those that it reads. */
+  readonly operators: readonly ProgramOperator[];
   /** True if the job file has read the clock or drawn a random number while it was evaluated. */
   readonly usesEvaluationConditions?: boolean;
 }

@@ -4,9 +4,9 @@
 // For example, `lisping.rows.2.out` counts the rows that leave the third counted operator.
 import type { SourceRef } from '../errors/lisping-error.ts';
 
-/** An operator whose rows a run counts. */
-export interface CountedOperator {
-  readonly kind: 'read' | 'tryMap' | 'filter' | 'join' | 'grouping' | 'expect';
+/** An operator of a dataset. Tasks count its rows, unless its kind is `other`. */
+export interface ProgramOperator {
+  readonly kind: 'read' | 'tryMap' | 'filter' | 'join' | 'grouping' | 'expect' | 'other';
   /** The display name, such as `join sales with shops on shop`. */
   readonly name: string;
   /** The stack trace of the call that defined the operator. */

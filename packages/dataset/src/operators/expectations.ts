@@ -5,7 +5,7 @@
 // break a rule with `maxFailed: 0.02`, the run fails, and its error shows those rows.
 import { formatCount, plural, type RowCodec } from '@lisping/core';
 import { callError } from '../logical/call.ts';
-import { toleratesFailures } from '../logical/counted-operators.ts';
+import { toleratesFailures } from '../logical/program-operators.ts';
 import { describeExpectation } from '../logical/describe.ts';
 import type {
   CountExpectation,

@@ -9,7 +9,7 @@ import {
   type InputFormat,
 } from '@lisping/core';
 import type { MethodCall } from '../logical/call.ts';
-import { isGrouping, toleratesFailures } from '../logical/counted-operators.ts';
+import { isGrouping, toleratesFailures } from '../logical/program-operators.ts';
 import type { Node, ShuffleNode, StepNode } from '../logical/nodes.ts';
 import { branchesOf, type FusedStep, type Pass, type Source } from '../planner/pass.ts';
 import { buildSideOf } from './joins/matching.ts';
@@ -129,16 +129,16 @@ export function countingRejected(
 }
 
 /** A step that several branches repeat is counted in only one of them. */
-function isCountedStep({ node, isRepeated }: FusedStep): boolean {
+export function isCountedStep({ node, isRepeated }: FusedStep): boolean {
   return !isRepeated && COUNTED_STEPS.includes(node.kind);
 }
 
-function isCountedShuffle(node: ShuffleNode): boolean {
+export function isCountedShuffle(node: ShuffleNode): boolean {
   return node.kind === 'join' || isGrouping(node);
 }
 
 /** Returns true if a step's input is the `b` of `a.join(b)`, as when `a` is broadcast and `b` is streamed past it. */
-function takesSecond(node: StepNode): boolean {
+export function takesSecond(node: StepNode): boolean {
   if (node.kind === 'broadcastJoin') return buildSideOf(node) === 'left';
   return node.kind === 'runtimeFilter' && node.side === 'other';
 }

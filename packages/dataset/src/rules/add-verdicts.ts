@@ -2,7 +2,7 @@
 //
 // The verdict is a second consumer of the rows, and needs all of them. So no later filter or join can remove a row
 // before it (ADR 87). Consecutive calls of `expect()` and `expectCount()` share one verdict, and so one pass.
-import { toleratesFailures } from '../logical/counted-operators.ts';
+import { toleratesFailures } from '../logical/program-operators.ts';
 import type { Expectation, RowExpectation } from '../logical/expressions.ts';
 import type { ExpectNode, Node, Plan } from '../logical/nodes.ts';
 import { countUses, parentsOf, transformUp } from '../logical/traverse.ts';

@@ -26,9 +26,17 @@ export interface Report {
   /** Empty for a single pass. */
   readonly graph: readonly GraphNode[];
   /** The rows into and out of each operator of a dataset. Present for a real run that has succeeded. */
-  readonly operators?: readonly LabeledText[];
+  readonly operators?: readonly ReportedOperators[];
   /** One run per pipeline pass, followed by the minimized schedule if there is one. */
   readonly runs: readonly EncodedRun[];
+}
+
+/** The operators that one pass has run. */
+export interface ReportedOperators {
+  readonly title: string;
+  readonly time: string;
+  /** The name and the rows of each operator. */
+  readonly rows: readonly LabeledText[];
 }
 
 /** An input, a pass or an output of the program. */
@@ -36,6 +44,8 @@ export interface GraphNode {
   readonly title: string;
   /** At most two lines, such as the records and the time. */
   readonly facts: readonly string[];
+  /** The name and the rows of each operator that the pass has run. May be empty. */
+  readonly operators: readonly LabeledText[];
   /** The positions in `graph` of the nodes that it reads. They all come before it. */
   readonly reads: readonly number[];
   /** The index of the pass. Null for an input or an output, whose status is `data`. */

@@ -1,15 +1,16 @@
 /** The counters tab: the rows of each operator, and the partition sizes and the counters of each pass. */
 import { formatCount, plural } from '@lisping/core/strings';
-import type { LabeledText, PartitionSize } from '../format/report.ts';
+import type { PartitionSize, ReportedOperators } from '../format/report.ts';
 import { h } from '../page/dom.ts';
 import type { Run } from './model.ts';
 
 /** With more partitions than this, the chart shows only the largest. */
 const BARS_MAX = 32;
+const BUILT_IN_PREFIX = 'lisping.';
 
 export function countersView(
   runs: readonly Run[],
-  operators: readonly LabeledText[] = [],
+  operators: readonly ReportedOperators[] = [],
 ): HTMLElement {
   const passes = runs.filter(({ role }) => role !== 'minimal');
   const articles = passes.map(({ title, counters, partitions }) =>
@@ -29,33 +30,35 @@ export function countersView(
   );
 }
 
-function operatorsArticle(operators: readonly LabeledText[]): HTMLElement {
-  const rows = operators.map(([label, text]) =>
-    h('tr', {}, h('th', { scope: 'row' }, label), h('td', {}, text)),
+function operatorsArticle(passes: readonly ReportedOperators[]): HTMLElement {
+  const groups = passes.map(({ title, time, rows }) =>
+    h(
+      'tbody',
+      {},
+      h('tr', {}, h('th', { scope: 'rowgroup' }, title), h('td', {}, time)),
+      ...rows.map(([label, text]) =>
+        h('tr', {}, h('th', { scope: 'row' }, label), h('td', {}, text)),
+      ),
+    ),
   );
   const title = h('h2', {}, 'Rows', h('small', {}, 'into and out of each operator'));
   return h(
     'article',
     {},
-    h(
-      'section',
-      { class: 'rows' },
-      title,
-      h('table', { class: 'totals' }, h('tbody', {}, ...rows)),
-    ),
+    h('section', { class: 'rows' }, title, h('table', { class: 'totals' }, ...groups)),
   );
 }
 
 /** Lists the job's own counters before the built-in ones. */
 function countersSection(counters: Run['counters']): HTMLElement {
-  const isBuiltIn = (name: string): boolean => name.startsWith('lisping.');
+  const isBuiltIn = (name: string): boolean => name.startsWith(BUILT_IN_PREFIX);
   const rows = Object.entries(counters)
     .sort(([a], [b]) => Number(isBuiltIn(a)) - Number(isBuiltIn(b)))
     .map(([name, value]) =>
       h(
         'tr',
         isBuiltIn(name) ? { class: 'faint' } : {},
-        h('th', { scope: 'row' }, name),
+        h('th', { scope: 'row', title: name }, isBuiltIn(name) ? labelOfBuiltIn(name) : name),
         h('td', {}, formatCount(value)),
       ),
     );
@@ -99,4 +102,9 @@ function partitionsSection(partitions: readonly PartitionSize[]): HTMLElement {
     h('table', { class: 'partitions' }, h('tbody', {}, ...rows)),
     omitted === 0 ? '' : h('p', { class: 'faint' }, `… ${formatCount(omitted)} more, none larger`),
   );
+}
+
+/** Returns `map input records` for `lisping.map_input_records`. */
+function labelOfBuiltIn(name: string): string {
+  return name.slice(BUILT_IN_PREFIX.length).replaceAll('_', ' ');
 }

@@ -17,7 +17,9 @@ const WIDTH_MAX = 300;
 /** The graph shrinks to fit the page. Below this factor its text would be illegible, so it scrolls instead. */
 const ZOOM_MIN = 0.45;
 const PADDING = 26;
-const HEIGHT = { data: 26, pass: 62 };
+const HEIGHT = { data: 26, title: 30, line: 16 };
+/** The space between the name and the rows of an operator, as in `pass-graph.css`. */
+const OPERATOR_GAP = 10;
 /** The font size of a fact, as in `pass-graph.css`. */
 const FACT_SIZE = '12px';
 
@@ -42,12 +44,17 @@ export class PassGraph {
     const sheetWidth = Math.max(...boxes.map(({ x, width }) => x + width));
     sheet.style.width = `${sheetWidth}px`;
     sheet.style.height = `${2 * middle}px`;
-    nodes.forEach(({ title, facts, pass, status }, index) => {
+    nodes.forEach(({ title, facts, operators, pass, status }, index) => {
       // A pass may have several runs. A click opens the last: a loop's last round, or the minimized version of a
       // failure.
       const run = runs.findLastIndex((each) => each.pass === pass);
       const element = pass === null ? h('div', { title }) : button('', title, () => onRun(run));
       element.append(h('b', {}, title), ...facts.map((fact) => h('span', {}, fact)));
+      for (const [name, rows] of operators) {
+        element.append(
+          h('span', { class: 'operator', title: name }, h('span', {}, name), h('span', {}, rows)),
+        );
+      }
       element.className = status;
       element.toggleAttribute('disabled', pass !== null && run < 0);
       const { x, y, width, height } = boxes[index]!;
@@ -88,11 +95,16 @@ function widthOf(text: string, kind: 'title' | 'fact'): number {
 }
 
 /** Fits a box to its text. A text that is too long for the widest box ends in an ellipsis. */
-function sizeOf({ title, facts, pass }: GraphNode): Pick<Box, 'width' | 'height'> {
-  const text = Math.max(widthOf(title, 'title'), ...facts.map((fact) => widthOf(fact, 'fact')));
+function sizeOf({ title, facts, operators, pass }: GraphNode): Pick<Box, 'width' | 'height'> {
+  const text = Math.max(
+    widthOf(title, 'title'),
+    ...facts.map((fact) => widthOf(fact, 'fact')),
+    ...operators.map((texts) => widthOf(texts.join(''), 'fact') + OPERATOR_GAP),
+  );
   return {
     width: Math.min(WIDTH_MAX, Math.ceil(text) + PADDING),
-    height: pass === null ? HEIGHT.data : HEIGHT.pass,
+    height:
+      pass === null ? HEIGHT.data : HEIGHT.title + HEIGHT.line * (facts.length + operators.length),
   };
 }
 

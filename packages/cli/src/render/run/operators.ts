@@ -1,28 +1,33 @@
 // Describes the rows into and out of an operator, for the summary and the report of a run.
 import { basename } from 'node:path';
 import { formatCount, plural } from '@lisping/core';
-import type { OperatorSummary } from '@lisping/driver';
+import type { PassOperator } from '@lisping/driver';
+
+type Operator = Omit<PassOperator, 'pass'>;
 
 /** Returns the name of an operator, after the file and the line of its call. */
-export function labelOf({ name, where }: OperatorSummary): string {
+export function labelOf({ name, where }: Operator): string {
   return where === undefined ? name : `${basename(where.file)}:${where.line} ${name}`;
 }
 
-export function describeRows({
-  kind,
-  rowsIn,
-  rowsOut,
-  failed,
-  unmatched = [],
-  droppedEarly,
-}: OperatorSummary): string[] {
-  if (failed !== undefined) return [`${formatCount(failed)} of ${plural(rowsIn, 'row')} failed`];
-  const isUnchanged = kind === 'read' && rowsIn === rowsOut;
+/** Returns the rows into and out of an operator, such as `5 → 4 rows`, as far as they are known. */
+export function describeFlow({ kind, rowsIn, rowsOut, failed, countingPass }: Operator): string {
+  if (countingPass !== undefined) return `counted only in pass ${countingPass + 1}`;
+  if (rowsIn === null) return rowsOut === null ? 'not counted' : `${plural(rowsOut, 'row')} out`;
+  if (rowsOut === null) return `${plural(rowsIn, 'row')} in`;
+  if (failed !== undefined) return `${formatCount(failed)} of ${plural(rowsIn, 'row')} failed`;
+  if (kind === 'read' && rowsIn === rowsOut) return plural(rowsIn, 'row');
+  return `${formatCount(rowsIn)} → ${plural(rowsOut, 'row')}`;
+}
+
+/** Returns the flow of an operator, followed by its unmatched rows and the rows that the counts lack. */
+export function describeRows(operator: Operator): string[] {
+  const { unmatched = [], droppedEarly } = operator;
   const lost = unmatched.flatMap(({ dataset, rows }) =>
     rows === null || rows === 0 ? [] : [`${formatCount(rows)} of ${dataset} unmatched`],
   );
   return [
-    isUnchanged ? plural(rowsIn, 'row') : `${formatCount(rowsIn)} → ${plural(rowsOut, 'row')}`,
+    describeFlow(operator),
     ...lost,
     ...(droppedEarly === undefined
       ? []
@@ -31,4 +36,18 @@ export function describeRows({
           '--no-optimize counts all',
         ]),
   ];
+}
+
+/** Says in which passes a broadcast join has run in place of its own pass, whose index is `planned`. */
+export function describeMove(planned: number, operators: readonly PassOperator[]): string[] {
+  const numbers = operators
+    .filter(({ plannedPass }) => plannedPass === planned)
+    .map(({ pass }) => pass + 1);
+  if (numbers.length === 0) return [];
+  return [`runs in ${numbers.length === 1 ? 'pass' : 'passes'} ${numbers.join(', ')}`];
+}
+
+/** Adds the number of operators to the duration of a pass, since a pass is named after only one of them. */
+export function describeSharedTime(duration: string, { length }: readonly PassOperator[]): string {
+  return length > 1 ? `${duration} for ${length} operators` : duration;
 }

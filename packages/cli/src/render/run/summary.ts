@@ -2,6 +2,7 @@
 import {
   counterOf,
   describePass,
+  doesMainWork,
   formatCount,
   isReservedName,
   plural,
@@ -10,14 +11,14 @@ import {
 import type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
 import type { PartitionChanges, ReplacedDirectory, TableCommit } from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
-import type { JoinSummary, OperatorSummary } from '@lisping/driver';
+import type { JoinSummary, PassOperator } from '@lisping/driver';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeControls } from '../terminal/escape.ts';
 import { header, row, unwrappedRow } from '../terminal/layout.ts';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import { describeCommit, tableRow } from '../table-row.ts';
-import { describeRows, labelOf } from './operators.ts';
+import { describeMove, describeRows, describeSharedTime, labelOf } from './operators.ts';
 import { passTotals } from './pass-totals.ts';
 
 const MAX_LISTED = 8;
@@ -31,7 +32,7 @@ export function formatJobSummary(
   wallMilliseconds: number,
   output: Output,
 ): string {
-  const { counters, passes, joins, parts, warnings } = result;
+  const { passes, joins, parts, warnings } = result;
   const isSubmit = 'applications' in result;
   const title = header(isSubmit ? 'lisping submit' : 'lisping run', [result.job], output);
   const commits = Object.entries(result.commit ? { '': result.commit } : (result.commits ?? {}));
@@ -57,10 +58,8 @@ export function formatJobSummary(
       ...joins.map(({ pass }) => pass),
     ]);
     for (const index of [...indexes].sort((a, b) => a - b))
-      lines.push(passRow(index, result, output));
-  } else if (shownCounters(counters).length > 0)
-    lines.push(row('Counters', shownCounters(counters), output));
-  lines.push(...operatorRows(result.operators, output));
+      lines.push(...passRows(index, result, output));
+  } else lines.push(...onlyPassRows(result, output));
   if (isSubmit)
     lines.push(row('YARN', [...abridged(result.applications), `via ${result.via}`], output));
   else if (result.jobId !== undefined) lines.push(row('Job', result.jobId, output));
@@ -73,10 +72,20 @@ export function formatJobSummary(
   return title + lines.join('\n');
 }
 
-/** A single read that rejects nothing would only repeat the line about the input. */
-function operatorRows(operators: readonly OperatorSummary[], output: Output): string[] {
-  const [first] = operators;
-  if (operators.length === 1 && first?.kind === 'read' && first.rowsIn === first.rowsOut) return [];
+/** Returns the counters and the operators of a run with a single pass. */
+function onlyPassRows({ counters, passOperators = [] }: JobResult, output: Output): string[] {
+  const shown = shownCounters(counters);
+  const [first] = passOperators;
+  // A single read that rejects nothing would only repeat the line about the input.
+  const isPlainRead =
+    passOperators.length === 1 && first?.kind === 'read' && first.rowsIn === first.rowsOut;
+  return [
+    ...(shown.length === 0 ? [] : [row('Counters', shown, output)]),
+    ...(isPlainRead ? [] : operatorRows(passOperators, output)),
+  ];
+}
+
+function operatorRows(operators: readonly PassOperator[], output: Output): string[] {
   return operators.map((each) =>
     row('Rows', [labelOf(each), ...describeRows(each)].map(escapeControls), output),
   );
@@ -127,24 +136,35 @@ function keptShare({ bytesBefore, bytesAfter }: ReplacedDirectory): number {
   return bytesAfter / Math.max(1, bytesBefore);
 }
 
-/** The rounds of a pass in a loop are summed. The pass of a join may have left all its work to other passes. */
-function passRow(index: number, result: JobResult, output: Output): string {
+/**
+ * Describes a pass and its operators. The rounds of a loop are summed. A join that has become a broadcast runs in the tasks
+ * of a later pass, so it has no time of its own. Its pass has at most prepared the dataset that those tasks load.
+ */
+function passRows(index: number, result: JobResult, output: Output): string[] {
+  const { passOperators = [] } = result;
+  const operators = passOperators.filter(({ pass }) => pass === index);
   const steps = result.passes.filter((pass) => pass.index === index);
   const joins = result.joins.filter(({ pass }) => pass === index);
   const name = steps.find(({ role }) => role !== 'sample')?.name ?? joins[0]?.name ?? '';
   const { rounds, records, duration, counters } = passTotals(steps);
-  const time = steps.length === 0 ? [] : [duration];
+  const hasRun = steps.some(doesMainWork);
+  const time = describeSharedTime(duration, operators);
   const facts = [
     ...joinFacts(joins, name),
     ...rounds,
     ...records,
-    ...time,
+    ...(hasRun ? [time] : describeMove(index, passOperators)),
     ...('applications' in result
       ? placeFacts(result.passes.filter((pass) => pass.index === index))
       : []),
     ...shownCounters(counters),
   ];
-  return row('Pass', [describePass({ index, name }), ...facts], output);
+  const hasOnlyPrepared = !hasRun && steps.length > 0;
+  return [
+    row('Pass', [describePass({ index, name }), ...facts], output),
+    ...operatorRows(operators, output),
+    ...(hasOnlyPrepared ? [row('Broadcast', `dataset prepared in ${duration}`, output)] : []),
+  ];
 }
 
 /** Says where the rounds and trials of a pass have run, with their numbers if they differ. */

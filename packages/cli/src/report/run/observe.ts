@@ -1,6 +1,7 @@
 // Implements the option `report` of `run()`: observes the run, and writes the page when it ends.
 import {
   describePass,
+  doesMainWork,
   isLispingError,
   plural,
   toLispingError,
@@ -13,12 +14,14 @@ import {
   renderReport,
   type RealRun,
   type Report,
+  type ReportedOperators,
   type ReportedProblem,
 } from '@lisping/report';
 import type { RunObserver, ResolvedRunOptions, RunResult } from '@lisping/runtime';
 import { createAtomicFile, discardTemporary } from '@lisping/io';
 import { describeRecord } from '../../render/diagnostics/error.ts';
-import { describeRows, labelOf } from '../../render/run/operators.ts';
+import { describeRows, describeSharedTime, labelOf } from '../../render/run/operators.ts';
+import { passTotals } from '../../render/run/pass-totals.ts';
 import { formatBytes, formatDuration } from '../../render/terminal/numbers.ts';
 import { lispingVersion } from '../../version.ts';
 import { passGraph } from '../pass-graph.ts';
@@ -136,7 +139,7 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
     const title = isOnly ? pass.name : `Pass ${describePass(pass, outlines.length)}`;
     return {
       ...realRunOf(log, next?.start ?? now, options.on === undefined ? 'workers' : 'replicas'),
-      title,
+      title: log.role === 'trial' ? `${title} (preparing a dataset)` : title,
       pass: pass.index,
       ending,
     };
@@ -179,12 +182,32 @@ function reportOf(recording: Recording, outcome: Finished | LispingError): Repor
     ],
     checks: [],
     lease: 0,
-    graph: passGraph(outlines, steps, error?.pass?.index),
-    operators: isLispingError(outcome)
-      ? []
-      : outcome.operators.map((each) => [labelOf(each), describeRows(each).join(', ')]),
+    graph: passGraph(
+      outlines,
+      steps,
+      error?.pass?.index,
+      isLispingError(outcome) ? [] : outcome.passOperators,
+    ),
+    operators: isLispingError(outcome) ? [] : operatorsByPass(outlines, outcome),
     runs: runs.map(encodeRealRun),
   };
+}
+
+function operatorsByPass(
+  outlines: readonly PassOutline[],
+  { passes, passOperators = [] }: Finished,
+): ReportedOperators[] {
+  return outlines.flatMap((outline) => {
+    const operators = passOperators.filter(({ pass }) => pass === outline.index);
+    if (operators.length === 0) return [];
+    const steps = passes.filter(({ index }) => index === outline.index);
+    const name = steps.some(doesMainWork) ? outline.name : 'prepare a dataset for a broadcast';
+    return {
+      title: `Pass ${describePass({ index: outline.index, name })}`,
+      time: describeSharedTime(passTotals(steps).duration, operators),
+      rows: operators.map((each) => [labelOf(each), describeRows(each).join(', ')] as const),
+    };
+  });
 }
 
 function problemOf(

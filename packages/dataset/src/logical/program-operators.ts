@@ -1,17 +1,17 @@
-// Lists the operators whose rows in and out a run counts for its summary (ADR 88). Optimizer rules copy and replace
+// Lists the operators of a program, for the summary of a run (ADR 88). Optimizer rules copy and replace
 // nodes, so an operator is identified by the method call that created it.
-import type { CountedOperator } from '@lisping/core';
+import type { ProgramOperator } from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';
 import type { Expectation } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
 import { nodesOf } from './traverse.ts';
 
-/** Returns the counted operators of a plan as the API has built it, each after its parents. */
-export function countedOperatorsOf(plan: Plan): Map<MethodCall, CountedOperator> {
+/** Returns the operators of a plan as the API has built it. The counted ones come first, each after its parents. */
+export function listOperators(plan: Plan): Map<MethodCall, ProgramOperator> {
   const nodes = nodesOf(plan);
   const limited = new Set(nodes.filter(({ kind }) => kind === 'expect').map(({ call }) => call));
-  return new Map(
+  const operators = new Map<MethodCall, ProgramOperator>(
     nodes.flatMap((node) => {
       const { call } = node;
       const description = describeOperator(node);
@@ -21,9 +21,14 @@ export function countedOperatorsOf(plan: Plan): Map<MethodCall, CountedOperator>
         : [[call, { ...description, site: call.site, ...(hasLimit && { hasLimit }) }]];
     }),
   );
+  for (const { call } of nodes) {
+    if (!operators.has(call))
+      operators.set(call, { kind: 'other', name: call.method, site: call.site });
+  }
+  return operators;
 }
 
-function describeOperator(node: Node): Pick<CountedOperator, 'kind' | 'name' | 'sides'> | null {
+function describeOperator(node: Node): Pick<ProgramOperator, 'kind' | 'name' | 'sides'> | null {
   if (node.kind === 'join') {
     const isSymmetric = node.keys !== null && ['inner', 'full', 'merge'].includes(node.type);
     const sides = (isSymmetric ? [node.left, node.other] : [node.left]).map(nameOfRows);
