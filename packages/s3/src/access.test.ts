@@ -111,3 +111,11 @@ test.each([
   await expect(connecting).rejects.toThrow(message);
   expect(await connecting.catch(inspect)).not.toContain('hunter2');
 });
+
+test('a failure to find the credentials is not remembered', async () => {
+  const environment: Record<string, string> = { AWS_ACCESS_KEY_ID: 'id' };
+  const access = accessFrom(environment);
+  await expect(access()).rejects.toThrow();
+  environment['AWS_SECRET_ACCESS_KEY'] = 'secret';
+  expect(await access()).toMatchObject({ SecretAccessKey: 'secret' });
+});

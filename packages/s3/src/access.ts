@@ -60,11 +60,18 @@ export function accessFrom(environment: Variables): () => Promise<Access> {
   return () => {
     if (current !== undefined && Date.now() < renewAt) return current;
     renewAt = Infinity;
-    return (current = findAccess(environment).then((access) => {
-      const due = Date.parse(access.Expiration ?? '') - RENEW_BEFORE_MS;
-      if (!Number.isNaN(due)) renewAt = Math.max(due, Date.now() + RENEW_INTERVAL_MS);
-      return access;
-    }));
+    return (current = findAccess(environment).then(
+      (access) => {
+        const due = Date.parse(access.Expiration ?? '') - RENEW_BEFORE_MS;
+        if (!Number.isNaN(due)) renewAt = Math.max(due, Date.now() + RENEW_INTERVAL_MS);
+        return access;
+      },
+      (error: unknown) => {
+        // The source of the credentials may be down only for a moment, so the next request asks again.
+        current = undefined;
+        throw error;
+      },
+    ));
   };
 }
 
