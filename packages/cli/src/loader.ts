@@ -1,10 +1,13 @@
 // Loads the executable's scripts through the code cache, each once per thread. bundle.mjs puts this
 // module next to the scripts, and generates the entry modules that call it.
+//
+// The executable is bundled into several scripts. The code cache stores V8's compiled code for them, to speed up
+// startup.
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { openCodeCache } from '@lisping/bundle/code-cache';
 
-/** The value of a script. See `toScript` in bundle.mjs. */
+/** What a script evaluates to: a function that fills `module.exports`, like Node's CommonJS wrapper. */
 type Evaluate = (
   module: { exports: unknown },
   require: NodeJS.Require,

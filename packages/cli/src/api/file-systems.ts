@@ -11,7 +11,10 @@ interface PathOptions {
   readonly settings?: RunSettings;
 }
 
-/** Matches the origin of each HDFS URL in a path, a comma-separated list or `NAME=PATH`, unless it may hold a secret. */
+/**
+ * Matches the origin of each HDFS URL, such as `hdfs://prod:8020`, in a path, a comma-separated list or `NAME=PATH`. It
+ * skips an origin with `@`, `?` or `#`, which may hold a secret.
+ */
 const HDFS_ORIGINS = /(?<=^|[,=])(?:s?web)?hdfs:\/\/[^/,@?#]+(?=[/,]|$)/g;
 
 /**
@@ -31,7 +34,7 @@ export function fileSystemSettings(
   };
 }
 
-/** `onWait` receives a message for the user before each retry. */
+/** Returns a function that opens the file system for a URL's origin. `onWait` receives a message before each retry. */
 export function connector(
   settings: FileSystemSettings,
   onWait: (message: string) => void,

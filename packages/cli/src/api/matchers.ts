@@ -34,7 +34,10 @@ interface MatcherResult {
   message(): string;
 }
 
-/** `simulate()` injects no faults by default, and surviving none would prove nothing. */
+/**
+ * The defaults of `toSurviveFaults`, since `simulate()` injects no faults by default. A schedule is one simulated run,
+ * and `swarm` gives each a random mix of faults.
+ */
 const DEFAULT_FAULTS = { faults: 'swarm', schedules: 20, replicas: 5 } as const;
 
 const MESSAGE_FORMAT: Output = { ...PLAIN, width: 100 };

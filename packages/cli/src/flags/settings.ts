@@ -67,6 +67,6 @@ export function toSettingOptions(
     strict: flags.strict,
     allow: flags.allow,
   } satisfies Record<keyof SettingOptions, unknown>;
-  // `check()` would reject the name of an option that it lacks.
+  // Leave out unset options. `check()` has no option `parts`, for example, and would reject even `parts: undefined`.
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 }

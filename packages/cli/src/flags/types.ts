@@ -17,7 +17,7 @@ export function parser<T>(expected: string, parse: (input: string) => T | undefi
 /** Options for a repeatable flag. A greedy flag would consume the arguments that follow it. */
 export const REPEATABLE = { multiple: true, multipleNonGreedy: true } as const;
 
-/** A string that must not be empty, which usually means that a shell variable is unset. */
+/** A string that must not be empty. An empty value usually means that a shell variable is unset. */
 export const nonEmptyFlag = Flags.custom<string>({
   parse: parser('a non-empty value', (input) => (input === '' ? undefined : input)),
 });

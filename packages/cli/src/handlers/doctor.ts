@@ -34,7 +34,7 @@ export async function runDoctor(
   const doctor = checkCluster({
     ...options,
     onCheck,
-    // The submission method has its own check.
+    // Omit the notice of how the job is submitted (REST API or `hadoop` command), since one of the checks reports that.
     onEvent: (event) => event.kind !== 'route' && report(event),
   });
   io.onInterrupt(async () => {

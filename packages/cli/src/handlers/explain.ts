@@ -139,7 +139,7 @@ function explainReduces(
     if (pass.directory === null) sizer.notePass(pass, undefined);
     const isSized = pass.reduces === null && pass.independentOfSplits;
     if (parts !== null && (isSized || !pass.hasReduce)) return parts;
-    // After a broadcast, the splits decide the parts.
+    // A broadcast join has no reduce tasks, so its number of parts depends on the input's splits.
     if (mayBroadcast(program, pass)) return -1;
     if (!isSized || inputs === null) return fixed[pass.index] ?? -1;
     const estimate = sizer.partsOf(pass);

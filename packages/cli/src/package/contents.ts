@@ -55,7 +55,7 @@ function documentsIn(root: string): PackedFile[] {
   });
 }
 
-/** Every package has its entry point directly in `dist`. */
+/** Finds one of Lisping's packages. Its entry point is directly in `dist`, so its directory is one level up. */
 function locate(name: string): Package {
   const directory = fileURLToPath(new URL('..', import.meta.resolve(name)));
   const text = readFileSync(join(directory, 'package.json'), 'utf8');

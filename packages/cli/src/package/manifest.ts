@@ -25,7 +25,7 @@ function isOwn(name: string): boolean {
   return name.startsWith('@lisping/');
 }
 
-/** Returns the manifest of a bundled package. npm would expect its dependencies in the bundle. */
+/** Returns the manifest of a bundled package without its dependencies, which npm would expect to be bundled too. */
 export function withoutDependencies(manifest: Manifest): Manifest {
   return {
     ...manifest,

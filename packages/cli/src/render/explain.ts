@@ -29,7 +29,10 @@ interface Operator {
 export interface ExplainedPass {
   readonly index: number;
   readonly name: string;
-  /** Where each input comes from, as in `Origin`, and the operators of its map tasks. */
+  /**
+   * Each input, with the operators of its map tasks. It comes from the program's `input` of that name, or from an
+   * earlier `pass`. In a loop, later rounds read the previous round's output of the pass `carried` instead.
+   */
   readonly inputs: readonly {
     readonly input?: string | undefined;
     readonly pass?: number | undefined;

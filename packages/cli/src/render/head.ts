@@ -7,7 +7,7 @@ import { header, table, wrap } from './terminal/layout.ts';
 import type { Output } from './terminal/output.ts';
 
 const CELL_LENGTH = 60;
-/** The functions that return the declarations with these tags. */
+/** The helper to print for a tagged column type: `['map', 'int']` is printed as `mapOf('int')`. */
 const HELPERS = new Map<unknown, string>([
   ['map', 'mapOf'],
   ['nullable', 'nullable'],
@@ -93,7 +93,10 @@ export function formatCall(name: string, { format, options, maxRejected }: Previ
   return `tryRead(${input}, { maxRejected: ${maxRejected} }).rows`;
 }
 
-/** A column's name comes from the file, and must affect neither the program nor the terminal. */
+/**
+ * Returns a value as JavaScript source. Strings are escaped, since a column's name comes from the file, and must not
+ * inject code or terminal commands.
+ */
 function sourceOf(value: unknown, indent: string): string {
   if (typeof value === 'string')
     return `'${escapeLine(value.replace(/['\\]/g, '\\$&').replaceAll('\r', '\\r').replaceAll('\t', '\\t'))}'`;

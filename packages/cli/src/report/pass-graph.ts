@@ -49,7 +49,7 @@ export function passGraph(
     const { rounds, records, duration } = passTotals(own);
     const time = [describeSharedTime(duration, operators), ...rounds].join(' in ');
     if (index === stopped) return { ...node, facts: ['did not succeed', time], status: 'failed' };
-    // A join that has become a broadcast has run only auxiliary passes.
+    // A join that has become a broadcast has run no shuffle, but at most passes that collect its small side.
     const isBroadcast =
       outline.join !== undefined &&
       index < (stopped ?? Infinity) &&

@@ -21,7 +21,7 @@ export function simulationReport(
 ): string {
   const { title, verdict, checks, properties, warnings } = reply;
   const commands = reproduceCommands(reply, replayCommands.minimal, invocation);
-  // Only a replay id can select one schedule out of many.
+  // The report shows one schedule (simulated run). The original command identifies it only if there was just one.
   const hasPassed = verdict === 'passed' || failedProperty(reply) !== undefined;
   const isOnlySchedule = hasPassed && invocation.schedules === 1;
   return renderReport({
@@ -50,7 +50,10 @@ export function simulationReport(
   });
 }
 
-/** A program stops at the pass that fails, but its properties and nondeterminism are tested afterwards. */
+/**
+ * Returns the pass to mark as failed: that of a failed property, or else the last that ran. Nondeterminism is detected
+ * after all passes have run, so it marks none.
+ */
 function failedPass(reply: SimReply): PassRef | undefined {
   const { verdict, divergence, passes } = reply;
   if (verdict === 'passed' || divergence !== undefined) return undefined;

@@ -85,7 +85,7 @@ async function typesOf(
   );
 }
 
-/** A job with a type error is not run. */
+/** Returns the result for a job file with a type error. Such a job is not run, so nothing else is reported. */
 function typesFailure(job: string, seed: string, types: PropertyResult): CheckResult {
   return {
     job: basename(job),

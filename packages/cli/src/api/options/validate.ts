@@ -18,7 +18,10 @@ const LOCAL_ONLY = {
   maxMemory: 'Remove it. `lisping replica --task-memory` limits the memory of a task.',
 } as const;
 
-/** Errors that the command line can cause name flags. The options have their names in camel case. */
+/**
+ * Validates the arguments of `run()`. An error that the command line can also cause names the flag, such as
+ * `--secret-file` for the option `secretFile`.
+ */
 export function validateRun(job: unknown, options: RunOptions): void {
   validateCall('run', job, options, RUN);
   const { maxMemory = 0, compress, output = '-' } = options;
@@ -147,7 +150,7 @@ export function validateSimulate(job: unknown, options: SimulateOptions): void {
   }
 }
 
-/** `owner` is the name of the public function. */
+/** Checks the kind of job, and each option against its schema. `owner` is the public function's name, for errors. */
 function validateCall(
   owner: string,
   job: unknown,
@@ -185,7 +188,9 @@ export function validateOptions(
   }
 }
 
-/** Omits an object, because the members of `env` or `parameters` may be secrets. */
+/**
+ * Returns ", got VALUE" for an error. It omits an object, since the members of `env` or `parameters` may be secrets.
+ */
 function describeGiven(value: unknown): string {
   return typeof value === 'object' && value !== null ? '' : `, got ${shorten(inspect(value), 60)}`;
 }

@@ -25,7 +25,9 @@ export function simError({ verdict, error, checks, shrunk }: SimReply): ErrorRep
   return new LispingError(code, message).toJSON();
 }
 
-/** Exit code 4 is for real disks and networks, so it does not apply to a simulated one. */
+/**
+ * Returns true for a disk or network error. Its exit code 4 is meant for real hardware, so a simulation exits with 1.
+ */
 function isSimulatedIoError({ code }: ErrorReport): boolean {
   return ERRORS[code].exit === 4;
 }
@@ -84,7 +86,10 @@ export function simResult(
   };
 }
 
-/** Uses the field names of `shrunk`, and numbers the schedules from 1, as the text does. */
+/**
+ * Describes the first schedule (simulated run) that failed, with the same field names as the minimized one in `shrunk`.
+ * Schedules are numbered from 1, as in the printed summary.
+ */
 function failingJson({ failing, replay }: SimReply): SimulateResult['failing'] {
   if (failing === undefined) return undefined;
   const { schedule, faults, ...rest } = failing;

@@ -77,7 +77,10 @@ function isBuiltIn(job: unknown): job is BuiltInJob {
   );
 }
 
-/** Expects valid options. If it rejects, its threads have stopped and no partial file remains. */
+/**
+ * Simulates a job file, the built-in job, a replay or job objects, and writes any output. The options must be valid. If
+ * it rejects, its threads have stopped and no partial file remains.
+ */
 export async function simulateSubject(
   subject: SimSubject | JobObjects,
   options: SubjectOptions,
@@ -85,7 +88,7 @@ export async function simulateSubject(
   const { output, jobOutput = process.stdout } = options;
   const isInThread = subject.kind === 'objects';
   const warnings = processWarnings(isInThread ? subject.compiled : 'job file', options.settings);
-  // The replay id of job objects names a placeholder for their file.
+  // A replay id records the job's file. Job objects have none, so `job.ts` is a placeholder.
   const request = requestOf(
     isInThread ? { kind: 'job', path: 'job.ts' } : subject,
     options,

@@ -73,13 +73,17 @@ export async function prepareJob(
       'Remove final(), or run the job locally with `lisping run`.',
     );
   }
-  // The running copy is bundled with the command line. Hadoop's tasks need the separate modules.
+  // This process uses a copy of Lisping that is bundled with the command line. The bundle for Hadoop's tasks is built
+  // from the separate modules behind `lisping/job` instead.
   const bundle = await bundleForHadoop({ file, jobApi: import.meta.resolve('lisping/job') });
   const warnings = [...bundle.warnings, ...timeZoneWarnings(options.settings)];
   return { ...planned, bundle: { ...bundle, warnings } };
 }
 
-/** The commands set their process's time zone, but `submit()` must not change that of its caller. */
+/**
+ * Warns if this process's time zone differs from that of the tasks. The commands set their own time zone, but
+ * `submit()` must not change that of its caller.
+ */
 function timeZoneWarnings({ env }: RunSettings): Warning[] {
   const { TZ } = jobEnvironment(env, {}).passed;
   const zone = otherTimeZone(TZ);

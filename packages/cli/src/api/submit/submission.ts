@@ -33,13 +33,13 @@ export class JobSubmission {
     this.#environment = environment;
   }
 
-  /** Call it before the process exits and leaves the job running. */
+  /** Stops following the job without killing it. Call it before the process exits and leaves the job running. */
   async detach(): Promise<void> {
     await this.onCluster?.detach();
     await this.#planner.close();
   }
 
-  /** Call it once. See the public `submit`. `jobOutput` receives what the job file prints. */
+  /** Submits the job and waits for its result. Call it once. `jobOutput` receives what the job file prints. */
   async run(jobOutput: NodeJS.WritableStream = process.stdout): Promise<SubmitResult> {
     const { signal } = this.#options;
     const withReason = (error: LispingError): LispingError => error.with({ cause: signal?.reason });
@@ -115,7 +115,7 @@ function relocate(error: LispingError, jobFile: string): LispingError {
   return error.replacing({ where: { ...where, file } });
 }
 
-/** Unlike `inputsOf`, this takes only paths, since a cluster cannot read files or rows in memory. */
+/** Converts the option `input` to a list. It takes only paths, since a cluster cannot read data in memory. */
 function pathArguments(input: SubmitOptions['input'] = []): InputArgument[] {
   if (typeof input === 'string') return [input];
   if (Symbol.iterator in input) return [...input];

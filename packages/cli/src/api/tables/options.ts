@@ -1,4 +1,4 @@
-// The options of the functions that keep a Delta Lake or Iceberg table.
+// The options of the functions that maintain a Delta Lake or Iceberg table.
 import type { VacuumRules } from '@lisping/tables';
 
 /** The options of `tableHistory()` and `restoreTable()`. */

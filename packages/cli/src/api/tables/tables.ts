@@ -1,5 +1,5 @@
-// The public functions that keep a Delta Lake or Iceberg table. They import their implementation on demand, because
-// every job file that imports `lisping` loads this module.
+// The public functions that maintain a Delta Lake or Iceberg table. They import their implementation on demand, because
+// every job file that imports `lisping` also imports this module.
 import type { RestoreResult, TableVersion, VacuumResult } from '@lisping/tables';
 import type { TableOptions, VacuumOptions } from './options.ts';
 

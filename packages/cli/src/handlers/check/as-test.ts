@@ -6,7 +6,10 @@ import type { JobTest } from '@lisping/sim-engine';
 import { check, type CheckOptions } from '../../api/check/check.ts';
 import { resolveSettings } from '@lisping/driver';
 
-/** The test embeds the counterexample if that fails by itself, and otherwise reads the same input. */
+/**
+ * Returns a regression test for a check. If the records of the counterexample fail by themselves, the test contains
+ * them. Otherwise it reads the same input as the check.
+ */
 export async function checkTest(
   job: string,
   result: CheckResult,
@@ -18,7 +21,7 @@ export async function checkTest(
   const embedded = failed === undefined ? null : await failingFiles(job, failed, options);
   // A test makes each path relative to its own location, so it cannot hold a comma-separated list.
   const paths = input.flatMap((given) => {
-    // A local path that starts with NAME= is one that exists.
+    // Split `NAME=PATH`, unless the whole argument is an existing local path, such as `day=1`.
     const [, name = '', list = given] =
       (!existsSync(given) && /^([\w-]+)=(.+)$/s.exec(given)) || [];
     return splitPathList(list).map((source) => ({ name, source }));
@@ -44,7 +47,9 @@ export async function checkTest(
   };
 }
 
-/** Returns the counterexample as files, or null if they do not parse to it or do not fail alike. */
+/**
+ * Returns the counterexample's records as lines of files, or null unless a check of those files fails in the same way.
+ */
 async function failingFiles(
   job: string,
   { name, pass, code, counterexample }: PropertyResult,

@@ -72,7 +72,10 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
   };
 }
 
-/** `file` is the job file that the user named. */
+/**
+ * Converts the arguments of `lisping replay`. The id supplies the options of the recorded run, but the user must name
+ * the job `file`, so that an id from someone else cannot choose the code that runs.
+ */
 export function replayCall(
   id: string,
   file: string | undefined,
@@ -81,7 +84,7 @@ export function replayCall(
   const record = decodeReplayId(id);
   const recorded = record.job;
   if (file === undefined && recorded !== null) {
-    // A path with invisible characters could not be checked by reading it.
+    // The hint asks the user to check the recorded path. One with invisible characters could deceive, so it is omitted.
     const path = /^\P{C}+$/u.test(recorded.path) ? recorded.path : 'JOB';
     let command = replayCommandLine(id, path, flags);
     for (const flag of ['as-test', 'trace', 'report'] as const)

@@ -26,7 +26,7 @@ export function simOutcome(
   };
 }
 
-/** A long ID is written to a file and replaced by its path. Do that only for the ID we print. */
+/** Shortens the replay id that the summary will print: a long id is written to a file, and replaced by its path. */
 function withPrintableId(reply: SimReply): SimReply {
   const { verdict, shrunk } = reply;
   if (verdict === 'passed' || failedProperty(reply) !== undefined) return reply;

@@ -19,7 +19,7 @@ const REPLICA_STATES = [
   'newer-epoch',
 ];
 
-/** While the primary is unreachable, there is only `lisping_up 0`, rather than outdated values. */
+/** Returns the metrics. While the primary is unreachable, they are only `lisping_up 0`, rather than outdated values. */
 export function formatMetrics({ status, error }: ClusterSnapshot): Promise<string> {
   const registry = new Registry();
   const addGauge: AddGauge = (name, help, samples) => {

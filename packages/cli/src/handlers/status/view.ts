@@ -36,7 +36,9 @@ export function toClusterView(status: ClusterStatus): ClusterView {
   };
 }
 
-/** Keeps only the code, the task and the place of each error, for readers without the secret. */
+/**
+ * Removes the messages and record texts from all errors, for dashboard readers, who need not have the cluster's secret.
+ */
 export function withoutUserData(view: ClusterView): ClusterView {
   const redact = ({ code, exhausted, where, record }: ErrorView): ErrorView => ({
     code,

@@ -137,7 +137,7 @@ function sampleRows(
 
 function describeInput({ bytes, inputBytes, inputs = {} }: CheckResult['sample']): string[] {
   if (bytes >= inputBytes) return [];
-  // A small table that was read whole would hide how little was read of a large one.
+  // With several inputs, give the share of each. A small one that was read whole could hide how little of another was.
   const ofEach = Object.entries(inputs).map(
     ([name, own]) => `${formatShare(own)} of ${escapeLine(name)}`,
   );
@@ -247,7 +247,9 @@ function formatFinding(property: PropertyResult, result: CheckResult, output: Ou
   return formatFailure({ ...failure, record, hint }, output);
 }
 
-/** One bug often violates several properties that have the same fix. Only the first is shown. */
+/**
+ * Returns the failures and warnings to show. One bug often causes several with the same fix, so only the first is kept.
+ */
 function distinctFindings(result: CheckResult): PropertyResult[] {
   const { properties } = result;
   const findings = properties.filter(({ status }) => status === 'failed' || status === 'warning');

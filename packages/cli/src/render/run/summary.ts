@@ -76,7 +76,8 @@ export function formatJobSummary(
 function onlyPassRows({ counters, passOperators = [] }: JobResult, output: Output): string[] {
   const shown = shownCounters(counters);
   const [first] = passOperators;
-  // A single read that rejects nothing would only repeat the line about the input.
+  // Returns a line of row counts per operator. A lone read that rejects nothing is omitted, since "Input" says the
+  // same.
   const isPlainRead =
     passOperators.length === 1 && first?.kind === 'read' && first.rowsIn === first.rowsOut;
   return [
@@ -91,7 +92,7 @@ function operatorRows(operators: readonly PassOperator[], output: Output): strin
   );
 }
 
-/** Each commit has the name of its member of `outputs()`, or ''. */
+/** Returns a line per commit to a lake table. Each commit comes with the name of its member of `outputs()`, or ''. */
 function commitRows(commits: readonly [string, TableCommit][], output: Output): string[] {
   const rows = commits.map(([member, commit]) =>
     row('Commit', [member, ...describeCommit(commit)].filter(Boolean), output),
@@ -167,7 +168,10 @@ function passRows(index: number, result: JobResult, output: Output): string[] {
   ];
 }
 
-/** Says where the rounds and trials of a pass have run, with their numbers if they differ. */
+/**
+ * Says where a pass has run. If its runs differ, as rounds of a loop may, it counts them: "2 on YARN", "1 on the
+ * client".
+ */
 function placeFacts(steps: readonly SubmittedPass[]): string[] {
   const counts = {
     'on YARN': steps.filter(({ ranOn }) => ranOn === 'yarn').length,
@@ -222,7 +226,7 @@ export function reportRows(
   return report === undefined ? [] : [unwrappedRow('Report', report, output)];
 }
 
-/** A part that was left in HDFS has no record count and no checksum. */
+/** Lists the first output files. One that was not downloaded from HDFS has no record count and no checksum. */
 function partLines(parts: JobResult['parts'], { style, width }: Output): string[] {
   const listed = parts.slice(0, MAX_LISTED);
   const nameWidth = Math.max(...listed.map(({ name }) => name.length));

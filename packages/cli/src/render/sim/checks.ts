@@ -1,5 +1,5 @@
-// Formats the checks in the summary of `lisping sim`. After a pass it lists the checks about the
-// job's result, and after a failure it lists any further violations. The rest are only counted.
+// Formats the checks in the summary of `lisping sim`. After a success it lists the checks about the job's result, and
+// after a failure it lists any further violations. The rest are only counted.
 import type { SimReply } from '@lisping/sim-engine';
 import { mark, statusCounts, wrap } from '../terminal/layout.ts';
 import type { Output } from '../terminal/output.ts';
@@ -19,14 +19,16 @@ export function describeCheck({ title, detail }: Pick<Check, 'title' | 'detail'>
   return detail === undefined ? title : `${title}: ${detail}`;
 }
 
-/** `headline` is the message of the failure that the summary goes on to show. */
+/**
+ * Returns a line per listed check. `headline` is the failure that the summary shows below, which is not repeated here.
+ */
 export function checkLines(
   reply: SimReply,
   listAll: boolean,
   headline: string,
   output: Output,
 ): string[] {
-  // The violations of a nondeterministic run are only symptoms.
+  // True for a violation that the headline covers. If two identical runs have diverged, that explains every violation.
   const isHeadline = ({ ok, title }: Check): boolean =>
     !ok &&
     (reply.divergence !== undefined || headline.startsWith(title) || title.endsWith(headline));

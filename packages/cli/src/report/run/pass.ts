@@ -119,7 +119,9 @@ function taskName({ kind, task }: Pick<AttemptStarted['id'], 'kind' | 'task'>): 
   return `${kind}-${task}`;
 }
 
-/** Returns the lane of each node, in order. An address does not fit, so replicas are numbered. */
+/**
+ * Returns the label of each node's row in the timeline, in order. An address does not fit, so replicas are numbered.
+ */
 function lanesOf(events: readonly AttemptEvent[], nodeKind: NodeKind): Map<string, string> {
   const nodes = new Set(events.filter(({ kind }) => kind !== 'ended').map(({ node }) => node));
   const sorted = [...nodes].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
@@ -128,7 +130,7 @@ function lanesOf(events: readonly AttemptEvent[], nodeKind: NodeKind): Map<strin
   );
 }
 
-/** Sums the segments of the committed maps. Only a committed reduce has counted its records. */
+/** Returns the input of each reduce task: bytes from the committed maps, and records once that reduce has committed. */
 function partitionsOf(committed: ReadonlyMap<string, AttemptEnded>): RealRun['partitions'] {
   const sizes: number[] = [];
   for (const { output } of committed.values()) {
