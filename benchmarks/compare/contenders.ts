@@ -38,7 +38,7 @@ function lisping(name: string, job: string, flags = '--input "$1"'): Contender {
 
 /** Returns the command that prints the answer in the current directory. */
 export function answerCommandOf({ suite }: Workload): string {
-  return suite === 'Parquet to Parquet'
+  return suite === 'Events' || suite === 'Parquet to Parquet'
     ? `python3 -B ${path('../../compare/peers/etl.py')} .`
     : 'cat part-*';
 }
@@ -48,6 +48,7 @@ export function contendersOf({ suite, name: program, format, coreutils }: Worklo
   const args = `${program} "$@"`;
   const duckDb = python('DuckDB', 'duckdb', 'with_duckdb.py', args);
   const spark = python('Spark', 'pyspark', 'with_spark.py', args);
+  if (suite === 'Events') return [duckDb, lisping('Lisping', `events/${program}`), spark];
   if (suite === 'Parquet to Parquet')
     return [duckDb, lisping('Lisping', `etl/${program}`, '--input "${1%/*}"'), spark];
   if (format !== undefined) {

@@ -1,19 +1,33 @@
 // Times `lisping run` and its peers on the same input in interleaved rounds, and checks that their
 // answers agree. benchmarks/README.md lists the options.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { isSameTable } from './answers.ts';
 import { answerCommandOf, contendersOf, type Contender } from './contenders.ts';
-import { formatChart, formatTable, type Comparison, type Report, type Result } from './report.ts';
-import { WORKLOADS, type Workload } from './workloads.ts';
+import { formatChart, formatTable } from './report.ts';
+import {
+  replaceSuite,
+  SLOW_SECONDS,
+  type Comparison,
+  type Measurement,
+  type Report,
+  type Result,
+} from './results.ts';
+import { SUITES, WORKLOADS, type Suite, type Workload } from './workloads.ts';
 
 const TIMED_OUT = 124; // the exit code of `timeout`
-/** A program runs again only if its last run was shorter than this. */
-const SLOW_SECONDS = 10;
 
 const { values: options } = parseArgs({
   options: {
@@ -21,6 +35,7 @@ const { values: options } = parseArgs({
     mb: { type: 'string', default: '256' },
     rounds: { type: 'string', default: '3' },
     timeout: { type: 'string', default: '150' },
+    only: { type: 'string' },
     skip: { type: 'string', default: '' },
     output: { type: 'string', default: 'benchmarks/results' },
     redraw: { type: 'boolean', default: false },
@@ -29,6 +44,7 @@ const { values: options } = parseArgs({
 const size = { scale: positive(options.scale), bytes: positive(options.mb) * 1e6 };
 const rounds = positive(options.rounds);
 const timeout = positive(options.timeout);
+const suites = new Set(options.only?.split(',').flatMap(findSuites) ?? SUITES);
 const skipped = options.skip.toLowerCase().split(',').filter(Boolean);
 const scratch = mkdtempSync(join(tmpdir(), 'lisping-bench-'));
 const out = join(scratch, 'out');
@@ -38,6 +54,14 @@ process.on('SIGINT', () => process.exit(130)); // takes effect when the current 
 function positive(text: string): number {
   if (Number(text) > 0) return Number(text);
   throw new Error(`Expected a positive number, got "${text}"`);
+}
+
+/** Returns the suites whose names contain `text`, in upper or lower case. */
+function findSuites(text: string): Suite[] {
+  const part = text.trim().toLowerCase();
+  const found = SUITES.filter((suite) => suite.toLowerCase().includes(part));
+  if (part !== '' && found.length > 0) return found;
+  throw new Error(`Unknown suite "${text}". Choose from: ${SUITES.join(', ')}`);
 }
 
 /** If its stdin is a socket, as under Node, bash may read ~/.bashrc, which can change the PATH. */
@@ -61,7 +85,7 @@ function time({ command }: Contender, inputs: readonly string[], result: Result)
     [String(timeout), 'bash', ...BASH_FLAGS, script, 'bash', ...inputs],
     {
       cwd: scratch,
-      env: { ...process.env, OUT: out, TMPDIR: scratch, LC_ALL: 'C' },
+      env: { ...process.env, OUT: out, TMPDIR: scratch, LC_ALL: 'C', TZ: 'UTC' },
       encoding: 'utf8',
     },
   );
@@ -114,7 +138,21 @@ async function compare(workload: Workload): Promise<Comparison> {
     }
   }
   const bytes = inputs.reduce((sum, path) => sum + statSync(path).size, 0);
-  return { suite: workload.suite, workload: workload.name, bytes, results };
+  return { workload: workload.name, bytes, results };
+}
+
+async function measure(suite: Suite, workloads: readonly Workload[]): Promise<Measurement> {
+  const comparisons: Comparison[] = [];
+  for (const workload of workloads) comparisons.push(await compare(workload));
+  const readsTpch = workloads.some(({ format }) => format !== undefined);
+  return {
+    suite,
+    day: new Date().toISOString().slice(0, 10),
+    machine: `${availableParallelism()} cores, Node ${process.versions.node}`,
+    rounds,
+    ...(readsTpch && { scale: size.scale }),
+    comparisons,
+  };
 }
 
 const fileOf = (extension: string): string => join(options.output, `compare.${extension}`);
@@ -126,17 +164,21 @@ function save(report: Report): void {
   writeFileSync(fileOf('svg'), formatChart(report));
 }
 
+function readReport(): Report {
+  return JSON.parse(readFileSync(fileOf('json'), 'utf8')) as Report;
+}
+
 if (options.redraw) {
-  save(JSON.parse(readFileSync(fileOf('json'), 'utf8')) as Report);
+  save(readReport());
 } else {
-  const machine = `${availableParallelism()} cores, Node ${process.versions.node}`;
-  const caption = `Default settings on ${machine}. TPC-H at scale ${size.scale}. Medians of ${rounds} runs, or one run above ${SLOW_SECONDS} s.`;
-  const comparisons: Comparison[] = [];
-  for (const workload of WORKLOADS) {
-    const name = `${workload.suite}, ${workload.name}`;
-    if (!isIncluded(name, workload.format && 'type tpchgen-cli')) continue;
-    comparisons.push(await compare(workload));
-    save({ caption, comparisons });
+  let report = existsSync(fileOf('json')) ? readReport() : [];
+  for (const suite of suites) {
+    const workloads = WORKLOADS.filter(
+      (each) => each.suite === suite && isIncluded(`${suite}, ${each.name}`, each.probe),
+    );
+    if (workloads.length === 0) continue;
+    report = replaceSuite(report, await measure(suite, workloads));
+    save(report);
   }
-  console.log(formatTable({ caption, comparisons }));
+  console.log(formatTable(report));
 }

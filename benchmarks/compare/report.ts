@@ -1,31 +1,13 @@
 // Formats the results of the comparison as Markdown tables and an SVG bar chart.
 import { median } from '../median.ts';
+import {
+  SLOW_SECONDS,
+  type Comparison,
+  type Measurement,
+  type Report,
+  type Run,
+} from './results.ts';
 import type { Suite } from './workloads.ts';
-
-/**
- * The times of one run, in seconds. Only Spark has the last two: `startUp` is the part of `wall` before it has
- * a session, and `repeat` is the time of the same work when that session then does it again.
- */
-type Run = Readonly<Record<'wall' | 'startUp' | 'repeat', number>>;
-
-export interface Result {
-  readonly contender: string;
-  readonly runs: Run[];
-  /** The reason why it has no time. */
-  problem?: string;
-}
-
-export interface Comparison {
-  readonly suite: Suite;
-  readonly workload: string;
-  readonly bytes: number;
-  readonly results: readonly Result[];
-}
-
-export interface Report {
-  readonly caption: string;
-  readonly comparisons: readonly Comparison[];
-}
 
 /** One row of a table, or one panel of the chart. A time is in seconds, or is the reason why there is none. */
 interface Row {
@@ -58,15 +40,24 @@ function geometricMean(title: string, rows: readonly Row[]): Row {
   return { title, times: new Map(contendersIn(rows).map((name) => [name, meanOf(name)])) };
 }
 
-function rowsBySuite({ comparisons }: Report): [Suite, Row[]][] {
-  const suites = new Set(comparisons.map(({ suite }) => suite));
-  return [...suites].map((suite) => [
-    suite,
-    comparisons.filter((each) => each.suite === suite).map(rowOf),
-  ]);
+function rowsBySuite(report: Report): [Suite, Row[]][] {
+  return report.map(({ suite, comparisons }) => [suite, comparisons.map(rowOf)]);
 }
 
-const isTpch = (suite: Suite): boolean => suite.startsWith('TPC-H');
+/** Says when and how a suite was measured. */
+function describeConditions({ suite, day, machine, rounds, scale }: Measurement): string {
+  const size = scale === undefined ? '' : ` TPC-H at scale ${scale}.`;
+  const runs =
+    rounds === 1
+      ? 'One run each.'
+      : `Medians of ${rounds} runs, or one run above ${SLOW_SECONDS} s.`;
+  return `${suite}: measured on ${day} with ${machine}.${size} ${runs}`;
+}
+
+/** Tests whether a suite has so many workloads that its table has a row for each, rather than a column. */
+const isLarge = (suite: Suite): boolean => suite === 'Events' || suite.startsWith('TPC-H');
+
+const hasDatasetPrograms = ({ suite }: Measurement): boolean => suite !== 'Hand-written jobs';
 
 /** Returns a time as a multiple of Lisping's, or NaN. */
 function ratioOf({ times }: Row, name: string): number {
@@ -82,9 +73,9 @@ const SUMMARY_PEERS = ['DuckDB', 'Spark, running session', 'Spark'];
 
 /** Returns the table of the README, which has the geometric means of each suite of dataset programs. */
 function formatSummary(report: Report): string {
-  const means = rowsBySuite(report)
-    .filter(([suite]) => suite !== 'Hand-written jobs')
-    .map(([suite, rows]) => geometricMean(`${suite} (${rows.length})`, rows));
+  const means = rowsBySuite(report.filter(hasDatasetPrograms)).map(([suite, rows]) =>
+    geometricMean(`${suite} (${rows.length})`, rows),
+  );
   const cellsOf = (row: Row): string[] => [
     row.title,
     `${Number(row.times.get('Lisping')).toFixed(1)} s`,
@@ -106,10 +97,10 @@ export function formatTable(report: Report): string {
     const names = contendersIn(rows);
     const table = (header: readonly string[], body: readonly string[][]): string =>
       `## ${suite}\n\n${markdownTable(header, body)}`;
-    if (isTpch(suite)) {
+    if (isLarge(suite)) {
       const all = [...rows, geometricMean('geometric mean', rows)];
       return table(
-        ['query', ...names],
+        ['workload', ...names],
         all.map((row) => [row.title, ...names.map((name) => cell(row, name))]),
       );
     }
@@ -121,10 +112,11 @@ export function formatTable(report: Report): string {
     );
   });
   const legend =
-    "Each figure is seconds of wall time, and then a multiple of Lisping's. It is bold where Lisping loses.";
+    "Each figure is seconds of wall time with default settings, and then a multiple of Lisping's. It is bold where Lisping loses.";
   return [
     '# Benchmark results\n',
-    `${report.caption}\n${legend}\n`,
+    `${legend}\n`,
+    report.map((measurement) => `- ${describeConditions(measurement)}\n`).join(''),
     `## Geometric means\n\n${formatSummary(report)}`,
     ...tables,
   ].join('\n');
@@ -165,10 +157,11 @@ function drawTime(x: number, y: number, panel: Row, name: string): string {
 
 /** Draws the suites of dataset programs. Its own background keeps it legible on a dark page. */
 export function formatChart(report: Report): string {
-  const panels = rowsBySuite(report).flatMap(([suite, rows]) => {
-    if (isTpch(suite)) return [geometricMean(`${suite}, mean of ${rows.length} queries`, rows)];
-    return suite === 'Hand-written jobs' ? [] : rows;
-  });
+  const drawn = report.filter(hasDatasetPrograms);
+  // The workloads with logic in code have different peers, so each has its own panel.
+  const panels = rowsBySuite(drawn).flatMap(([suite, rows]) =>
+    suite === 'Logic in code' ? rows : [geometricMean(`${suite}, mean of ${rows.length}`, rows)],
+  );
   const xOf = (column: number): number => LABELS_WIDTH + column * PANEL_WIDTH;
   const shapes: string[] = [];
   let y = 0;
@@ -184,10 +177,12 @@ export function formatChart(report: Report): string {
       shapes.push(...beside.map((panel, column) => drawTime(xOf(column), y, panel, name)));
     }
   }
-  y += 1.5 * ROW;
-  shapes.push(
-    text(12, y, `Wall time, and its multiple of Lisping's. ${report.caption}`, 'font-size="12"'),
-  );
+  y += 0.5 * ROW;
+  const legend = "Wall time with default settings, and its multiple of Lisping's.";
+  for (const note of [legend, ...drawn.map(describeConditions)]) {
+    y += ROW;
+    shapes.push(text(12, y, note, 'font-size="12"'));
+  }
   const [width, height] = [xOf(COLUMNS), y + 14];
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="13">
 <rect width="100%" height="100%" rx="6" fill="white"/>

@@ -1,16 +1,21 @@
 // The workloads of the comparison, and their deterministic input.
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { hash } from '../measure.ts';
 
+export const SUITES = [
+  'Events',
+  'Parquet to Parquet',
+  'TPC-H from Parquet',
+  'TPC-H from CSV',
+  'Logic in code',
+  'Hand-written jobs',
+] as const;
+
 /** The workloads of a suite have the same peers, and share a table in the report. */
-export type Suite =
-  | 'Parquet to Parquet'
-  | 'TPC-H from Parquet'
-  | 'TPC-H from CSV'
-  | 'Logic in code'
-  | 'Hand-written jobs';
+export type Suite = (typeof SUITES)[number];
 
 /** How much input to generate. */
 export interface Size {
@@ -28,6 +33,8 @@ export interface Workload {
   readonly format?: 'csv' | 'parquet';
   /** Writes the input, and returns its paths. */
   readonly generate: (directory: string, size: Size) => string[];
+  /** A command that fails if `generate` lacks a tool. */
+  readonly probe?: string;
   /** A bash pipeline that reads the input `$1`. `$SORT` is `sort` with Lisping's memory limit. */
   readonly coreutils?: string;
 }
@@ -129,6 +136,7 @@ function onTables(
     suite,
     name,
     format,
+    probe: 'type tpchgen-cli',
     generate(directory, { scale }) {
       const output = join(directory, format);
       const flags = ['--scale-factor', `${scale}`, '--tables', tables.join()];
@@ -145,7 +153,31 @@ function tpch(suite: Suite, format: 'csv' | 'parquet'): Workload[] {
   );
 }
 
+/** The path is relative to the compiled file, in `benchmarks/dist/compare`. */
+const EVENT_GENERATOR = fileURLToPath(new URL('../../compare/peers/events.py', import.meta.url));
+/** The approximate size of an event in JSON Lines. The files of all formats have the same number of events. */
+const EVENT_BYTES = 320;
+
+function onEvents(name: string, extension: 'jsonl' | 'csv' | 'parquet'): Workload {
+  return {
+    suite: 'Events',
+    name,
+    probe: "python3 -c 'import duckdb'",
+    generate(directory, { bytes }) {
+      const path = join(directory, `events.${extension}`);
+      const count = Math.ceil(bytes / EVENT_BYTES);
+      if (!existsSync(path)) execFileSync('python3', ['-B', EVENT_GENERATOR, `${count}`, path]);
+      return [path];
+    },
+  };
+}
+
 export const WORKLOADS: readonly Workload[] = [
+  onEvents('load-json', 'jsonl'),
+  onEvents('load-csv', 'csv'),
+  onEvents('keep-nested', 'parquet'),
+  onEvents('dedupe', 'parquet'),
+  onEvents('per-hour', 'parquet'),
   onTables('Parquet to Parquet', 'add-column', 'parquet', ['lineitem']),
   onTables('Parquet to Parquet', 'lookup', 'parquet', ['orders', 'customer']),
   ...tpch('TPC-H from Parquet', 'parquet'),

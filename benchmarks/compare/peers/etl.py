@@ -14,5 +14,6 @@ REWRITES = {
 if __name__ == "__main__":
     import duckdb
 
+    duckdb.execute("set enable_progress_bar = false")
     # The sum does not depend on the order of the rows.
     print(duckdb.sql(f"select count(*), sum(hash(rows::text)) from '{sys.argv[1]}/**/*.parquet' as rows").fetchall())

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import duckdb
 from etl import REWRITES
+from events import DUCKDB_QUERIES as EVENT_QUERIES
 from tpch import QUERIES
 
 workload, *inputs = sys.argv[1:]
@@ -65,12 +66,14 @@ elif workload == "sort":
     query = f"select * from {text(id='text', payload='text')} order by id"
 elif workload == "json-lines":
     query = f"select city, sum(cents) from read_json('{inputs[0]}') group by city order by city"
+elif workload in EVENT_QUERIES:
+    query = EVENT_QUERIES[workload].replace("$input", f"'{inputs[0]}'")
 else:
     tables = ", ".join(f"{Path(path).stem} as (from '{path}')" for path in inputs)
     query = f"with {tables} from ({(QUERIES | REWRITES)[workload]})"
 
 duckdb.execute("set enable_progress_bar = false")
-if workload in REWRITES:
+if workload in REWRITES or workload in EVENT_QUERIES:
     duckdb.execute(f"copy ({query}) to '{os.environ['OUT']}/table.parquet'")
 else:
     duckdb.execute(f"copy ({query}) to '/dev/stdout' (header false, delimiter '\t', quote '', use_tmp_file false)")

@@ -9,6 +9,7 @@ from itertools import combinations
 from pathlib import Path
 
 from etl import REWRITES
+from events import SPARK_FLAT_SCHEMA, SPARK_NESTED_SCHEMA, SPARK_QUERIES as EVENT_QUERIES
 from pyspark.sql import SparkSession
 from tpch import QUERIES
 
@@ -43,11 +44,30 @@ def tpch():
     return spark.sql(QUERIES[workload]).collect()
 
 
+def write_parquet(query):
+    """Writes the result of a query as Parquet, and returns no rows to print."""
+    spark.sql(query).write.parquet(f"{os.environ['OUT']}/table", mode="overwrite")
+    return []
+
+
 def rewrite():
     for path in inputs:
         spark.read.parquet(path).createOrReplaceTempView(Path(path).stem)
-    spark.sql(REWRITES[workload]).write.parquet(f"{os.environ['OUT']}/table", mode="overwrite")
-    return []
+    return write_parquet(REWRITES[workload])
+
+
+def events():
+    # Spark's default type for times is INT96, which has no time zone, so its output would differ from the others'.
+    spark.conf.set("spark.sql.parquet.outputTimestampType", "TIMESTAMP_MICROS")
+    (path,) = inputs
+    if path.endswith(".jsonl"):
+        orders = spark.read.json(path, SPARK_NESTED_SCHEMA)
+    elif path.endswith(".csv"):
+        orders = spark.read.csv(path, SPARK_FLAT_SCHEMA, header=True)
+    else:
+        orders = spark.read.parquet(path)
+    orders.createOrReplaceTempView("events")
+    return write_parquet(EVENT_QUERIES[workload])
 
 
 def sessions():
@@ -92,7 +112,14 @@ local = {"spark.ui.enabled": "false", "spark.driver.host": "127.0.0.1", "spark.d
 spark = SparkSession.builder.master("local[*]").config(map=local).getOrCreate()
 spark.sparkContext.addPyFile(str(Path(__file__).with_name("functions.py")))
 print(f"\nstart-up seconds: {time.time() - began:.3f}", file=sys.stderr)
-run = {"sessions": sessions, "sessions-in-sql": sessions_in_sql, "minhash": minhash}.get(workload, rewrite if workload in REWRITES else tpch)
+run = {
+    "sessions": sessions,
+    "sessions-in-sql": sessions_in_sql,
+    "minhash": minhash,
+    **dict.fromkeys(QUERIES, tpch),
+    **dict.fromkeys(REWRITES, rewrite),
+    **dict.fromkeys(EVENT_QUERIES, events),
+}[workload]
 run()
 began = time.time()
 answer = run()
