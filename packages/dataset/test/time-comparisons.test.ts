@@ -32,6 +32,7 @@ test.each<[string, unknown]>([
     'a day in periods of timestamps',
     events.lookup(events, 'note', 'note', { n: 'note' }, { asOf: { at: 'on', from: 'at' } }),
   ],
+  ['a merged row', events.merge(events, 'note', 'note').filter((e) => e.at > '2026-03')],
   ['a side of a join', events.join(events, 'note', 'note').filter(([, b]) => b.at > '2026-03')],
 ])('warns of %s', (_, program) => {
   expect(warningsOf(program)).toEqual([expect.stringContaining('which is not spelled like it')]);

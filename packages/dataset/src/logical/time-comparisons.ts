@@ -102,6 +102,8 @@ function timeTypeOf(node: Node, path: readonly string[]): TimeType | undefined {
     return name === 'day' || name === 'datetime' || name === 'timestamp' ? name : undefined;
   }
   if (node.kind === 'join') {
+    if (node.type === 'merge')
+      return node.resolve === undefined ? commonTypeOf([node.left, node.other], path) : undefined;
     if (isSemiOrAntiJoin(node)) return timeTypeOf(node.left, path);
     const side = [node.left, node.other][Number(first === '' ? Number.NaN : first)];
     return side && timeTypeOf(side, rest);
@@ -110,10 +112,7 @@ function timeTypeOf(node: Node, path: readonly string[]): TimeType | undefined {
     const added = node.columns.find(({ name }) => name === first);
     return timeTypeOf(node.parent, added ? ['1', added.source, ...rest] : ['0', ...path]);
   }
-  if (node.kind === 'union') {
-    const types = new Set(node.parents.map((parent) => timeTypeOf(parent, path)));
-    return types.size === 1 ? [...types][0] : undefined;
-  }
+  if (node.kind === 'union') return commonTypeOf(node.parents, path);
   return 'parent' in node && keepsColumn(node, first) ? timeTypeOf(node.parent, path) : undefined;
 }
 
@@ -136,4 +135,10 @@ function keepsColumn(node: Node, column: string): boolean {
   if (node.kind === 'flatMapGroups') return node.body.kind === 'limit';
   if (node.kind === 'outcome') return node.keeps === 'rows';
   return KEEPING_ROWS.includes(node.kind);
+}
+
+/** Returns the type of a part of rows that may come from any of several nodes, if all give it the same type. */
+function commonTypeOf(nodes: readonly Node[], path: readonly string[]): TimeType | undefined {
+  const types = new Set(nodes.map((node) => timeTypeOf(node, path)));
+  return types.size === 1 ? [...types][0] : undefined;
 }
