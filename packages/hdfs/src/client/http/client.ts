@@ -8,6 +8,7 @@ import { cookieHeader, sendAuthenticated } from '../../security/authenticate.ts'
 import { redactTokens } from '../../conf/redact-url.ts';
 import { excerpt, readText, type TextResponse } from './body.ts';
 import type { HttpResponse } from './exchange.ts';
+import { FailedDataNodes } from './failed-data-nodes.ts';
 import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
 import { encodePath, encodeQueryValue } from '../hdfs-path.ts';
 import { createNameNodes, type NameNodes } from './name-nodes.ts';
@@ -30,6 +31,7 @@ export interface Operation {
 export interface Client {
   readonly transport: Transport;
   readonly nameNodes: NameNodes;
+  readonly failedDataNodes: FailedDataNodes;
   readonly retry: RetryConfig;
   readonly onWait: (message: string) => void;
   /** Sends an operation to the NameNode. Retries if `read` rejects the response as invalid. */
@@ -79,6 +81,7 @@ export function createClient(options: HdfsOptions): Client {
   return {
     transport,
     nameNodes,
+    failedDataNodes: new FailedDataNodes(),
     retry,
     onWait,
     // A cluster that the user has not named is untrusted, and its redirects get no cookie. It could otherwise redirect

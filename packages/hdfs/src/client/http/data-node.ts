@@ -18,12 +18,15 @@ export async function withDataNode<T>(
   use: (location: DataLocation, operation: Operation) => Promise<T>,
 ): Promise<T> {
   const policy = createRetryPolicy(client.retry);
-  const excluded = new Set<string>();
+  const excluded = new Set(client.failedDataNodes.list());
   for (;;) {
     const operation = nextOperation();
     const location = await locateExcluding(client, operation, excluded);
     try {
-      return await use(location, operation);
+      const result = await use(location, operation);
+      // Another DataNode has succeeded, so the fault lay with the excluded ones, and not with the request.
+      client.failedDataNodes.add(excluded);
+      return result;
     } catch (error) {
       if (!(error instanceof HdfsFailure)) throw error;
       if (error.indeterminate && !operation.idempotent) throw error;
