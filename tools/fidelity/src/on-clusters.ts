@@ -1,10 +1,11 @@
 // `npm run soak -- clusters [--secure] [NAME...]` repeats the runs of "What was tested" in
 // docs/deploy/hadoop.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run starts a cluster of its
 // own, and compares the bytes and counters of a word count with those of `lisping run`.
+// The NAME `three-workers` loads and updates a table instead: see on-three-workers.ts.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -13,17 +14,19 @@ import {
   adminOf,
   clear,
   failOver,
+  installSoftware,
   killNodeManager,
+  onMaster,
   startCluster,
   stopCluster,
   type ClusterOptions,
   type HadoopCluster,
 } from '@lisping/test-support/hadoop';
 import { partsIn } from './case-runner.ts';
+import { lisping, scratch, writeInput, type Printed } from './cluster-client.ts';
 
-const BIN = fileURLToPath(new URL('../../../packages/cli/bin/lisping.js', import.meta.url));
+const THREE_WORKERS = 'three-workers';
 const POLL_MS = 500;
-const JOB_WITHIN_MS = 600_000;
 
 interface Scenario {
   readonly cluster: Partial<ClusterOptions>;
@@ -57,7 +60,7 @@ function onVersion(version: string): Scenario {
   assert.match(
     version,
     /^\d+(\.\d+){2}$/,
-    `NAME is a version or one of ${Object.keys(SCENARIOS).join(', ')}`,
+    `NAME is a version or one of ${[...Object.keys(SCENARIOS), THREE_WORKERS].join(', ')}`,
   );
   return { cluster: { version }, maps: 2, check: failureIsExplained };
 }
@@ -82,36 +85,6 @@ interface Application {
   /** In percent. The maps take it from 5 to 50. */
   readonly progress: number;
   readonly amHostHttpAddress: string;
-}
-
-/** The fields of the `--json` output that are used here. */
-interface Printed {
-  readonly counters?: object;
-  readonly warnings?: readonly object[];
-  readonly applications?: readonly string[];
-  readonly error?: { code: string; where?: { line: number }; record?: { text: string } };
-}
-
-const scratch = mkdtempSync(join(tmpdir(), 'lisping-clusters-'));
-
-/** Runs a command as the cluster's user, with the cluster's configuration directory. */
-function lisping({ env, user, conf }: HadoopCluster, ...args: string[]): Promise<Printed> {
-  const options = {
-    cwd: scratch,
-    env: { ...process.env, ...(env ?? { HADOOP_USER_NAME: user }), HADOOP_CONF_DIR: conf },
-    timeout: JOB_WITHIN_MS,
-  };
-  return new Promise<string>((resolve, reject) => {
-    execFile(process.execPath, [BIN, ...args, '--json'], options, (error, stdout) =>
-      stdout === '' && error !== null ? reject(error) : resolve(stdout),
-    );
-  }).then((stdout) => JSON.parse(stdout) as Printed); // the documented --json output
-}
-
-/** Writes the same file here and in the home directory in HDFS. */
-async function writeInput(cluster: HadoopCluster, name: string, text: string): Promise<void> {
-  writeFileSync(join(scratch, name), text);
-  assert.equal((await lisping(cluster, 'hdfs', 'put', name, name)).error, undefined);
 }
 
 async function countWords(name: string, scenario: Scenario, cluster: HadoopCluster): Promise<void> {
@@ -181,23 +154,42 @@ async function failureIsExplained(cluster: HadoopCluster): Promise<void> {
   );
 }
 
+/** Runs on-three-workers.ts as a process of its own, because it must be inside the cluster's private network. */
+async function runOnThreeWorkers(): Promise<void> {
+  assert.ok(!secure, 'This case has no setup for Kerberos. Omit --secure');
+  assert.ok(process.getuid?.() === 0, 'This case creates namespaces. Run it as root');
+  await installSoftware(); // nothing can be downloaded from inside that network
+  const script = fileURLToPath(new URL('on-three-workers.js', import.meta.url));
+  const [program = '', ...args] = onMaster([process.execPath, script], 3);
+  // With this TMPDIR, the cluster's files are removed together with the scratch directory.
+  const env = { ...process.env, TMPDIR: scratch };
+  const master = spawn(program, args, { stdio: 'inherit', env });
+  process.prependOnceListener('exit', () => master.kill('SIGKILL'));
+  await once(master, 'exit');
+  assert.ok(master.exitCode === 0, 'See the error above');
+}
+
+async function runScenario(name: string): Promise<void> {
+  const scenario = SCENARIOS[name] ?? onVersion(name);
+  const { cluster } = await startCluster({ secure, ...scenario.cluster });
+  await countWords(name, scenario, cluster);
+}
+
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { secure: { type: 'boolean', default: false } },
 });
 const { secure } = values;
 process.env['LISPING_HADOOP_NAME'] = `soak ${process.pid}`;
-process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => void clear(secure).finally(() => process.exit(130)));
 }
 writeFileSync(join(scratch, 'job.ts'), JOB);
 
-for (const name of positionals.length > 0 ? positionals : [...Object.keys(SCENARIOS), '3.5.0']) {
+const defaults = [...Object.keys(SCENARIOS), '3.5.0', ...(secure ? [] : [THREE_WORKERS])];
+for (const name of positionals.length > 0 ? positionals : defaults) {
   try {
-    const scenario = SCENARIOS[name] ?? onVersion(name);
-    const { cluster } = await startCluster({ secure, ...scenario.cluster });
-    await countWords(name, scenario, cluster);
+    await (name === THREE_WORKERS ? runOnThreeWorkers() : runScenario(name));
     process.stdout.write(`${name}: equal\n`);
   } catch (error) {
     process.stdout.write(`${name}: FAILED: ${String(error)}\n`);

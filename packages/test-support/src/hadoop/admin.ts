@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { daemonName, haId } from './configuration.ts';
+import { disconnectWorker } from './hosts.ts';
 import { logIn } from './kerberos.ts';
 import { stateDirectory } from './paths.ts';
 import { killAll, processesWorkingIn } from './processes.ts';
@@ -80,6 +81,12 @@ export async function killNodeManager(cluster: HadoopCluster, index: number): Pr
   const name = daemonName('NodeManager', index);
   await killDaemon(cluster, name);
   await killAll(processesWorkingIn([join(stateDirectory(cluster.options.secure), 'data', name)]));
+}
+
+/** Takes a host of a cluster with `separateHosts` off the network and kills all its processes, like a power failure. */
+export async function killWorker(cluster: HadoopCluster, host: string): Promise<void> {
+  disconnectWorker(host);
+  await killDaemon(cluster, host);
 }
 
 /** Also removes the daemon from the state file, so that the cluster still counts as running. */

@@ -17,6 +17,7 @@ import {
   type Ports,
 } from './configuration.ts';
 import { bringUp, daemonCommands } from './daemons.ts';
+import { MASTER, workerName } from './hosts.ts';
 import { createRealm, logIn, USERS } from './kerberos.ts';
 import { hadoopLibrary, javaHome, missingPrerequisite } from './library.ts';
 import { withLock } from './lock.ts';
@@ -94,8 +95,8 @@ export async function clear(secure: boolean): Promise<boolean> {
 async function start(options: ClusterOptions): Promise<HadoopCluster> {
   const installation = await install(options);
   const { logs, data, realm } = installation;
-  const preload = join(data, 'bind-loopback.so');
-  await promisify(execFile)('cc', ['-shared', '-fPIC', '-o', preload, bindLoopbackSource]);
+  // Separate hosts must reach each other, and their network is private anyway.
+  const preload = options.separateHosts ? undefined : await compileBindLoopback(data);
   const where = { cwd: logs, env: { ...environmentOf(installation), LD_PRELOAD: preload } };
   const run = ([program, ...args]: readonly string[]): Promise<unknown> =>
     promisify(execFile)(program!, args, { ...where, maxBuffer: 16 * 1024 * 1024 });
@@ -123,9 +124,16 @@ async function start(options: ClusterOptions): Promise<HadoopCluster> {
   return cluster;
 }
 
+/** Builds the library that keeps a process on the loopback interface, and returns its path. */
+async function compileBindLoopback(directory: string): Promise<string> {
+  const library = join(directory, 'bind-loopback.so');
+  await promisify(execFile)('cc', ['-shared', '-fPIC', '-o', library, bindLoopbackSource]);
+  return library;
+}
+
 /** Downloads Hadoop and builds its class data archive, unless the cache has them. */
 export async function installSoftware(
-  options: ClusterOptions,
+  options: ClusterOptions = DEFAULT_OPTIONS,
 ): Promise<Pick<Installation, 'library' | 'javaHome' | 'classArchive'>> {
   const java = javaHome();
   const missing = missingPrerequisite(options);
@@ -154,8 +162,7 @@ async function install(options: ClusterOptions): Promise<Installation> {
     logs: inState('logs'),
     data: inState('data'),
     ...software,
-    // Service principals are named after a host, not an address.
-    host: options.secure ? 'localhost' : '127.0.0.1',
+    host: chooseMasterHost(options),
     ports,
     options,
     ...(options.secure && { realm: await createRealm(inState('kerberos'), ports.kdc) }),
@@ -163,6 +170,12 @@ async function install(options: ClusterOptions): Promise<Installation> {
   writeConfiguration(installation);
   writeHadoopCommand(join(inState('bin'), 'hadoop'), installation);
   return installation;
+}
+
+function chooseMasterHost({ separateHosts, secure }: ClusterOptions): string {
+  if (separateHosts) return MASTER;
+  // Service principals are named after a host, not an address.
+  return secure ? 'localhost' : '127.0.0.1';
 }
 
 async function choosePorts({ ha, nodes }: ClusterOptions): Promise<Ports> {
@@ -190,16 +203,18 @@ async function choosePorts({ ha, nodes }: ClusterOptions): Promise<Ports> {
 function describe(installation: Installation): HadoopCluster {
   const { conf, logs, library, host, ports, options, realm } = installation;
   const at = (port: number): string => `http://${host}:${port}`;
+  const atNode = (port: number, index: number): string =>
+    options.separateHosts ? `http://${workerName(index)}:${port}` : at(port);
   const nameNodes = ports.masters.map(({ nameNodeHttp }) => at(nameNodeHttp));
   const resourceManagers = ports.masters.map(({ resourceManagerHttp }) => at(resourceManagerHttp));
   return {
     nameNode: nameNodes[0]!,
     resourceManager: resourceManagers[0]!,
     historyServer: at(ports.historyHttp),
-    dataNode: at(ports.dataNodeHttp),
+    dataNode: atNode(ports.dataNodeHttp, 0),
     nameNodes,
     resourceManagers,
-    nodeManagers: ports.nodeManagersHttp.map(at),
+    nodeManagers: ports.nodeManagersHttp.map(atNode),
     fileSystem: fileSystemOf(installation),
     user: options.secure ? USERS[0] : userInfo().username,
     command: join(stateDirectory(options.secure), 'bin', 'hadoop'),

@@ -118,6 +118,7 @@ export function writeConfiguration(installation: Installation): void {
     realm === undefined ? {} : security(realm),
     options.ha ? highAvailability(installation) : {},
     options.nodes > 1 ? SEVERAL_NODES : {},
+    options.separateHosts ? SEPARATE_HOSTS : {},
   ];
   const files: Readonly<Record<string, Properties>> = {
     'core-site.xml': core(installation),
@@ -351,6 +352,24 @@ const SEVERAL_NODES: Overlay = {
     // A master tries to stop its containers on the dead node before it runs their tasks again.
     'yarn.client.nodemanager-connect.max-wait-ms': 1000,
     'yarn.client.nodemanager-connect.retry-interval-ms': 1000,
+  },
+};
+
+/**
+ * Each block survives the loss of one host. A dead host does not refuse connections, so Hadoop's clients get
+ * short timeouts. The NameNode keeps its default, and so sends clients to a dead DataNode for ten minutes.
+ */
+const SEPARATE_HOSTS: Overlay = {
+  'core-site.xml': {
+    'ipc.client.connect.timeout': 2000,
+    'ipc.client.connect.max.retries.on.timeouts': 1,
+    'ipc.client.rpc-timeout.ms': 15_000,
+  },
+  'hdfs-site.xml': { 'dfs.replication': 2, 'dfs.client.socket-timeout': 5000 },
+  'yarn-site.xml': { 'yarn.nm.liveness-monitor.expiry-interval-ms': 15_000 },
+  'mapred-site.xml': {
+    'mapreduce.reduce.shuffle.connect.timeout': 5000,
+    'mapreduce.reduce.shuffle.read.timeout': 10_000,
   },
 };
 

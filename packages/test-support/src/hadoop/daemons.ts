@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { Admin } from './admin.ts';
 import { classFlags, daemonName, haId, javaFlags, type Installation } from './configuration.ts';
+import { onWorker, workerName } from './hosts.ts';
 import type { HadoopCluster } from './state.ts';
 
 const CLASSES = {
@@ -12,28 +13,17 @@ const CLASSES = {
   JobHistoryServer: 'org.apache.hadoop.mapreduce.v2.hs.JobHistoryServer',
 };
 
-/** The command line of each Hadoop daemon, by name. They run in the foreground. */
+type Kind = keyof typeof CLASSES;
+
+/**
+ * The command line of each Hadoop daemon, by name. They run in the foreground. With `separateHosts`,
+ * one command runs both daemons of a worker, and has the worker's host name.
+ */
 export function daemonCommands(installation: Installation): Map<string, string[]> {
-  const { logs, data, javaHome, host, ports, options, realm } = installation;
+  const { data, host, ports, options } = installation;
   const commands = new Map<string, string[]>();
-  // Daemons of one kind share the configuration files, so what differs is on the command line.
-  const add = (
-    kind: keyof typeof CLASSES,
-    index = 0,
-    settings: readonly string[] = [],
-    systemProperties: readonly string[] = [],
-  ): void => {
-    commands.set(daemonName(kind, index), [
-      `${javaHome}/bin/java`,
-      '-Xmx512m',
-      ...javaFlags(realm),
-      `-Dhadoop.log.dir=${logs}`,
-      `-Dyarn.log.dir=${logs}`, // must be absolute, or no container starts
-      ...systemProperties.map((property) => `-D${property}`),
-      ...classFlags(installation),
-      CLASSES[kind],
-      ...settings.map((setting) => `-D${setting}`),
-    ]);
+  const add = (kind: Kind, index = 0, settings: string[] = [], system: string[] = []): void => {
+    commands.set(daemonName(kind, index), javaCommand(installation, kind, settings, system));
   };
   for (const index of ports.masters.keys()) {
     const id = (key: string): string[] => (options.ha ? [`${key}=${haId(index)}`] : []);
@@ -43,15 +33,59 @@ export function daemonCommands(installation: Installation): Map<string, string[]
     ]);
     add('ResourceManager', index, [], id('lisping.rm-id'));
   }
-  add('DataNode');
+  if (!options.separateHosts) add('DataNode');
   for (const [index, port] of ports.nodeManagersHttp.entries()) {
-    add('NodeManager', index, [
-      `yarn.nodemanager.webapp.address=${host}:${port}`,
-      `yarn.nodemanager.local-dirs=${join(data, daemonName('NodeManager', index))}`,
-    ]);
+    if (options.separateHosts) {
+      commands.set(workerName(index), workerCommand(installation, workerName(index), port));
+    } else {
+      add('NodeManager', index, [
+        `yarn.nodemanager.webapp.address=${host}:${port}`,
+        `yarn.nodemanager.local-dirs=${join(data, daemonName('NodeManager', index))}`,
+      ]);
+    }
   }
   add('JobHistoryServer');
   return commands;
+}
+
+function workerCommand(installation: Installation, host: string, webPort: number): string[] {
+  const { data, logs, ports } = installation;
+  return onWorker(host, data, [
+    javaCommand(installation, 'DataNode', [
+      `dfs.datanode.hostname=${host}`,
+      `dfs.datanode.address=${host}:9866`,
+      `dfs.datanode.ipc.address=${host}:0`,
+      `dfs.datanode.http.address=${host}:${ports.dataNodeHttp}`,
+    ]),
+    javaCommand(installation, 'NodeManager', [
+      `yarn.nodemanager.hostname=${host}`,
+      `yarn.nodemanager.address=${host}:0`,
+      `yarn.nodemanager.localizer.address=${host}:0`,
+      `yarn.nodemanager.webapp.address=${host}:${webPort}`,
+      `yarn.nodemanager.log-dirs=${join(logs, 'containers', host)}`,
+    ]),
+  ]);
+}
+
+/** Daemons of one kind share the configuration files, so `settings` has the properties in which they differ. */
+function javaCommand(
+  installation: Installation,
+  kind: Kind,
+  settings: readonly string[],
+  systemProperties: readonly string[] = [],
+): string[] {
+  const { logs, javaHome, realm } = installation;
+  return [
+    `${javaHome}/bin/java`,
+    '-Xmx512m',
+    ...javaFlags(realm),
+    `-Dhadoop.log.dir=${logs}`,
+    `-Dyarn.log.dir=${logs}`, // must be absolute, or no container starts
+    ...systemProperties.map((property) => `-D${property}`),
+    ...classFlags(installation),
+    CLASSES[kind],
+    ...settings.map((setting) => `-D${setting}`),
+  ];
 }
 
 /** Something to wait for: the answer at `url` must match `pattern`. */
@@ -70,9 +104,12 @@ export async function bringUp(
   const { nameNodes, resourceManagers, historyServer, options } = cluster;
   const wait = (what: string, url: string, pattern = /^/): Promise<void> =>
     until({ what, url, pattern });
+  const allLive = new RegExp(
+    `"NumLiveDataNodes" : ${options.separateHosts ? options.nodes : 1}\\b`,
+  );
   for (const nameNode of nameNodes) {
     const bean = `${nameNode}/jmx?qry=Hadoop:service=NameNode,name=`;
-    await wait('the DataNode to register', `${bean}FSNamesystemState`, /"NumLiveDataNodes" : 1\b/);
+    await wait('the DataNodes to register', `${bean}FSNamesystemState`, allLive);
     await wait('the NameNode to leave safe mode', `${bean}NameNodeInfo`, /"Safemode" : ""/);
   }
   for (const resourceManager of resourceManagers) {

@@ -22,10 +22,11 @@ import { testRunDirectory } from './paths.ts';
 import { IS_CI, RUNS_LONG } from './runs-long.ts';
 import type { HadoopCluster } from './state.ts';
 
-export { adminOf, failOver, killNodeManager } from './admin.ts';
-export { clear, startCluster, stopCluster } from './cluster.ts';
+export { adminOf, failOver, killNodeManager, killWorker } from './admin.ts';
+export { clear, installSoftware, startCluster, stopCluster } from './cluster.ts';
 export { containerFlags } from './configuration.ts';
 export { startGateway, type HadoopGateway } from './gateway.ts';
+export { onMaster } from './hosts.ts';
 export { hadoopLibrary } from './library.ts';
 export { installLocalRunner } from './local-runner.ts';
 export type { ClusterOptions } from './options.ts';

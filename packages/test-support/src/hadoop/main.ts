@@ -23,7 +23,7 @@ async function main([command = '', ...args]: readonly string[]): Promise<number>
       const { values } = parseArgs({ args, options });
       if (!/^[1-9]$/.test(values.nodes)) return fail('--nodes must be from 1 to 9', 2);
       if (!/^\d+(\.\d+){2}$/.test(values.version)) return fail('--version must be like 3.5.0', 2);
-      return await up({ ...values, nodes: Number(values.nodes) });
+      return await up({ ...DEFAULT_OPTIONS, ...values, nodes: Number(values.nodes) });
     }
     case 'down': {
       parseArgs({ args });
@@ -33,7 +33,7 @@ async function main([command = '', ...args]: readonly string[]): Promise<number>
     }
     case 'install':
       parseArgs({ args });
-      await installSoftware(DEFAULT_OPTIONS);
+      await installSoftware();
       return 0;
     case 'status': {
       const { secure, json } = parseArgs({ args, options: { secure: FLAG, json: FLAG } }).values;

@@ -5,8 +5,10 @@ export interface ClusterOptions {
   readonly secure: boolean;
   /** Two NameNodes and two ResourceManagers. */
   readonly ha: boolean;
-  /** The number of NodeManagers. There is always one DataNode. */
+  /** The number of NodeManagers. Without `separateHosts`, there is one DataNode. */
   readonly nodes: number;
+  /** Each node is a host with its own DataNode. The caller must run under `onMaster`, without `secure` or `ha`. */
+  readonly separateHosts: boolean;
   /** Hadoop's version. */
   readonly version: string;
 }
@@ -15,5 +17,6 @@ export const DEFAULT_OPTIONS: ClusterOptions = {
   secure: false,
   ha: false,
   nodes: 1,
+  separateHosts: false,
   version: '3.4.2',
 };

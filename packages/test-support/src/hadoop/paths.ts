@@ -6,7 +6,10 @@ import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const checkout: string = realpathSync(fileURLToPath(new URL('../../../..', import.meta.url)));
+/** The root of the repository. */
+export const checkout: string = realpathSync(
+  fileURLToPath(new URL('../../../..', import.meta.url)),
+);
 
 /** The Maven project that lists the jars. */
 export const pomFile: string = fileURLToPath(new URL('../../hadoop/pom.xml', import.meta.url));
