@@ -25,7 +25,7 @@ export interface CheckContext {
   readonly faults: readonly Fault[];
   /** Some replicas can never fetch from each other, so the job may fail for that reason. */
   readonly isPartitioned: boolean;
-  /** The oracle's output, or the errors that the job may fail with. */
+  /** The output of the sequential reference run, or the errors that the job may fail with. */
   readonly expected: Expected;
   /** How long the protocol may take to detect a fault and resume work, including long transfers. */
   readonly recovery: Microseconds;

@@ -137,6 +137,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   private readonly replicaHosts: ReplicaHost[] = [];
   private readonly primaryHosts = new Map<number, PrimaryHost>();
   private readonly faults: FaultInjector<MapReduce>;
+  /** The replicas and faults that do not heal until the jobs have finished. Empty outside liveness mode. */
   private readonly minority: Minority;
   private readonly completions = new Map<JobId, JobCompletion>();
   private completedAt: Microseconds = 0;
@@ -244,7 +245,10 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     queue.add(healTime, EVENT.heal, CLIENT);
   }
 
-  /** The event allowance for the fault phase. With a full journal, primaries restart in a loop. */
+  /**
+   * The number of events allowed for the fault phase. It covers heartbeats, and the journal reads of a primary that
+   * restarts in a loop because the journal is full.
+   */
   private faultPhaseEvents(): number {
     const seconds = this.faults.healTime / 1_000_000;
     return Math.ceil(seconds * (READS_PER_SECOND + HEARTBEAT_EVENTS_PER_SECOND * this.replicas));
@@ -347,6 +351,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     else this.world.queue.add(now + MAX_IDLE_TIME, EVENT.poll, CLIENT);
   }
 
+  /** Under a permanent partition, restarts the deadline if a reduce holds more segments than ever before. */
   fetched(attempt: AttemptId, maps: number): void {
     const { timeAllowed, world } = this;
     if (!this.isPartitioned || timeAllowed === null) return;
@@ -356,6 +361,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
       observer.progressed(world.now);
   }
 
+  /** Whether the replicas are divided into groups that can never fetch from each other. */
   private get isPartitioned(): boolean {
     return this.options.config.replicaGroups > 1;
   }
@@ -382,6 +388,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     return [PRIMARY, SUCCESSOR].filter((node) => this.world.process(node).up).length;
   }
 
+  /** Ends the fault phase: ends the faults, restarts the nodes that a job needs, and sets the deadline. */
   private heal(now: Microseconds): void {
     const { world } = this;
     this.faults.healAll(this.minority.faults);
@@ -430,7 +437,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
       if (now > this.deadline) return this.finish('stuck');
       return void world.queue.add(this.deadline + 1, EVENT.poll, CLIENT);
     }
-    // The minority must recover before it can clean up.
+    // In liveness mode, some replicas are still faulty. They must recover before they can delete their data.
     this.faults.healAll();
     const cleanupTime = recoveryDelay(this.timing, this.options.config) + this.timing.maxStoreDelay;
     const late = now > Math.max(this.completedAt, this.healedAt) + cleanupTime;
@@ -443,6 +450,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     this.world.stopped = true;
   }
 
+  /** Whether cleanup is incomplete: a request is in flight, or the store or a live replica has data to delete. */
   private hasLeftovers(): boolean {
     if (this.storeHost.store.temporaries() > 0 || this.world.requestsInFlight > 0) return true;
     if (this.store.outputs().some(({ job }) => this.isUnsuccessful(job))) return true;

@@ -2,6 +2,9 @@
  * Computes the deadline of liveness invariant L1. After the cluster heals, the jobs must finish
  * within the recovery delay plus twice the fault-free makespan of the remaining work on the
  * surviving replicas. Under a permanent partition, the deadline is measured from the last progress.
+ *
+ * The makespan is the time from the start of the work to its end. For example, four maps of 10 s on two slots take at
+ * most 10 + 30 / 2 = 25 s, so they are allowed 50 s plus the recovery delay.
  */
 import type { AttemptId, Microseconds, Timing } from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
@@ -87,7 +90,10 @@ function phaseBound(durations: readonly Microseconds[], slots: number): Microsec
   return longest + Math.ceil((sum - longest) / Math.max(1, slots));
 }
 
-/** Location log entries allowed per map: an output, its loss, a rerun and a speculative output. */
+/**
+ * The location log is the list from which reduces learn where map outputs are. The deadline allows this many entries
+ * per map: an output, its loss, a rerun and a speculative output.
+ */
 const ENTRIES_PER_MAP = 4;
 
 /** The time that a reduce needs to read the whole location log, at one round trip per page. */

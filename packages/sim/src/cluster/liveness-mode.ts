@@ -75,6 +75,7 @@ export function deadlineFactor({ faults }: Minority): number {
   return faults.size === 0 ? 1 : Math.ceil(SLACK + slowdown);
 }
 
+/** The deadline factor is this number plus the largest slowdown that stays active. */
 const SLACK = 5;
 
 /** Control messages share a connection, so one kind of them cannot be held forever while others pass. */

@@ -80,7 +80,7 @@ export interface AdoptedPrefix {
 export interface Execution {
   readonly attempt: AttemptId;
   readonly kind: 'map' | 'reduce';
-  /** False if the result came from the memo. */
+  /** True if user code ran. False if a cached result was reused, or an injected fault failed the attempt. */
   readonly real: boolean;
   /** For a map, one checksum per partition; empty for a reduce. */
   readonly checksums: readonly ContentChecksum[];

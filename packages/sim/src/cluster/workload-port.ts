@@ -1,6 +1,9 @@
 /**
  * The interface through which hosts obtain job plans, task results and task durations. It is
  * implemented by real user code (`workload/memo.ts`) and by workload models (`test/support/model`).
+ *
+ * A host simulates the I/O and the computation of one node. A workload model runs no code: it only states the sizes and
+ * durations of tasks.
  */
 import type { LispingError } from '@lisping/core';
 import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/protocol';
@@ -15,7 +18,7 @@ export interface SubmittedJob {
   readonly after: Microseconds;
 }
 
-/** A task's result. `real` is false if it came from the memo or a model. */
+/** A task's result. `real` is true if user code ran, and false if the result is cached or comes from a model. */
 export interface Executed<Result> {
   readonly result: Result;
   readonly real: boolean;

@@ -1,4 +1,7 @@
-/** A sequence of random choices under one key, which does not depend on the choices under any other key. */
+/**
+ * A sequence of random choices, such as those for one fault. The n-th choice is computed from the seed, the sequence's
+ * key and n, so making more or fewer choices under one key does not change those under another.
+ */
 import { mixKey, type Draws } from '@lisping/host/instruments';
 
 export class Choices {

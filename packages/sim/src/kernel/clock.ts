@@ -2,6 +2,9 @@
  * A node's local clock under a clock fault: it can jump, and it can run fast or slow. Readings are
  * monotonic, as state machines require, so after a backward jump the clock holds its value until
  * time catches up.
+ *
+ * World time is the simulator's true time. If a clock jumps back by 2 s at world time 10 s, it reads 10 s until world
+ * time 12 s, and then stays 2 s behind.
  */
 import type { Microseconds } from '@lisping/protocol';
 

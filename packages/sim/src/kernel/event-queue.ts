@@ -51,6 +51,7 @@ export type TieOrder = 'first' | 'last' | 'shuffled';
 
 /** A pooled event. The queue reuses it once it is handled, so do not keep a reference. */
 export class QueuedEvent<P extends Protocol> {
+  /** The event's index in the pool. The heap and the lanes store this number instead of the object. */
   readonly slot: number;
   type = 0;
   /** The node that handles the event. */
@@ -98,6 +99,7 @@ export class EventQueue<P extends Protocol> {
   private sequences = new Float64Array(INITIAL_CAPACITY);
   private slots = new Int32Array(INITIAL_CAPACITY);
   private size = 0;
+  /** True if the heap's root has been taken and not replaced yet. `size` still counts it. */
   private hole = false;
   private sequence = 0;
   private order: TieOrder = 'first';

@@ -3,6 +3,8 @@
  * then passes through one rule per active link fault. A rule can delay, duplicate, hold or drop it.
  *
  * There is no per-link state: without faults a packet costs one draw, and idle links cost nothing.
+ *
+ * A packet's key is an integer that identifies it. A draw is a random number that is computed from the seed and a key.
  */
 import { Draws, hashText, mixKey } from '@lisping/host/instruments';
 import type { Microseconds } from '@lisping/protocol';

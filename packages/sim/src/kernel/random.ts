@@ -1,4 +1,7 @@
-/** The seed of each schedule, from which all of its keyed draws follow (ADR 3). */
+/**
+ * Derives the seed of each schedule from the user's seed. A schedule is one simulated run, and all of its random
+ * choices are computed from its seed (ADR 3).
+ */
 import { createHash } from 'node:crypto';
 
 /** The seed of the schedule with this index. Schedule 0 uses `seed` itself. */

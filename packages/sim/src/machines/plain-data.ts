@@ -49,7 +49,10 @@ function isScalar(value: unknown): boolean {
 
 export type PlainObject = Readonly<Record<string, unknown>>;
 
-/** Looks only at the prototype. Core's test also lists the keys, which is too slow for every part of every message. */
+/**
+ * Whether a value is a plain object, judged by its prototype alone. The test in `@lisping/core` also lists the keys,
+ * which is too slow for every part of every message.
+ */
 export function isPlainObject(value: unknown): value is PlainObject {
   if (typeof value !== 'object' || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);

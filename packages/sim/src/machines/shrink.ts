@@ -20,6 +20,7 @@ const BUDGET = 3_000_000;
 const COST_OF_RUN = 500;
 const MAX_ROUNDS = 4;
 
+/** Runs the schedules that the shrinking passes propose, and keeps the last that fails the check as `best`. */
 class MachineTrials implements Trials<BaseFault> {
   best: MachineCandidate;
   private spent = 0;
@@ -68,7 +69,7 @@ class MachineTrials implements Trials<BaseFault> {
   };
 }
 
-/** Returns a seed and a 1-minimal list of faults with which `check` still fails. */
+/** Returns a seed and faults with which `check` still fails, but no longer does if any one fault is removed. */
 export function shrinkSchedule(
   first: MachineCandidate,
   check: string,

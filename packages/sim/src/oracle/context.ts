@@ -1,4 +1,7 @@
-/** The oracle's `context` argument for user functions. It validates counters but discards them. */
+/**
+ * The `context` argument that user functions get in the oracle, the sequential run with which a simulation's output is
+ * compared. It validates counters but discards them.
+ */
 import type { MapContext } from '@lisping/core';
 import { createRandom } from './random.ts';
 import type { OracleInput } from './input.ts';

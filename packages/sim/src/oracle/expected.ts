@@ -1,4 +1,4 @@
-/** The oracle's answer: the parts that a job must produce, or the way in which it must fail. */
+/** The result of the oracle, the sequential reference run: the parts that a job must produce, or how it must fail. */
 import type { LispingError } from '@lisping/core';
 import type { TaskError } from '@lisping/protocol';
 

@@ -1,4 +1,4 @@
-/** The job and the input that the oracle evaluates. */
+/** The job and the input of the oracle, the sequential run with which a simulation's output is compared. */
 import type { AnyJob, InputBytes, Split } from '@lisping/core';
 
 export interface OracleInput {

@@ -1,4 +1,7 @@
-/** The oracle's own implementation of the text format of part files. */
+/**
+ * Writes part files for the oracle, the sequential run with which a simulation's output is compared. It implements the
+ * default text format again, so that it cannot share a bug with the engine.
+ */
 import { isOutputFormat, json, type AnyJob, type PartFormatter } from '@lisping/core';
 import { byteString, encode, latin1, nameOf } from './encoding.ts';
 
@@ -35,7 +38,8 @@ function bytesOf(piece: string | Uint8Array): string {
 
 function formatLine(job: AnyJob, key: unknown, value: unknown, isFirst: boolean): string {
   const field = formatField(job, key, 'key', value === undefined ? /[\n\r]/g : /[\n\r\t]/g);
-  // The next pass drops one byte order mark from the start of the part.
+  // `escapesBackslash` means that the next pass of a pipeline reads this part. That pass drops one byte order mark from
+  // the start, so a mark that belongs to the first key is written twice.
   const start = isFirst && job.escapesBackslash ? field.replace(/^\xef\xbb\xbf/, '$&$&') : field;
   if (value === undefined) return `${start}\n`;
   return `${start}\t${formatField(job, value, 'value', /[\n\r]/g)}\n`;

@@ -59,7 +59,8 @@ export function readTasks({ job, inputs, splits, parameters }: OracleInput): Tas
     const format = inputFormatOf(mapper);
     const own = ranges.filter(({ range }) => range.file === file);
     if (mapper.source !== null) return;
-    // Splits that a format has planned, or that a scan has found, start at records.
+    // A split that was cut at an arbitrary byte follows Hadoop's rule. Other splits, which a format has planned or a
+    // scan has found, start exactly at a record, so they own the records within their range.
     const belongs = format.splittable && format.planSplits === undefined ? owns : contains;
     const isWhole = !format.splittable && own.length === 1;
     runParser(input.path, () => {

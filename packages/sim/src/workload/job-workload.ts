@@ -58,7 +58,7 @@ const FEED_BYTES = 65_536;
 const MIN_TIMEOUT_MS = 200;
 /** A `source` or a job's own format can yield records forever, so only this many count as progress. */
 const RECORD_STEPS_MAX = 1_000_000;
-/** Each byte of the task's file allows this many more, which leaves room for compression. */
+/** The further records that count as progress for each byte of input. It leaves room for compression. */
 const RECORD_STEPS_PER_BYTE = 1_000;
 
 /** Whether the job's only input is its `source`, so that it has no files. */
@@ -67,8 +67,9 @@ export function readsOnlySource({ source, mappers }: AnyJob): boolean {
 }
 
 /**
- * Returns one split per map task, in task order. That of a compressed file covers its decompressed
- * bytes. Without the driver's `planned` splits, as for the inputs that shrinking tries, it plans them.
+ * Returns one split per map task, in task order. The split of a compressed file covers its decompressed bytes. It uses
+ * the driver's `planned` splits if there are any. Otherwise, as for the inputs that shrinking tries, it plans the
+ * splits.
  */
 export function splitsOf(
   job: AnyJob,
@@ -123,7 +124,7 @@ function plannedSplits(
   }));
 }
 
-/** Avoids `{ ...spec, splits }`, which would give every plan its own hidden class (ADR 27). */
+/** Adds the splits to a job. `{ ...spec, splits }` would give every plan its own hidden class in V8 (ADR 27). */
 export function planOf(spec: JobSpec, splits: readonly PlannedSplit[]): JobPlan {
   return Object.assign({}, spec, { splits });
 }

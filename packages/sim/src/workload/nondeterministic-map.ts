@@ -2,6 +2,8 @@
  * Produces map output that is equivalent but has different bytes. Neither the order of a key's
  * values nor the amount of combining is guaranteed, so two attempts at a map may differ in both
  * without changing the job's result.
+ *
+ * For example, one attempt of a word count writes `(the, 2)`, and another writes `(the, 1)` twice.
  */
 import { checksum, type AnyJob, type Segment } from '@lisping/core';
 

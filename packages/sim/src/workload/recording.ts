@@ -2,6 +2,8 @@
  * Records the result of every attempt in a schedule, so that the schedule can be run again
  * identically for its timeline and trace. The memo cannot guarantee that for a nondeterministic
  * job, because its contents depend on the schedules that ran before.
+ *
+ * The memo is the cache of task results that all schedules (simulated runs) of a job share.
  */
 import type { LispingError } from '@lisping/core';
 import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/protocol';

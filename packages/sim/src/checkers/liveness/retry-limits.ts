@@ -89,7 +89,10 @@ export class RetryLimitsChecker extends BaseChecker implements JournalReader {
     return false;
   }
 
-  /** Allows one extra attempt, since the primary ignores the report of a revoked one. */
+  /**
+   * Whether the task has found the output store full more often than the limit allows in this epoch. One extra attempt
+   * is allowed, since the primary ignores the report of a revoked attempt.
+   */
   private hasFoundFullTooOften({ kind, task, epoch }: AttemptId): boolean {
     const times = this.foundFull.filter(
       (one) => one.epoch === epoch && one.attempt.kind === kind && one.attempt.task === task,

@@ -16,7 +16,9 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
   readonly name: string = 'one-slow-node-costs-little';
   readonly title: string = 'One slow replica delays the job by a bounded time';
   readonly failureTitle: string = 'One slow node delayed the job too much';
+  /** Whether one slow replica is the only fault, in a cluster and a job for which the bound holds. */
   private readonly applies: boolean;
+  /** False once something other than the slow replica may have delayed the job. */
   private isComparable = true;
   private finishedAt: Microseconds | null = null;
 

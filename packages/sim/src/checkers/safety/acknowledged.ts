@@ -5,6 +5,8 @@
  * - A job that was acknowledged to the client is never reported as unknown.
  * - A replica reports a part only after the store has acknowledged the upload.
  * - A successful job commits no attempt whose report was rejected, since the replica discards it.
+ *
+ * An epoch is the term of one primary. It adopts the entries that it reads from the journal when it starts.
  */
 import {
   attemptName,
@@ -128,7 +130,10 @@ export class AcknowledgedChecker extends BaseChecker implements JournalReader {
     return true;
   }
 
-  /** A failing job may reject reports that are being journaled, so only a success is checked. */
+  /**
+   * Reports a commit of an attempt whose report was rejected, once the job succeeds. A failing job is exempt, since it
+   * may reject reports that are being journaled.
+   */
   entry(now: Microseconds, entry: JournalEntry): void {
     if (entry.kind === 'map-committed' || entry.kind === 'part-committed') {
       if (this.refused.length > 0 && includesAttempt(entry.attempt, this.refused)) {
@@ -150,6 +155,7 @@ export class AcknowledgedChecker extends BaseChecker implements JournalReader {
     this.rejectedCommit = null;
   }
 
+  /** Checks that a new epoch has adopted the entry behind every acknowledgment of the earlier epochs. */
   settled(now: Microseconds, adoption: Adoption): void {
     for (const { epoch, index, to, message } of this.acknowledgments) {
       if (epoch >= adoption.epoch) continue;

@@ -45,6 +45,7 @@ export class ClientChecker extends BaseChecker implements JournalReader {
   private cancelledAt: Microseconds | null = null;
   private isDecided = false;
   private readonly activeFaults = new Set<Fault>();
+  /** The end of the last disruption after a cancel, such as a fault or a restart. */
   private quietSince: Microseconds = 0;
 
   constructor(context: CheckContext, journal: CommittedLog) {
@@ -93,7 +94,10 @@ export class ClientChecker extends BaseChecker implements JournalReader {
     this.appliedParts = 0;
   }
 
-  /** A primary starts a journal write only after it has applied the previous one. */
+  /**
+   * Updates the lower bounds on the progress that a primary may report. A primary starts a journal write only after it
+   * has applied the previous one, so by now it has applied every commit in the journal.
+   */
   asked(_now: Microseconds, _node: NodeId, effect: Effect): void {
     if (effect.kind !== 'journal-write' || effect.epoch !== this.journal.latestEpoch) return;
     this.appliedMaps = this.journal.mapsWon;
@@ -158,6 +162,7 @@ export class ClientChecker extends BaseChecker implements JournalReader {
     this.noteDisruption(now);
   }
 
+  /** Reports a job that succeeds or fails although a cancel has had enough time to reach the primary. */
   entry(now: Microseconds, entry: JournalEntry): void {
     const { cancelledAt, isDecided } = this;
     if (entry.kind !== 'job-outcome' || entry.job !== this.context.job) return;

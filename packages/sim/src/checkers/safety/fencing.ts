@@ -5,6 +5,9 @@
  * - A revoked attempt neither keeps working nor commits.
  * - A duplicate or late assignment starts nothing, so each attempt runs once.
  * - No node sends messages for an epoch that it knows to be over.
+ *
+ * An epoch is the term of one primary, and an incarnation is one life of a process between restarts. An epoch notice is
+ * a message that tells its receiver the sender's epoch.
  */
 import {
   attemptName,
@@ -33,7 +36,7 @@ export class FencingChecker extends BaseChecker {
   readonly title: string = 'Stale messages and revoked attempts have no effect';
   readonly failureTitle: string = 'A stale message or revoked attempt had an effect';
   private readonly shared: SharedState;
-  /** By node. */
+  /** By node: what its process must know, given the messages that it has received. */
   private readonly models: RoleModel[] = [];
 
   constructor(context: CheckContext, history: AttemptHistory) {

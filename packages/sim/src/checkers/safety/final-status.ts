@@ -155,7 +155,10 @@ export class FinalStatusChecker extends BaseChecker implements JournalReader {
     if (this.cancelled?.node === node) this.cancelled = null;
   }
 
-  /** An outcome decided before the cancel stands. It is durable within two writes. */
+  /**
+   * Checks that a cancel takes effect. An outcome that was decided before the cancel arrived stands, but it is in the
+   * write under way or in the next one. So any outcome in a later write must be `cancelling`.
+   */
   journalDurable(
     now: Microseconds,
     node: NodeId,

@@ -2,6 +2,9 @@
  * S8: every decision is journaled before it takes effect. Each message and store operation of a
  * primary needs a supporting entry in the committed log, and every later epoch must adopt that
  * entry.
+ *
+ * For example, a primary may publish a part only after its `part-committed` entry is durable. The committed log is what
+ * a new primary would recover now. An epoch is the term of one primary, and it adopts the entries that it recovers.
  */
 import {
   attemptName,
@@ -120,7 +123,7 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
     const model = this.models[node];
     if (model === undefined) return;
     if (request.kind === 'journal-list') {
-      // The fencing check has completed, so the last write may take effect.
+      // After each write, a primary lists the journal to rule out a successor. Only then may the write take effect.
       model.acted = model.pending;
       model.pending = NOTHING;
     }
@@ -193,6 +196,7 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
     this.actUpon(evidence);
   }
 
+  /** Records that the entry has taken effect, so that every later epoch must adopt it. */
   private actUpon(evidence: Evidence): void {
     if (evidence === null || evidence === undefined) return;
     const { epoch, index } = evidence;

@@ -4,6 +4,9 @@
  * These are the prefixes that the latest epoch adopted, followed by the log of that epoch.
  * Entries that an older epoch writes beyond its adopted prefix are durable but never committed.
  * This is an independent implementation of the rules in docs/internals/protocol.md.
+ *
+ * An epoch is the term of one primary. For example, epoch 2 starts and reads five entries of epoch 1: it adopts that
+ * prefix. If the old primary then writes a sixth entry, that entry is on disk, but not in the committed log.
  */
 import type {
   AttemptId,
@@ -58,7 +61,9 @@ export class CommittedLog implements Observer {
   maps: (Committed<MapCommitted> | undefined)[] = [];
   /** By task: the committed part. */
   parts: (Committed<PartCommitted> | undefined)[] = [];
+  /** The number of maps with a committed output. */
   mapsWon = 0;
+  /** The number of tasks with a committed part. */
   partsWon = 0;
   /** The failures that count toward the retry limit. */
   failures: Committed<Extract<JournalEntry, { kind: 'attempt-failed' | 'process-lost' }>>[] = [];
@@ -201,7 +206,7 @@ export class CommittedLog implements Observer {
     }
   }
 
-  /** Returns true if the entry is the one second outcome that the protocol allows. */
+  /** Whether the entry fails a succeeding job whose output was deleted. No other second outcome is allowed. */
   revokesSuccess({ outcome, error }: JobOutcome): boolean {
     const isDeleted = outcome === 'failing' && error?.code === 'LISPING_E_OUTPUT_DELETED';
     return isDeleted && this.outcome?.entry.outcome === 'succeeding';

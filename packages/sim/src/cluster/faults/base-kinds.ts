@@ -1,6 +1,7 @@
 /**
- * Generates a random fault of each base kind, for a cluster. The order of the draws determines which fault a seed
- * produces, so reordering them changes the golden hashes.
+ * Generates a random fault of each base kind for a cluster. The base kinds apply to any protocol: they affect
+ * processes, clocks, links and disks. The order of the draws determines which fault a seed produces, so reordering them
+ * changes the trace hashes that the golden tests expect.
  */
 import type { Microseconds } from '@lisping/protocol';
 import type {
@@ -57,7 +58,7 @@ export function baseFaultOfKind(kind: BaseFaultKind, draws: FaultDraws): BaseFau
   }
 }
 
-/** Half of the primary's faults begin at a vulnerable moment instead of `at`. */
+/** Returns `at`, except that half of the primary's faults begin during or just after a journal write. */
 function startTime(draws: FaultDraws, target: string, at: Microseconds): Microseconds {
   return target === 'primary' ? draws.pick(at, draws.moment()) : at;
 }
@@ -82,7 +83,7 @@ export function crashAtWrite(draws: FaultDraws): CrashAtWriteFault {
   return { at, kind: 'crash-at-write', target, until: at + draws.wholeRun(), write, when, down };
 }
 
-/** Usually lasts long enough to make the node a straggler. */
+/** Draws a slowdown, which usually lasts long enough to make the node a straggler. */
 function slow(draws: FaultDraws): BaseFault {
   const at = draws.at();
   const until = at + draws.pick(draws.duration(), draws.wholeRun(), draws.wholeRun());

@@ -10,14 +10,16 @@ import { nodeName, replicaNode } from '../nodes.ts';
 import type { Fault } from './fault.ts';
 import type { InjectionPoint } from './injection-point.ts';
 
-/** The cluster and the job for which the swarm draws faults. See `FaultGeneratorOptions`. */
+/** The cluster and the job for which the swarm, the random fault generator, draws faults. */
 export interface SwarmOptions {
   readonly replicas: number;
+  /** The duration of a run without faults. */
   readonly makespan: Microseconds;
   readonly timing: Timing;
   readonly maps: number;
   readonly reduces: number;
   readonly jobs: number;
+  /** Runs the job under these faults, and returns the events at which a further fault can be aimed. */
   readonly injectionPoints: (faults: readonly Fault[]) => readonly InjectionPoint[];
 }
 

@@ -23,7 +23,7 @@ interface Members {
   readonly world: ClusterWorld;
   readonly replicas: number;
   readonly hosts: readonly ReplicaHost[];
-  /** By node. */
+  /** The hosts of the primary and of its successor, by node id. */
   readonly primaries: ReadonlyMap<number, PrimaryHost>;
   readonly store: StoreHost;
   readonly client: ClientHost;

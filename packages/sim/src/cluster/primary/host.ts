@@ -59,6 +59,7 @@ interface InFlightCheckpoint {
 }
 
 export class PrimaryHost implements Host<MapReduce> {
+  /** The armed `crash-at-write` faults. Each counts durable writes, and crashes the process at a given one. */
   crashPoints: readonly CrashPoint[] = [];
   private faults = NO_FAULTS;
   private readonly context: HostContext;
@@ -74,7 +75,7 @@ export class PrimaryHost implements Host<MapReduce> {
   /** Operations that wait for a `journal-cut` fault to end. */
   private waiting: ClusterOperation[] = [];
 
-  /** The history that this process has read. */
+  /** How many entries of each earlier epoch this process has recovered from the journal. */
   private prefixes: readonly AdoptedPrefix[] = [];
 
   /** The duration of journal operations other than writes, which need no sync. */
@@ -161,6 +162,7 @@ export class PrimaryHost implements Host<MapReduce> {
     this.useJournal(now, operation);
   }
 
+  /** Queues an operation behind this process's earlier ones, and applies the active journal faults to it. */
   private useJournal(now: Microseconds, operation: ClusterOperation): void {
     const { world, config, crashes } = this.context;
     const { request } = operation;

@@ -2,6 +2,9 @@
  * Compact storage for the entries of one journal file. A workload with a million tasks journals a
  * million commits, which would exhaust the heap as objects. Commits without counters are therefore
  * packed into a few 64-bit words and rebuilt on reading. Other entries are kept as they are.
+ *
+ * For example, the commit of a part takes five words: a tag, the job and epoch, the task and attempt number, the part's
+ * length, and its checksum.
  */
 import type {
   AttemptId,

@@ -2,6 +2,9 @@
  * Simpler variants of one fault: round times, short durations, one-way links, small groups. The
  * simplifier works on field names rather than kinds, and relies on a validator to reject variants
  * that make no sense.
+ *
+ * For example, a cut of `a<->b` at 3.217 s has the variants `a->b` at 3.217 s and `a<->b` at 3 s, among others. The
+ * shrinker keeps the first variant that still reproduces the failure.
  */
 import type { FaultRecord } from '../fault.ts';
 import { joinLink, splitLink } from '../target.ts';

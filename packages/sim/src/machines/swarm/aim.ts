@@ -1,4 +1,8 @@
-/** Creates a fault that starts at an event of a run. */
+/**
+ * Creates a fault that starts at an event of an earlier run, which is called its trigger. For example, if `a` sent a
+ * vote to `b` at 2 s, the fault may cut `a->b` at that instant, or crash `a` one microsecond later. A fault at a random
+ * time would rarely hit such a moment.
+ */
 import type { Microseconds } from '@lisping/protocol';
 import { BASE_FAULT_KINDS, type BaseFault, type BaseFaultKind } from '../../faults/fault.ts';
 import type { Choices } from '../../faults/choices.ts';
@@ -41,7 +45,8 @@ export function drawAimedFault(
 ): BaseFault | null {
   const steps = groupBySteps(log.triggers);
   for (let draw = 0; draw < DRAWS_MAX; draw++) {
-    // Drawing the step first keeps frequent events from crowding out rare ones.
+    // A step is a group of like events, such as all heartbeats on one link. Drawing the step first keeps frequent
+    // events from crowding out rare ones.
     const repetitions = choices.among(steps) ?? [];
     // The first repetition gets half of the draws, since it usually changes the state.
     const trigger = choices.pick(repetitions[0], choices.among(repetitions));

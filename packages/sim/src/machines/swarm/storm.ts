@@ -26,8 +26,9 @@ interface Storm {
   readonly system: System;
   readonly runs: Runs;
   readonly choices: Choices;
-  /** The nodes that are not spared, or all nodes if every one is. */
+  /** The nodes that the option `spare` does not exempt from faults, or all nodes if it lists every one. */
   readonly servers: readonly string[];
+  /** The duration of one of the system's own timers. The lengths of the faults are scaled by it. */
   readonly timer: Microseconds;
   /** No fault begins later. */
   readonly end: Microseconds;

@@ -30,7 +30,7 @@ interface SwarmOptions extends System {
   readonly logOf: (schedule: Schedule) => TriggerLog;
 }
 
-/** No storms follow the first series, so that a bug that needs only a fault or two is found with so few. */
+/** The number of series at the start that no storms follow, so that a simple bug is found with few faults. */
 const CALM_SERIES = 6;
 
 /** Yields schedules without end. */

@@ -1,4 +1,4 @@
-/** What the swarm knows of a user's system from the options, as opposed to what it learns from runs. */
+/** What the swarm, the random fault generator, knows of a user's system from the options of `simulateMachines`. */
 import type { Microseconds } from '@lisping/protocol';
 import type { Choices } from '../../faults/choices.ts';
 import { isLinkKind, type BaseFault, type BaseFaultKind } from '../../faults/fault.ts';
@@ -8,6 +8,7 @@ export interface System {
   readonly nodes: readonly string[];
   /** Nodes that get no faults of processes or disks, which are usually the clients. Their links still get faults. */
   readonly spare: readonly string[];
+  /** The kinds of fault that must not be generated. */
   readonly without: readonly BaseFaultKind[];
   /** Faults begin within this time. */
   readonly duration: Microseconds;

@@ -77,7 +77,7 @@ function findCuts(job: AnyJob, input: InputBytes): number[] | null {
     (offset, at) => offset < (offsets[at + 1] ?? input.bytes.length),
   );
   if (!isAscending) return null;
-  // A format can be the job's own, so try it: without every other record, the rest must be unchanged.
+  // A user's own format may not allow cuts. So remove every second record, and check that the rest parse as before.
   const isOdd = (_: unknown, index: number): boolean => index % 2 === 1;
   const trial = cutTo(input, first, rangesBetween(offsets, input.bytes.length).filter(isOdd));
   try {

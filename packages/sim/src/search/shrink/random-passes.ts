@@ -12,8 +12,8 @@ const SUBSET_TRIES = 600;
 const MAX_SUBSET_SHIFT = 2_000_000;
 
 /**
- * A long schedule can be 1-minimal although the bug needs fewer faults at other times. Tries small
- * random subsets of `origin` with other seeds, half of them with shifted times.
+ * Tries small random subsets of `origin`, an earlier list of faults, with other seeds, and half of them with shifted
+ * times. Even if no single fault can be removed from a long schedule, fewer faults at other times may expose the bug.
  */
 export function tryRandomSubsets(runner: ShrinkRunner, origin: readonly Fault[]): void {
   const draws = new Draws(runner.best.seed, 'shrink');

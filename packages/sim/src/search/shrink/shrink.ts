@@ -157,7 +157,10 @@ function freshSimulation(options: SimulationOptions, testCase: ShrinkCase): Simu
 
 type ShrinkGoal = Pick<ShrinkRunnerOptions, 'options' | 'failure'>;
 
-/** Makes the fault list 1-minimal. Returns the result of removing each remaining fault. */
+/**
+ * Removes faults until each one is needed for the failure. For each that remains, returns how the run ends without it:
+ * `passed`, or another failed check, error or verdict.
+ */
 function removeUnneededFaults(
   runner: ShrinkRunner,
   { options, failure }: ShrinkGoal,

@@ -10,7 +10,7 @@ import type { FaultDraws, SwarmOptions } from '../../cluster/faults/draws.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import { taskKindOf, type InjectionPoint } from '../../cluster/faults/injection-point.ts';
 
-/** An attempt of a trial run, and the time at which its user code can start. */
+/** An attempt that a preliminary run has shown, and the time at which its user code can start. */
 interface Attempt {
   readonly replica: string;
   readonly task: string;
@@ -24,6 +24,7 @@ interface Setback {
 }
 
 type TaskKind = 'map' | 'reduce';
+/** Runs the job under the given faults, and returns its events, so that further faults can be timed by them. */
 type TrialRun = SwarmOptions['injectionPoints'];
 
 /** Long enough for the primary to expire a replica, and for another attempt to run. */
@@ -50,7 +51,7 @@ export function raceReports(
 function race(draws: FaultDraws, kind: TaskKind, baseline: TrialRun): readonly Fault[] {
   const attempt = pickAttempt(draws, kind, baseline([]));
   if (attempt === null) return [];
-  // More than half fail, since the replica's other attempts also race, and succeed.
+  // Make the attempt fail in three of five races. The replica's other attempts race too, and cover success.
   const failures = draws.below(5) < 3 ? [fail(draws, attempt)] : [];
   const trial: TrialRun = (faults) => baseline([...failures, ...faults]);
   const setback =

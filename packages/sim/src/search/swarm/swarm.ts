@@ -2,6 +2,9 @@
  * Draws the faults of a swarm schedule: either a single named scenario, or a random mix of scenarios
  * and independent faults. Each mix enables a different subset of the fault kinds (Groce et al.,
  * "Swarm Testing", ISSTA 2012). Some schedules also get races between task reports.
+ *
+ * A schedule is one simulated run. A scenario is a template for faults that matter only together, such as a pause of
+ * the primary and the start of its successor.
  */
 import { Draws } from '@lisping/host/instruments';
 import { DEFAULT_TIMING } from '@lisping/protocol';

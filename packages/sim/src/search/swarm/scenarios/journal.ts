@@ -1,4 +1,8 @@
-/** Scenarios for the journal: failover, fencing of the old primary, and recovery. */
+/**
+ * Scenarios for the journal: failover, fencing of the old primary, and recovery.
+ *
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import { crashAtWrite } from '../../../cluster/faults/base-kinds.ts';
 import {

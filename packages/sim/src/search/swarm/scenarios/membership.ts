@@ -1,4 +1,8 @@
-/** Scenarios for membership: registration, expiry, leases, and messages that outlive an incarnation. */
+/**
+ * Scenarios for membership: registration, expiry, leases, and messages that outlive an incarnation.
+ *
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import { restartPrimary, slowJournal, type Scenario } from './scenario.ts';
 

@@ -1,4 +1,8 @@
-/** The definition of a scenario, and the building blocks that several scenarios share. */
+/**
+ * The definition of a scenario, and the building blocks that several scenarios share.
+ *
+ * An injection point is an event of a preliminary run, such as a journal write, by which a fault can be timed.
+ */
 import type { Microseconds } from '@lisping/protocol';
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws, SwarmOptions } from '../../../cluster/faults/draws.ts';

@@ -1,4 +1,8 @@
-/** Scenarios for the shuffle: map outputs that are unreachable, corrupt or lost. */
+/**
+ * Scenarios for the shuffle: map outputs that are unreachable, corrupt or lost.
+ *
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws } from '../../../cluster/faults/draws.ts';
 import { taskKindOf } from '../../../cluster/faults/injection-point.ts';

@@ -1,4 +1,8 @@
-/** Scenarios for tasks that need several attempts: stragglers, speculation and retries. */
+/**
+ * Scenarios for tasks that need several attempts: stragglers, speculation and retries.
+ *
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws } from '../../../cluster/faults/draws.ts';
 import type { InjectionPoint } from '../../../cluster/faults/injection-point.ts';
