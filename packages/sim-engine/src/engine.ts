@@ -26,11 +26,14 @@ import { FileStore } from './file-store.ts';
 import type { PreparedSimulation } from './prepare.ts';
 import { withoutPool, type WithPool } from './pool/pool.ts';
 
-/** A simulated task has no limit. The driver chooses its broadcasts as for a typical real one. */
+/**
+ * The memory per task by which the driver sizes broadcast tables. A simulated task has no limit, so this is the memory
+ * of a typical real task.
+ */
 const TASK_MEMORY_BYTES = 256 * 2 ** 20;
-/** A simulated task takes seconds, however little it reads, so a few rows are enough for one. */
+/** The least input worth a task of its own. A simulated task takes seconds even for a few rows, so this is tiny. */
 const TASK_BYTES_MIN = 64;
-/** The events of a shuffle grow with the square of its tasks. */
+/** The cap on the parallelism that the driver plans for. A shuffle's events grow with the square of its tasks. */
 const PARALLELISM_MAX = 200;
 
 export interface EngineOptions extends Pick<RunRequest, 'warnings'> {
@@ -61,7 +64,7 @@ export interface EngineOptions extends Pick<RunRequest, 'warnings'> {
 interface SimulatedPass {
   readonly plan: PassPlan;
   readonly options: SimulationOptions;
-  /** Of all its schedules. */
+  /** The result over all schedules of the pass. */
   readonly result: SimulationResult;
 }
 
@@ -90,7 +93,8 @@ export async function simulatePasses(
   const engine = new SimEngine(prepared, options, store);
   const { program, settings, share } = prepared;
   const request = {
-    // The reply drops the warnings that a part of the input has caused.
+    // Reading only a part of the input (`share < 1`) can cause false warnings, such as of an empty output. So `strict`
+    // is then applied later, after those warnings have been dropped.
     settings: { ...settings, strict: settings.strict && share === 1 },
     environment: jobEnvironment(settings.env, {}),
     inputs: store.inputs,
@@ -120,7 +124,8 @@ class SimEngine implements Engine {
     this.#store = store;
     this.lacksRows = prepared.share < 1;
     this.#copies = new LocalCopies(prepared.fileSystems, options.directory);
-    // A pass that runs alone repeats a minimized failure, so it keeps the splits of that.
+    // A pass runs without the rest of its program to reproduce a minimized failure. It must keep that failure's splits,
+    // so the driver gets no parallelism to plan for.
     const { replicas, slots } = options.shared;
     this.parallelism = prepared.isAlone ? undefined : Math.min(replicas * slots, PARALLELISM_MAX);
   }
@@ -163,7 +168,10 @@ class SimEngine implements Engine {
     return { passes, last: lastOf(passes), schedule: failing?.schedule ?? this.#lastSchedule };
   }
 
-  /** Otherwise, the schedule to trace is known only after the last pass. */
+  /**
+   * Whether a pass can be traced as soon as it runs. With several schedules and several passes it cannot, because the
+   * schedule to report is known only after the last pass.
+   */
   get #tracesAtOnce(): boolean {
     return this.#options.shared.schedules === 1 || this.#prepared.compiled.passes.length === 1;
   }
@@ -201,8 +209,9 @@ function lastOf<Pass>(passes: readonly Pass[]): Pass {
 }
 
 /**
- * Keeps a trial from giving up by the bytes that it has read. The reference run reads its input in another way, so it would
- * stop at another row.
+ * Reduces the quota of a trial to its size limit. A trial is a pass that tries to store one side of a join for a
+ * broadcast, and gives up if the side is too large. It can also give up based on the input bytes read so far. The
+ * sequential reference run reads its input in other chunks, so it would then stop at another row.
  */
 function withoutTrialRate(parameters: PassPlan['parameters']): PassPlan['parameters'] {
   const { quota } = instructionsIn(parameters);

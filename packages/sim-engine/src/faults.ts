@@ -1,4 +1,6 @@
 // Selects the faults and knobs of each pass, from a request's options or from its replay record.
+//
+// Knobs are overrides of the simulated cluster's settings. A replay record is the decoded content of a replay id.
 import { BLOCK_BYTES_DEFAULT } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import {
@@ -23,10 +25,13 @@ interface ParsedList {
   readonly knobs: Knobs;
 }
 
-/** The source of the faults. It is a record's `generator`, or one that has yet to draw its faults. */
+/**
+ * Where the faults come from: the random generator (`swarm`), replica crashes at a rate, one fixed list, or the lists
+ * that an earlier run has `drawn` for each pass.
+ */
 export type SimFaults =
   | { readonly kind: 'swarm' }
-  /** The makespans are known only in a replay. */
+  /** `makespans` has the fault-free duration of each pass. It is empty except in a replay. */
   | {
       readonly kind: 'fail-rate';
       readonly rate: number;
@@ -108,7 +113,7 @@ export function faultOptions(
       return { failRate: rate, faults: null, knobs, ...(makespan !== undefined && { makespan }) };
     }
     case 'list': {
-      // The simulator allows fatal faults only from a generator.
+      // The simulator excuses a job failure only if its faults came from a generator, so wrap the list in a function.
       const { faults, knobs, mayBeFatal } = source;
       return { failRate: 0, faults: mayBeFatal ? () => faults : faults, knobs };
     }

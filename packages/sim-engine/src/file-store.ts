@@ -8,7 +8,7 @@ import type { PreparedSimulation } from './prepare.ts';
 
 export class FileStore {
   readonly inputs: ResolvedInputs;
-  /** For a pass that runs alone, the side files that earlier passes would have written. */
+  /** If one pass runs without the rest of its program: the side files that earlier passes would have written. */
   readonly earlierOutputs: Record<string, FileRef> = {};
   readonly #memory: FileSystems['memory'];
   readonly #contents = new Map<string, Pick<InputBytes, 'bytes' | 'compressedSize'>>();
@@ -45,7 +45,7 @@ export class FileStore {
       }));
   }
 
-  /** The driver plans with the size that a compressed file has on disk. */
+  /** Stores a file, and returns its reference. That has the compressed size, by which the driver plans splits. */
   #add({ path, place, bytes, compressedSize }: InputBytes): FileRef {
     const file = this.#memory.add(path, bytes);
     this.#contents.set(file.location, {

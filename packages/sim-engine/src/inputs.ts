@@ -46,7 +46,7 @@ export interface SimInput extends InputBytes {
   /** It is in no file: the caller or a replay id has supplied its content. */
   readonly isEmbedded: boolean;
   readonly blockSize?: number | undefined;
-  /** As in `ReadFile`. */
+  /** If only the start of the file was read: the limit in bytes, with which a replay reads the same start. */
   readonly limit?: number | undefined;
 }
 
@@ -62,8 +62,9 @@ export interface PreparedInputs {
 }
 
 /**
- * Cuts a pass out of its program. What it would get from earlier passes, it gets from the inputs that
- * `inputName` and `SIDE_FILE_PREFIX` name.
+ * Returns a program of just this pass, with which a minimized failure is replayed. The files that the pass would get
+ * from earlier passes become inputs of the program: `0`, `1` and so on, or `''` if there is only one, and `file:NAME`
+ * for a side file.
  */
 export function alone(pass: CompiledPass): ProgramOutline {
   const outline = outlinePass(pass);

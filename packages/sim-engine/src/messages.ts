@@ -83,7 +83,7 @@ export type SimProgress =
   /** The progress of shrinking, from 0 to 1. */
   | { readonly kind: 'shrinking'; readonly share: number };
 
-/** The worker also talks to the main thread itself. */
+/** All progress messages of the worker, including two that the main thread handles and does not pass on. */
 export type WorkerProgress =
   | SimProgress
   | { readonly kind: 'start-helper'; readonly helper: number }

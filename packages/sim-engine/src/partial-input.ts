@@ -16,12 +16,15 @@ import { inputFormatOf } from '@lisping/formats';
 import { readFileStart, type FileStart } from '@lisping/formats/file-start';
 import { runRangeReader, type FileRef, type FileSystems } from '@lisping/io';
 
-/** The sequential run holds the records of a pass as objects, which take up to 50 times their text. */
+/**
+ * The most input to simulate. The sequential reference run holds the records of a pass as objects, which take up to 50
+ * times the memory of their text.
+ */
 const INPUT_BYTES_MAX = 16 * 2 ** 20;
 
 /** What has been read of a file. */
 export interface ReadFile extends FileStart {
-  /** Present if it was cut. `readStart` gives the same bytes for it. */
+  /** If only the start of the file was read: the limit for which `readStart` returns the same bytes again. */
   readonly limit?: number;
 }
 
@@ -75,7 +78,11 @@ export function formatOfInput(compiled: CompiledProgram, name: string): InputFor
   });
 }
 
-/** Whether an error of a pass would also occur on the whole input: it needs only one row of a file. */
+/**
+ * Whether an error would also occur on the whole input. That holds for an error that is not a failure of the job (exit
+ * code 1). It also holds for a failure at a row of one of the program's input files, unless the pass reads a side file
+ * from an earlier pass, such as a broadcast table, which may lack rows.
+ */
 export function isCertain({ code, record }: ErrorReport, plan: PassPlan, job: AnyJob): boolean {
   if (ERRORS[code].exit !== 1) return true;
   const readsTables = Object.keys(plan.sideFiles).some((name) => isSideFileOfPass(job, name));

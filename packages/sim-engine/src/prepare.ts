@@ -29,9 +29,9 @@ import { programOf, replayOf, type Replay } from './subject.ts';
 
 export interface PreparedSimulation extends EvaluatedProgram, PreparedInputs {
   readonly fileSystems: FileSystems;
-  /** `compiled`, as the driver sees them. */
+  /** The description of `compiled` from which the driver plans the passes. */
   readonly program: Program;
-  /** Those of the request, with the sizes of the built-in job. */
+  /** The request's settings. The built-in job adds its defaults for `splitBytes` and `reduces`. */
   readonly settings: RunSettings;
   /** Whether one pass runs without the rest of its program. */
   readonly isAlone: boolean;
@@ -46,6 +46,7 @@ export interface EvaluatedProgram {
   /** Problems with the source files of a user's job. */
   readonly warnings?: EvaluatedJob['warnings'];
   readonly locator: SourceLocator | null;
+  /** A hash of the Lisping code that determines a simulated run. A replay requires the same one. */
   readonly fingerprint: string;
   readonly watchers: Watchers;
   /** Evaluates a fresh instance of the job file. Absent for a built-in job, and for a program that is an object. */
@@ -163,6 +164,7 @@ function selectPasses({ pass, subject }: SimRequest, program: CompiledProgram): 
   throw jobMismatch(`The replay id is for pass ${pass + 1}, but the job has only ${passes.length}`);
 }
 
+/** Unlinks a pass from the extra passes that the driver would run for its join, final shuffle or sort sample. */
 function withoutAuxiliaryPasses(job: CompiledPass): CompiledPass {
   return {
     ...job,

@@ -19,7 +19,7 @@ export function progressReporters(progress: (progress: SimProgress) => void): Re
   let scheduleBegan = performance.now();
   const send = (what: SimProgress): void => {
     const now = performance.now();
-    // The start of the properties, which may take long, is never dropped.
+    // Testing the job's properties may take long, so the first message of that phase is never dropped.
     const isStart = what.kind === 'properties' && lastKind !== what.kind;
     if (now - lastSent < PROGRESS_INTERVAL_MS && !isStart) return;
     lastSent = now;
@@ -34,6 +34,7 @@ export function progressReporters(progress: (progress: SimProgress) => void): Re
     onProperties: () => send({ kind: 'properties' }),
     onTasks: (tasks) => {
       if (performance.now() - scheduleBegan < LONG_SCHEDULE_MS) return;
+      // The fault-free run has no schedule number. When it ends, the sequential reference run (the oracle) starts.
       if (tasks.schedule === null && tasks.done === tasks.total) progress({ kind: 'oracle' });
       else send({ kind: 'tasks', ...tasks });
     },

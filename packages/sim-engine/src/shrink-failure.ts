@@ -113,13 +113,14 @@ function recordOf(
   record: ReplayRecord,
   { plan, options }: PassesResult['last'],
 ): ReplayRecord {
-  // The driver chooses the splits of a pass that is independent of them, so a replay must name its pass.
+  // If a pass's output is independent of its splits, the driver chooses them, and its choice may differ from the
+  // shrinker's. So the record names such a pass, which makes the replay run it alone with the recorded split size.
   const pass = record.pass ?? plan.index;
   const readsOwnInput = pass === 0 && !plan.independentOfSplits;
   const isWholeProgram = readsOwnInput && plan.pass === undefined && plan.inputs.length === 1;
   return {
     ...record,
-    // The failure needs no rows but those that remain.
+    // The shrunk input is all that the failure needs, so it no longer counts as a part of a larger input.
     share: undefined,
     inputs:
       readsOwnInput && !shrunk.inputReduced

@@ -61,7 +61,7 @@ export async function simulateEvaluated(
       return reply;
     });
   } catch (error) {
-    // A loop may need the missing rows to converge.
+    // If only a part of the input was read, a loop may have failed to converge for lack of the other rows.
     if (prepared.share < 1 && isLispingError(error) && error.code === 'LISPING_E_ITERATIONS')
       throw inconclusiveError(located(error, prepared).toJSON());
     return rethrow(error);

@@ -59,7 +59,8 @@ export function simulateInWorker(
     try {
       return await worker.result;
     } catch (error) {
-      // On a smaller input, the job may exit or run out of memory.
+      // The worker sends its verdict before it minimizes a failure. The job may then exit or run out of memory on a
+      // smaller input, which must not lose that verdict.
       if (verdict === undefined) throw error;
       return notMinimized(verdict, error);
     } finally {

@@ -1,4 +1,5 @@
-// Starts the peers that test tables: deltalake, and PyIceberg with a REST catalog. See lake/server.py.
+// Starts the peers, the independent implementations against which lake tables are tested: the Python packages deltalake
+// and PyIceberg, with a REST catalog. See lake/server.py.
 import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -16,7 +17,7 @@ export interface LakePeers {
   stop(): Promise<void>;
 }
 
-/** Only the long tests start the peers. Prints a notice if those must be skipped. */
+/** Whether to skip the tests that need the peers: outside the long tests, or with a notice if Python lacks them. */
 export function lacksLakePeers(): boolean {
   if (!RUNS_LONG) return true;
   const find =

@@ -79,6 +79,7 @@ interface TaskTrack {
   readonly reported: AttemptId[];
   /** The attempts whose success has reached a primary, in that order. */
   readonly succeeded: AttemptId[];
+  /** The attempt that committed last, if any. */
   won: AttemptId | null;
   isPublished: boolean;
   /** The reduces that have fetched its output. */
@@ -179,7 +180,10 @@ export class Marks implements Observer {
     }
   }
 
-  /** A retransmission is not late, and neither is a report that the end of its job overtook. */
+  /**
+   * Counts a report as late if it is rejected after its task has committed or its attempt was revoked. Retransmissions
+   * do not count, and neither do reports that arrive after the job's outcome is decided.
+   */
   #onFirstReport({ attempt, outcome }: TaskReport, effects: readonly Effect[]): void {
     const { won, revoked, reported, succeeded } = this.#task(attempt);
     const isSuccess = outcome.kind === 'mapped' || outcome.kind === 'stored';
@@ -219,7 +223,7 @@ export class Marks implements Observer {
         }
       });
     }
-    // The primary acts on an append only after the fencing check that follows it.
+    // After each append, the primary lists the journal to rule out a successor. Only then does it act on the entries.
     if (request.kind === 'journal-list') this.#unanswered[node] = 0;
     for (const effect of effects) {
       if (effect.kind === 'journal-write') this.#issued[node] = effect.entries.length;

@@ -24,7 +24,7 @@ export interface S3Server {
   stop(): Promise<void>;
 }
 
-/** Prints a notice if the tests must be skipped. */
+/** Whether to skip the tests on S3: outside the long tests, or with a notice if SeaweedFS is not installed. */
 export function lacksSeaweedFs(): boolean {
   if (!RUNS_LONG) return true; // only the long tests start a server
   if (spawnSync('weed', ['version']).error === undefined) return false;

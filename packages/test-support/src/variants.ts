@@ -4,6 +4,9 @@
  *
  * Latencies and task durations have no jitter, so events that would be close together coincide and
  * the search can try both orders. Tasks are short relative to leases, which keeps runs to few events.
+ *
+ * The exhaustive search (tools/exhaustive) injects single faults and pairs of faults at every moment of a run at which
+ * they could matter. Those moments are its injection points.
  */
 import { job, sum, type AnyJob, type InputBytes } from '@lisping/core';
 import { DEFAULT_TIMING, type Microseconds, type Timing } from '@lisping/protocol';

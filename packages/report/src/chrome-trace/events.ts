@@ -10,6 +10,9 @@ import { compareNodes } from '../timeline/nodes.ts';
 
 /** One element of `traceEvents`. */
 export interface ChromeEvent {
+  /**
+   * The type: metadata (M), slice (X), flow start and end (s, f), async begin and end (b, e), instant (i), counter (C).
+   */
   readonly ph: 'M' | 'X' | 's' | 'f' | 'b' | 'e' | 'i' | 'C';
   readonly name: string;
   readonly pid: number;
@@ -18,7 +21,9 @@ export interface ChromeEvent {
   readonly cat?: string;
   readonly dur?: Microseconds;
   readonly id?: number | string;
+  /** Binds the end of a flow to the slice that encloses it. */
   readonly bp?: 'e';
+  /** The scope of an instant: thread, process or global. */
   readonly s?: 't' | 'p' | 'g';
   readonly args?: Readonly<Record<string, string | number | boolean>>;
 }
@@ -196,6 +201,7 @@ class ChromeWriter {
     }
   }
 
+  /** Adds the counter track that shows how many attempts are mapping, shuffling and reducing over time. */
   #counter(bars: readonly Bar[]): void {
     const changes: { at: Microseconds; what: 'map' | 'shuffle' | 'reduce'; by: number }[] = [];
     for (const {

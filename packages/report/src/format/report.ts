@@ -22,6 +22,7 @@ export interface Report {
   readonly warnings: readonly ReportedProblem[];
   /** The checks of all passes, as the terminal counts them. */
   readonly checks: readonly ReportedCheck[];
+  /** How long a replica may work after sending a heartbeat that the primary has acknowledged. */
   readonly lease: number;
   /** Empty for a single pass. */
   readonly graph: readonly GraphNode[];

@@ -1,4 +1,6 @@
 // Writes unsigned LEB128 varints as base64.
+//
+// Each byte holds seven bits, lowest first, and its top bit says that another byte follows: 300 is `AC 02`.
 
 /** A growable buffer of integers from 0 to 2^53 - 1. */
 export class Varints {
@@ -26,4 +28,5 @@ export class Varints {
   }
 }
 
+/** The length of the longest varint: 53 bits at seven per byte. */
 const BYTES_MAX = 8;

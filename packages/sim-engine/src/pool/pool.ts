@@ -14,9 +14,9 @@ const WINDOW_PER_THREAD = 64;
 
 /** One pass for a helper to work on. */
 export interface HelperTask {
-  /** The index of the job. */
+  /** The index of the pass in its program. */
   readonly pass: number;
-  /** Unique, whereas a loop repeats `pass`. */
+  /** Matches replies to this task. `pass` cannot, since a loop runs the same pass several times. */
   readonly id: number;
   readonly claims: Int32Array;
   /** Whether the swarm generates the faults and knobs. */
@@ -103,7 +103,10 @@ export function poolOf({ ports, start, jobHash }: Helpers): WithPool {
   };
 }
 
-/** Estimates the remaining time. It ignores schedule 0, which also fills the memo. */
+/**
+ * Returns a function that estimates the remaining milliseconds when a schedule starts. It ignores schedule 0, which is
+ * slow because it fills the cache of task results.
+ */
 function estimator(schedules: number): (schedule: number) => number {
   let began = 0;
   return (schedule) => {

@@ -64,7 +64,10 @@ export function inputRecord({
   return { path, hash: contentHash(bytes), ...content, ...origin, ...(limit && { limit }) };
 }
 
-/** Stores the swarm's faults as lists, so that a replay does not depend on the swarm. */
+/**
+ * Returns the faults as a replay id stores them. Those of the random generator (the swarm) become lists, so that a
+ * replay does not depend on the generator.
+ */
 function generatorOf(faults: SimFaults, { passes }: PassesResult): ReplayRecord['generator'] {
   if (faults.kind === 'fail-rate') {
     const makespans = passes.map(({ result }) => result.makespan);

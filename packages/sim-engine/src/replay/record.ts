@@ -29,7 +29,7 @@ interface ReplayInput extends HashedFile {
   readonly content?: string | undefined;
   /** The input of the program that it belongs to, if those have names. */
   readonly name?: string | undefined;
-  /** As in `FormatContext`. */
+  /** Where the file belongs: its entry in a lake table, or the start of its path that the user named as the input. */
   readonly place?: FilePlace | undefined;
   /** Present if only the start of the file was read, with this limit. `hash` is then that of the start. */
   readonly limit?: number | undefined;
@@ -37,6 +37,7 @@ interface ReplayInput extends HashedFile {
 
 /** Identifies one schedule of a program, with all its passes, on one input. An absent setting has its default. */
 export interface ReplayRecord extends Partial<IdentifyingSettings> {
+  /** A hash of the Lisping code that determines a simulated run. */
   readonly fingerprint: string;
   /** `null` selects the built-in reference workload. */
   readonly job: HashedFile | null;
@@ -48,6 +49,7 @@ export interface ReplayRecord extends Partial<IdentifyingSettings> {
   readonly files?: Readonly<Record<string, HashedFile>> | undefined;
   /** Present if the job file has read the clock or drawn a random number while it was evaluated. */
   readonly loading?: EvaluationConditions;
+  /** Whether task results were cached and reused. */
   readonly memo: boolean;
   /** `all` reads the whole input. */
   readonly sample?: 'all' | undefined;

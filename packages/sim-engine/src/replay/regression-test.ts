@@ -17,7 +17,8 @@ export function regressionTest(
 ): JobTest {
   const program = programOf(request.subject);
   const { faults, knobs } = result.resolved;
-  // Faults belong to one pass. Without any, the test runs every pass that the replay did.
+  // The times and targets of faults fit only the pass for which they were drawn, so a test with faults or knobs runs
+  // only that pass. Otherwise it runs every pass that the replay did.
   const hasFaults = !isNondeterministic && faults.length + Object.keys(knobs).length > 0;
   const only =
     hasFaults && (prepared.program.passes.length > 1 || plan.index > 0) ? last : undefined;

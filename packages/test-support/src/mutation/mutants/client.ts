@@ -1,4 +1,4 @@
-/** Mutants of `client/client.ts`. */
+/** Deliberate bugs in `client/client.ts` for the simulator to find. Each edit replaces its `anchor` text. */
 import type { Mutant } from '../engine/mutant.ts';
 
 const file = 'protocol/src/client/client.ts';

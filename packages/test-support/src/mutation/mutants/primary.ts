@@ -1,4 +1,4 @@
-/** Mutants of `primary/primary.ts`. */
+/** Deliberate bugs in `primary/primary.ts` for the simulator to find. Each edit replaces its `anchor` text. */
 import type { Mutant } from '../engine/mutant.ts';
 
 const file = 'protocol/src/primary/primary.ts';

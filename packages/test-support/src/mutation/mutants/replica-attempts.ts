@@ -1,4 +1,4 @@
-/** Mutants of `replica/attempts.ts`. */
+/** Deliberate bugs in `replica/attempts.ts` for the simulator to find. Each edit replaces its `anchor` text. */
 import type { Mutant } from '../engine/mutant.ts';
 
 const file = 'protocol/src/replica/attempts.ts';

@@ -1,4 +1,4 @@
-/** Mutants of `replica/heartbeat.ts`. */
+/** Deliberate bugs in `replica/heartbeat.ts` for the simulator to find. Each edit replaces its `anchor` text. */
 import type { Mutant } from '../engine/mutant.ts';
 
 const file = 'protocol/src/replica/heartbeat.ts';
