@@ -2,7 +2,12 @@
 // waits for a helper: it runs later schedules meanwhile, and eventually the missing one. A helper
 // that is slow or dies therefore costs only time.
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import type { SchedulePool, ScheduleSummary, SimulationOptions } from '@lisping/sim';
+import {
+  swarmFaults,
+  type SchedulePool,
+  type ScheduleSummary,
+  type SimulationOptions,
+} from '@lisping/sim';
 import { Claims } from './claims.ts';
 
 /** Each helper needs this much remaining work to pay for its start and JIT warm-up. */
@@ -54,6 +59,10 @@ export function poolOf({ ports, start, jobHash }: Helpers): WithPool {
   if (ports.length === 0) return withoutPool;
   let count = 0;
   return (pass, options, simulate) => {
+    // A function cannot be sent to a thread, and the only generator of faults that a helper has itself is the swarm.
+    const isSwarm = options.faults === swarmFaults;
+    if (typeof options.faults === 'function' && !isSwarm)
+      return withoutPool(pass, options, simulate);
     const id = count++;
     const claims = Claims.create(options.schedules);
     const remainingMs = estimator(options.schedules);
@@ -72,7 +81,7 @@ export function poolOf({ ports, start, jobHash }: Helpers): WithPool {
           id,
           jobHash,
           claims: claims.shared,
-          isSwarm: typeof options.faults === 'function',
+          isSwarm,
           options: { ...cloneable(options), makespan },
         } satisfies HelperTask);
         start(enlisted.push(port) - 1);

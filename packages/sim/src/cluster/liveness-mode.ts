@@ -90,5 +90,5 @@ function neverRestarts(fault: Fault): boolean {
 
 /** The replica that a fault targets, or the replicas at the ends of its link. */
 function targetedReplicas({ target }: Fault): string[] {
-  return target.split(/<?->/).filter((name) => name.startsWith('replica-'));
+  return target.split(/<?->|,/).filter((name) => name.startsWith('replica-'));
 }

@@ -1,0 +1,18 @@
+import { MessageChannel } from 'node:worker_threads';
+import type { SimulationOptions } from '@lisping/sim';
+import { expect, test } from 'vitest';
+import { faultOptions } from '../faults.ts';
+import { poolOf } from './pool.ts';
+
+test("helpers never run the swarm's faults in place of those of another generator", () => {
+  const withPool = poolOf({ ports: [new MessageChannel().port1], start() {}, jobHash: null });
+  const usesHelpers = (faults: Pick<SimulationOptions, 'faults'>): boolean =>
+    withPool(
+      0,
+      { ...faults, schedules: 100 } as SimulationOptions,
+      (pool) => typeof pool === 'function',
+    );
+  expect(usesHelpers(faultOptions({ kind: 'swarm' }, 0))).toBe(true);
+  expect(usesHelpers({ faults: [] })).toBe(true);
+  expect(usesHelpers({ faults: () => [] })).toBe(false);
+});
