@@ -24,7 +24,8 @@ jobs:
     container:
       image: node:20-bookworm
       # The tests kill process trees, whose orphans need an init, and mount a small tmpfs to fill it.
-      options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined
+      # The soak on three Hadoop workers creates network namespaces.
+      options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt apparmor=unconfined
     defaults:
       run:
         shell: bash
