@@ -1,12 +1,12 @@
 // The encoding of a string in a row or a key: `'`, its UTF-8, and END. Such bytes sort in the order of the
-// code points. A character up to ESCAPE becomes ESCAPE and a digit. A lone surrogate, which UTF-8 cannot hold,
-// becomes ESCAPE, `~` and four hexadecimal digits.
+// code points. A character up to ESCAPE becomes ESCAPE and a printable character. A lone surrogate, which UTF-8
+// cannot hold, becomes ESCAPE, `~` and four hexadecimal digits.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
 import { writeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
 import { DIGIT_ZERO, END, STRING } from './row-format.ts';
 
 const ESCAPE = '\x11';
-/** The smallest byte that stands for itself, in each byte of a word. */
+/** 0x12 is the smallest byte that needs no escape. It is repeated here, to test four bytes at once. */
 const PLAIN_MIN = 0x1212_1212;
 const HIGH_BITS = 0x8080_8080;
 /** For shorter strings, a call into native code costs more than it saves. */
@@ -28,6 +28,7 @@ export function writePlainString(out: ByteWriter, text: string, encode?: Encoder
     let seen = 0;
     for (let at = 0; at < length; at++) {
       const unit = text.charCodeAt(at);
+      // A unit beyond ASCII has a bit above the lowest seven. So has the difference if it is negative.
       seen |= unit | (unit - (PLAIN_MIN & 0xff));
       bytes[start + at] = unit;
     }
@@ -64,6 +65,7 @@ export function endOfPlain(bytes: Uint8Array, view: DataView, start: number): nu
   let at = start;
   for (const last = bytes.length - 4; at <= last; at += 4) {
     const found = specialBits(view.getInt32(at, true));
+    // `found & -found` is the lowest set bit, which lies in the first special byte.
     if (found !== 0) return at + 3 - (Math.clz32(found & -found) >> 3);
   }
   while (at < bytes.length && (specialBits(bytes[at]!) & 0x80) === 0) at++;

@@ -24,7 +24,9 @@ const SIDES: readonly JoinSide[] = ['left', 'other'];
 
 export interface JoinAlternatives {
   /**
-   * The passes that the driver may run for the join. The planner adds the stand-ins, which replace the shuffle pass.
+   * The passes that the driver may run for the join. After a broadcast, the next pass usually runs the `broadcast`
+   * branches in its own map tasks. If the joined rows must be stored or written instead, those branches need a pass of
+   * their own, a stand-in. Only the planner knows what follows the join, so it adds the stand-ins.
    */
   readonly passes: JoinPasses;
   /** The inputs of the shuffle join, for each side. None of them is read if the driver chooses a broadcast. */
@@ -38,8 +40,9 @@ export interface JoinAlternatives {
  * and its map steps) that produce each side. They are copied into every alternative. Exactly one copy runs to
  * completion, so every copy may report counters.
  *
- * A join that leads to an output must choose the same strategy on every host, so its memory limit is fixed.
- * `fixedShare` is then its fraction of that limit.
+ * In `a.join(b).write(…)`, the strategy decides the order of the output, which must be the same on every host. So such a
+ * join has a fixed memory limit, and `fixedShare` is its fraction of that limit. If a shuffle such as `groupBy` follows,
+ * the order is lost anyway, and `fixedShare` is undefined.
  */
 export function planAlternatives(
   join: JoinNode,
@@ -50,6 +53,7 @@ export function planAlternatives(
   const isSymmetric = join.type === 'inner';
   const filteringSides = SIDES.filter((side) => !keepsUnmatched(join, oppositeOf(side)));
 
+  /** Marks branches to run only if the driver's choice for this join is `loaded`. */
   const when = (loaded: JoinBuild, branches: readonly Branch[]): Branch[] =>
     branches.map((branch) => ({ ...branch, choices: [...branch.choices, { join, loaded }] }));
   const asJoinInput = (side: JoinSide, branches = sides[side]): Branch[] =>
@@ -68,6 +72,8 @@ export function planAlternatives(
     { ...common, kind: 'joinKeys' },
     SIDES.map((side) => when(`${side}-keys`, [stored])),
   );
+  // Each task of `trial` gives up at its own quota, so the outcome depends on the splits. For a fixed limit, this pass
+  // sends the side to one reduce task, which knows its total size.
   const exactTrial = shufflePass(
     { ...common, kind: 'exactTrial' },
     SIDES.map((side) => when(side, asJoinInput(side))),
@@ -105,10 +111,11 @@ export function planAlternatives(
   };
 }
 
-function followedBy(branch: Branch, node: StepNode, side: Pass | null): Branch {
-  return withSteps(branch, [{ node, isRepeated: false, side }]);
+function followedBy(branch: Branch, node: StepNode, sideInput: Pass | null): Branch {
+  return withSteps(branch, [{ node, isRepeated: false, side: sideInput }]);
 }
 
+/** Returns the pass that merges a stored side into one part, for a side with too many parts for every task to open. */
 function mergePass({ call, other }: Join, stored: Branch): Pass {
   return shufflePass({ kind: 'byteOrder', call, parent: other, isInOnePart: true }, [[stored]]);
 }

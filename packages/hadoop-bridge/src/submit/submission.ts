@@ -170,6 +170,7 @@ export class Submission {
 
     const target = await openOutputOf(context);
     const result = { output: options.output, via: route.via };
+    // A table that already has an append of this name must not get it twice, so the result is that earlier commit.
     if (target.duplicate)
       return {
         ...withPlaces(summarizeSkippedRun(options.outline), []),
