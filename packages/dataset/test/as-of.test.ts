@@ -77,6 +77,8 @@ test.each([
   [new Date(0), new Date(-1), new Date(0)],
   [2n ** 64n + 1n, decimal('0.5'), 2n ** 64n + 1n],
   [decimal('10.01'), 9, 10],
+  ['2026-03-01', '2026-01-01T00:00:00.000000Z', '2026-03-01T00:00:00.000000Z'],
+  ['2026-03-01T08:00:00.000000', '2026-03-01', '2026-03-01T08:00:00.000000Z'],
 ])('%s is compared by its value', async (at, from, until) => {
   expect(
     await periodAt(at, [

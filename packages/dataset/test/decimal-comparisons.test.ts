@@ -7,6 +7,7 @@ import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 const bills = read('bills', csv({ header: true, schema: { id: 'int', vat: 'decimal(4,3)?' } }));
 const money = decimal;
 const ZERO = decimal(0);
+const isFree = (vat: unknown): boolean => vat === money(0);
 
 test.each<[string, unknown, boolean]>([
   [
@@ -21,6 +22,8 @@ test.each<[string, unknown, boolean]>([
     bills.groupBy('id').flatMapGroups((_, rows) => [...rows].filter((b) => b.vat === money(0))),
     true,
   ],
+  ['a computed value and a constant', bills.filter((b) => b.vat?.round(2) === ZERO), true],
+  ['an argument of a helper', bills.filter((b) => isFree(b.vat)), true],
   ['the result of compare()', bills.filter((b) => b.vat?.compare(money(0)) === 0), false],
   ['a default with itself', bills.filter((b) => (b.vat ?? ZERO) === ZERO), false],
   ['a column and null', bills.filter((b) => b.vat === null), false],

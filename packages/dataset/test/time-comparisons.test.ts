@@ -28,10 +28,6 @@ test.each<[string, unknown]>([
   ['a prefix that is tested for equality', events.map((e) => e.on === '2026-03')],
   ['a blank in a prefix', events.filter((e) => e.wall?.startsWith('2026-03-01 08') === true)],
   ['a time for a day', events.aggregate((a) => ({ n: a.count((e) => e.on < '2026-03-01T12:00') }))],
-  [
-    'a day in periods of timestamps',
-    events.lookup(events, 'note', 'note', { n: 'note' }, { asOf: { at: 'on', from: 'at' } }),
-  ],
   ['a merged row', events.merge(events, 'note', 'note').filter((e) => e.at > '2026-03')],
   ['a side of a join', events.join(events, 'note', 'note').filter(([, b]) => b.at > '2026-03')],
 ])('warns of %s', (_, program) => {
@@ -43,10 +39,6 @@ test.each<[string, unknown]>([
   ['the result of its own time function', events.filter((e) => e.at <= toTimestamp(misspelled))],
   ['a period', events.filter((e) => e.at >= '2026-03' && '2026-04-01' > e.at)],
   ['a prefix', events.filter((e) => e.at.startsWith('2026-03-01T08'))],
-  [
-    'a timestamp in periods of days',
-    events.lookup(events, 'note', 'note', { n: 'note' }, { asOf: { at: 'at', from: 'on' } }),
-  ],
   ['a slice', events.filter((e) => e.at.slice(0, 7) === '2026-03')],
   ['a string column', events.filter((e) => e.note === '2026-03')],
   [

@@ -2,7 +2,7 @@
 // warn of a mistake such as a misspelled timestamp. For `(row) => '2026-03-01' <= row.order.at`, the result is `{ path:
 // ['order', 'at'], operator: '>=', constant: '2026-03-01' }`.
 //
-// The search does not follow calls into other functions. It omits any doubtful case, to avoid false warnings.
+// The search omits any doubtful case, to avoid false warnings.
 import { types } from 'node:util';
 import { EXAMPLE_RESULT, isDecimal, type Comparison } from '@lisping/core';
 import type { Variable } from 'eslint-scope';
@@ -36,15 +36,13 @@ interface Candidate {
 /** Returns the value of a literal, of a captured variable or of its property, and otherwise undefined. */
 type ConstantOf = (node: Node) => unknown;
 
-/** A comparison in a function. `path` is present if its operand `part` is a part of the row. */
-interface Found extends Candidate {
-  readonly path: Path | undefined;
-  readonly constantOf: ConstantOf;
-}
+/** How many calls deep `testsDecimalIdentity` looks. The limit ends recursion, and keeps it out of the depths of libraries. */
+const HELPER_DEPTH = 2;
 
 /** Returns the comparisons that `f` makes of the wanted parts of its row. Implements `SourceAnalyzer.comparisonsIn`. */
 export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Comparison[] {
-  return findComparisons(f).flatMap(({ path, operator, other, constantOf }) => {
+  const { comparisons, constantOf } = scanFunction(f);
+  return comparisons.flatMap(({ path, operator, other }) => {
     if (path === undefined || !isWanted(path)) return [];
     const { value, call } = exampleOf(other, constantOf);
     return typeof value === 'string'
@@ -53,34 +51,58 @@ export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Com
   });
 }
 
-/** Finds a test such as `row.vat === decimal(0)`. Implements `SourceAnalyzer.testsDecimalIdentity`. */
-export function testsDecimalIdentity(f: object): boolean {
-  return findComparisons(f).some(({ path, operator, other, constantOf }) => {
-    // A constant can be identical to a local value, as in `(tip ?? ZERO) === ZERO`. A row holds only copies.
-    if (operator !== '===' || (other.type !== 'CallExpression' && path === undefined)) return false;
+/** Finds a test such as `row.vat === decimal(0)`, in `f` or its helpers. Implements `SourceAnalyzer.testsDecimalIdentity`. */
+export function testsDecimalIdentity(f: object, depth: number = HELPER_DEPTH): boolean {
+  const { comparisons, callees, constantOf } = scanFunction(f);
+  const isInOwnText = comparisons.some(({ part, path, operator, other }) => {
+    if (operator !== '===') return false; // `!==` is reported as `===` too
+    // A local value may be tested against a constant on purpose, as in `(tip ?? ZERO) === ZERO`.
+    const isData =
+      path !== undefined ||
+      ['MemberExpression', 'CallExpression', 'ChainExpression'].includes(part.type);
+    if (!isData && other.type !== 'CallExpression') return false;
     const { value } = exampleOf(other, constantOf);
     return !types.isProxy(value) && isDecimal(value);
   });
+  if (isInOwnText || depth === 0) return isInOwnText;
+  return [...new Set(callees.map(constantOf))].some(
+    (helper) => typeof helper === 'function' && testsDecimalIdentity(helper, depth - 1),
+  );
 }
 
-function findComparisons(f: object): Found[] {
+/** What the text of one function contains. */
+interface Scan {
+  /** `path` is present if the operand `part` is a part of the function's first argument. */
+  readonly comparisons: (Candidate & { readonly path: Path | undefined })[];
+  /** The names by which it calls other functions. */
+  readonly callees: Node[];
+  readonly constantOf: ConstantOf;
+}
+
+function scanFunction(f: object): Scan {
   const parsed = parseFunction(f);
   const [row] = parsed?.node.params ?? [];
-  if (parsed === undefined || row === undefined) return [];
+  if (parsed === undefined || row === undefined)
+    return { comparisons: [], callees: [], constantOf: () => undefined };
   const parts = new RowParts(parsed.script);
   parts.bind(row, []);
-  const constantOf = createConstantOf(f, parsed.script);
-  const found: Found[] = [];
+  const scan: Scan = {
+    comparisons: [],
+    callees: [],
+    constantOf: createConstantOf(f, parsed.script),
+  };
   const visit = (node: Node): void => {
     const initial =
       node.type === 'VariableDeclarator' && node.init ? parts.pathOf(node.init) : undefined;
     if (node.type === 'VariableDeclarator' && initial !== undefined) parts.bind(node.id, initial);
+    if (node.type === 'CallExpression' && node.callee.type === 'Identifier')
+      scan.callees.push(node.callee);
     for (const each of candidatesAt(node))
-      found.push({ ...each, path: parts.pathOf(each.part), constantOf });
+      scan.comparisons.push({ ...each, path: parts.pathOf(each.part) });
     childrenOf(node).forEach(visit);
   };
   visit(parsed.node.body);
-  return found;
+  return scan;
 }
 
 function createConstantOf(f: object, script: Script): ConstantOf {

@@ -68,7 +68,7 @@ export interface FunctionAnalyzer {
 export interface SourceAnalyzer extends FunctionAnalyzer {
   /** Returns the comparisons that `f` certainly makes of the `wanted` parts of its first argument. */
   comparisonsIn(f: object, isWanted: (path: readonly string[]) => boolean): Comparison[];
-  /** Returns true if `f` certainly applies `===` or `!==` to a new Decimal, or to a constant one and a part of its row. */
+  /** Returns true if `f` or one of its helpers tests data against a Decimal with `===` or `!==`. */
   testsDecimalIdentity(f: object): boolean;
   /**
    * Returns the columns of its first argument that `f` uses only as an operand of `<`, `<=`, `>` or `>=`, in a test for

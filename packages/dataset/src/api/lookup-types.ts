@@ -49,9 +49,11 @@ export interface AsOfColumns<T, U, At> {
   /** The row's time. */
   at: At;
   /** The first time at which a match is valid. */
-  from: Column<U, Comparable<T[At & keyof T]> | null>;
+  from: Listed<Column<U, Comparable<T[At & keyof T]> | null> | SameTypeHint<At>>;
   /** The first time at which a match is no longer valid. [default: it is valid until the next `from` of its key] */
-  until?: Column<U, Comparable<T[At & keyof T]> | null>;
+  until?: Listed<Column<U, Comparable<T[At & keyof T]> | null> | SameTypeHint<At>>;
 }
 
 type Comparable<V> = V extends string ? string : V extends Numeric ? Numeric : V;
+/** This name exists only to appear in the error about a column of another type. */
+type SameTypeHint<At> = `a column with the type of ${At & string}`;

@@ -30,8 +30,7 @@ export function timeWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined)
   const nodes = nodesOf(plan);
   const comparisons = analyzer ? nodes.flatMap((node) => comparisonWarnings(node, analyzer)) : [];
   const joins = nodes.filter((node) => node.kind === 'join');
-  const spellings = [...comparisons, ...joins.flatMap(periodWarnings)];
-  return [spellings, joins.flatMap(joinWarnings)].flatMap((all) =>
+  return [comparisons, joins.flatMap(joinWarnings)].flatMap((all) =>
     all.slice(0, 1).map((first) => ({ ...first, count: all.length })),
   );
 }
@@ -105,6 +104,7 @@ function timeTypeOf(node: Node, path: readonly string[]): TimeType | undefined {
     if (node.type === 'merge')
       return node.resolve === undefined ? commonTypeOf([node.left, node.other], path) : undefined;
     if (isSemiOrAntiJoin(node)) return timeTypeOf(node.left, path);
+    // The rows of a join are pairs, so the path starts with '0' for the left row or '1' for the other.
     const side = [node.left, node.other][Number(first === '' ? Number.NaN : first)];
     return side && timeTypeOf(side, rest);
   }

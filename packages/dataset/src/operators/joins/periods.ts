@@ -15,10 +15,12 @@ import { compareUtf8, textOf } from '../encoding.ts';
 import { createKeyEncoder, getterOf } from '../keys.ts';
 import { showRow, type Operator } from '../operator.ts';
 
-/** A key with fewer periods is sorted again when it returns. That costs less than remembering millions of such keys. */
+/** Fewer periods than this are sorted anew for each row, and not measured. Remembering millions of small keys costs more. */
 const REMEMBERED_PERIODS_MIN = 4;
 /** The estimated memory of a `Period`, apart from its row. */
 const PERIOD_BYTES = 250;
+const DAY_OR_DATETIME = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d:\d\d\.\d{6})?$/;
+const MIDNIGHT = '0000-00-00T00:00:00.000000Z';
 
 /** The value of one of the three columns. Times of the same `type` have the order of their `text`. */
 interface Time {
@@ -107,7 +109,7 @@ export class PeriodFinder {
     return periods;
   }
 
-  /** Returns the candidates of a period, given those of the one before it. The better one comes first. */
+  /** Returns the candidates of a period, given those of the one before it. The one that ends later comes first. */
   #chooseCandidates(period: Period, [best, second]: readonly Period[]): readonly Period[] {
     if (best === undefined) return [period];
     if (this.#until === null)
@@ -139,7 +141,8 @@ function createTimeGetter(operator: Operator, column: string): TimeOf {
   return (row) => {
     const value = get(row);
     if (value === null) return null;
-    if (typeof value === 'string') return { column, value, type: 'string', text: value };
+    if (typeof value === 'string')
+      return { column, value, type: 'string', text: spellAsTimestamp(value) };
     if (typeof value === 'number' || typeof value === 'bigint' || isDecimal(value))
       return { column, value, type: 'numeric', text: textOf(encode(value)) };
     if (isDate(value)) return { column, value, type: 'date', text: textOf(encode(value)) };
@@ -149,6 +152,14 @@ function createTimeGetter(operator: Operator, column: string): TimeOf {
       'Name columns of days, timestamps, Dates, numbers or strings in `asOf`.',
     );
   };
+}
+
+/**
+ * Completes a day or a datetime to the timestamp of its first instant in UTC, and leaves any other text as it is. The
+ * compiler cannot tell these types apart, and as text, the day 2026-03-01 would precede a period from its own midnight.
+ */
+function spellAsTimestamp(text: string): string {
+  return DAY_OR_DATETIME.test(text) ? text + MIDNIGHT.slice(text.length) : text;
 }
 
 function tooManyPeriodsError(operator: Operator, row: unknown, memoryBytes: number): Error {
