@@ -73,23 +73,6 @@ function joinWarnings(join: JoinNode): Warning[] {
   });
 }
 
-/**
- * Warns if the time columns of an `asOf` lookup have types that compare wrongly. A period may be given in days for a
- * row with a timestamp, since a day sorts like its first instant. The reverse is wrong: '2026-03-01' sorts before
- * '2026-03-01T00:00:00.000000Z', so the row would miss a period that begins at that midnight.
- */
-function periodWarnings({ asOf, left, other }: JoinNode): Warning[] {
-  const ofRow = asOf && timeTypeOf(left, [asOf.at]);
-  if (asOf === undefined || ofRow === undefined) return [];
-  return [asOf.from, asOf.until].flatMap((column) => {
-    const ofPeriod = column === null ? undefined : timeTypeOf(other, [column]);
-    if (ofPeriod === undefined || SPELLINGS[ofRow].startsWith(SPELLINGS[ofPeriod])) return [];
-    const message = `lookup() compares the ${ofRow} "${asOf.at}" with the ${ofPeriod} "${column}", which is not spelled like it`;
-    const hint = `Convert "${asOf.at}" with ${ofPeriod}(…) in a map() before the lookup.`;
-    return [createWarning('LISPING_W_TIME_SPELLING', message, hint)];
-  });
-}
-
 /** Returns the type of a part of a node's rows, if that part is a column of a schema that no function has replaced. */
 function timeTypeOf(node: Node, path: readonly string[]): TimeType | undefined {
   const [first = '', ...rest] = path;
