@@ -74,7 +74,9 @@ async function runAttempt(
   };
   const host: TaskHost = new TaskHost({ ...factory, instantiate }, openInput);
   const onExit = (code: number): void => {
-    const error = host.isEvaluating ? unexpectedExitError(code) : processExitError(code, host.where());
+    const error = host.isEvaluating
+      ? unexpectedExitError(code)
+      : processExitError(code, host.where());
     sendFailure(error.with({ where: factory.locator.find(error) }));
   };
   process.once('exit', onExit);
