@@ -80,6 +80,7 @@ const NAMED_CASES: readonly NamedCase[] = [
     title: 'whole files with a byte order mark, CR, no final LF, or no content',
     job: 'whole-files',
     files: { a: '\ufeffx\r\ny\r', b: '', c: '\ufeff', d: '\ufeff\n', e: 'z\n\n', é: '\n' },
+    children: 'real', // as for the first case of a batch, although a manifest needs stubs
     splitBytes: 3,
     reduces: 2,
   },

@@ -149,7 +149,8 @@ export class CaseRunner {
       parameters: PARAMETERS,
       ...(combineBytes === undefined ? {} : { combineBytes }),
     });
-    const isReal = testCase.children === 'real';
+    // A real child reads the files of a manifest from HDFS, which this Hadoop does not have.
+    const isReal = testCase.children === 'real' && inputModeOf(outline) !== 'manifest';
     if (isReal) {
       const path = join(this.#hadoop.directory, PROGRAM_NAME);
       writeFileSync(path, buildProgram(bundle, plan.settings));

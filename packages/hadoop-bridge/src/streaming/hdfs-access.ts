@@ -85,8 +85,8 @@ export async function startReader(options: AccessOptions, self: URL): Promise<Re
 interface Upload {
   /** The local file to which the task has written its part. */
   readonly path: string;
-  /** Whether the part is an archive, which packs several files, such as one per partition. */
   readonly task: number;
+  /** Whether the part is an archive, which packs several files, such as one per partition. */
   readonly writesArchives: boolean;
   readonly naming: PartNaming;
   /** The URL of the attempt's directory, whose content Hadoop commits. It does not exist yet. */
