@@ -16,6 +16,7 @@ export function decimalWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefin
   return [{ ...createWarning('LISPING_W_DECIMAL_EQUALITY', message), count: nodes.length }];
 }
 
+/** Returns a node's functions of rows, and also those that get a group or the change of a merge. */
 function functionsOf(node: Node): object[] {
   if (node.kind === 'join' && node.resolve !== undefined) return [node.resolve];
   if (node.kind === 'flatMapGroups' && node.body.kind === 'function')

@@ -61,12 +61,16 @@ function plainDate(bytes: Uint8Array, start: number, end: number): Date | undefi
 }
 
 interface Day {
+  /** The day as a number, such as 20260301. */
   readonly digits: number;
   readonly text: string;
   readonly time: number;
 }
 
-/** A direct-mapped cache of valid days, without collisions within 44 years. */
+/**
+ * A cache of valid days. A day's slot is its number in a calendar whose months all have 31 days, so two days share a
+ * slot only if they are at least 44 years apart.
+ */
 const days = Array.from<Day | undefined>({ length: DAY_SLOTS });
 
 function plainDay(bytes: Uint8Array, start: number, end: number): Day | undefined {
@@ -77,12 +81,14 @@ function plainDay(bytes: Uint8Array, start: number, end: number): Day | undefine
   const day = twoDigits(bytes, start + 8);
   if ((year | month | day) < 0) return undefined;
   const digits = 10_000 * year + 100 * month + day;
-  const slot = (372 * year + 31 * month + day) & (DAY_SLOTS - 1);
+  const slot = (31 * (12 * year + month) + day) & (DAY_SLOTS - 1);
   const known = days[slot];
   if (known?.digits === digits) return known;
   const text = String.fromCharCode(...bytes.subarray(start, end));
   const time = DATE.fromText(text)?.getTime();
-  return time === undefined ? undefined : (days[slot] = { digits, text, time });
+  if (time === undefined) return undefined;
+  days[slot] = { digits, text, time };
+  return days[slot];
 }
 
 /** Unless both bytes are digits, returns a number so low that a year with these two digits is negative. */

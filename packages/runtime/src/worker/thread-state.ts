@@ -16,7 +16,10 @@ export function resetVariables(parent: NodeJS.ProcessEnv): void {
   process.env = Object.assign(variables, parent);
 }
 
-/** Call before a run. Call the result after its asynchronous work has settled. It deletes the run's new globals, and resolves to whether the thread is clean. */
+/**
+ * Records the thread's state before a run. The returned function compares that state once the run's asynchronous work has
+ * settled, deletes the globals that the run has added, and resolves to true if the thread can serve another run.
+ */
 export function watchThreadState(): () => Promise<boolean> {
   const globals = Object.entries(Object.getOwnPropertyDescriptors(globalThis)).filter(
     ([, { writable }]) => writable === true,

@@ -6,6 +6,7 @@
  *
  * The core is a function of the fault list, so a shrunk or replayed schedule needs nothing else.
  */
+import { splitLink } from '../faults/target.ts';
 import type { Fault, FaultKind } from './faults/fault.ts';
 
 /** The part of the cluster that does not heal. */
@@ -90,5 +91,7 @@ function neverRestarts(fault: Fault): boolean {
 
 /** The replica that a fault targets, or the replicas at the ends of its link. */
 function targetedReplicas({ target }: Fault): string[] {
-  return target.split(/<?->|,/).filter((name) => name.startsWith('replica-'));
+  const link = splitLink(target);
+  const nodes = link === null ? [target] : [...link.left, ...link.right];
+  return nodes.filter((name) => name.startsWith('replica-'));
 }

@@ -20,6 +20,7 @@ const REMEMBERED_PERIODS_MIN = 4;
 /** The estimated memory of a `Period`, apart from its row. */
 const PERIOD_BYTES = 250;
 const DAY_OR_DATETIME = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d:\d\d\.\d{6})?$/;
+/** A template whose end completes a day or a datetime. Its date is never used. */
 const MIDNIGHT = '0000-00-00T00:00:00.000000Z';
 
 /** The value of one of the three columns. Times of the same `type` have the order of their `text`. */

@@ -117,7 +117,7 @@ export function shrink(
 /**
  * Applies the steps of shrinking. Each step tries smaller cases, and `runner.best` is the smallest that still fails. The
  * steps that can remove much come first, since a smaller case makes all later runs cheaper. The finer steps then repeat
- * until none succeeds.
+ * until none succeeds. The number given to `removeFaults` is how many other seeds it tries for each shorter list.
  */
 function runPasses(runner: ShrinkRunner, record: RecordRef | undefined): void {
   // Removing faults can end at a long list of which each is needed, so some steps start again from this earlier list.
