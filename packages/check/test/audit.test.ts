@@ -14,6 +14,7 @@ import { fromRows, outputs, read, type Dataset } from '@lisping/dataset';
 import { resolveSettings } from '@lisping/driver';
 import { csv } from '@lisping/formats';
 import { compileExport } from '@lisping/host';
+import { toLocation } from '@lisping/io';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 
 const ROWS = 5000;
@@ -278,7 +279,7 @@ describe('a wrong program fails', () => {
       mkdirSync(join(source, day));
       writeFileSync(join(source, day, 'a.csv'), 'id\n1\n');
     }
-    const inputs = [{ name: 't', source }];
+    const inputs = [{ name: 't', source: toLocation(source) }];
     for (const skipped of ['day=2', 'day=']) {
       const skip = (directory: unknown): PartitionVerdict =>
         JSON.stringify(directory).includes(skipped) ? 'skip' : { cause: 'accepts', site: '' };

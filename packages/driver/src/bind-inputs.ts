@@ -3,7 +3,7 @@
 // For example, a program reads `sales` and `shops`, and gets `--input sales=2026.csv --input data`. The first argument
 // binds `sales` by name. `shops` is still unbound, so it is looked up as `data/shops` or `data/shops.*`.
 import { LispingError, withSite, type PassOutline, type ProgramOutline } from '@lisping/core';
-import { escapeName } from '@lisping/io';
+import { asLocation, escapeName, unescapeName, type Location } from '@lisping/io';
 import { chooseReading, splitName, type InputRequest, type InputSource } from './input-request.ts';
 
 /** Returns the paths that match a glob. */
@@ -11,6 +11,8 @@ type Expand = (glob: string) => Promise<string[]>;
 
 interface PathLookup {
   readonly expand: Expand;
+  /** Turns what the user has typed into a list of globs, with `escapeLiteralPaths`. */
+  readonly toGlobs: (input: Location) => Promise<Location>;
   /** Returns true if the path names a table that the run is about to create. Such an input is read as empty. */
   readonly isNewTable: (path: string) => Promise<boolean>;
 }
@@ -49,7 +51,7 @@ export async function bindInputs(
   lookup: PathLookup,
 ): Promise<Map<string, InputSource[]>> {
   validateInputs(program, request);
-  const { bound, directories } = await bindArguments(program, request, lookup.expand);
+  const { bound, directories } = await bindArguments(program, request, lookup);
   for (const [name, sources] of bound) {
     if (sources.length === 0)
       sources.push(...(await findInDirectories(program.passes, name, directories, lookup)));
@@ -61,7 +63,7 @@ export async function bindInputs(
 async function bindArguments(
   { passes, facts }: ProgramOutline,
   { inputs }: InputRequest,
-  expand: Expand,
+  { expand, toGlobs }: PathLookup,
 ): Promise<{ bound: Map<string, InputSource[]>; directories: string[] }> {
   const names = inputNamesOf(passes);
   // Arguments for declared but unused inputs are ignored, so programs that share a module accept the same flags.
@@ -69,8 +71,9 @@ async function bindArguments(
   const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
   const directories: string[] = [];
   for (const given of chooseReading(inputs, names)) {
-    const [name, source] = splitName(given, names[0] !== '');
+    const [name, typed] = splitName(given, names[0] !== '');
     if (name !== undefined && unused.includes(name)) continue;
+    const source = typeof typed === 'string' ? await toGlobs(typed) : typed;
     const bindsOnlyInput =
       name === undefined && names.length === 1 && !(await holdsAny(source, unused, expand));
     const target = bindsOnlyInput ? names[0] : name;
@@ -90,7 +93,7 @@ async function findInDirectories(
   name: string,
   directories: readonly string[],
   { expand, isNewTable }: PathLookup,
-): Promise<string[]> {
+): Promise<Location[]> {
   const paths: string[] = [];
   for (const directory of directories) {
     const [match, other] = await expand(entryGlob(directory, name));
@@ -100,8 +103,10 @@ async function findInDirectories(
     if (match !== undefined) paths.push(escapeName(match));
     else if (await isNewTable(entry)) paths.push(entry);
   }
-  if (paths.length > 0) return paths;
-  const searched = directories.map((each) => `, and ${each} has no ${name} or ${name}.*`);
+  if (paths.length > 0) return paths.map(asLocation);
+  const searched = directories.map(
+    (each) => `, and ${unescapeName(each)} has no ${name} or ${name}.*`,
+  );
   throw bindingError(passes, `The input "${name}" is not bound${searched.join('')}`, name);
 }
 

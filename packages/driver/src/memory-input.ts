@@ -1,6 +1,7 @@
 // The option `input` of `run()`, `check()` and `simulate()`: paths, or files and rows in memory.
 import { isLispingError, isStruct } from '@lisping/core';
 import { createRowFile } from '@lisping/formats';
+import { toInputLocation } from '@lisping/io';
 import type { InputArgument, InputSource, NamedReading } from './input-request.ts';
 
 /** An input file that exists only in memory. The job parses it with its input format. */
@@ -148,7 +149,7 @@ class Encoder {
 
   #sourceOf(file: string | InMemoryFile): InputSource {
     this.#count++;
-    if (typeof file === 'string') return file;
+    if (typeof file === 'string') return toInputLocation(file);
     const content = 'lines' in file ? file.lines.map(toLine).join('') : file.content;
     const bytes = typeof content === 'string' ? new TextEncoder().encode(content) : content;
     return { path: file.name ?? `input-${this.#count}`, bytes };

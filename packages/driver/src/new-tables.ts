@@ -3,14 +3,17 @@
 // then empty, where a missing path is normally an error. A new table may be a plain directory or a lake table.
 import { splitPathList, type PassOutline } from '@lisping/core';
 import {
-  canonical,
+  asLocation,
   childOf,
   createRelativizer,
   isLoad,
   isPattern,
+  isSameLocation,
   splitOrigin,
   tableOf,
+  unescapeName,
   type InputFinder,
+  type Location,
 } from '@lisping/io';
 import type { InputRequest } from './input-request.ts';
 import { outputLayouts } from './output-layouts.ts';
@@ -46,7 +49,7 @@ export class NewTables {
 
   /** Returns true if `path` is a new table, or a partition or a pattern within one. */
   async includes(path: string): Promise<boolean> {
-    const location = this.#locate(path);
+    const location = unescapeName(this.#locate(path));
     if (this.#newLakeTables.some((table) => isSameTable(location, table))) return true;
     for (const table of this.#directories) {
       if (splitOrigin(table)[0] !== splitOrigin(location)[0]) continue;
@@ -58,17 +61,18 @@ export class NewTables {
   }
 
   /** Removes the paths of new tables from a comma-separated list of an input. Returns null if no path is left. */
-  async removeFrom(input: string, list: string): Promise<string | null> {
+  async removeFrom(input: string, list: Location): Promise<Location | null> {
     if (this.#directories.length === 0 && this.#newLakeTables.length === 0) return list;
     const others: string[] = [];
     for (const path of splitPathList(list)) {
-      if (await this.includes(path)) this.removed.push({ input, location: this.#locate(path) });
+      if (await this.includes(path))
+        this.removed.push({ input, location: unescapeName(this.#locate(path)) });
       else others.push(path);
     }
-    return others.length === 0 ? null : others.join();
+    return others.length === 0 ? null : asLocation(others.join());
   }
 }
 
 function isSameTable(a: string, b: string): boolean {
-  return splitOrigin(a)[0] === splitOrigin(b)[0] && canonical(a) === canonical(b);
+  return splitOrigin(a)[0] === splitOrigin(b)[0] && isSameLocation(a, b);
 }

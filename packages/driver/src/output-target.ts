@@ -19,6 +19,7 @@ import {
   type CommitterOptions,
   type FileRef,
   type FileSystem,
+  type Location,
   type OverwriteOptions,
   type OverwriteRules,
   type TableCommits,
@@ -85,7 +86,7 @@ interface OpenOptions
  */
 export async function openOutput(
   files: FileSystem,
-  location: string,
+  location: Location,
   program: ProgramOutline,
   options: OpenOptions,
 ): Promise<OutputTarget> {

@@ -15,6 +15,7 @@ import {
   type JobEnvironment,
   type EvaluationConditions,
 } from '@lisping/host';
+import { toLocation } from '@lisping/io';
 
 type Named = Readonly<Record<string, string>>;
 
@@ -131,7 +132,10 @@ export function resolveSettings(options: SettingOptions | Partial<RunSettings> =
   }
   for (const code of settings.allow) assertWarningCode(code);
   const loading = ('loading' in options ? options.loading : undefined) ?? newEvaluationConditions();
-  return { ...settings, env: jobEnvironment(settings.env, {}).passed, loading };
+  const files = Object.fromEntries(
+    Object.entries(settings.files).map(([name, path]) => [name, toLocation(path)]),
+  );
+  return { ...settings, files, env: jobEnvironment(settings.env, {}).passed, loading };
 }
 
 function assertWarningCode(code: string): void {

@@ -2,7 +2,13 @@
 // each path is opened only once. If two inputs both name `sales`, or the run lists its inputs again, they get the same
 // version.
 import type { SkipObstacle } from '@lisping/core';
-import type { FileRef, FileSystems, InputFinder, TableLocation } from '@lisping/io';
+import {
+  unescapeName,
+  type FileRef,
+  type FileSystems,
+  type InputFinder,
+  type TableLocation,
+} from '@lisping/io';
 import type { LakeTable, TableKind, TableSource } from '@lisping/tables';
 import { InputJudge, type InputFilter } from './skipped-partitions.ts';
 
@@ -64,7 +70,8 @@ export class TableInputs {
     const found = await finder.locateTable(given);
     if (found === null) return null;
     const { version } = found;
-    const location = version === undefined ? given : given.slice(0, -`@${version}`.length);
+    const path = unescapeName(given);
+    const location = version === undefined ? path : path.slice(0, -`@${version}`.length);
     const opened = this.#tables.get(given) ?? this.#open(found, this.#pinned[given]);
     this.#tables.set(given, opened);
     const table = await opened;

@@ -13,7 +13,13 @@ import {
   type PassResult,
 } from '@lisping/driver';
 import { parquet } from '@lisping/formats';
-import { FileSystems, localFileSystem, type FileStatus, type FileSystem } from '@lisping/io';
+import {
+  FileSystems,
+  localFileSystem,
+  toLocation,
+  type FileStatus,
+  type FileSystem,
+} from '@lisping/io';
 import { describe, expect, test } from 'vitest';
 
 const MIB = 2 ** 20;
@@ -82,7 +88,7 @@ async function plan(exported: unknown, table: Table, parts?: number) {
   const names = new Set(
     program.passes.flatMap(({ inputs }) => inputs.flatMap(({ origin }) => origin?.input ?? [])),
   );
-  const paths = [...names].map((name) => `${name}=${ORIGIN}/${name}`);
+  const paths = [...names].map((name) => toLocation(`${name}=${ORIGIN}/${name}`));
   const inputs = await resolveInputs(
     program,
     { command: 'submit', settings: resolveSettings(), inputs: paths },

@@ -4,7 +4,14 @@ import { isLispingError } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { findFiles, readAll, repairTable, type FileRef, type FileSystem } from '../src/index.ts';
+import {
+  findFiles,
+  readAll,
+  repairTable,
+  toLocation,
+  type FileRef,
+  type FileSystem,
+} from '../src/index.ts';
 import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
 import type { Processes } from '../src/output/lock.ts';
 import {
@@ -164,13 +171,13 @@ async function runScenario(scenario: Scenario, planted: PlantedFault): Promise<v
   const startWriter = (name: string, writer: Writer): Promise<string> =>
     start(name, writer.faults, (files, processes) => write(files, processes, name, writer));
   const repair = (name: string, faults: Faults): Promise<string> =>
-    start(name, faults, (files, processes) => repairTable(files, TABLE, { processes }));
+    start(name, faults, (files, processes) => repairTable(files, toLocation(TABLE), { processes }));
 
   const read = start(
     'reader',
     { ...NO_FAULTS, pauses: scenario.readerPauses },
     async (files, processes) => {
-      const found = await findFiles(files, TABLE, { recursive: true, processes });
+      const found = await findFiles(files, toLocation(TABLE), { recursive: true, processes });
       readable.push(await contentsOf(files, found));
     },
   );

@@ -11,6 +11,7 @@ import {
   OutputCommitter,
   readAll,
   repairTable,
+  toLocation,
   type FileRef,
 } from '@lisping/io';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
@@ -45,7 +46,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   const fileOf = async (name: string): Promise<FileRef> =>
     fileAt(`${root}/${name}`, (await files.status(`${root}/${name}`))!);
   const stage = async (text: string, through = files) => {
-    const committer = await OutputCommitter.open(through, root, { mode: 'written' });
+    const committer = await OutputCommitter.open(through, toLocation(root), { mode: 'written' });
     await committer.setupJob({ layouts: [{ directory: '', partitionBy: [{ name: 'day' }] }] });
     await committer.commitTask([{ name: `day=${text}/part-00000`, content: contentOf(text) }]);
     return committer;
@@ -67,7 +68,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   test('expands a glob over several pages of a listing', async () => {
     const names = Array.from({ length: 1010 }, (_, n) => `${1000 + n} <&'(>.csv`);
     await inParallel(8, [...names, 'x.txt'], (name) => put(encodeURIComponent(name), 'a'));
-    const found = await findFiles(files, `${root}/*.csv`);
+    const found = await findFiles(files, toLocation(`${root}/*.csv`));
     expect(found.map(({ path }) => path)).toEqual(names.map((name) => `/${key}/${name}`));
     expect(await readAll(files, found[0]!)).toEqual(Uint8Array.of(97));
   });
@@ -75,7 +76,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   test('skips a directory whose objects another client has deleted', async () => {
     for (const name of ['a/1', 'b/1']) await put(name, 'x');
     await server.fetch(`${key}/a/1`, { method: 'DELETE' });
-    const found = await findFiles(files, root, { recursive: true });
+    const found = await findFiles(files, toLocation(root), { recursive: true });
     expect(found.map(({ location }) => location)).toEqual([`${root}/b/1`]);
   });
 
@@ -174,7 +175,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   test('of jobs that race for a directory, exactly one commits', async () => {
     const texts = ['a', 'b', 'c', 'd', 'e', 'f'];
     const committers = await Promise.all(
-      texts.map(() => OutputCommitter.open(files, root, { mode: 'nothing' })),
+      texts.map(() => OutputCommitter.open(files, toLocation(root), { mode: 'nothing' })),
     );
     const commit = (at: number): Promise<void> =>
       committing(committers[at]!, () =>
@@ -202,7 +203,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   });
 
   test('publishes only the uploads that were added, and leaves the others to `repair`', async () => {
-    const committer = await OutputCommitter.open(files, root, { mode: 'nothing' });
+    const committer = await OutputCommitter.open(files, toLocation(root), { mode: 'nothing' });
     const staging = await committer.setupJob();
     staging.addUpload(await files.upload(`${root}/part-00000`, contentOf('won')));
     await files.upload(`${root}/part-00000`, contentOf('lost'));
@@ -210,9 +211,11 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     await committer.commitJob();
     expect(await treeOf(files, root)).toEqual({ _SUCCESS: '', 'part-00000': 'won' });
     // The other upload may belong to a live run.
-    const { workspaces } = await repairTable(files, root);
+    const { workspaces } = await repairTable(files, toLocation(root));
     expect(workspaces).toMatchObject([{ location: `${root}/part-00000` }]);
-    await repairTable(files, root, { deleteWorkspaces: workspaces.map(({ id }) => id) });
+    await repairTable(files, toLocation(root), {
+      deleteWorkspaces: workspaces.map(({ id }) => id),
+    });
     expect(await server.pending(key)).toEqual([]);
   });
 });

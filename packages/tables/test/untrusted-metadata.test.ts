@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { openTable, scanTable } from '../src/index.ts';
 import { JSON_BYTES_MAX, MetadataBudget } from '../src/metadata/budget.ts';
 import { decodeDeletionVector } from '../src/metadata/deletion-vector.ts';
-import { readRecords, toLocation } from '../src/metadata/files.ts';
+import { readRecords, resolveUrl } from '../src/metadata/files.ts';
 import { parseExactJson, stringifyExactJson } from '../src/metadata/json.ts';
 import { warnOfOutsideFiles } from '../src/metadata/outside-files.ts';
 
@@ -155,15 +155,26 @@ test.each<[string, object, RegExp]>([
 });
 
 test('a remote table cannot name a file of this machine', () => {
-  expect(toLocation('/etc/a.parquet', 's3://lake/t')).toBe('s3://lake/etc/a.parquet');
-  expect(() => toLocation('file:///etc/a.parquet', 's3://lake/t')).toThrow('another file system');
-  expect(() => toLocation('s3:/../a.parquet', 's3://lake/t')).toThrow('another file system');
-  expect(toLocation('.example.com/a', 'hdfs://nn/t')).toBe('hdfs://nn/.example.com/a');
-  expect(['file:/a', 'file:///a/', 's3a://b/k'].map((url) => toLocation(url))).toEqual([
+  expect(resolveUrl('/etc/a.parquet', 's3://lake/t')).toBe('s3://lake/etc/a.parquet');
+  expect(() => resolveUrl('file:///etc/a.parquet', 's3://lake/t')).toThrow('another file system');
+  expect(() => resolveUrl('s3:/../a.parquet', 's3://lake/t')).toThrow('another file system');
+  expect(resolveUrl('.example.com/a', 'hdfs://nn/t')).toBe('hdfs://nn/.example.com/a');
+  expect(['file:/a', 'file:///a/', 's3a://b/k'].map((url) => resolveUrl(url))).toEqual([
     '/a',
     '/a',
     's3://b/k',
   ]);
+});
+
+test.each([
+  ['file:///C:/t/a', 'C:/t/a'],
+  ['file:/C:/t/a', 'C:/t/a'],
+  ['file://C:\\t/a', 'C:/t/a'],
+  ['C:\\t\\a', 'C:/t/a'],
+  ['file://server/share/a', '//server/share/a'],
+  ['file:////server/share/a', '//server/share/a'],
+])('on Windows, the metadata names a local file as %s', (url, location) => {
+  expect(resolveUrl(url, 'C:/t', 'windows')).toBe(location);
 });
 
 test('an id of 64 bits is not rounded, and a string of digits stays a string', () => {

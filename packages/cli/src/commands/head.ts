@@ -69,6 +69,6 @@ Exit codes: 0 success, 1 a value cannot be read or the job failed, 2 invalid usa
       return await headProgram(args.path, request, options, io);
     }
     const { head } = await import('../handlers/head.ts');
-    return await head({ input: args.path, rows, nameNode, recursive }, io);
+    return await head(args.path, { rows, nameNode, recursive }, io);
   }
 }

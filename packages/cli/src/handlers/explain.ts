@@ -10,8 +10,9 @@ import {
   type SkipObstacle,
 } from '@lisping/core';
 import {
-  countPartitions,
   assertPartsApply,
+  countPartitions,
+  inputsOf,
   OutputSizer,
   reducesOf,
   resolveInputs,
@@ -111,7 +112,7 @@ async function findInputs(
   const request = {
     ...options,
     command: 'explain',
-    inputs: options.input,
+    inputs: inputsOf(options.input),
     onNotice: io.progress.note,
   };
   try {

@@ -13,7 +13,7 @@ import {
 import { basename, dirname, delimiter, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LispingError, shellQuote } from '@lisping/core';
-import { withWriteErrors, writeError } from '@lisping/io';
+import { isDesktopFile, toLocation, withWriteErrors, writeError } from '@lisping/io';
 import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -53,7 +53,7 @@ export async function runInit(path: string, template: string, io: CommandIO): Pr
 function requireEmpty(path: string): void {
   if (!existsSync(path)) return;
   const entries = withWriteErrors(path, () =>
-    statSync(path).isDirectory() ? readdirSync(path) : null,
+    statSync(path).isDirectory() ? readdirSync(path).filter((name) => !isDesktopFile(name)) : null,
   );
   if (entries?.length === 0) return;
   const problem =
@@ -89,8 +89,9 @@ function packageName(directory: string): string {
 function projectFiles(template: string, name: string): Files {
   const files: Files = new Map();
   for (const root of [join(TEMPLATES, 'shared'), join(TEMPLATES, template)]) {
-    for (const file of readdirSync(root, { recursive: true, encoding: 'utf8' })) {
-      if (statSync(join(root, file)).isDirectory()) continue;
+    for (const entry of readdirSync(root, { recursive: true, encoding: 'utf8' })) {
+      const file = toLocation(entry);
+      if (isDesktopFile(file) || statSync(join(root, file)).isDirectory()) continue;
       const text = readFileSync(join(root, file), 'utf8').replaceAll('project-name', name);
       // npm drops or renames a .gitignore in a package, so the template's has no dot.
       files.set(file === 'gitignore' ? '.gitignore' : file, text);

@@ -1,8 +1,8 @@
 // Validates the targets of --trace and --report. They may replace the trace or report of an earlier
 // run, but never another file, such as a job or an input that was named by mistake.
-import { closeSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { LispingError } from '@lisping/core';
+import { isSameLocation, toLocation } from '@lisping/io';
 import { REPORT_SIGNATURE } from '@lisping/report';
 import { usageError } from '../usage-error.ts';
 
@@ -23,7 +23,7 @@ export function validateTraceFiles(flags: {
   const { trace = null, report = null, input = [] } = flags;
   if (trace !== null) assertReplaceable('trace', trace, input);
   if (report !== null) assertReplaceable('report', report, input);
-  if (trace !== null && report !== null && resolve(trace) === resolve(report)) {
+  if (trace !== null && report !== null && isSameLocation(toLocation(trace), toLocation(report))) {
     throw usageError('--trace and --report point to the same file', 'Use two different files.');
   }
   return { trace, report };
@@ -40,8 +40,7 @@ function assertReplaceable(
   // Pipes, devices and empty files hold nothing to lose. A bad path fails later, when it is opened.
   const stats = orNull(() => statSync(path));
   if (stats === null || !stats.isFile() || stats.size === 0) return;
-  const realPath = orNull(() => realpathSync(path));
-  const isInput = inputs.some((input) => orNull(() => realpathSync(input)) === realPath);
+  const isInput = inputs.some((input) => isSameLocation(toLocation(input), toLocation(path)));
   const hasSignature = (signature: string): boolean =>
     orNull(() => readPrefix(path, signature.length)) === signature;
   if (!isInput && SIGNATURES[kind].some(hasSignature)) return;

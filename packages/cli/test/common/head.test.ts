@@ -54,7 +54,8 @@ afterAll(() => sandbox.remove());
 /** Calls the command's handler, which needs no process. */
 async function show(path: string) {
   const { json, text } = await head(
-    { input: sandbox.file(path), rows: 10, nameNode: undefined, recursive: false },
+    sandbox.file(path),
+    { rows: 10, nameNode: undefined, recursive: false },
     {
       json: false,
       stdout: PLAIN,

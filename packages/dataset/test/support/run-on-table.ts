@@ -1,7 +1,7 @@
 // Runs a program whose input `t` is a tree of directories in memory, and notes those that it skips.
 import { compareStrings, compileProgram } from '@lisping/core';
 import { programOf, resolveInputs, resolveSettings } from '@lisping/driver';
-import { FileSystems, localFileSystem, readAll } from '@lisping/io';
+import { FileSystems, localFileSystem, readAll, toLocation } from '@lisping/io';
 import { vi } from 'vitest';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './run-in-memory.ts';
 
@@ -36,7 +36,7 @@ export async function runOnTable(
   });
   const request = {
     command: 'run',
-    inputs: [`t=${ROOT}${input}`],
+    inputs: [toLocation(`t=${ROOT}${input}`)],
     settings: resolveSettings({ recursive }),
   };
   const resolved = await resolveInputs(programOf(compiled, fileSystems), request, fileSystems);

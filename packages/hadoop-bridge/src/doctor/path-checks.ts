@@ -1,5 +1,12 @@
 // The doctor's checks of a job's input and output paths.
-import { assertWritable, findFiles, type OnNotice, type WalkOptions } from '@lisping/io';
+import {
+  asLocation,
+  assertWritable,
+  findFiles,
+  toInputLocation,
+  type OnNotice,
+  type WalkOptions,
+} from '@lisping/io';
 import {
   createWriteProbe,
   hdfsFileSystem,
@@ -29,13 +36,11 @@ export async function checkInputPaths(
   paths: DoctorPaths,
   options: WalkOptions & { readonly onNotice: OnNotice },
 ): Promise<string> {
-  const files = await findFiles(
-    hdfsFileSystem(hdfs),
-    toClusterPaths(inputs, paths)
-      .map((path) => CLUSTER + path)
-      .join(),
-    options,
-  );
+  const urls = toClusterPaths(
+    inputs.map((input) => toInputLocation(input)),
+    paths,
+  ).map((path) => CLUSTER + path);
+  const files = await findFiles(hdfsFileSystem(hdfs), asLocation(urls.join()), options);
   await checkReadable(hdfs, files);
   const size = files.reduce((sum, file) => sum + file.size, 0);
   return `${files.length} ${files.length === 1 ? 'file' : 'files'}, ${size} bytes`;

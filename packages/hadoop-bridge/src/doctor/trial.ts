@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { compileJobs, outlineProgram } from '@lisping/core';
 import { programOf, resolveSettings } from '@lisping/driver';
 import type { Hdfs } from '@lisping/hdfs';
+import { toLocation } from '@lisping/io';
 import { bundleForHadoop } from '../streaming/bundle.ts';
 import type { SubmitOptions } from '../submit/options.ts';
 import { Submission } from '../submit/submission.ts';
@@ -48,7 +49,7 @@ export async function startTrial(
     connect: (files) => programOf(compiled, files),
     bundle: await bundleForHadoop({ file, jobApi: import.meta.url }), // unused: the job does not import 'lisping'
     inputs: [],
-    output: `${directory}/trial-${randomBytes(4).toString('hex')}`,
+    output: toLocation(`${directory}/trial-${randomBytes(4).toString('hex')}`),
     settings: resolveSettings({ splitBytes: 1 }),
     fetch: null,
   });

@@ -3,7 +3,7 @@ import type { PortableBundle } from '@lisping/bundle';
 import type { PassRef, ProgramOutline } from '@lisping/core';
 import type { Engine, InputArgument, Program, RunProgress, RunSettings } from '@lisping/driver';
 import type { HdfsOptions } from '@lisping/hdfs';
-import type { FileSystems, OverwriteOptions } from '@lisping/io';
+import type { FileSystems, Location, OverwriteOptions } from '@lisping/io';
 import type { RouteOptions, Via } from './route.ts';
 import type { PassPlace } from './submission-engine.ts';
 
@@ -23,7 +23,7 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, Overwr
   readonly bundle: PortableBundle;
   /** Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a `source`. */
   readonly inputs: readonly InputArgument[];
-  readonly output: string;
+  readonly output: Location;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
   /** Further options of the HDFS client. */
@@ -33,7 +33,7 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, Overwr
   /** Upload the running Node binary, for clusters that have no Node. */
   readonly shipNode: boolean;
   /** A new local directory to download the output to, or null to leave it in HDFS only. */
-  readonly fetch: string | null;
+  readonly fetch: Location | null;
   readonly onEvent: (event: SubmitEvent) => void;
   /** Supplies HADOOP_CONF_DIR, HADOOP_HOME and PATH, and the settings of S3. Default: `process.env`. */
   readonly environment?: NodeJS.ProcessEnv;

@@ -27,7 +27,7 @@ import {
   type Engine,
   type PassPlan,
 } from '@lisping/driver';
-import { DEFAULT_NAMING, directoryStaging, FileSystems, localFile } from '@lisping/io';
+import { DEFAULT_NAMING, directoryStaging, FileSystems, localFile, toLocation } from '@lisping/io';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ClientPasses } from './client-passes.ts';
 import type { YarnRunner } from './pass-runner.ts';
@@ -106,7 +106,7 @@ async function submit(submission: Submission = {}) {
   );
   const inputs = await resolveInputs(
     program,
-    { command: 'submit', settings: resolveSettings(), inputs: [join(root, 'in')] },
+    { command: 'submit', settings: resolveSettings(), inputs: [toLocation(join(root, 'in'))] },
     files,
   );
   const notes: string[] = [];

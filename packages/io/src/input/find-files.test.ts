@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { localFileSystem } from '../local/file-system.ts';
+import { toLocation } from '../native-path.ts';
 import { findFiles } from './find-files.ts';
 import { expandBraces } from './glob/braces.ts';
 
@@ -34,7 +35,9 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 async function resolved(...patterns: readonly string[]): Promise<string[]> {
   const list = patterns.map((pattern) => join(root, pattern)).join(',');
-  return (await findFiles(localFileSystem, list)).map((file) => file.path.slice(root.length + 1));
+  return (await findFiles(localFileSystem, toLocation(list))).map((file) =>
+    file.path.slice(root.length + 1),
+  );
 }
 
 describe('input paths', () => {
@@ -113,9 +116,8 @@ describe('a file name with glob characters', () => {
     ['c,d/e', String.raw`c{\,}d/e`],
     ['f[1]', String.raw`f\[1\]`],
     ['g{', String.raw`g\{`],
-  ])('hints at how to escape %s', async (name, pattern) => {
-    const hint = expect.stringContaining(`'${join(root, pattern)}'`);
-    await expect(resolved(name)).rejects.toThrow(expect.objectContaining({ hint }));
+  ])('reads %s, also if it is escaped', async (name, pattern) => {
+    expect(await resolved(name)).toEqual([name]);
     expect(await resolved(pattern)).toEqual([name]);
   });
 
@@ -134,7 +136,7 @@ describe("Hadoop's glob quirks", () => {
         mkdirSync(dirname(join(directory, name)), { recursive: true });
         writeFileSync(join(directory, name), '');
       }
-      const files = await findFiles(localFileSystem, join(directory, pattern));
+      const files = await findFiles(localFileSystem, toLocation(join(directory, pattern)));
       return files.map((file) => file.path.slice(directory.length + 1));
     } finally {
       rmSync(directory, { recursive: true });
@@ -174,7 +176,7 @@ describe("Hadoop's glob quirks", () => {
   });
 
   it('does not treat a slash after an opening brace as the root', async () => {
-    await expect(findFiles(localFileSystem, `{${root}/a,${root}/b}`)).rejects.toThrow(
+    await expect(findFiles(localFileSystem, toLocation(`{${root}/a,${root}/b}`))).rejects.toThrow(
       expect.objectContaining({ code: 'LISPING_E_INPUT_MISSING' }),
     );
   });
@@ -182,7 +184,7 @@ describe("Hadoop's glob quirks", () => {
   it.each(['[a', '{a', 'a\\', '[]', '[^]', '[b-a]', '[[a]', '\\d*', '\\i'])(
     'rejects the invalid pattern %s',
     async (pattern) => {
-      await expect(found(pattern, 'a', '[a', '{a')).rejects.toThrow(
+      await expect(found(pattern, 'a')).rejects.toThrow(
         expect.objectContaining({ code: 'LISPING_E_USAGE' }),
       );
     },
@@ -213,7 +215,7 @@ describe('where Lisping departs from Hadoop', () => {
   });
 
   const found = async (pattern: string, recursive = false): Promise<string[]> =>
-    (await findFiles(localFileSystem, pattern, { recursive })).map(({ path }) => path);
+    (await findFiles(localFileSystem, toLocation(pattern), { recursive })).map(({ path }) => path);
 
   it.each([
     ['t/**/*.log', ['t/a.log', 't/x/b.log', 't/x/y/c.log']],

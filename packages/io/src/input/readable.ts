@@ -3,8 +3,10 @@
 import { posix } from 'node:path';
 import { compareStrings } from '@lisping/core';
 import type { FileStatus, FileSystem } from '../file-system.ts';
+import { LocationResolver } from '../identity.ts';
 import { requestAll } from '../in-parallel.ts';
-import { ancestorsOf } from '../location.ts';
+import { StoredNames } from '../local/stored-names.ts';
+import { assertOwnPartitions } from '../output/partition-spelling.ts';
 import {
   assertNoCommit,
   assertNoTableFormat,
@@ -23,7 +25,7 @@ export interface Findings {
  * Checks the directories that the walks have listed, and all those above the paths that they have visited.
  * `plainDirectories` are known to be no table format, which saves requests. This function adds to them.
  *
- * @throws `LISPING_E_TABLE_FORMAT` or `UnfinishedCommitError`.
+ * @throws `LISPING_E_FILE`, `LISPING_E_TABLE_FORMAT` or `UnfinishedCommitError`.
  */
 export async function assertReadable(
   files: Pick<FileSystem, 'status' | 'list' | 'read'>,
@@ -31,6 +33,12 @@ export async function assertReadable(
   findings: Findings,
   plainDirectories: Set<string>,
 ): Promise<void> {
+  // Rows get their partition's value from the path, so `c=us` must not read the directory `c=US`.
+  const storedNames = new StoredNames();
+  for (const [path, status] of findings.statuses) {
+    const isListedFile = status?.kind === 'file' && findings.listings.has(posix.dirname(path));
+    if (origin === '' && !isListedFile) assertOwnPartitions(path, storedNames);
+  }
   await requestAll(sortedByPath(findings.listings), async ([path, names]) => {
     await assertNoTableFormat(files, origin + path, 'read', names);
     plainDirectories.add(origin + path);
@@ -56,11 +64,14 @@ function sortedByPath<T>(byPath: ReadonlyMap<string, T>): [string, T][] {
 /** For each directory above a path that no listing has led to, returns those paths, relative to it. */
 function pathsByAncestor(origin: string, { statuses, listings }: Findings): Map<string, string[]> {
   const result = new Map<string, string[]>();
+  const resolver = new LocationResolver();
   for (const visited of new Set([...statuses.keys(), ...listings.keys()])) {
     const parent = posix.dirname(visited);
     if (parent !== visited && listings.has(parent)) continue;
     const isDirectory = listings.has(visited) || statuses.get(visited)?.kind === 'directory';
-    for (const { directory, path } of ancestorsOf(origin + visited).slice(isDirectory ? 0 : 1)) {
+    for (const { directory, path } of resolver
+      .ancestorsOf(origin + visited)
+      .slice(isDirectory ? 0 : 1)) {
       const paths = result.get(directory) ?? [];
       paths.push(path);
       result.set(directory, paths);

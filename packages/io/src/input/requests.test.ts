@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, expect, test, vi } from 'vitest';
 import { contentOf } from '../file-system.ts';
 import { MEMORY, MemoryFileSystem } from '../memory.ts';
+import { toLocation } from '../native-path.ts';
 import { findFiles, InputFinder } from './find-files.ts';
 import { assertUnchanged } from './unchanged.ts';
 
@@ -74,13 +75,15 @@ test('reports the first directory that fails, and not the fastest', async () => 
     if (request === 'list /t/day=11') await setImmediate();
     if (/^list .*day=1[15]$/.test(request)) throw new Error(request);
   });
-  await expect(findFiles(files, `${MEMORY}/t`, { recursive: true })).rejects.toThrow('day=11');
+  await expect(findFiles(files, toLocation(`${MEMORY}/t`), { recursive: true })).rejects.toThrow(
+    'day=11',
+  );
 });
 
 test('lists no skipped partition, and asks about each depth once per search', async () => {
   const { files, seen } = await remoteWith(TABLE);
   const batches: number[] = [];
-  const found = await findFiles(files, `${MEMORY}/t`, {
+  const found = await findFiles(files, toLocation(`${MEMORY}/t`), {
     recursive: 'partitions',
     skipper: {
       async rejects(directories) {
@@ -97,7 +100,7 @@ test('lists no skipped partition, and asks about each depth once per search', as
 
 test('looks for a table format above the input only in the first search', async () => {
   const { files, seen } = await remoteWith(['/t/day=1/part']);
-  await findFiles(files, `${MEMORY}/t/day=1`);
+  await findFiles(files, toLocation(`${MEMORY}/t/day=1`));
   const probes = seen.requests.filter((request) => request.includes('_delta_log'));
   expect(probes).toContain('status /t/_delta_log');
   expect(probes).toEqual([...new Set(probes)]);
@@ -111,7 +114,7 @@ test('reports progress only in a long listing, also while one request is pending
     });
     const notices: string[] = [];
     const onNotice = (message: string): void => void notices.push(message);
-    const finding = findFiles(files, `${MEMORY}/t`, { recursive: true, onNotice });
+    const finding = findFiles(files, toLocation(`${MEMORY}/t`), { recursive: true, onNotice });
     await vi.advanceTimersByTimeAsync(2 * delayMs);
     await finding;
     return notices;
@@ -127,7 +130,7 @@ test('reports progress only in a long listing, also while one request is pending
 test('checks the versions of many files in a directory with one request', async () => {
   const paths = Array.from({ length: 20 }, (_, at) => `/t/${at}`);
   const { memory, files, seen } = await remoteWith([...paths, '/u/only']);
-  const found = await findFiles(files, `${MEMORY}/t,${MEMORY}/u`);
+  const found = await findFiles(files, toLocation(`${MEMORY}/t,${MEMORY}/u`));
   seen.requests.length = 0;
   await assertUnchanged(files, found);
   expect(seen.requests).toEqual(['list /t', 'status /u/only']);

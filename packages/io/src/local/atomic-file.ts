@@ -1,8 +1,9 @@
 // A file that is written under a temporary name and renamed when complete. Writes are synchronous,
 // so a slow disk or pipe slows the simulation down instead of filling memory.
-import { closeSync, openSync, renameSync, rmSync, statSync, writeSync } from 'node:fs';
+import { closeSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { errorCode } from '@lisping/core';
 import { withFileErrors } from '../errors.ts';
+import { renameWithRetrySync } from './rename.ts';
 
 export interface AtomicFile {
   write(text: string): void;
@@ -47,7 +48,7 @@ export function createAtomicFile(path: string, what: 'trace' | 'report'): Atomic
       flush();
       naming(() => {
         closeSync(fd);
-        if (temporary !== path) renameSync(temporary, path);
+        if (temporary !== path) renameWithRetrySync(temporary, path);
       });
     },
   };

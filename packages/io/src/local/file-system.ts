@@ -9,14 +9,12 @@ import {
   openSync,
   readdirSync,
   readSync,
-  renameSync,
-  rmSync,
   statSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { errorCode } from '@lisping/core';
-import { inputChangedError, withReadErrors, withWriteErrors } from '../errors.ts';
+import { errorCode, LispingError } from '@lisping/core';
+import { inputChangedError, withReadErrors, withWriteErrors, writeError } from '../errors.ts';
 import {
   contentOf,
   type Content,
@@ -28,7 +26,8 @@ import {
 import { findWorkspaceDirectories } from '../output/directory-staging.ts';
 import { syncDirectory, writeContent } from './file-writer.ts';
 import { temporaryName } from './owner.ts';
-import { removeQuietly } from './remove.ts';
+import { removeQuietly, removeTree } from './remove.ts';
+import { mayBeBlocked, renameWithRetry, renameWithRetrySync } from './rename.ts';
 import { localStaging } from './staging.ts';
 import { ownerStateOf } from './workspace.ts';
 
@@ -56,7 +55,7 @@ export const localFileSystem: Required<Pick<FileSystem, 'open'>> & FileSystem = 
     if ((await this.status(file.location))?.version !== file.version) throw inputChangedError(file);
   },
 
-  create: (path, content) => createThrough(path, content, renameSync),
+  create: (path, content) => createThrough(path, content, renameWithRetrySync),
 
   async createExclusive(path, bytes) {
     let isCreated = false;
@@ -66,16 +65,19 @@ export const localFileSystem: Required<Pick<FileSystem, 'open'>> & FileSystem = 
     return isCreated;
   },
 
-  move: async (source, target) =>
-    withWriteErrors(`${source} to ${target}`, () => {
-      renameSync(source, target);
+  async move(source, target) {
+    try {
+      await renameWithRetry(source, target);
       syncDirectory(dirname(target));
       syncDirectory(dirname(source));
-    }),
+    } catch (error) {
+      throw moveError(source, target, error);
+    }
+  },
 
   delete: async (path) =>
     withWriteErrors(path, () => {
-      rmSync(path, { recursive: true, force: true });
+      removeTree(path);
       syncDirectory(dirname(path));
     }),
 
@@ -83,6 +85,15 @@ export const localFileSystem: Required<Pick<FileSystem, 'open'>> & FileSystem = 
   stage: (path) => localStaging(localFileSystem, path),
   findWorkspaces: (path) => findWorkspaceDirectories(localFileSystem, path, ownerStateOf),
 };
+
+function moveError(source: string, target: string, cause: unknown): unknown {
+  if (!mayBeBlocked(cause)) return writeError(`${source} to ${target}`, cause);
+  const message = `Cannot move ${source} to ${target} (${errorCode(cause)})`;
+  return new LispingError('LISPING_E_OUTPUT_WRITE', message, {
+    hint: 'Close any program that has one of these files open, such as Excel, and check the permissions of both directories.',
+    cause,
+  });
+}
 
 /** Writes a temporary file, to which `install` gives its final name. */
 async function createThrough(

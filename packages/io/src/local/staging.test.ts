@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { contentOf } from '../file-system.ts';
+import { toLocation } from '../native-path.ts';
 import { workspaceTag } from '../output/directory-staging.ts';
 import { repairTable } from '../output/repair.ts';
 import { localFileSystem } from './file-system.ts';
@@ -64,7 +65,7 @@ test.runIf(HAS_SOCKETS)(
     const live = await leaveWorkspace('b', 'live');
     const unknown = await leaveWorkspace('c', 'none');
     const repair = (...paths: string[]) =>
-      repairTable(localFileSystem, join(root, 'out'), {
+      repairTable(localFileSystem, toLocation(join(root, 'out')), {
         deleteWorkspaces: paths.map((path) => basename(path)),
       });
     expect(await repair()).toMatchObject({

@@ -1,15 +1,18 @@
 // The private directory in which a run keeps its spills and its staged files. A socket in it tells other
 // runs whether the owner is alive, so that they can delete the workspace of a dead run.
-import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OwnerState } from '../file-system.ts';
+import { toLocation, type Location } from '../native-path.ts';
 import { listenIfLocal, probeIfLocal } from './liveness-socket.ts';
 import { isNamedAfterDeadProcess, temporaryName } from './owner.ts';
+import { removeTree } from './remove.ts';
+import { namesIn } from './stored-names.ts';
 
 const SOCKET = 'owner.socket';
 
 export interface LocalWorkspace {
-  readonly path: string;
+  readonly path: Location;
   /** Deletes the directory. It never throws, and may be called again. */
   remove(): void;
 }
@@ -36,7 +39,7 @@ export async function createWorkspace(
   const path = tryRename(created, join(parent, name)) ? join(parent, name) : created;
   const socket = await listenIfLocal(join(path, SOCKET));
   return {
-    path,
+    path: toLocation(path),
     remove() {
       tryDelete(path);
       socket?.close();
@@ -54,9 +57,8 @@ export async function ownerStateOf(parent: string, name: string): Promise<OwnerS
 
 /** Deletes the socket last, so that another run can finish a deletion that is interrupted. */
 function deleteWorkspace(path: string): void {
-  for (const name of namesIn(path).filter((each) => each !== SOCKET))
-    rmSync(join(path, name), { recursive: true, force: true });
-  rmSync(path, { recursive: true, force: true });
+  for (const name of namesIn(path).filter((each) => each !== SOCKET)) removeTree(join(path, name));
+  removeTree(path);
 }
 
 async function removeDeadWorkspaces(parent: string): Promise<void> {
@@ -82,13 +84,5 @@ export function tryRename(source: string, target: string): boolean {
     return true;
   } catch {
     return false;
-  }
-}
-
-function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
   }
 }

@@ -18,6 +18,7 @@ import type { FileSystem } from '../file-system.ts';
 import { findFiles } from '../input/find-files.ts';
 import { MEMORY, MemoryFileSystem } from '../memory.ts';
 import { errorCode, LispingError } from '@lisping/core';
+import { toLocation } from '../native-path.ts';
 import type { LockOptions } from './lock.ts';
 import { respell } from './naming.ts';
 import type { OverwriteMode } from '../load-rules/modes.ts';
@@ -107,7 +108,9 @@ describe('the mode `written`', () => {
     const options = { ...written('day'), onNotice: (text: string) => notices.push(text) };
     await commit(restricted, OUT, { 'day=1/part-00000': 'new' }, options);
     expect(notices).toEqual([expect.stringContaining('old files remain')]);
-    expect(await findFiles(files, OUT, { recursive: true })).toMatchObject([{ size: 3 }]);
+    expect(await findFiles(files, toLocation(OUT), { recursive: true })).toMatchObject([
+      { size: 3 },
+    ]);
   });
 
   test('replaces a member without partitions whole, even by no rows', async () => {
@@ -288,7 +291,9 @@ describe('a reader', () => {
   const TABLE = { _SUCCESS: '', 'day=a/part-00000': '1', 'day=b/part-00000': '10' };
   const MOVED = { 'day=b/part-00000': '5', 'day=c/part-00000': '5' };
   const sizes = async (through: FileSystem, options?: LockOptions) =>
-    (await findFiles(through, OUT, { ...options, recursive: true })).map(({ size }) => size);
+    (await findFiles(through, toLocation(OUT), { ...options, recursive: true })).map(
+      ({ size }) => size,
+    );
 
   test('starts again if a whole commit overlaps its listing', async () => {
     await createTree(files, OUT, TABLE);
@@ -381,7 +386,9 @@ describe('table formats', () => {
   ])('refuses to read or write in a table with %s', async (marker, message) => {
     await createTree(files, OUT, treeWith(marker, 'data/day=1/part-00000'));
     for (const path of ['', '/data', '/data/day=1/part-00000', '/*/*/part-*', '/..', '/../*/data'])
-      await expect(findFiles(files, OUT + path, { recursive: true })).rejects.toThrow(message);
+      await expect(findFiles(files, toLocation(OUT + path), { recursive: true })).rejects.toThrow(
+        message,
+      );
     for (const path of ['', '/data', '/data/day=1', '/data/day=2', '/new/out'])
       await expect(stage(files, OUT + path, {}, written())).rejects.toThrow(message);
   });
@@ -396,7 +403,7 @@ describe('table formats', () => {
   ])('takes %s for a file of a transactional Hive table: %s', async (path, isRefused) => {
     await createTree(files, OUT, treeWith(path));
     for (const input of [OUT, `${OUT}/${path}`]) {
-      const found = await findFiles(files, input, { recursive: true }).catch(errorCode);
+      const found = await findFiles(files, toLocation(input), { recursive: true }).catch(errorCode);
       expect(found).toEqual(isRefused ? 'LISPING_E_TABLE_FORMAT' : [expect.anything()]);
     }
   });
@@ -407,14 +414,16 @@ describe('table formats', () => {
       `${MEMORY}/lake`,
       treeWith('metadata/a.metadata.json', 'out/part-00000'),
     );
-    expect(await findFiles(files, OUT)).toHaveLength(1);
+    expect(await findFiles(files, toLocation(OUT))).toHaveLength(1);
     const denied = new LispingError('LISPING_E_HDFS_DENIED', 'Permission denied');
     const restricted = replacing(files, {
       status: (at) => (at.startsWith(OUT) ? files.status(at) : Promise.reject(denied)),
       list: (at) => (at.startsWith(OUT) ? files.list(at) : Promise.reject(denied)),
     });
     await commit(restricted, OUT, { 'part-00001': 'new' }, { mode: 'files' });
-    expect(await findFiles(restricted, OUT)).toMatchObject([{ path: '/lake/out/part-00001' }]);
+    expect(await findFiles(restricted, toLocation(OUT))).toMatchObject([
+      { path: '/lake/out/part-00001' },
+    ]);
   });
 });
 
@@ -436,9 +445,9 @@ describe('an interrupted commit', () => {
       ...interrupted({ output: 'v=1' }),
       ...treeWith('v=2/a', 'in/a'),
     });
-    expect(await findFiles(files, `${OUT}/v=2,${OUT}/in`)).toHaveLength(2);
+    expect(await findFiles(files, toLocation(`${OUT}/v=2,${OUT}/in`))).toHaveLength(2);
     await commit(files, `${OUT}/new`, {}, { mode: 'nothing' });
-    await expect(findFiles(files, `${OUT}/v=1`)).rejects.toThrow('interrupted');
+    await expect(findFiles(files, toLocation(`${OUT}/v=1`))).rejects.toThrow('interrupted');
   });
 
   test.each([
@@ -455,12 +464,12 @@ describe('an interrupted commit', () => {
   test('is not undone over the files of another program', async () => {
     const intent = { added: ['day=1'], files: ['day=1/part-00000'] };
     await createTree(files, OUT, { ...interrupted(intent), ...treeWith('day=1/spark.parquet') });
-    await expect(repairTable(files, OUT)).rejects.toThrow('day=1/spark.parquet');
+    await expect(repairTable(files, toLocation(OUT))).rejects.toThrow('day=1/spark.parquet');
     expect(await files.status(`${OUT}/day=1/spark.parquet`)).not.toBeNull();
   });
 
   test('cannot name paths outside its table', async () => {
     await createTree(files, OUT, interrupted({ added: ['../other'] }));
-    await expect(repairTable(files, OUT)).rejects.toThrow('is corrupt');
+    await expect(repairTable(files, toLocation(OUT))).rejects.toThrow('is corrupt');
   });
 });

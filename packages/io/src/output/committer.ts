@@ -3,15 +3,18 @@
 import { assert, LispingError, type Warning } from '@lisping/core';
 import { asOutputErrors } from '../errors.ts';
 import { contentOf, type FileSystem, type OutputFile, type StagingArea } from '../file-system.ts';
+import { ancestorsOf } from '../identity.ts';
 import { isLoad } from '../load-rules/modes.ts';
 import type { PartitionChanges } from '../load-rules/partition-changes.ts';
-import { ancestorsOf, childOf, isS3 } from '../location.ts';
+import { childOf, isS3 } from '../location.ts';
+import type { Location } from '../native-path.ts';
 import { findSummaryFiles, planChanges, summarizeCreation, type CommitRequest } from './changes.ts';
 import { Journal, type Recovery } from './journal.ts';
 import { Load, type JobSetup, type LoadOptions } from './load.ts';
 import { COMMIT_WAIT_MS, TableLock, type LockOptions } from './lock.ts';
 import type { PartNaming } from './naming.ts';
 import { assertWritable } from './overwrite.ts';
+import { assertOwnPartitions, findPartitionSpelling } from './partition-spelling.ts';
 import { describeRecovery, recoverLocked, recoverTable, retryAfterCommits } from './recovery.ts';
 import { assertStagedInNamed } from './staged-rows.ts';
 import { assertNoCommit, assertNoTableFormat } from './table-checks.ts';
@@ -76,7 +79,7 @@ interface Job<Area> {
  * Only `commitJob` changes the output. The commit is atomic, even if the process dies.
  *
  * @example
- * const committer = await OutputCommitter.open(files, 'sales', { mode: 'written' });
+ * const committer = await OutputCommitter.open(files, toLocation('sales'), { mode: 'written' });
  * await committer.setupJob({ layouts: [{ directory: '', partitionBy: [{ name: 'day' }] }] });
  * await committer.commitTask([{ name: 'day=1/part-00000', content }]);
  * const partitions = await committer.commitJob();
@@ -98,10 +101,11 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
    */
   static async open<Area extends StagingArea>(
     files: Files<Area>,
-    location: string,
+    location: Location,
     options: CommitterOptions,
   ): Promise<OutputCommitter<Area>> {
-    const committer = new OutputCommitter(files, location, options);
+    const stored = await asOutputErrors(location, () => findPartitionSpelling(files, location));
+    const committer = new OutputCommitter(files, stored, options);
     await committer.#betweenCommits(() => committer.#prepare());
     return committer;
   }
@@ -181,6 +185,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       });
     }
     await this.#recover(this.#target);
+    assertOwnPartitions(location);
     await Promise.all([
       ...ancestorsOf(location).map(({ directory }) =>
         assertNoTableFormat(files, directory, 'write'),
@@ -212,6 +217,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     const { table, output } = this.#target;
     this.#report(await recoverLocked(this.#files, table, lock, this.#options), table);
     await this.#assertNoOuterCommit();
+    assertOwnPartitions(this.location);
     if (output !== '' && (await this.#tryCreate(job, request))) return summarizeCreation(request);
     const { changes, replaced, summary } = await planChanges(this.#files, request);
     await load.checkCommit(request.staged, replaced);

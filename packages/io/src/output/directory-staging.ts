@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { isUrl } from '@lisping/core';
 import type { FileSystem, FoundWorkspace, OwnerState, StagingArea } from '../file-system.ts';
-import { ancestorsOf, canonical, childOf } from '../location.ts';
+import { ancestorsOf, LocationResolver } from '../identity.ts';
+import { childOf } from '../location.ts';
 import { isWorkspace } from './table.ts';
 import { listFiles } from './tree.ts';
 
@@ -30,9 +31,9 @@ export function directoryStaging(
  * is hashed, since containers may mount one directory at different paths.
  */
 export function workspaceTag(output: string): string {
-  const path = canonical(output);
-  const hash = createHash('sha256').update(isUrl(output) ? path : basename(path));
-  return hash.digest('hex').slice(0, 16);
+  const resolver = new LocationResolver();
+  const name = isUrl(output) ? resolver.identify(output) : basename(resolver.resolve(output));
+  return createHash('sha256').update(name).digest('hex').slice(0, 16);
 }
 
 /** Implements `FileSystem.findWorkspaces`. A workspace lies in its output, or next to it. */

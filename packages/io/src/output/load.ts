@@ -8,12 +8,14 @@
 //   `checkCommit`     under the table's lock  lost updates, the last partition again, and the other replaced files
 import { LispingError, type FileSchema } from '@lisping/core';
 import { fileAt, type FileRef, type FileSystem, type ListedFile } from '../file-system.ts';
+import { createRelativizer } from '../identity.ts';
 import { isLoad, keepsPartitions, type OverwriteRules } from '../load-rules/modes.ts';
 import type { NamedPartitions } from '../load-rules/named-partitions.ts';
 import { childOf, isWithin } from '../location.ts';
-import { DEFAULT_NAMING, findSpellings, suffixesOf, type PartNaming } from './naming.ts';
+import type { Location } from '../native-path.ts';
+import { findSpellings, namingAt, suffixesOf, type PartNaming } from './naming.ts';
 import { assertOutputExcludes, listReplaceable } from './overwrite.ts';
-import { createRelativizer, OwnInput, type RunInput } from './own-input.ts';
+import { OwnInput, type RunInput } from './own-input.ts';
 import {
   assertNotInOwnPartition,
   layoutOf,
@@ -33,7 +35,7 @@ export interface JobSetup {
   readonly layouts?: readonly OutputLayout[];
   readonly input?: RunInput | undefined;
   /** Other locations that the commit must not delete, such as the job file. */
-  readonly protect?: readonly string[];
+  readonly protect?: readonly Location[];
 }
 
 export type LoadOptions = OverwriteRules & FitOptions;
@@ -95,7 +97,8 @@ export class Load {
   /** Returns how to name the files of the output in `directory`. */
   namingOf(directory: string): PartNaming {
     return {
-      ...(this.#namings.get(directory) ?? DEFAULT_NAMING),
+      ...namingAt(this.#location),
+      ...this.#namings.get(directory),
       compress: this.#options.compress,
     };
   }

@@ -1,6 +1,8 @@
 // Names the new files of a load like the table's existing files, since other readers find files by patterns
 // such as `*/*.csv`, and a metastore identifies each partition by its path.
 import { childOf, prefixesOf } from '../location.ts';
+import { pathStyleOf } from '../native-path.ts';
+import { escapeForWindows } from './partition-spelling.ts';
 import { partitionKey, type OutputLayout } from './partitions.ts';
 import { nameOf } from './table.ts';
 
@@ -15,10 +17,19 @@ export interface PartNaming {
    * `month=03`.
    */
   readonly spellings: Readonly<Record<string, string>>;
+  /** Present on a local disk of Windows, which forbids some characters of Hive's partition names. */
+  readonly isOnWindows?: true;
 }
 
-/** The naming of a new table. */
+/** The naming of a new table, with Hive's partition names. */
 export const DEFAULT_NAMING: PartNaming = { suffix: '', spellings: {} };
+
+/** Returns the naming of a new table at `location`. */
+export function namingAt(location: string): PartNaming {
+  return pathStyleOf(location) === 'windows'
+    ? { ...DEFAULT_NAMING, isOnWindows: true }
+    : DEFAULT_NAMING;
+}
 
 const COMPRESSION_SUFFIX = /\.(gz|deflate|bz2|lz4|snappy|zst)$/i;
 
@@ -46,8 +57,9 @@ export function findSpellings(
 }
 
 /** Returns the table's spelling of a directory. A new partition takes the spelling of its existing parents. */
-export function respell(directory: string, { spellings }: PartNaming): string {
+export function respell(directory: string, { spellings, isOnWindows }: PartNaming): string {
+  const spellNew = (path: string): string => (isOnWindows ? escapeForWindows(path) : path);
   const known = prefixesOf(directory).findLast((prefix) => Object.hasOwn(spellings, prefix));
-  if (known === undefined) return directory;
-  return childOf(spellings[known] ?? known, directory.slice(known.length + 1));
+  if (known === undefined) return spellNew(directory);
+  return childOf(spellings[known] ?? known, spellNew(directory.slice(known.length + 1)));
 }

@@ -3,6 +3,7 @@
 import { compareStrings, LispingError } from '@lisping/core';
 import { asOutputErrors } from '../errors.ts';
 import type { FileSystem, FoundWorkspace } from '../file-system.ts';
+import type { Location } from '../native-path.ts';
 import type { Recovery } from './journal.ts';
 import type { LockOptions } from './lock.ts';
 import { recoverTable } from './recovery.ts';
@@ -45,7 +46,7 @@ interface LeftWorkspace {
  */
 export function repairTable(
   files: FileSystem,
-  location: string,
+  location: Location,
   options: RepairOptions = {},
 ): Promise<RepairResult> {
   return asOutputErrors(location, async () => {

@@ -9,7 +9,8 @@
 import { errorCode, isUrl, parseJson, shellQuote } from '@lisping/core';
 import { parsePartitionName } from '@lisping/formats/partitions';
 import { fileAt, readAll, type FileSystem } from '../file-system.ts';
-import { ancestorsOf, isS3 } from '../location.ts';
+import { ancestorsOf } from '../identity.ts';
+import { isS3 } from '../location.ts';
 
 export const SUCCESS = '_SUCCESS';
 export const LOCK = '_lisping.lock';

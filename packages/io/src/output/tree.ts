@@ -1,4 +1,5 @@
 // Lists a directory tree, one level at a time. It leaves out the files of commits and workspaces.
+import { isDesktopFile } from '../desktop-files.ts';
 import { fileAt, type FileRef, type ListedFile, type Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
 import { isHidden } from '../input/walk.ts';
@@ -20,6 +21,8 @@ export interface Directory {
   /** The names of all entries, including the internal ones. */
   readonly names: readonly string[];
   readonly files: readonly StoredFile[];
+  /** The paths of files such as `.DS_Store`. They are not among `files`, so no check mistakes them for content. */
+  readonly desktopFiles: readonly string[];
   readonly subdirectories: readonly string[];
 }
 
@@ -27,6 +30,7 @@ export interface Directory {
 export async function readDirectory(files: Listing, top: string, path = ''): Promise<Directory> {
   const entries = (await files.list(childOf(top, path))) ?? [];
   const found: StoredFile[] = [];
+  const desktopFiles: string[] = [];
   const subdirectories: string[] = [];
   for (const entry of entries.filter(({ name }) => !isInternal(name))) {
     const inner = childOf(path, entry.name);
@@ -34,9 +38,16 @@ export async function readDirectory(files: Listing, top: string, path = ''): Pro
     const status = entry.status ?? (await files.status(location));
     if (status === null) continue; // a broken link, or a concurrent commit has moved it
     if (status.kind === 'directory') subdirectories.push(inner);
+    else if (isDesktopFile(inner)) desktopFiles.push(inner);
     else found.push({ path: inner, size: status.size, ref: fileAt(location, status) });
   }
-  return { path, names: entries.map(({ name }) => name), files: found, subdirectories };
+  return {
+    path,
+    names: entries.map(({ name }) => name),
+    files: found,
+    desktopFiles,
+    subdirectories,
+  };
 }
 
 /**

@@ -5,6 +5,7 @@ import {
   findFiles,
   OutputCommitter,
   repairTable,
+  toLocation,
   type CommitterOptions,
   type FileRef,
   type FileSystem,
@@ -38,7 +39,7 @@ export async function stage(
   tree: Tree,
   options: CommitterOptions & JobSetup,
 ): Promise<OutputCommitter> {
-  const committer = await OutputCommitter.open(files, location, options);
+  const committer = await OutputCommitter.open(files, toLocation(location), options);
   await committer.setupJob(options);
   await Promise.all(
     Object.entries(tree).map(([name, text]) =>
@@ -73,10 +74,12 @@ export async function reading(
   };
   const findAgain = async (which: 'unskipped' | 'all'): Promise<FileRef[]> => {
     const walk = { recursive: true, skipper: which === 'all' ? undefined : skipper };
-    return await findFiles(files, path, { ...options, ...walk }).catch((error: unknown) => {
-      if (errorCode(error).endsWith('_MISSING')) return [];
-      throw error;
-    });
+    return await findFiles(files, toLocation(path), { ...options, ...walk }).catch(
+      (error: unknown) => {
+        if (errorCode(error).endsWith('_MISSING')) return [];
+        throw error;
+      },
+    );
   };
   return { paths: [path], files: await findAgain('unskipped'), skipped: [...skipped], findAgain };
 }
@@ -207,9 +210,9 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     await crashBefore('/committed', files, out, DELIVERY, options);
     expect(await files.status(`${out}/_SUCCESS`)).toBeNull();
     for (const path of ['', '/day=1', '/day=*/part-*', '/day=1/part-00000', '/day=9'])
-      await expect(findFiles(files, out + path, { ...options, recursive: true })).rejects.toEqual(
-        hasCode('LISPING_E_TABLE_INCOMPLETE'),
-      );
+      await expect(
+        findFiles(files, toLocation(out + path), { ...options, recursive: true }),
+      ).rejects.toEqual(hasCode('LISPING_E_TABLE_INCOMPLETE'));
     await commit(
       files,
       `${out}/day=4`,
@@ -224,11 +227,13 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     const there = { ...byDay('written'), processes: machine('there', true) };
     await crashBefore('/_SUCCESS', files, out, DELIVERY, there);
     const processes = machine('here', false);
-    const refusal = await repairTable(files, out, { processes }).catch((error: unknown) => error);
+    const refusal = await repairTable(files, toLocation(out), { processes }).catch(
+      (error: unknown) => error,
+    );
     expect(refusal).toEqual(hasCode('LISPING_E_TABLE_LOCKED'));
     const { lockId: id = '', hint } = refusal as LispingError;
     expect(hint).toContain(`--take-over ${id}`);
-    const repaired = await repairTable(files, out, { processes, takeOver: [id] });
+    const repaired = await repairTable(files, toLocation(out), { processes, takeOver: [id] });
     expect(repaired.recovery).toBe('completed');
     expect(await treeOf(files, out)).toEqual(LOADED);
   });
@@ -238,7 +243,9 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     { '_delta_log/0.json': '', ...TABLE },
     async (files, out) => {
       const refused = hasCode('LISPING_E_TABLE_FORMAT');
-      await expect(findFiles(files, `${out}/day=1/part-00000`)).rejects.toEqual(refused);
+      await expect(findFiles(files, toLocation(`${out}/day=1/part-00000`))).rejects.toEqual(
+        refused,
+      );
       await expect(commit(files, `${out}/day=1`, NEW, { mode: 'files' })).rejects.toEqual(refused);
     },
   );

@@ -2,7 +2,7 @@
 import type { FileSchema } from '@lisping/core';
 import { csv, jsonLines } from '@lisping/formats';
 import { expect, test } from 'vitest';
-import { findFiles, type OutputLayout } from '../../src/index.ts';
+import { findFiles, toLocation, type OutputLayout } from '../../src/index.ts';
 import { commit, createTree, reading, stage, type Tree } from './committer-contract.ts';
 import { hasCode, treeOf, type WithFileSystem } from './contract.ts';
 
@@ -80,7 +80,9 @@ export function testLoads(withFileSystem: WithFileSystem): void {
   for (const marker of ['_spark_metadata/0', 'day=02/delta_0000001_0000001_0000/bucket_00000'])
     it(`refuses a table with ${marker}`, { ...TABLE, [marker]: 'x' }, async (files, out) => {
       const refused = hasCode('LISPING_E_TABLE_FORMAT');
-      await expect(findFiles(files, out, { recursive: 'partitions' })).rejects.toEqual(refused);
+      await expect(findFiles(files, toLocation(out), { recursive: 'partitions' })).rejects.toEqual(
+        refused,
+      );
       await expect(stage(files, out, {}, written)).rejects.toEqual(refused);
     });
 

@@ -7,7 +7,7 @@ import { LispingError } from '@lisping/core';
 import type { CatalogTable } from '../catalog/catalog.ts';
 import { corruptError, unsupportedError } from '../errors.ts';
 import { RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
-import { listIcebergMetadata, toLocation, type ReadableFiles } from '../metadata/files.ts';
+import { listIcebergMetadata, resolveUrl, type ReadableFiles } from '../metadata/files.ts';
 import type { Retention } from '../lake-table.ts';
 import { requireUnchanged, sendCommit } from './commit.ts';
 import { lineageOf, MAIN_BRANCH, readMetadata, type Metadata, type Snapshot } from './metadata.ts';
@@ -65,7 +65,7 @@ async function findOtherTable(
   files: ReadableFiles,
   { location, uuid }: Metadata,
 ): Promise<string | null> {
-  const root = toLocation(location);
+  const root = resolveUrl(location);
   if ((await files.status(`${root}/_delta_log`)) !== null) return `${root}/_delta_log`;
   for (const file of await listIcebergMetadata(files, root)) {
     const other = await readMetadata(files, file).catch(() => null);

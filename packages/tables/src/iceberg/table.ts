@@ -1,8 +1,9 @@
 // Presents a snapshot of an Iceberg table as a `LakeTable`.
 import { compareStrings, shorten, type ColumnRange, type TableColumn } from '@lisping/core';
 import { countDeletedRows } from '@lisping/formats/tables';
+import { toLocation } from '@lisping/io';
 import { corruptError, missingVersionError, unsupportedError } from '../errors.ts';
-import { toLocation, type ReadableFiles } from '../metadata/files.ts';
+import { resolveUrl, type ReadableFiles } from '../metadata/files.ts';
 import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
 import { hasRanges, integerText, isTime } from '../metadata/values.ts';
 import type { DataFile, PartitionValues, LakeTable } from '../lake-table.ts';
@@ -58,7 +59,7 @@ export class SnapshotReader {
   constructor(files: ReadableFiles, metadata: Metadata, options: ReadOptions = {}) {
     this.metadata = metadata;
     this.#files = files;
-    this.#root = options.root ?? toLocation(metadata.location);
+    this.#root = options.root ?? resolveUrl(metadata.location);
     this.#manifestReader = options.manifestReader ?? new ManifestReader(files);
     this.#locate = createLocator(metadata.location, this.#root);
   }
@@ -127,8 +128,8 @@ function createLocator(tableUrl: string, root: string): (url: string) => string 
   const prefix = `${plain(tableUrl)}/`;
   return (url) =>
     plain(url).startsWith(prefix)
-      ? `${root}/${plain(url).slice(prefix.length)}`
-      : toLocation(url, root);
+      ? toLocation(`${root}/${plain(url).slice(prefix.length)}`)
+      : resolveUrl(url, root);
 }
 
 /** Finds a snapshot by its id, tag or branch, by default the current one. Returns null if there is no current one. */

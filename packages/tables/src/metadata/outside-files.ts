@@ -1,18 +1,18 @@
 // Warns if a lake table lists files outside its directory. Delta Lake and Iceberg allow that, as for a shallow clone.
 // But a malicious writer could list any Parquet file to which a reader has access, and so make the reader copy it.
 import { compareStrings, createWarning, plural, type Warning } from '@lisping/core';
-import { canonical } from '@lisping/io';
+import { contains, LocationResolver } from '@lisping/io';
 
 /**
  * Returns one warning if any location lies outside `root`. In HDFS only the paths are compared, and not the hosts,
  * since one cluster can have many names.
  */
 export function warnOfOutsideFiles(root: string, locations: readonly string[]): Warning[] {
-  const canonicalRoot = canonical(root);
+  const resolver = new LocationResolver();
   // The first test saves a system call for each ordinary file.
   const isInside = (location: string): boolean =>
     (location.startsWith(`${root}/`) && !location.includes('/../', root.length)) ||
-    canonical(location).startsWith(canonicalRoot);
+    contains(root, location, resolver);
   const outside = new Set(locations.filter((location) => !isInside(location)));
   const [first] = [...outside].sort(compareStrings);
   if (first === undefined) return [];

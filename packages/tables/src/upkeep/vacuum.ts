@@ -9,7 +9,13 @@
 // 4. Expire the old versions in the metadata, and only then delete their files.
 import { posix } from 'node:path';
 import { compareStrings, LispingError } from '@lisping/core';
-import { canonical, conflictError, requestAll, type FileSystem } from '@lisping/io';
+import {
+  conflictError,
+  contains,
+  LocationResolver,
+  requestAll,
+  type FileSystem,
+} from '@lisping/io';
 import { formatDuration, parseDuration, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
 import type { RetainedVersion, LakeTable } from '../lake-table.ts';
 import { listTable, pruneDirectory, type TableListing } from './listing.ts';
@@ -123,8 +129,9 @@ function chooseRetention(name: string, defaultMs: number, { retain, force }: Vac
 
 /** Returns a function that tests whether a location is among `locations`, even if spelled otherwise or via a link. */
 function createMatcher(locations: readonly string[]): (location: string) => boolean {
-  const known = new Set(Array.from(new Set(locations), canonical));
-  return (location) => known.has(canonical(location));
+  const resolver = new LocationResolver();
+  const known = new Set(Array.from(new Set(locations), (location) => resolver.identify(location)));
+  return (location) => known.has(resolver.identify(location));
 }
 
 /**
@@ -134,10 +141,8 @@ function createMatcher(locations: readonly string[]): (location: string) => bool
 function assertAllFound(listing: TableListing, before: LakeTable, after: LakeTable): void {
   const isStored = createMatcher(listing.files.map(({ location }) => location));
   const wasCurrent = new Set(before.locations);
-  const root = canonical(after.root);
   const missing = after.locations.find(
-    (location) =>
-      wasCurrent.has(location) && !isStored(location) && canonical(location).startsWith(root),
+    (location) => wasCurrent.has(location) && !isStored(location) && contains(after.root, location),
   );
   if (missing === undefined) return;
   throw new LispingError(

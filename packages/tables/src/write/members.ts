@@ -15,7 +15,6 @@ import {
 } from '@lisping/core';
 import {
   childOf,
-  DEFAULT_NAMING,
   isTableName,
   isWithin,
   type Committer,
@@ -176,8 +175,10 @@ class MembersCommitter implements Committer {
     return areas[0];
   }
 
-  namingOf(): PartNaming {
-    return DEFAULT_NAMING;
+  namingOf(directory: string): PartNaming {
+    const member = this.members.get(directory);
+    assert(member !== undefined, 'each output is a member');
+    return member.namingOf();
   }
 
   async commitTask(files: readonly OutputFile[]): Promise<void> {

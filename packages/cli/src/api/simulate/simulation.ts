@@ -8,8 +8,9 @@ import { commitOutputs, inputsOf, withSettings, type WithSettings } from '@lispi
 import {
   committing,
   discardTemporary,
-  type FileSystems,
   OutputCommitter,
+  toLocation,
+  type FileSystems,
   type Part,
 } from '@lisping/io';
 import { processWarnings } from '@lisping/runtime';
@@ -98,7 +99,7 @@ export async function simulateSubject(
     const committer =
       output === undefined
         ? undefined
-        : await OutputCommitter.open(files, output, {
+        : await OutputCommitter.open(files, toLocation(output), {
             mode: 'unsupported',
             compress: options.compress,
           });

@@ -1,5 +1,5 @@
 // Implements the functions of `tables.ts`: it checks their arguments, and connects to the table's file system.
-import { FileSystems } from '@lisping/io';
+import { FileSystems, toLocation, type Location } from '@lisping/io';
 import {
   listVersions,
   openToChange,
@@ -17,7 +17,7 @@ import type { TableOptions, VacuumOptions } from './options.ts';
 
 export function readHistory(table: string, options: TableOptions): Promise<TableVersion[]> {
   validateOptions('tableHistory', options, TABLE);
-  return withFiles(table, options, (files) => listVersions(files, table));
+  return withFiles(table, options, (files, location) => listVersions(files, location));
 }
 
 export function restoreVersion(
@@ -31,22 +31,22 @@ export function restoreVersion(
       'restoreTable() expects the version as a string',
       "Pass it as in `restoreTable('sales', '6')`.",
     );
-  return withFiles(table, options, async (files) =>
-    restore(await openToChange(files, table, process.env), version),
+  return withFiles(table, options, async (files, location) =>
+    restore(await openToChange(files, location, process.env), version),
   );
 }
 
 export function deleteOldFiles(table: string, options: VacuumOptions): Promise<VacuumResult> {
   validateOptions('vacuumTable', options, VACUUM);
-  return withFiles(table, options, async (files) =>
-    vacuum(await openToChange(files, table, process.env), options),
+  return withFiles(table, options, async (files, location) =>
+    vacuum(await openToChange(files, location, process.env), options),
   );
 }
 
 async function withFiles<T>(
   table: string,
   { nameNode, onNotice = () => {} }: TableOptions,
-  use: (files: FileSystems) => Promise<T>,
+  use: (files: FileSystems, location: Location) => Promise<T>,
 ): Promise<T> {
   if (typeof table !== 'string' || table === '')
     throw usageError(
@@ -56,7 +56,7 @@ async function withFiles<T>(
   const paths = { output: table, nameNode };
   const files = new FileSystems(connector(fileSystemSettings(paths), onNotice));
   try {
-    return await inSession(paths, () => use(files));
+    return await inSession(paths, () => use(files, toLocation(table)));
   } finally {
     await files.close();
   }

@@ -24,7 +24,7 @@ export async function checkTest(
     // Split `NAME=PATH`, unless the whole argument is an existing local path, such as `day=1`.
     const [, name = '', list = given] =
       (!existsSync(given) && /^([\w-]+)=(.+)$/s.exec(given)) || [];
-    return splitPathList(list).map((source) => ({ name, source }));
+    return (existsSync(list) ? [list] : splitPathList(list)).map((source) => ({ name, source }));
   });
   const inMemory = embedded?.map(({ name: path, lines }) => ({
     name: '',

@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { LispingError } from '@lisping/core';
 import { statusOrNull, type Hdfs } from '@lisping/hdfs';
+import { toLocation } from '@lisping/io';
 import { usageError } from '../../usage-error.ts';
 
 const PASS_A_DIRECTORY = 'Pass an existing directory as the target.';
@@ -23,7 +24,7 @@ export function needsDirectory(sources: readonly string[], target: string): bool
     }
     sourceByName.set(name, source);
   }
-  return sources.length > 1 || target.endsWith('/');
+  return sources.length > 1 || toLocation(target).endsWith('/');
 }
 
 /** @throws LISPING_E_HDFS_MISSING if `path` does not exist, LISPING_E_HDFS_EXISTS if it is a file. */

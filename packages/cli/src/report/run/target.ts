@@ -1,8 +1,8 @@
 // Validates the target of `lisping run --report` before the job starts.
-import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { LispingError, splitPathList } from '@lisping/core';
-import { isPattern, withFileErrors } from '@lisping/io';
+import { createRelativizer, toLocation, withFileErrors } from '@lisping/io';
 import { separateStreams } from '@lisping/driver';
 import type { ResolvedRunOptions } from '@lisping/runtime';
 import { validateTraceFiles } from '../trace-files.ts';
@@ -13,7 +13,9 @@ export function validateReportTarget(report: string, options: ResolvedRunOptions
     output,
     settings: { recursive, files },
   } = options;
-  const inputs = pathsOf(options.input).flatMap((list) => splitPathList(list));
+  const inputs = pathsOf(options.input).flatMap((list) =>
+    existsSync(list) ? [list] : splitPathList(list),
+  );
   validateTraceFiles({ trace: undefined, report, input: [...inputs, ...Object.values(files)] });
   const refuse = (problem: string, hint: string): never => {
     throw new LispingError('LISPING_E_FILE', `--report ${report} ${problem}`, { hint });
@@ -27,7 +29,7 @@ export function validateReportTarget(report: string, options: ResolvedRunOptions
   for (const input of inputs) {
     // `logs/*` reads the same files as `logs`.
     const [, directory = input, stars] = /^(.*?)(?:^|\/)(\*|\*\*(?:\/\*)?)$/.exec(input) ?? [];
-    const names = isPattern(directory) ? null : namesBelow(directory, report);
+    const names = namesBelow(directory, report);
     if (names === null || names.some((name) => /^[_.]/.test(name))) continue;
     if (names.length > 1 && !recursive && stars?.startsWith('**') !== true) continue;
     refuse(
@@ -43,7 +45,10 @@ export function validateReportTarget(report: string, options: ResolvedRunOptions
     const isReplaced = stats?.isFile() ?? true;
     accessSync(isReplaced ? dirname(report) : report, constants.W_OK);
   });
-  if (report.endsWith(sep) || statSync(report, { throwIfNoEntry: false })?.isDirectory() === true) {
+  if (
+    toLocation(report).endsWith('/') ||
+    statSync(report, { throwIfNoEntry: false })?.isDirectory() === true
+  ) {
     refuse('is a directory', `Pass the path of a file, such as ${join(report, 'run.html')}.`);
   }
 }
@@ -56,11 +61,5 @@ function pathsOf(input: ResolvedRunOptions['input']): string[] {
 
 /** Returns the names that lead from `directory` to `path`, or null if it is not inside. */
 function namesBelow(directory: string, path: string): string[] | null {
-  const names = relative(realPath(resolve(directory)), realPath(resolve(path))).split(sep);
-  return names[0] === '..' ? null : names;
-}
-
-/** Resolves the symbolic links in the part of an absolute path that exists. */
-function realPath(path: string): string {
-  return existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
+  return createRelativizer(toLocation(directory))(toLocation(path))?.split('/') ?? null;
 }

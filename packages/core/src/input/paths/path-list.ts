@@ -27,7 +27,7 @@ export function splitPathList(list: string): string[] {
   });
 }
 
-/** Returns whether `path` starts with a URL scheme, such as `hdfs://`. */
+/** Returns whether `path` starts with a URL scheme, such as `hdfs://`. A single letter is a drive of Windows. */
 export function isUrl(path: string): boolean {
-  return /^[a-z][a-z0-9+.-]*:\/\//i.test(path);
+  return /^[a-z][a-z0-9+.-]+:\/\//i.test(path);
 }

@@ -61,6 +61,8 @@ async function expandAlike(hdfs: FileSystem, paths: readonly string[]): Promise<
   for (const pattern of paths) {
     if (matchesAnyDepth(pattern)) return false;
     const matches = await findPaths(hdfs, pattern);
+    // Only Lisping finds a partition by its other spelling, such as `age=%3C18` for `age=<18`.
+    if (matches.length === 0) return false;
     if (isPattern(pattern) && matches.some((match) => /\/[_.][^/]*\//.test(match))) return false;
     if ([...matches, ...(await findPaths(hdfs, `${pattern}/*`))].some(differs)) return false;
   }

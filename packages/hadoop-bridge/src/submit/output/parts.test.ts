@@ -6,7 +6,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { LispingError } from '@lisping/core';
-import { DEFAULT_NAMING, localFileSystem, OutputCommitter, type FileRef } from '@lisping/io';
+import {
+  DEFAULT_NAMING,
+  localFileSystem,
+  OutputCommitter,
+  toLocation,
+  type FileRef,
+} from '@lisping/io';
 import { afterAll, expect, test } from 'vitest';
 import { findParts, readParts } from './parts.ts';
 
@@ -34,7 +40,9 @@ const PARTS = Array.from({ length: 12 }, (_, n) => `part-${String(n).padStart(5,
 const format = { kind: 'text', header: '', quote: undefined } as const;
 const outputs = [{ directory: '', count: PARTS.length, emptyFile: null, format }];
 const fetching = async () => ({
-  fetch: await OutputCommitter.open(localFileSystem, join(here, 'out'), { mode: 'unsupported' }),
+  fetch: await OutputCommitter.open(localFileSystem, toLocation(join(here, 'out')), {
+    mode: 'unsupported',
+  }),
 });
 
 async function readOutput(

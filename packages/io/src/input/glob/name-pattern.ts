@@ -3,17 +3,18 @@
 // quirks: `[?]` matches a dot, and `[*]` a dot or a star. To match the same files, this module does
 // the same translation and then converts the result to JavaScript syntax.
 import { LispingError } from '@lisping/core';
+import { NATIVE_STYLE } from '../../native-path.ts';
 
 /** The path component that matches any number of directories. */
 export const ANY_DEPTH = '**';
 
 /** Returns null for a name without wildcards. Throws `LISPING_E_USAGE` for an invalid glob. */
 export function namePattern(name: string): RegExp | null {
-  const { text, isWild, escaped } = toJavaRegex(name);
+  const { text, escaped } = toJavaRegex(name);
   // Hadoop would treat these as regex escapes: `\d` is a digit, `\a` a bell, and `\i` invalid.
   if (/[A-Za-z0-9]/.test(escaped))
     throw invalidPattern(name, 'letters and digits cannot be escaped');
-  if (!isWild) return null;
+  if (isLiteral(name)) return null;
   // Hadoop would treat it as `*`, and miss the deeper files that the user asked for.
   if (name.replaceAll(/\\.|\[[^\]]*\]/gsu, '?').includes(ANY_DEPTH)) {
     throw new LispingError(
@@ -30,9 +31,17 @@ export function hasWildcard(name: string): boolean {
   return /[*?[]/.test(name.replaceAll(/\\./gsu, ''));
 }
 
-/** Removes the escapes from a name without wildcards. */
+/** Matches an escaped character, and captures it unless it is the comma of `{\,}`. */
+const ESCAPE = /\{\\,\}|\\(.)/gsu;
+
+/** Removes the escapes from a name or path. It is the inverse of `escapeName`. */
 export function unescapeName(name: string): string {
-  return name.replaceAll(/\\(.)/gsu, '$1');
+  return name.replaceAll(ESCAPE, (_, char: string | undefined) => char ?? ',');
+}
+
+/** Returns whether a glob has no wildcards or alternatives, and so matches only the result of `unescapeName`. */
+export function isLiteral(glob: string): boolean {
+  return !/[*?[{]/.test(glob.replaceAll(ESCAPE, ''));
 }
 
 /** Returns a glob that matches only this name or path. Braces keep a comma from splitting a list. */
@@ -42,13 +51,15 @@ export function escapeName(name: string): string {
 
 export function invalidPattern(pattern: string, reason: string): LispingError {
   return new LispingError('LISPING_E_USAGE', `Invalid glob pattern ${pattern}: ${reason}`, {
-    hint: 'To match one of * ? [ ] { } \\ literally, put a backslash before it.',
+    hint:
+      NATIVE_STYLE === 'windows'
+        ? 'Check the path. To match one of [ ] { } in a pattern, write ? in its place.'
+        : 'To match one of * ? [ ] { } \\ literally, put a backslash before it.',
   });
 }
 
 interface Expression {
   readonly text: string;
-  readonly isWild: boolean;
   /** Every character that follows a backslash. */
   readonly escaped: string;
 }
@@ -59,7 +70,6 @@ function toJavaRegex(name: string): Expression {
   let escaped = '';
   let groups = 0;
   let inClass = false;
-  let isWild = false;
   for (let i = 0; i < name.length; i++) {
     const char = name[i]!;
     if (char === '\\') {
@@ -82,11 +92,10 @@ function toJavaRegex(name: string): Expression {
       if (inClass) throw invalidPattern(name, 'unclosed [');
       inClass = true;
     } else if (char === ']') inClass = false;
-    isWild ||= '*?{['.includes(char);
   }
   if (inClass) throw invalidPattern(name, 'unclosed [');
   if (groups > 0) throw invalidPattern(name, 'unclosed {');
-  return { text, isWild, escaped };
+  return { text, escaped };
 }
 
 /** Converts the result of `toJavaRegex` to JavaScript syntax. */

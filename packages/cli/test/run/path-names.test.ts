@@ -1,0 +1,126 @@
+// Paths with the characters of globs, partitions that Windows spells differently, and the files of a desktop.
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { scratch } from '@lisping/test-support/cli';
+import { fromRows, lines, read, run, tableHistory } from 'lisping';
+import { describe, expect, test } from 'vitest';
+import {
+  BY_CITY,
+  FORMAT,
+  ONE_PARTITION,
+  readCities,
+  TABLE,
+  writeCities,
+} from '../support/city-table.ts';
+
+describe.each(['Shop, Inc/t', 'old [2025]/t', 't[', '{a,b}', 'a@b,c/t,'])(
+  'the table %s',
+  (name) => {
+    test.each([false, true])(
+      'is created, updated and read by that path (delta: %s)',
+      async (delta) => {
+        const output = `${scratch()}/${name}`;
+        for (const [id, city] of ['Oslo', 'Lima'].entries()) {
+          const upsert = TABLE.merge(fromRows([{ id, city }]), 'id', 'id').write(FORMAT, BY_CITY);
+          await run(upsert, { input: output, output, update: true, delta });
+        }
+        expect(await readCities(output)).toEqual(['0 Oslo', '1 Lima']);
+        expect(await readCities(delta ? `${output}@0` : `${output}/city=O*`)).toEqual(['0 Oslo']);
+        if (delta) expect((await tableHistory(output)).versions).toHaveLength(2);
+      },
+    );
+  },
+);
+
+test('a directory of named inputs may have a comma, and marks of downloads', async () => {
+  const input = `${scratch()}/a, b`;
+  await run(writeCities('Oslo'), { output: `${input}/t`, delta: true });
+  writeFileSync(`${input}/u.txt`, 'Lima\n');
+  writeFileSync(`${input}/u.txt:Zone.Identifier`, 'ZoneId=3\n');
+  const cities: string[] = [];
+  for await (const city of await run(TABLE.map((row) => row.city).union(read('u', lines())), {
+    input,
+  }))
+    cities.push(city);
+  expect(cities.sort()).toEqual(['Lima', 'Oslo']);
+});
+
+describe('a partition that Windows has written', () => {
+  async function createTable(): Promise<string> {
+    const table = `${scratch()}/t`;
+    await run(writeCities('Oslo', '<A.'), { output: table });
+    renameSync(`${table}/city=<A.`, `${table}/city=%3CA%2E`);
+    return table;
+  }
+
+  test("is read and replaced by Hive's name", async () => {
+    const table = await createTable();
+    expect(await readCities(`${table}/city=<A.`)).toEqual(['1 <A.']);
+    await run(ONE_PARTITION, { output: `${table}/city=<A.`, overwrite: true });
+    expect(await readCities(table)).toEqual(['0 Oslo', '9 <A.']);
+  });
+
+  test.each([['written' as const], [['city=<A.']]])(
+    'is replaced together with its twin by %s',
+    async (overwritePartitions) => {
+      const table = await createTable();
+      cpSync(`${table}/city=%3CA%2E`, `${table}/city=<A.`, { recursive: true });
+      await expect(readCities(`${table}/city=<A.`)).rejects.toThrow(
+        'two directories of one partition',
+      );
+      await run(writeCities('<A.'), { output: table, overwritePartitions });
+      expect(await readCities(table)).toEqual(['0 <A.', '0 Oslo']);
+    },
+  );
+});
+
+describe('the files of a desktop', () => {
+  function addDesktopFiles(directory: string): void {
+    mkdirSync(directory, { recursive: true });
+    for (const name of [
+      '.DS_Store',
+      '._part-00000',
+      'desktop.ini',
+      'Thumbs.db',
+      'a:Zone.Identifier',
+    ])
+      writeFileSync(`${directory}/${name}`, 'x\n');
+  }
+
+  test.each([{}, { delta: true }, { overwritePartitions: 'written' as const }])(
+    'do not block a new table (%o)',
+    async (options) => {
+      const output = `${scratch()}/t`;
+      addDesktopFiles(output);
+      expect((await run(writeCities('Oslo'), { output, ...options })).parts).toHaveLength(1);
+    },
+  );
+
+  test("do not block --overwrite, as a user's own file does", async () => {
+    const output = `${scratch()}/out`;
+    await run(ONE_PARTITION, { output });
+    addDesktopFiles(output);
+    await run(ONE_PARTITION, { output, overwrite: true });
+    expect(readdirSync(output)).not.toContain('desktop.ini');
+    writeFileSync(`${output}/.env`, 'mine');
+    await expect(run(ONE_PARTITION, { output, overwrite: true })).rejects.toThrow('.env');
+    expect(existsSync(`${output}/.env`)).toBe(true);
+  });
+
+  test('are not taken for the data of a table', async () => {
+    const output = `${scratch()}/t`;
+    await run(writeCities('Lima', 'Oslo'), { output });
+    for (const city of ['Lima', 'Oslo']) addDesktopFiles(`${output}/city=${city}`);
+    const input = `${output}/*/*.parquet`;
+    await run(TABLE.write(FORMAT, BY_CITY), { input, output, overwritePartitions: 'written' });
+    expect(await readCities(output)).toEqual(['0 Lima', '1 Oslo']);
+  });
+
+  test('get a warning if they are read', async () => {
+    const input = scratch();
+    addDesktopFiles(input);
+    const { warnings } = await run(read('a', lines()), { input, output: `${scratch()}/out` });
+    expect(warnings).toMatchObject([
+      { code: 'LISPING_W_DESKTOP_FILE', message: expect.stringContaining('Thumbs.db'), count: 3 },
+    ]);
+  });
+});
