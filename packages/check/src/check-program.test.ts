@@ -166,27 +166,27 @@ describe('a job that does not run', () => {
     expect(error).toMatchObject({ code: 'LISPING_E_TASK_DIED', record });
   });
 
-  it('names the record on which it loops', () => {
+  it('names the record on which it loops', { tags: 'long' }, () => {
     const loops = failing(() => {
       for (;;);
     });
     const records = [{ file: 'in', offset: 2, value: 'bad' }];
     const subject = createSubject({ ...OPTIONS, job: loops, reduces: 0, records });
-    const { error } = subject.run({ splits: [records], timeoutMs: 300 });
+    const { error } = subject.run({ splits: [records], timeoutMs: 1000 });
     expect(error).toMatchObject({ code: 'LISPING_E_TASK_STUCK', record });
   });
 
-  it('does not mistake a key with many slow values for a loop', () => {
+  it('does not mistake a key with many slow values for a loop', { tags: 'long' }, () => {
     const slow = job({
       map: (line: string, emit) => emit('all', line),
       reduce(key, values, emit) {
         const cell = new Int32Array(new SharedArrayBuffer(4));
-        emit(key, Array.from(values, () => Atomics.wait(cell, 0, 0, 5)).length);
+        emit(key, Array.from(values, () => Atomics.wait(cell, 0, 0, 16)).length);
       },
     });
     const records = Array.from({ length: 80 }, (_, offset) => ({ file: 'in', offset, value: 'a' }));
     const subject = createSubject({ ...OPTIONS, job: slow, reduces: 1, records });
-    const outcome = subject.run({ splits: [records], timeoutMs: 300 });
+    const outcome = subject.run({ splits: [records], timeoutMs: 1000 });
     expect(outcome).toMatchObject({ error: null, lines: ['all\t80'] });
   });
 

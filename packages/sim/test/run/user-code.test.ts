@@ -119,7 +119,7 @@ describe('user code', () => {
     expect(result.error?.code).toBe('LISPING_E_JOB_THREW');
   });
 
-  test('a map that never returns is stopped, and its record is reported', () => {
+  test('a map that never returns is stopped, and its record is reported', { tags: 'long' }, () => {
     const workload = new JobWorkload({
       job: countWords((line) => {
         while (line.includes('lighthouse'));
@@ -128,7 +128,7 @@ describe('user code', () => {
       reduces: 3,
       splitBytes: 20_000,
       parameters: {},
-      taskTimeoutMs: 200,
+      taskTimeoutMs: 1_000,
     });
     const { error } = workload.map(0, 0);
     expect(error?.code).toBe('LISPING_E_TASK_STUCK');
