@@ -10,8 +10,10 @@ import { lispingJson, partsIn, REGISTRY_ENV, ROOT } from '@lisping/test-support/
 
 const TEMPLATES = join(ROOT, 'packages/cli/templates');
 const ENTRY_POINTS = ['lisping', 'lisping/job', 'lisping/testing', 'lisping/sim'];
+/** A user's time zone and locale, which must not change a result. */
+const LAPTOP = { TZ: 'America/New_York', LC_ALL: 'sv_SE.UTF-8' };
 
-const home = mkdtempSync(join(tmpdir(), 'lisping-package-'));
+const home = mkdtempSync(join(tmpdir(), 'lisping package '));
 const tarball = join(home, 'lisping.tgz');
 const lisping = join(home, 'node_modules/.bin/lisping');
 const tsc = join(home, 'node_modules/.bin/tsc');
@@ -20,7 +22,7 @@ const project = join(home, 'dataset');
 
 /** Runs a command, which must succeed, and returns its stdout followed by its stderr. */
 function run(cwd: string, command: string, ...args: string[]): string {
-  const env = { ...process.env, ...REGISTRY_ENV, NO_COLOR: '1' };
+  const env = { ...process.env, ...REGISTRY_ENV, ...LAPTOP, NO_COLOR: '1' };
   const { status, stdout, stderr, error } = spawnSync(command, args, {
     cwd,
     env,
@@ -75,6 +77,11 @@ describe('the tarball', () => {
     const files = run(home, tsc, ...options.split(' '), '--listFiles', 'entries.ts');
     expect(files).toContain('node_modules/lisping/dist/sim.d.ts');
     expect(files).not.toContain('node_modules/vitest/');
+  });
+
+  test('passes the smoke test', () => {
+    cpSync(join(ROOT, 'tools/smoke'), join(home, 'smoke'), { recursive: true });
+    expect(run(home, 'node', 'smoke/run.mjs')).toMatch(/^\d+ passed, 0 failed$/m);
   });
 
   test('runs the lock service example', () => {
