@@ -20,7 +20,7 @@ function countedByMap(): string[] {
 }
 
 function countedByCoreutils(): string[] {
-  const pipe = `cat "$1"/* | tr -s ' \\t' '\\n' | grep . | sort | uniq -c | sed 's/^ *\\([0-9]*\\) \\(.*\\)/\\2\\t\\1/' | sort`;
+  const pipe = `cat "$1"/* | tr -s ' \\t' '\\n' | grep . | sort | uniq -c | sed 's/^ *\\([0-9]*\\) \\(.*\\)/\\2\t\\1/' | sort`;
   const env = { ...process.env, LC_ALL: 'C' };
   const result = execFileSync('sh', ['-c', pipe, 'sh', input], { encoding: 'utf8', env });
   return byBytes(result.split('\n').slice(0, -1));
@@ -34,7 +34,7 @@ test('run matches a plain loop, with words in byte order', () => {
   expect(partsIn(output).get('part-00000')).toBe(`${countedByMap().join('\n')}\n`);
 });
 
-test.skipIf(process.platform === 'win32')('run matches coreutils', () => {
+test('run matches coreutils', () => {
   const output = join(scratch(), 'counts');
   lispingJson('run', example, '--input', input, '--output', output, '--reduces', '4');
   const parts = partsIn(output);

@@ -97,7 +97,7 @@ test('--watch ends when the reader of its output exits', async () => {
   expect(await watch.result).toMatchObject({ code: 0, stderr: '' });
 });
 
-test.runIf(process.platform === 'linux')('--watch redraws within the terminal', async () => {
+test('--watch redraws within the terminal', { tags: 'needs-util-linux' }, async () => {
   const command = `stty rows 4 cols 80; exec ${[process.execPath, BIN, ...status].join(' ')} --watch`;
   const output = follow(spawn('script', ['-qec', command, '/dev/null']));
   const frames = (): string[] => output().split('\u001B[H');

@@ -1,7 +1,6 @@
 // Each mistake in a job file or a path gives one error with the right code, exit code and location,
 // as text and as JSON, and leaves no partial output.
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { checksTextForm } from '../support/text-form.ts';
@@ -332,15 +331,11 @@ describe('user errors', () => {
     expect(JSON.parse(stdout)).toMatchObject({ error: { code: 'LISPING_E_FILE' } });
   });
 
-  it.skipIf(!existsSync('/proc/version'))(
-    'rejects a special file that reports size 0',
-    { tags: 'long' },
-    async () => {
-      const args = ['run', 'word-count.ts', '--input', '/proc/version', ...OUT, '--json'];
-      const { error } = parseJson(await sandbox.lisping(...args));
-      expect(error).toMatchObject({ message: expect.stringMatching(/not a regular file/) });
-    },
-  );
+  it('rejects a special file that reports size 0', { tags: ['long', 'needs-proc'] }, async () => {
+    const args = ['run', 'word-count.ts', '--input', '/proc/version', ...OUT, '--json'];
+    const { error } = parseJson(await sandbox.lisping(...args));
+    expect(error).toMatchObject({ message: expect.stringMatching(/not a regular file/) });
+  });
 
   const textCases = CASES.filter((_, index) => checksTextForm(index));
 

@@ -1,6 +1,6 @@
 // Color, stack traces, and write errors on stdout.
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { BIN, createSandbox, type Sandbox } from '../support/lisping.ts';
@@ -34,7 +34,7 @@ async function runWithFullStdout(
   }
 }
 
-describe.skipIf(!existsSync(FULL))('stdout on a full disk', () => {
+describe('stdout on a full disk', { tags: 'needs-dev-full' }, () => {
   test.each([
     ['help'],
     ['--version'],

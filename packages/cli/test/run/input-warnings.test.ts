@@ -115,9 +115,9 @@ test.each<[string, Files, string, string[], RegExp?]>([
   expect(await outcome(names, input)).toEqual({ lines, warnings });
 });
 
-// Other systems refuse such names.
-test.runIf(process.platform === 'linux').each(['in', 'in/*/f', 'in/**/f'])(
+test.each(['in', 'in/*/f', 'in/**/f'])(
   '%s refuses a name that is not UTF-8',
+  { tags: 'needs-byte-names' },
   async (input) => {
     create({ 'd/f': 'x' });
     mkdirSync(Buffer.from('in/caf\xe9', 'latin1'));

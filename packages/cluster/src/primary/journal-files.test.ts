@@ -87,7 +87,7 @@ test('creates epochs exclusively, and deletes old ones with their temporary file
   expect(late).toEqual({ kind: 'journal-written', ok: false });
 });
 
-test.runIf(process.platform === 'linux')('reports a full disk', async () => {
+test('reports a full disk', { tags: 'needs-dev-full' }, async () => {
   const { journal, path } = await createJournal();
   rmSync(path);
   symlinkSync('/dev/full', path);

@@ -34,7 +34,7 @@ test('a directory that other users may need is refused, and left as it is', asyn
 });
 
 // Only root can give a directory away.
-test.runIf(process.geteuid?.() === 0)("another user's directory is refused", async () => {
+test("another user's directory is refused", { tags: 'needs-root' }, async () => {
   const path = directoryWith(0o700, 'primary.json');
   chownSync(path, 65_534, 65_534);
   await expect(openDataDirectory(path, 'primary', ['journal'])).rejects.toMatchObject({

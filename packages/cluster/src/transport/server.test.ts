@@ -63,9 +63,9 @@ test('a flood is bounded in size and time, does not lock out a peer, and logs on
   expect(logged).toEqual([expect.stringContaining('handshake-failed')]);
 });
 
-// Only Linux has more than one loopback address.
-test.runIf(process.platform === 'linux')(
+test(
   "a flood does not evict another host's handshake",
+  { tags: 'needs-loopback-range' },
   async () => {
     const { connect, flood, authenticate } = await startTarget();
     const slow = await connect('127.0.0.2');

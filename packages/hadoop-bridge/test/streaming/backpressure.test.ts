@@ -19,9 +19,9 @@ export default job({
 `;
 const O_NONBLOCK = 0o4000; // O_NONBLOCK
 
-test.runIf(process.platform === 'linux')(
+test(
   'standard output stays blocking when the job prints',
-  { tags: 'long' },
+  { tags: ['long', 'needs-proc'] },
   async () => {
     const children = await prepareJob(SOURCE, job({ map() {}, reduce() {} }));
     const { out, log, code } = children.map('0\tprinted\n');

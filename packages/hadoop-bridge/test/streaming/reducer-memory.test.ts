@@ -20,7 +20,6 @@ const SOURCE = `
   });
 `;
 
-const isLinux = process.platform === 'linux';
 let children: PreparedJob;
 beforeAll(async () => {
   children = await prepareJob(SOURCE, job({ map() {}, reduce() {} }));
@@ -35,9 +34,9 @@ function reduced(values: number): [sum: number, peak: number] {
   return [sum!, peak!];
 }
 
-test.runIf(isLinux)(
+test(
   `reduces ${VALUES} values of one key in constant memory`,
-  { tags: 'long', timeout: 120_000 },
+  { tags: ['long', 'needs-proc'], timeout: 120_000 },
   () => {
     const [, empty] = reduced(1);
     const [sum, full] = reduced(VALUES);

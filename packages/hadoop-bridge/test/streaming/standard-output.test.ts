@@ -22,9 +22,9 @@ export default job({
 });
 `;
 
-test.runIf(process.platform === 'linux')(
+test(
   'writes to descriptor 1 go to standard error, and descriptor 0 has no records',
-  { tags: 'long' },
+  { tags: ['long', 'needs-proc'] },
   async () => {
     const children = await prepareJob(SOURCE, job({ map() {}, reduce() {} }));
     // Use shell pipes, because Hadoop provides real pipes and Node's spawn would provide sockets.

@@ -46,6 +46,7 @@ async function leaveWorkspace(name: string, socket: 'dead' | 'live' | 'none'): P
 
 test.runIf(HAS_SOCKETS)(
   'removes the workspaces of dead processes, but not those that may be alive',
+  { tags: 'needs-liveness-sockets' },
   async () => {
     const own = (await localFileSystem.stage(join(root, 'out'))).workspace;
     const deadPid = own.replace(`-${process.pid}-`, '-4194400-');
@@ -60,6 +61,7 @@ test.runIf(HAS_SOCKETS)(
 
 test.runIf(HAS_SOCKETS)(
   '`repair` deletes dead workspaces, and lists those that it knows nothing about',
+  { tags: 'needs-liveness-sockets' },
   async () => {
     const dead = await leaveWorkspace('a', 'dead');
     const live = await leaveWorkspace('b', 'live');
@@ -78,8 +80,9 @@ test.runIf(HAS_SOCKETS)(
   },
 );
 
-test.runIf(process.platform === 'linux')(
+test(
   'stages in private, and publishes with the mode and the group of the table',
+  { tags: 'needs-setgid' },
   async () => {
     const table = join(root, 'out');
     const gid = process.getuid?.() === 0 ? 50 : statSync(root).gid;

@@ -1,5 +1,5 @@
 // When the lock of a table is broken. test/crashes.test.ts covers races.
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -28,14 +28,18 @@ function tryLock(table: string, options: LockOptions = {}): Promise<unknown> {
 const locked = (state: string): unknown =>
   expect.objectContaining({ lockId: 'abc', message: expect.stringContaining(state) });
 
-test.runIf(isLocalDisk(tmpdir()))('a lock lasts as long as its owner listens', async () => {
-  const { socket, table } = lockedTable(true);
-  const listening = await listenAt(socket);
-  expect(await tryLock(table)).toEqual(locked('is still running'));
-  listening.close();
-  expect(await tryLock(table)).toBe('acquired');
-  expect(readdirSync(table)).toEqual(['_lisping.socket-abc']);
-});
+test.runIf(isLocalDisk(tmpdir()))(
+  'a lock lasts as long as its owner listens',
+  { tags: 'needs-liveness-sockets' },
+  async () => {
+    const { socket, table } = lockedTable(true);
+    const listening = await listenAt(socket);
+    expect(await tryLock(table)).toEqual(locked('is still running'));
+    listening.close();
+    expect(await tryLock(table)).toBe('acquired');
+    expect(readdirSync(table)).toEqual(['_lisping.socket-abc']);
+  },
+);
 
 test('a lock without a socket stays, since its owner sees the disk through the network', async () => {
   expect(await tryLock(lockedTable(false).table)).toEqual(locked('may still be running'));
@@ -46,6 +50,6 @@ test('a lock stays if its socket cannot be probed', async () => {
   expect(await tryLock(table, { processes: machine('here', false) })).toEqual(locked('may still'));
 });
 
-test.runIf(existsSync('/proc/self'))('a file system of an unknown type is not local', () => {
+test('a file system of an unknown type is not local', { tags: 'needs-proc' }, () => {
   expect(isLocalDisk('/proc')).toBe(false);
 });

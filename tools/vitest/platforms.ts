@@ -1,0 +1,52 @@
+// Decides which tests this machine can run, and reports what it leaves out. A test names what it
+// needs with a tag, as in `test('reports a full disk', { tags: 'needs-dev-full' }, ...)`.
+import type { TestTagDefinition } from 'vitest/config';
+import type { Reporter } from 'vitest/node';
+
+interface Requirement {
+  readonly isMet: boolean;
+  /** Completes the sentence "Skipped the tests that need ...". */
+  readonly description: string;
+}
+
+export const IS_WINDOWS: boolean = process.platform === 'win32';
+
+/** The packages whose tests run on Windows. They need no shell, signals, file modes or symbolic links. */
+export const PORTABLE_PACKAGES: readonly string[] = ['core', 'dataset', 'protocol'];
+
+function linux(feature: string): Requirement {
+  return { isMet: process.platform === 'linux', description: `Linux, for ${feature}` };
+}
+
+const REQUIREMENTS: Readonly<Record<string, Requirement>> = {
+  'needs-abstract-sockets': linux('abstract sockets'),
+  'needs-byte-names': linux('file names that are not UTF-8'),
+  'needs-dev-full': linux('/dev/full'),
+  'needs-liveness-sockets': linux('the sockets that show whether the owner of a lock is alive'),
+  'needs-loopback-range': linux('a second loopback address'),
+  'needs-proc': linux('/proc'),
+  'needs-setgid': linux('directories that inherit the setgid bit'),
+  'needs-util-linux': linux("util-linux's `script`"),
+  'needs-root': { isMet: process.geteuid?.() === 0, description: 'root' },
+};
+
+/** One tag for each requirement. None has `skip: false`, which would override another tag of the same test. */
+export const platformTags: TestTagDefinition[] = Object.entries(REQUIREMENTS).map(
+  ([name, { isMet, description }]) =>
+    isMet ? { name, description } : { name, description, skip: true },
+);
+
+export const platformReporter: Reporter = {
+  onTestRunEnd(modules) {
+    if (IS_WINDOWS) {
+      process.stderr.write(
+        `Windows runs only the tests of these packages: ${PORTABLE_PACKAGES.join(', ')}. Use WSL for the others, and \`npm run smoke\` for the commands.\n`,
+      );
+    }
+    const skipped = modules.flatMap(({ children }) => [...children.allTests('skipped')]);
+    for (const [name, { isMet, description }] of Object.entries(REQUIREMENTS)) {
+      if (!isMet && skipped.some(({ tags }) => tags.includes(name)))
+        process.stderr.write(`Skipped the tests that need ${description}.\n`);
+    }
+  },
+};
