@@ -1,4 +1,4 @@
-# Runs the stages of .ci/run side by side.
+# Runs the stages of .ci/run side by side, and the tests for macOS and Windows.
 name: CI
 
 on:
@@ -45,6 +45,41 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: .ci/run short
+
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 25
+    env:
+      CI: 'false' # leaves out the long tests
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: lts/*
+          cache: npm
+      - run: npm start
+      - run: npm test
+      - run: npm run smoke
+
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 25
+    env:
+      CI: 'false' # leaves out the long tests
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: lts/*
+          cache: npm
+      - run: npm start
+      - run: npm run smoke
+      - run: npm test
+      - run: node tools/scripts/golden.mjs
 
   long:
     uses: ./.github/workflows/debian.yml
