@@ -2,7 +2,8 @@
 // transfers files over HTTP (the data plane). Once it is open, it waits for a primary that has gone away, up to a
 // timeout.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LispingError } from '@lisping/core';
+import { isDeepStrictEqual } from 'node:util';
+import { LispingError, type NodeBuild } from '@lisping/core';
 import {
   createClient,
   timingForLease,
@@ -53,8 +54,8 @@ export class Connection {
   readonly api: PrimaryApi;
   /** The latest response about each job. */
   readonly statuses: Map<JobId, JobStatus> = new Map();
-  /** The major versions of Node that the cluster has run on. A restart can add one. */
-  readonly nodeMajors: Set<number> = new Set();
+  /** The distinct builds of Node that the cluster has run on. A restart can add one. */
+  readonly nodeBuilds: NodeBuild[] = [];
   readonly #http: HttpClient;
   readonly #link: Link;
   readonly #timeout: number;
@@ -101,8 +102,9 @@ export class Connection {
       cluster: null,
       role: 'client',
       node: self,
-      onUp: ({ nodeMajor }) => {
-        this.nodeMajors.add(nodeMajor);
+      onUp: ({ build }) => {
+        const isKnown = this.nodeBuilds.some((known) => isDeepStrictEqual(known, build));
+        if (!isKnown) this.nodeBuilds.push(build);
         if (this.#state === 'down') onNotice?.('Reconnected to the primary');
         this.#state = 'up';
         this.#refusal = null;

@@ -1,7 +1,7 @@
 // The hello, with which the primary and a replica or client identify themselves when they connect. It travels in a
 // header of the WebSocket handshake.
-import { LispingError, parseJson } from '@lisping/core';
-import { NODE_MAJOR } from '@lisping/host';
+import { LispingError, parseJson, type NodeBuild } from '@lisping/core';
+import { NODE_BUILD, NODE_MAJOR } from '@lisping/host';
 import { PROTOCOL_VERSION } from '@lisping/protocol';
 import * as v from 'valibot';
 import { PRIMARY } from './address.ts';
@@ -14,6 +14,8 @@ export interface Hello {
   readonly version: string;
   /** The major version of Node. [default: that of this process] */
   readonly nodeMajor?: number;
+  /** The processor architecture of Node. [default: that of this process] */
+  readonly architecture?: string;
   /** Null if the node has not joined a cluster yet. */
   readonly cluster: string | null;
   readonly role: 'primary' | 'replica' | 'client';
@@ -25,6 +27,7 @@ const nameSchema = v.pipe(v.string(), v.regex(/^[\w.+-]{1,64}$/));
 const versionsSchema = v.object({ protocol: v.number(), version: nameSchema });
 const identitySchema = v.object({
   nodeMajor: v.pipe(v.number(), v.integer()),
+  architecture: nameSchema,
   cluster: v.nullable(nameSchema),
   role: v.picklist(['primary', 'replica', 'client']),
   node: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(2 ** 48)),
@@ -33,11 +36,20 @@ const identitySchema = v.object({
 export function encodeHello({
   version,
   nodeMajor = NODE_MAJOR,
+  architecture = NODE_BUILD.architecture,
   cluster,
   role,
   node,
 }: Hello): string {
-  return JSON.stringify({ protocol: PROTOCOL_VERSION, version, nodeMajor, cluster, role, node });
+  return JSON.stringify({
+    protocol: PROTOCOL_VERSION,
+    version,
+    nodeMajor,
+    architecture,
+    cluster,
+    role,
+    node,
+  });
 }
 
 /** The primary's check of a peer's hello. Returns the hello, or the error to refuse it with. */
@@ -68,14 +80,20 @@ export function checkHello(header: unknown, primary: Hello): Hello | LispingErro
     const hint = `Install Node ${NODE_MAJOR} on the replica's machine, and start the replica with it. Tasks can write different bytes on different major versions.`;
     return new LispingError('LISPING_E_CLUSTER_VERSION', message, { hint });
   }
+  const { architecture } = NODE_BUILD;
+  if (hello.role === 'replica' && hello.architecture !== architecture) {
+    const message = `The primary runs on ${architecture}, but the replica runs on ${hello.architecture}`;
+    const hint = `Start the replica on an ${architecture} machine, or move the primary to ${hello.architecture}. Math.sin() and similar functions round differently, so a retry could change the output.`;
+    return new LispingError('LISPING_E_CLUSTER_VERSION', message, { hint });
+  }
   return hello;
 }
 
 /** What a peer learns from the primary's hello. */
 export interface PrimaryHello {
   readonly cluster: string;
-  /** The major version of Node on the primary, and therefore on every replica. */
-  readonly nodeMajor: number;
+  /** The Node of the primary, and therefore of every replica. */
+  readonly build: NodeBuild;
 }
 
 /** Returns null if the hello is malformed, or is not that of a primary. */
@@ -83,5 +101,6 @@ export function parsePrimaryHello(header: unknown): PrimaryHello | null {
   const hello = parseJson(header);
   if (!v.is(identitySchema, hello) || hello.role !== 'primary' || hello.cluster === null)
     return null;
-  return { cluster: hello.cluster, nodeMajor: hello.nodeMajor };
+  const { cluster, nodeMajor, architecture } = hello;
+  return { cluster, build: { nodeMajor, architecture } };
 }

@@ -43,13 +43,17 @@ test('passes variables, and reports the first description and the total count', 
   ]);
 });
 
-test('a task on another major version of Node than its client warns', () => {
-  const preload = "Object.defineProperty(process.versions, 'node', { value: '99.1.0' })";
+test('a task on another major version of Node and another architecture than its client warns', () => {
+  const preload =
+    "Object.defineProperty(process.versions, 'node', { value: '99.1.0' }); Object.defineProperty(process, 'arch', { value: 'mips' })";
   const { log } = prepared.map('0\ta\n', {
     NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}`,
   });
   expect(log.join('\n')).toContain(
     `LISPING_W_NODE_VERSION: Tasks ran on Node 99, but this command runs on Node ${NODE_MAJOR}.`,
+  );
+  expect(log.join('\n')).toContain(
+    `LISPING_W_ARCHITECTURE: Tasks ran on mips, but this command runs on ${process.arch}.`,
   );
 });
 
