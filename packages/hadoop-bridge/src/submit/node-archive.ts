@@ -14,6 +14,23 @@ export const SHIPPED_NODE: string = `${NAME}/bin/node`;
 const BLOCK = 512;
 
 /**
+ * Checks that the running Node binary is for Linux, as Hadoop's nodes are. The ResourceManager does not report their
+ * architecture, so only a task can find a mismatch of that.
+ *
+ * @throws LISPING_E_USAGE on any other platform.
+ */
+export function assertShippable({
+  platform,
+  arch,
+}: Pick<NodeJS.Process, 'platform' | 'arch'>): void {
+  if (platform === 'linux') return;
+  const message = `Cannot use --ship-node: this Node binary is for ${platform}-${arch}, but Hadoop's nodes need one for Linux`;
+  throw new LispingError('LISPING_E_USAGE', message, {
+    hint: "Run the command on Linux with the nodes' architecture, such as on an edge node, in WSL or in a container. Or install Node on every cluster node, and remove --ship-node.",
+  });
+}
+
+/**
  * Uploads the running Node binary unless it is in HDFS already.
  *
  * @throws LISPING_E_INTERRUPTED if `stop` is aborted during the upload.

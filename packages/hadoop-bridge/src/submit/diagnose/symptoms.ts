@@ -12,7 +12,7 @@ interface Symptom {
 
 type Row = readonly [RegExp, Symptom];
 
-const SHIP_NODE = 'Pass --ship-node, or install Node on every cluster node.';
+const SHIP_NODE = 'Pass --ship-node from a Linux machine, or install Node on every cluster node.';
 /** The flag that requests a larger container. Callers replace `KIND` with `map` or `reduce`. */
 export const MORE_MEMORY = '--property mapreduce.KIND.memory.mb=2048';
 const USE_LESS_MEMORY = `Use less memory: smaller splits (--split-bytes), a fold as the combiner, and no array of all values. Or request more: ${MORE_MEMORY}.`;
