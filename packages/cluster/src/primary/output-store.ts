@@ -19,7 +19,7 @@ import {
   renameSync,
   rmSync,
 } from 'node:fs';
-import { rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   errorCode,
@@ -33,7 +33,7 @@ import type { PartIdentity, StoreOperation, StoreStatus } from '@lisping/protoco
 import { writeError } from '@lisping/io';
 import * as v from 'valibot';
 import { identityOf } from '../part-identity.ts';
-import { nullIfMissing, syncDirectory } from '../disk.ts';
+import { nullIfMissing, removeWithRetry, syncDirectory } from '../disk.ts';
 import { throttledWarning, type Logger } from '../transport/log.ts';
 import {
   attemptFileName,
@@ -121,7 +121,7 @@ export class OutputStore {
       rmSync(join(output, SUCCESS));
       await syncDirectory(output).catch(nullIfMissing);
     }
-    await rm(output, { recursive: true, force: true });
+    await removeWithRetry(output);
     await syncDirectory(this.directory);
   }
 
@@ -171,7 +171,7 @@ export class OutputStore {
         await writeFile(join(output, SUCCESS), '', { flush: true });
         break;
       case 'delete-temporary':
-        await rm(join(output, TEMPORARY), { recursive: true, force: true });
+        await removeWithRetry(join(output, TEMPORARY));
         await syncDirectory(output).catch(nullIfMissing);
         return 'ok';
       case 'delete-output':

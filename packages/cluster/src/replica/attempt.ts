@@ -2,7 +2,7 @@
 // its map output or uploads its part.
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { open, rename, rm, writeFile, type FileHandle } from 'node:fs/promises';
+import { open, rename, writeFile, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   assert,
@@ -28,6 +28,7 @@ import {
   type TaskError,
 } from '@lisping/protocol';
 import * as v from 'valibot';
+import { removeWithRetry } from '../disk.ts';
 import { identityOf } from '../part-identity.ts';
 import type { Manifest, ManifestFile, SideFile } from '../manifest.ts';
 import { modulesOf } from '../task/bundle.ts';
@@ -237,7 +238,7 @@ export class Attempt {
       return await this.#accept(outcome, order);
     } finally {
       await Promise.all([input?.close(), handles.output?.close(), handles.results?.close()]);
-      if (request.kind === 'reduce') await rm(fetchedPath, { force: true });
+      if (request.kind === 'reduce') await removeWithRetry(fetchedPath);
     }
   }
 

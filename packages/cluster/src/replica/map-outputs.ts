@@ -7,7 +7,7 @@
 // A restarted replica rebuilds its outputs from the indexes. Reducers verify the segments.
 //
 // A segment is a map's output for one reduce task. It consists of runs, each a sorted sequence of pairs.
-import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, open, readdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checksum, totalLength, type SegmentInfo } from '@lisping/core';
 import {
@@ -18,7 +18,7 @@ import {
   type TaskCounters,
 } from '@lisping/protocol';
 import * as v from 'valibot';
-import { syncDirectory, writeAt } from '../disk.ts';
+import { removeWithRetry, syncDirectory, writeAt } from '../disk.ts';
 import { InvalidResultError, segmentsSchema } from './task-process.ts';
 import { attemptKey } from './workspace.ts';
 
@@ -75,7 +75,7 @@ export class MapOutputs {
       const path = join(this.#directory, name);
       const index = await readIndex(path).catch(() => null);
       if (index !== null && attemptKey(index.attempt) === name) outputs.push(this.#add(index));
-      else await rm(path, { recursive: true, force: true });
+      else await removeWithRetry(path);
     }
     return outputs;
   }
@@ -145,7 +145,7 @@ export class MapOutputs {
     const output = this.#outputs.get(attemptKey(attempt));
     if (output?.cached !== undefined) this.#cachedBytes -= output.bytes;
     this.#outputs.delete(attemptKey(attempt));
-    await rm(join(this.#directory, attemptKey(attempt)), { force: true });
+    await removeWithRetry(join(this.#directory, attemptKey(attempt)));
   }
 
   #add({ attempt, counters, segments }: Index): LocalMapOutput {

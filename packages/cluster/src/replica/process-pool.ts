@@ -6,8 +6,9 @@
 //   fetched             the segments of the running reduce
 //   record              the current record, if the process traces records
 //   scratch/            the working directory, which is all that the process can write
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removeWithRetry } from '../disk.ts';
 import { Sandbox } from './sandbox.ts';
 import { TaskProcess } from './task-process.ts';
 
@@ -67,7 +68,7 @@ export class ProcessPool {
       this.#trim();
       return process;
     } catch (error) {
-      this.#cleanUp(remove(directory));
+      this.#cleanUp(removeWithRetry(directory));
       throw error;
     }
   }
@@ -101,10 +102,6 @@ export class ProcessPool {
     clearTimeout(this.#idle.get(process));
     this.#idle.delete(process);
     this.#jobs.delete(process);
-    this.#cleanUp(process.stop().then(() => remove(process.directory)));
+    this.#cleanUp(process.stop().then(() => removeWithRetry(process.directory)));
   }
-}
-
-function remove(directory: string): Promise<void> {
-  return rm(directory, { recursive: true, force: true });
 }

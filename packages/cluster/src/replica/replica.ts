@@ -4,7 +4,7 @@
 //   map-outputs/   the outputs of finished maps, which survive a restart
 //   logs/          what attempts have printed, which also survives
 //   attempts/      the directories of running attempts and task processes, which do not
-import { realpath, rm } from 'node:fs/promises';
+import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorCode, LispingError } from '@lisping/core';
 import { writeError } from '@lisping/io';
@@ -20,6 +20,7 @@ import {
   type Replica,
 } from '@lisping/protocol';
 import * as v from 'valibot';
+import { removeWithRetry } from '../disk.ts';
 import { formatNodeId, PRIMARY, randomNodeId } from '../transport/address.ts';
 import { logListening, type Daemon } from '../transport/daemon.ts';
 import { openDataDirectory, type DataDirectory } from '../transport/data-directory.ts';
@@ -120,7 +121,7 @@ export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemo
     };
     const identity = { ...previous, incarnation: previous.incarnation + 1 };
     // Free the space first, in case the disk is full.
-    await rm(join(path, ATTEMPTS), { recursive: true, force: true });
+    await removeWithRetry(join(path, ATTEMPTS));
     await directory.writeIdentity(identity);
     const outputs = new MapOutputs(join(path, OUTPUTS));
     const recovered = await outputs.recover();

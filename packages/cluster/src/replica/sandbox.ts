@@ -47,7 +47,10 @@ export class Sandbox {
       cwd: directory,
       env: { TZ: 'UTC' },
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', fd ?? 'ignore'],
-      detached: HAS_WATCHDOG, // Ctrl-C drains the replica, and must not reach its tasks
+      // Ctrl-C drains the replica, and must not reach its tasks. So a task gets its own process group, or on Windows
+      // its own hidden console. A detached process would outlive the replica there.
+      detached: HAS_WATCHDOG,
+      windowsHide: true,
     });
     const { pid } = child;
     if (pid === undefined) return child;

@@ -1,8 +1,9 @@
 // The directory of a running attempt, and the operations that are in progress on it. No task process
 // has access to it.
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AttemptId } from '@lisping/protocol';
+import { removeWithRetry } from '../disk.ts';
 import { attemptFileName } from '../transport/primary-api.ts';
 
 /** Names an attempt among those of all jobs. It is safe as a file name. */
@@ -39,6 +40,6 @@ export class Workspace {
   async remove(): Promise<void> {
     this.#removed.abort();
     await Promise.allSettled(this.#operations);
-    await rm(this.directory, { recursive: true, force: true });
+    await removeWithRetry(this.directory);
   }
 }

@@ -1,7 +1,16 @@
-import { chmodSync, chownSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { openDataDirectory } from './data-directory.ts';
 
 function directoryWith(mode: number, file: string): string {
@@ -41,4 +50,25 @@ test("another user's directory is refused", { tags: 'needs-root' }, async () => 
     message: expect.stringContaining('belongs to user 65534'),
     hint: expect.stringContaining('chown -R 0'),
   });
+});
+
+// Outside Windows, the name of a pipe is a relative path, at which Node creates a socket and deletes it on closing.
+test("Windows' lock excludes a second daemon by any path, and does not outlive a crash", async () => {
+  const path = directoryWith(0o777, 'lock-1-0123abcd');
+  const previous = process.cwd();
+  process.chdir(directoryWith(0o700, 'unused'));
+  symlinkSync(path, 'alias', 'junction');
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  onTestFinished(() => {
+    platform.mockRestore();
+    process.chdir(previous);
+  });
+
+  const first = await openDataDirectory(path, 'primary', []);
+  expect(readdirSync(path).map((name) => statSync(join(path, name)).isFile())).toEqual([true]);
+  await expect(openDataDirectory('alias', 'primary', [])).rejects.toMatchObject({
+    code: 'LISPING_E_DATA_DIR_IN_USE',
+  });
+  first.close();
+  expect(readdirSync(path)).toEqual([]);
 });
