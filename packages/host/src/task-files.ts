@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { assert, type Context, type SpillFile } from '@lisping/core';
-import { withWriteErrors } from '@lisping/io/errors';
+import { withTemporaryErrors, withWriteErrors } from '@lisping/io/errors';
 
 const CHUNK_BYTES = 64 * 1024;
 const BLOCK_BYTES = 1024 * 1024;
@@ -36,13 +36,14 @@ export function* readBlocks(path: string): Generator<Uint8Array> {
  * Creates a temporary file for lines that do not fit in memory. The file has no name once it is open, so a task that is
  * killed leaves nothing behind.
  */
-export function createSpillFile({ scratchDirectory = tmpdir() }: Context): SpillFile {
-  const path = join(scratchDirectory, `lisping-spill-${randomUUID()}`);
-  const fd = withWriteErrors(path, () => openSync(path, 'wx+', 0o600));
+export function createSpillFile({ scratchDirectory }: Context): SpillFile {
+  const path = join(scratchDirectory ?? tmpdir(), `lisping-spill-${randomUUID()}`);
+  const withErrors = scratchDirectory === undefined ? withTemporaryErrors : withWriteErrors;
+  const fd = withErrors(path, () => openSync(path, 'wx+', 0o600));
   unlinkSync(path);
   let pending = '';
   const flush = (): void => {
-    withWriteErrors(path, () => writeFileSync(fd, pending));
+    withErrors(path, () => writeFileSync(fd, pending));
     pending = '';
   };
   return {

@@ -1,13 +1,19 @@
 // The temporary directory from which a bundled job is imported. If the thread dies before removing
 // it, the supervisor does so. If the process crashes, the next run does.
-import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
+import { readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { isAlive, pidNamespaceId, removeQuietly, withWriteErrors } from '@lisping/io';
+import {
+  isAlive,
+  makeTemporaryDirectory,
+  pidNamespaceId,
+  removeQuietly,
+  TEMPORARY_TAGS,
+} from '@lisping/io';
 
 /** Directories are named lisping-job-NAMESPACE-PID-THREAD-RND. */
-const PREFIX = 'lisping-job-';
+const PREFIX = `lisping-${TEMPORARY_TAGS.job}-`;
 
 /** Creates a directory for this thread. Returns its real path, which is what stack traces show. */
 export function makeJobDirectory(): string {
@@ -15,8 +21,7 @@ export function makeJobDirectory(): string {
   removeWhere((name) => {
     return name.startsWith(visible) && !isAlive(Number(name.slice(visible.length).split('-')[0]));
   });
-  const prefix = join(tmpdir(), prefixOf(threadId));
-  return withWriteErrors(tmpdir(), () => realpathSync(mkdtempSync(prefix)));
+  return realpathSync(makeTemporaryDirectory(tmpdir(), prefixOf(threadId)));
 }
 
 /** Calls `use` with a function that returns a temporary directory. It is created on the first call. */

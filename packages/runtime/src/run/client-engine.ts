@@ -1,8 +1,8 @@
 // The local engine as `submit` uses it, to run a small pass on the user's machine and save a Hadoop job. The input and
 // the side files of such a pass are remote.
-import { mkdtemp, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import { LocalCopies, type Engine } from '@lisping/driver';
+import { makeTemporaryDirectory } from '@lisping/io';
 import { localEngine, type LocalOptions } from './local-engine.ts';
 
 export type ClientEngineOptions = Pick<LocalOptions, 'memoryBytes' | 'signal' | 'onNotice'>;
@@ -19,7 +19,7 @@ interface ClientHost extends Pick<LocalOptions, 'jobFile' | 'pool' | 'fileSystem
 export function clientEngine(options: ClientEngineOptions & ClientHost): Engine {
   return {
     async runPass(plan, onProgress) {
-      const workspace = await mkdtemp(join(options.workspace(), 'pass-'));
+      const workspace = makeTemporaryDirectory(options.workspace(), 'pass-');
       const copies = new LocalCopies(options.fileSystems, () => workspace, options.signal);
       const sideFiles = await copies.ofSideFiles(plan.sideFiles);
       const context = {
