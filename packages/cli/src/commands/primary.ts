@@ -1,5 +1,4 @@
 // `lisping primary`: runs the primary of a live cluster.
-import { availableParallelism } from 'node:os';
 import { BaseCommand } from '../base-command.ts';
 import {
   addressFlag,
@@ -80,6 +79,7 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
     const { flags } = await this.parse(PrimaryCommand);
     const { remoteInput, runDaemon } = await import('../handlers/daemon.ts');
     const { addLocalReplicas, startPrimary } = await import('@lisping/cluster');
+    const { chooseReplicaSize } = await import('../handlers/replica-size.ts');
     return await runDaemon(io, flags['log-level'], async (log) => {
       const { 'secret-file': secretFile, 'data-dir': dataDir, 'local-replicas': count = 0 } = flags;
       const common = { secretFile, dataDir, version: lispingBuild(), log };
@@ -93,7 +93,7 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
       return addLocalReplicas(primary, count, {
         ...common,
         ...REPLICA_DEFAULTS,
-        slots: Math.ceil(availableParallelism() / count),
+        ...chooseReplicaSize(count),
         connectRemote: remoteInput(log),
       });
     });

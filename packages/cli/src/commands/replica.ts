@@ -1,5 +1,4 @@
 // `lisping replica`: runs a worker of a live cluster.
-import { availableParallelism } from 'node:os';
 import { MAX_SLOTS } from '@lisping/protocol/limits';
 import { BaseCommand } from '../base-command.ts';
 import {
@@ -54,10 +53,10 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
       min: 1,
       max: MAX_SLOTS,
       helpValue: 'N',
-      summary: 'Tasks to run at the same time [default: the available cores]',
+      summary: 'Tasks to run at the same time [default: the available cores, if memory allows]',
     }),
     'task-memory': memoryFlag({
-      summary: `Heap limit of a task. Its sort buffers take up to 256 MiB more [default: ${REPLICA_DEFAULTS.taskMemoryMiB}]`,
+      summary: `Heap limit of a task. Its sort buffers take up to 256 MiB more [default: ${REPLICA_DEFAULTS.taskMemoryMiB}, if memory allows]`,
     }),
     'task-timeout': integerFlag({
       min: 1,
@@ -77,7 +76,9 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { flags } = await this.parse(ReplicaCommand);
-    const taskMemoryMiB = Math.floor(flags['task-memory'] ?? REPLICA_DEFAULTS.taskMemoryMiB);
+    const { chooseReplicaSize } = await import('../handlers/replica-size.ts');
+    const size = chooseReplicaSize(1, flags['task-memory']);
+    const taskMemoryMiB = Math.floor(size.taskMemoryMiB);
     if (taskMemoryMiB < TASK_MEMORY_MIB_MIN) {
       throw usageError(
         `--task-memory of ${taskMemoryMiB} MiB is too small to start a task`,
@@ -93,7 +94,7 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
         dataDir: flags['data-dir'],
         listen: flags.listen,
         advertise: flags.advertise,
-        slots: flags.slots ?? Math.min(availableParallelism(), MAX_SLOTS),
+        slots: flags.slots ?? size.slots,
         taskMemoryMiB,
         taskTimeoutSeconds: flags['task-timeout'] ?? REPLICA_DEFAULTS.taskTimeoutSeconds,
         drainTimeoutSeconds: flags['drain-timeout'] ?? REPLICA_DEFAULTS.drainTimeoutSeconds,

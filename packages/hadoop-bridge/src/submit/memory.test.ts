@@ -1,6 +1,6 @@
 // A container holds both a JVM and Node. Extra memory must go to Node, where the job runs.
-import { expect, test } from 'vitest';
-import { taskMemory } from './memory.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { fitsClient, taskMemory } from './memory.ts';
 import { assertNotReserved } from './reserved-properties.ts';
 
 const MAP = 'mapreduce.map.memory.mb';
@@ -49,4 +49,11 @@ test('allows tuning properties and rejects reserved ones', () => {
   ];
   for (const name of allowed) expect(() => assertNotReserved({ [name]: '1' })).not.toThrow();
   for (const name of reserved) expect(() => assertNotReserved({ [name]: '1' })).toThrow(name);
+});
+
+test('a client in a container has room for default tasks, but not for large ones', () => {
+  const limit = vi.spyOn(process, 'constrainedMemory').mockReturnValue(512 * 2 ** 20);
+  onTestFinished(() => limit.mockRestore());
+  expect(fitsClient(taskMemory(null, 8192))).toBe(true);
+  expect(fitsClient({ nodeHeapMb: { map: 2048, reduce: 2048 }, properties: {} })).toBe(false);
 });

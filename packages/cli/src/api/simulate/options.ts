@@ -30,7 +30,7 @@ export interface SimulateOptions extends SettingOptions, TestOptions<SimulatePro
   readonly schedules?: number | undefined;
   /** Runs only the job with this index in a pipeline, with `input` as its input, and tests no properties. [default: all] */
   readonly pass?: number | undefined;
-  /** The maximum number of threads for a job file. [default: the available cores] */
+  /** The maximum number of threads for a job file. [default: the available cores, if memory allows] */
   readonly workers?: number | undefined;
   /** Continues after a schedule fails. [default: false] */
   readonly keepGoing?: boolean | undefined;

@@ -1,10 +1,10 @@
 // Runs one simulation: `simulateJob` for `simulate()` and the matchers, and `simulateSubject` for
 // `lisping sim` and `lisping replay`.
-import { availableParallelism } from 'node:os';
 import { sha256Of } from '@lisping/bundle';
 import { compileInThread } from '@lisping/bundle/load-analyzer';
 import type { CompiledProgram, Warning } from '@lisping/core';
 import { commitOutputs, inputsOf, withSettings, type WithSettings } from '@lisping/driver';
+import { workersThatFit } from '@lisping/host';
 import {
   committing,
   discardTemporary,
@@ -159,7 +159,7 @@ function requestOf(
     knobs: options.knobs,
     seed: options.seed ?? defaultSeed(),
     schedules: options.schedules ?? 1,
-    workers: options.workers ?? availableParallelism(),
+    workers: options.workers ?? workersThatFit(),
     keepGoing: options.keepGoing ?? false,
     memo: options.memo ?? true,
     sample: options.sample,

@@ -1,0 +1,58 @@
+// The defaults in a container with little memory, on a machine with 16 cores and 64 GiB.
+import { bufferBytesThatFit, workersThatFit } from '@lisping/host';
+import { fromRows, job, run } from 'lisping';
+import { afterEach, expect, test, vi } from 'vitest';
+import { chooseReplicaSize } from '../../src/handlers/replica-size.ts';
+
+vi.mock('node:os', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  availableParallelism: () => 16,
+  totalmem: () => 2 ** 36,
+}));
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+const MIB = 2 ** 20;
+
+function limitTo(mib: number): void {
+  vi.spyOn(process, 'constrainedMemory').mockReturnValue(mib * MIB);
+}
+
+test.each([
+  { limit: 0, buffers: 512, workers: 16, slots: 16, heap: 1024 },
+  { limit: 2 ** 44, buffers: 512, workers: 16, slots: 16, heap: 1024 },
+  { limit: 4096, buffers: 512, workers: 16, slots: 3, heap: 1024 },
+  { limit: 1024, buffers: 256, workers: 4, slots: 1, heap: 512 },
+  { limit: 128, buffers: 64, workers: 1, slots: 1, heap: 256 },
+])('the defaults if Node reports $limit MiB', ({ limit, buffers, workers, slots, heap }) => {
+  limitTo(limit);
+  expect(bufferBytesThatFit()).toBe(buffers * MIB);
+  expect(workersThatFit()).toBe(workers);
+  expect(chooseReplicaSize(1)).toEqual({ slots, taskMemoryMiB: heap });
+});
+
+test('local replicas share the memory', () => {
+  limitTo(4096);
+  expect(chooseReplicaSize(2).slots).toBe(1);
+});
+
+test('a task gets buffers that fit', async () => {
+  limitTo(512);
+  const budgets: unknown[] = [];
+  const recording = job({
+    source: ['a'],
+    map(_record, _emit, context) {
+      budgets.push(context.memoryBytes);
+    },
+  });
+  (await run(recording))[Symbol.dispose]();
+  expect(budgets).toEqual([128 * MIB]);
+});
+
+test('refuses a memory limit above that of the container', async () => {
+  limitTo(512);
+  await expect(run(fromRows([{ id: 7 }]), { maxMemory: 513 })).rejects.toThrow(
+    "exceeds this container's 512 MiB",
+  );
+});
