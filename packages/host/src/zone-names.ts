@@ -2,7 +2,8 @@
 // user's language, as in "00:00:00 GMT+0000 (Koordinierte Weltzeit)", and neither method takes a locale.
 //
 // V8 uses the zone's present name for standard or daylight time, whatever the year. `Intl` uses the name that was valid
-// on the date. So this module asks `Intl` about a date of this year for which V8 writes the same name.
+// on the date. So this module asks `Intl` about a date of this year for which V8 writes the same name. That fails only
+// if a language has one name for both times, as Arabic has for Turkey.
 
 /** The built-in class and the real year, read before a host replaces them. */
 const { DateTimeFormat } = Intl;

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   compileJobs,
+  CounterSet,
   graph,
   job,
   LispingError,
@@ -88,6 +89,8 @@ interface Submission extends Partial<Pick<OpenRequest, 'resume' | 'isShared' | '
   /** Makes the passes those of a dataset. */
   readonly localBytes?: number;
   readonly localEngine?: Engine;
+  /** Further counters of each application. */
+  readonly counters?: Counters;
   readonly stop?: AbortSignal;
   /** Called after the tasks of an application, which has succeeded unless the function throws. */
   readonly afterTasks?: (step: number, succeed: () => void) => unknown;
@@ -132,7 +135,7 @@ async function submit(submission: Submission = {}) {
       const application = `application_${plan.step}`;
       await onAllocated(application);
       started.push(plan.step);
-      const counters = runTasks(plan, target);
+      const counters = { ...runTasks(plan, target), ...submission.counters };
       await submission.afterTasks?.(plan.step, () => succeeded.set(application, counters));
       return { application, counters };
     },
@@ -326,4 +329,15 @@ describe('passes on the client', () => {
     const resumed = await submit({ localBytes: 0, resume: true });
     expect(resumed).toMatchObject({ result: RESULT, started: [3, 4, 5] });
   });
+});
+
+test.each([
+  ['LISPING_W_ARCHITECTURE', 6],
+  ['LISPING_W_NODE_VERSION', 6],
+  ['LISPING_W_ENCODING', 1],
+] as const)('if tasks report %s, YARN runs %i of the small passes', async (code, count) => {
+  const counters = new CounterSet();
+  counters.warn(code, () => ({ message: 'A warning' }));
+  const { started } = await submit({ localBytes: 1_000, counters: counters.snapshot() });
+  expect(started).toHaveLength(count);
 });
