@@ -29,6 +29,9 @@ import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 import { simError, simResult } from './result.ts';
 
+/** The allowance for a thread of the simulator, which keeps the data of its simulated cluster in memory. */
+const THREAD_BYTES = 512 * 2 ** 20;
+
 /** The options of `simulate()`, and those that only the commands have. */
 export interface SubjectOptions
   extends
@@ -159,7 +162,7 @@ function requestOf(
     knobs: options.knobs,
     seed: options.seed ?? defaultSeed(),
     schedules: options.schedules ?? 1,
-    workers: options.workers ?? workersThatFit(),
+    workers: options.workers ?? workersThatFit(0, THREAD_BYTES),
     keepGoing: options.keepGoing ?? false,
     memo: options.memo ?? true,
     sample: options.sample,
