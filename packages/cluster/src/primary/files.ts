@@ -2,9 +2,10 @@
 // directory, and only then renamed into a store, so neither ever holds a partial file.
 import { randomUUID } from 'node:crypto';
 import { utimesSync } from 'node:fs';
-import { rename, rm, statfs, writeFile } from 'node:fs/promises';
+import { rm, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorCode, LispingError } from '@lisping/core';
+import { renameWithRetry } from '@lisping/io';
 import { syncDirectory } from '../disk.ts';
 import { withChecksums } from './checksums.ts';
 
@@ -45,7 +46,7 @@ export async function receiveFile(
   const staged = join(staging, randomUUID());
   try {
     await writeFile(staged, withinReserve(staging, withChecksums(chunks)), { flush: true });
-    await rename(staged, path);
+    await renameWithRetry(staged, path);
   } catch (error) {
     await rm(staged, { force: true });
     throw error;

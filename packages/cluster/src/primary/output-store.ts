@@ -9,16 +9,7 @@
 //
 // Captured pairs are what a task has emitted, kept so that `run()` can return them as values.
 import { createHash } from 'node:crypto';
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -30,7 +21,7 @@ import {
   type LispingError,
 } from '@lisping/core';
 import type { PartIdentity, StoreOperation, StoreStatus } from '@lisping/protocol';
-import { writeError } from '@lisping/io';
+import { renameWithRetrySync, writeError } from '@lisping/io';
 import * as v from 'valibot';
 import { identityOf } from '../part-identity.ts';
 import { nullIfMissing, removeWithRetry, syncDirectory } from '../disk.ts';
@@ -162,7 +153,7 @@ export class OutputStore {
         // Nothing yields between these checks and the rename, so it never overwrites.
         if (!existsSync(target)) {
           if (!existsSync(source) || !holds(source, part)) return 'no-source';
-          renameSync(source, target);
+          renameWithRetrySync(source, target);
         } else if (!holds(target, part)) return 'taken';
         break;
       }

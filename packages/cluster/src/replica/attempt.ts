@@ -2,7 +2,7 @@
 // its map output or uploads its part.
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { open, rename, writeFile, type FileHandle } from 'node:fs/promises';
+import { open, writeFile, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   assert,
@@ -15,7 +15,7 @@ import {
   totalLength,
   type FileSlice,
 } from '@lisping/core';
-import { writeError, type FileRef } from '@lisping/io';
+import { renameWithRetry, writeError, type FileRef } from '@lisping/io';
 import {
   TASK_MEMORY_BYTES,
   attemptName,
@@ -194,7 +194,7 @@ export class Attempt {
     let input: MapInputFiles | null = null;
     if (effect.kind === 'run-reduce') {
       const { path, segments } = this.#fetched.select(effect.sources);
-      if (segments.length > 0) await rename(path, fetchedPath);
+      if (segments.length > 0) await renameWithRetry(path, fetchedPath);
       request = { kind: 'reduce', task, fetched: { path: fetchedPath, segments } };
     } else {
       const split = manifest.splits[task];

@@ -7,9 +7,10 @@
 // A restarted replica rebuilds its outputs from the indexes. Reducers verify the segments.
 //
 // A segment is a map's output for one reduce task. It consists of runs, each a sorted sequence of pairs.
-import { mkdir, open, readdir, readFile, rename } from 'node:fs/promises';
+import { mkdir, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checksum, totalLength, type SegmentInfo } from '@lisping/core';
+import { renameWithRetry } from '@lisping/io';
 import {
   attemptIdSchema,
   countersSchema,
@@ -96,7 +97,7 @@ export class MapOutputs {
       await file.close();
     }
     await mkdir(this.#directory, { recursive: true });
-    await rename(path, join(this.#directory, attemptKey(index.attempt)));
+    await renameWithRetry(path, join(this.#directory, attemptKey(index.attempt)));
     await syncDirectory(this.#directory);
     return this.#add(index);
   }
