@@ -15,3 +15,12 @@ test.each(['win32', 'darwin'] as const)('finds a locale that no variable names o
   locale = 'en-US';
   expect(hasStandardLocale({})).toBe(true);
 });
+
+test('a locale that Node lacks falls back to the replaced default', () => {
+  onTestFinished(replaceDefaultLocale(() => 'de'));
+  expect(['und', ['xx'], 'en'].map((locale) => (1.5).toLocaleString(locale))).toEqual([
+    '1,5',
+    '1,5',
+    '1.5',
+  ]);
+});

@@ -12,17 +12,19 @@ const JANUARY_AND_JULY = [0, 6].map((month) => new Date(Date.UTC(YEAR, month, 15
 const ZONE_NAME = /(?<=\().*(?=\)$)/;
 
 type DateMethods = Record<'toString' | 'toTimeString', (this: Date) => string>;
-type NameZone = (date: Date) => string | undefined;
+type Translator = (date: Date) => string | undefined;
 
 /** Makes the methods of `prototype`, which is `Date.prototype`, name the time zone in `locale`. */
 export function translateZoneNames(prototype: DateMethods, locale: string): void {
   const { toTimeString } = prototype;
-  const translators = new Map<string, NameZone>();
+  const translators = new Map<string, Translator>();
   const translate = (name: string, date: Date): string => {
     let translator = translators.get(name);
     if (translator === undefined) {
-      const present = JANUARY_AND_JULY.find((day) => toTimeString.call(day).endsWith(`(${name})`));
-      translator = createTranslator(locale, present);
+      const dayThisYear = JANUARY_AND_JULY.find((day) =>
+        toTimeString.call(day).endsWith(`(${name})`),
+      );
+      translator = createTranslator(locale, dayThisYear);
       translators.set(name, translator);
     }
     return translator(date) ?? name;
@@ -35,12 +37,12 @@ export function translateZoneNames(prototype: DateMethods, locale: string): void
   }
 }
 
-/** Names the zone as on the day `present`. There is no such day for a daylight time that has been abolished. */
-function createTranslator(locale: string, present: Date | undefined): NameZone {
+/** Names the zone as on the day `dayThisYear`. There is no such day for a daylight time that has been abolished. */
+function createTranslator(locale: string, dayThisYear: Date | undefined): Translator {
   const format = new DateTimeFormat(locale, { timeZoneName: 'long' });
-  const nameZone: NameZone = (date) =>
+  const nameZone: Translator = (date) =>
     format.formatToParts(date).find(({ type }) => type === 'timeZoneName')?.value;
-  if (present === undefined) return nameZone;
-  const name = nameZone(present);
+  if (dayThisYear === undefined) return nameZone;
+  const name = nameZone(dayThisYear);
   return () => name;
 }

@@ -11,6 +11,9 @@ import { pathStyleOf, splitRoot, toAbsolute, toLocation } from './native-path.ts
 /** The `realpath` of Linux keeps the caller's spelling, also on a disk that ignores case. */
 const REALPATH_KEEPS_SPELLING = !['darwin', 'win32'].includes(process.platform);
 
+/** Replaces the scheme and host of an HDFS URL in a key, since one cluster has many URLs. */
+const ANY_HDFS = ':';
+
 export interface Ancestor {
   readonly directory: string;
   /** The path from `directory` down to the location. */
@@ -40,8 +43,7 @@ export class LocationResolver {
   identify(location: string): string {
     if (!isUrl(location)) return this.#identifyLocal(this.resolve(location));
     const [origin, path] = splitOrigin(location);
-    // An HDFS URL loses its host, since one cluster has many URLs.
-    return (isS3(origin) ? origin : ':') + posix.normalize(`${path}/`);
+    return (isS3(origin) ? origin : ANY_HDFS) + posix.normalize(`${path}/`);
   }
 
   /** Returns the resolved location, and then the directories that contain it, up to the root. */

@@ -1,16 +1,19 @@
 // The defaults in a container with little memory, on a machine with 16 cores and 64 GiB.
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
 import { bufferBytesThatFit, workersThatFit } from '@lisping/host';
 import { fromRows, job, run } from 'lisping';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { chooseReplicaSize } from '../../src/handlers/replica-size.ts';
 
-vi.mock('node:os', async (importOriginal) => ({
-  ...(await importOriginal<object>()),
-  availableParallelism: () => 16,
-  totalmem: () => 2 ** 36,
-}));
+beforeEach(() => {
+  vi.spyOn(os, 'availableParallelism').mockReturnValue(16);
+  vi.spyOn(os, 'totalmem').mockReturnValue(2 ** 36);
+  syncBuiltinESMExports();
+});
 afterEach(() => {
   vi.restoreAllMocks();
+  syncBuiltinESMExports();
 });
 
 const MIB = 2 ** 20;

@@ -55,6 +55,8 @@ describe('a partition that Windows has written', () => {
   test("is read and replaced by Hive's name", async () => {
     const table = await createTable();
     expect(await readCities(`${table}/city=<A.`)).toEqual(['1 <A.']);
+    expect(await readCities(`${table}/city={<A.,Oslo}`)).toEqual(['0 Oslo', '1 <A.']);
+    expect(await readCities(`${table}/city=<A./*`)).toEqual(['1 <A.']);
     await run(ONE_PARTITION, { output: `${table}/city=<A.`, overwrite: true });
     expect(await readCities(table)).toEqual(['0 Oslo', '9 <A.']);
   });
@@ -64,9 +66,10 @@ describe('a partition that Windows has written', () => {
     async (overwritePartitions) => {
       const table = await createTable();
       cpSync(`${table}/city=%3CA%2E`, `${table}/city=<A.`, { recursive: true });
-      await expect(readCities(`${table}/city=<A.`)).rejects.toThrow(
-        'two directories of one partition',
-      );
+      expect(await readCities(`${table}/city=<A.`)).toHaveLength(2);
+      await expect(
+        run(ONE_PARTITION, { output: `${table}/city=<A.`, overwrite: true }),
+      ).rejects.toThrow('two directories of one partition');
       await run(writeCities('<A.'), { output: table, overwritePartitions });
       expect(await readCities(table)).toEqual(['0 <A.', '0 Oslo']);
     },
@@ -113,6 +116,14 @@ describe('the files of a desktop', () => {
     const input = `${output}/*/*.parquet`;
     await run(TABLE.write(FORMAT, BY_CITY), { input, output, overwritePartitions: 'written' });
     expect(await readCities(output)).toEqual(['0 Lima', '1 Oslo']);
+  });
+
+  test('are named in the hint of a run that cannot parse them', async () => {
+    const input = scratch();
+    addDesktopFiles(input);
+    await expect(readCities(input)).rejects.toMatchObject({
+      hint: expect.stringMatching(/^The input includes .*Thumbs.db/),
+    });
   });
 
   test('get a warning if they are read', async () => {

@@ -1,4 +1,5 @@
 // A small table that is partitioned by city, for the tests of paths and disks.
+import { byBytes } from '@lisping/test-support/cli';
 import { fromRows, parquet, read, run, type Output } from 'lisping';
 
 export const FORMAT = parquet({ schema: { id: 'int', city: 'string' } });
@@ -16,5 +17,5 @@ export function writeCities(...cities: string[]): Output {
 export async function readCities(input: string): Promise<string[]> {
   const rows: string[] = [];
   for await (const { id, city } of await run(TABLE, { input })) rows.push(`${id} ${city}`);
-  return rows.sort();
+  return byBytes(rows);
 }

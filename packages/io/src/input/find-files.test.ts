@@ -245,9 +245,9 @@ describe('where Lisping departs from Hadoop', () => {
     ['loop/**/f', /cycle in the input: loop\/in\/up /],
     ['t/**.log', /must be a whole path component/],
     ['t/**/f.log', /No input matches/],
-    ['n/a[1]', /Ambiguous input: n\/a\[1\] exists/],
-    ['n/d[1]/*', /Ambiguous input: n\/d\[1\] exists/],
-    ['n/p,q', /Ambiguous input: n\/p,q exists/],
+    ['n/a[1]', /Ambiguous input: n\/a\[1\] is a path/],
+    ['n/d[1]/*', /Ambiguous input: n\/d\[1\] is a path/],
+    ['n/p,q', /Ambiguous input: n\/p,q is a path/],
   ])('rejects %s', async (pattern, message) => {
     await expect(found(pattern, true)).rejects.toThrow(message);
   });

@@ -6,7 +6,7 @@ import type { FileStatus, FileSystem } from '../file-system.ts';
 import { LocationResolver } from '../identity.ts';
 import { requestAll } from '../in-parallel.ts';
 import { StoredNames } from '../local/stored-names.ts';
-import { assertOwnPartitions } from '../output/partition-spelling.ts';
+import { assertStoredSpelling } from '../output/partition-spelling.ts';
 import {
   assertNoCommit,
   assertNoTableFormat,
@@ -37,7 +37,7 @@ export async function assertReadable(
   const storedNames = new StoredNames();
   for (const [path, status] of findings.statuses) {
     const isListedFile = status?.kind === 'file' && findings.listings.has(posix.dirname(path));
-    if (origin === '' && !isListedFile) assertOwnPartitions(path, storedNames);
+    if (origin === '' && !isListedFile) assertStoredSpelling(path, storedNames);
   }
   await requestAll(sortedByPath(findings.listings), async ([path, names]) => {
     await assertNoTableFormat(files, origin + path, 'read', names);

@@ -14,7 +14,7 @@ import { Load, type JobSetup, type LoadOptions } from './load.ts';
 import { COMMIT_WAIT_MS, TableLock, type LockOptions } from './lock.ts';
 import type { PartNaming } from './naming.ts';
 import { assertWritable } from './overwrite.ts';
-import { assertOwnPartitions, findPartitionSpelling } from './partition-spelling.ts';
+import { assertStoredSpelling, findPartitionSpelling } from './partition-spelling.ts';
 import { describeRecovery, recoverLocked, recoverTable, retryAfterCommits } from './recovery.ts';
 import { assertStagedInNamed } from './staged-rows.ts';
 import { assertNoCommit, assertNoTableFormat } from './table-checks.ts';
@@ -185,7 +185,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       });
     }
     await this.#recover(this.#target);
-    assertOwnPartitions(location);
+    assertStoredSpelling(location);
     await Promise.all([
       ...ancestorsOf(location).map(({ directory }) =>
         assertNoTableFormat(files, directory, 'write'),
@@ -217,7 +217,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     const { table, output } = this.#target;
     this.#report(await recoverLocked(this.#files, table, lock, this.#options), table);
     await this.#assertNoOuterCommit();
-    assertOwnPartitions(this.location);
+    assertStoredSpelling(this.location);
     if (output !== '' && (await this.#tryCreate(job, request))) return summarizeCreation(request);
     const { changes, replaced, summary } = await planChanges(this.#files, request);
     await load.checkCommit(request.staged, replaced);

@@ -18,12 +18,21 @@ export function escapeForWindows(path: string): string {
   );
 }
 
-function unescapeFromWindows(name: string): string {
+/** Returns the name that Hive gives to a partition. Any other name stays as it is. */
+export function toHiveSpelling(name: string): string {
+  if (!isPartition(name)) return name;
   return name.replace(/%(3C|3E|7C)|%(2E|20)$/g, (escape) => decodeURIComponent(escape));
 }
 
+/** Returns whether a path has a partition that Hive and Windows spell differently. */
+export function hasTwoSpellings(path: string): boolean {
+  return path
+    .split('/')
+    .some((name) => isPartition(name) && escapeForWindows(name) !== toHiveSpelling(name));
+}
+
 /**
- * Spells each partition in a location as its table does: in the way of Hive or of Windows. For example, `people/age=<18`
+ * Spells each partition in the location of an output as its table does: in the way of Hive or of Windows. For example, `people/age=<18`
  * becomes `people/age=%3C18` if that directory exists.
  *
  * @throws `LISPING_E_USAGE` if the table has both directories.
@@ -32,27 +41,26 @@ export async function findPartitionSpelling(files: Listing, location: string): P
   const names: string[] = [];
   for (const name of location.split('/')) {
     const parent = [...names, ''].join('/');
-    names.push(isPartition(name) ? await chooseSpelling(files, parent, name) : name);
+    names.push(hasTwoSpellings(name) ? await chooseSpelling(files, parent, name) : name);
   }
   return names.join('/');
 }
 
 async function chooseSpelling(files: Listing, parent: string, name: string): Promise<string> {
-  const onWindows = escapeForWindows(name);
-  const inHive = unescapeFromWindows(name);
-  if (onWindows === inHive) return name;
+  const inHive = toHiveSpelling(name);
   const entries = (await files.list(parent || '.')) ?? [];
-  const [existing, second] = entries.filter((entry) => unescapeFromWindows(entry.name) === inHive);
-  if (existing === undefined) return pathStyleOf(parent) === 'windows' ? onWindows : name;
+  const [existing, second] = entries.filter((entry) => toHiveSpelling(entry.name) === inHive);
+  if (existing === undefined)
+    return pathStyleOf(parent) === 'windows' ? escapeForWindows(name) : name;
   if (second === undefined) return existing.name;
   const message = `${childOf(parent, existing.name)} and ${childOf(parent, second.name)} are two directories of one partition`;
   throw new LispingError('LISPING_E_USAGE', message, {
-    hint: 'Pass the whole table instead. Read the partition with filter(), or replace it with `--overwrite-partitions`, which deletes the old rows of both directories.',
+    hint: 'Pass the whole table as the output, and name the partition in `--overwrite-partitions`, which deletes the old rows of both directories.',
   });
 }
 
 /** @throws `LISPING_E_FILE` if a partition in `location` opens the directory of another value. */
-export function assertOwnPartitions(
+export function assertStoredSpelling(
   location: string,
   names: StoredNames = new StoredNames(),
 ): void {
@@ -65,7 +73,7 @@ export function assertOwnPartitions(
   }
 }
 
-/** Returns the error for rows that belong in `location`, where the disk already has the directory `stored`. */
+/** Returns the error for rows that belong in the partition `location`, where the disk already has the directory `stored`. */
 export function collisionError(location: string, stored: string): LispingError {
   return existsError(
     describeCollision(location, stored),

@@ -5,6 +5,7 @@ import { BLOCK_BYTES_DEFAULT, compressionOf, planSplits } from '@lisping/core';
 import {
   escapeName,
   findPaths,
+  hasTwoSpellings,
   isHidden,
   isPattern,
   matchesAnyDepth,
@@ -45,7 +46,9 @@ export async function commandInput(
   );
   if (splitBytes === undefined || files.some(({ path }) => HIDDEN_ON_HADOOP.test(path)))
     return null;
-  if (input.paths !== null && !input.recursive && (await expandAlike(hdfs, input.paths)))
+  // Only Lisping finds a partition by its other spelling, such as `age=%3C18` for `age=<18`.
+  const needsList = input.recursive || files.some(({ path }) => hasTwoSpellings(path));
+  if (input.paths !== null && !needsList && (await expandAlike(hdfs, input.paths)))
     return { paths: input.paths, splitBytes };
   const paths = files.map(({ path }) => escapeName(path));
   const bytes = paths.reduce((sum, path) => sum + Buffer.byteLength(path) + BYTES_PER_INPUT, 0);
@@ -61,8 +64,7 @@ async function expandAlike(hdfs: FileSystem, paths: readonly string[]): Promise<
   for (const pattern of paths) {
     if (matchesAnyDepth(pattern)) return false;
     const matches = await findPaths(hdfs, pattern);
-    // Only Lisping finds a partition by its other spelling, such as `age=%3C18` for `age=<18`.
-    if (matches.length === 0) return false;
+
     if (isPattern(pattern) && matches.some((match) => /\/[_.][^/]*\//.test(match))) return false;
     if ([...matches, ...(await findPaths(hdfs, `${pattern}/*`))].some(differs)) return false;
   }
