@@ -76,6 +76,20 @@ describe('a wrong program fails', () => {
       () => table().map((row) => (isLate(row) ? Date.now() : 0)),
     ],
     [
+      'the clock in the test of updateWhere',
+      /updateWhere\(\) depends on the clock/,
+      () =>
+        table().updateWhere(
+          () => Math.abs(Date.now() - LOADED) < 3_600_000,
+          (row) => ({ ...row, group: 0 }),
+        ),
+    ],
+    [
+      'the clock in the change of updateWhere',
+      /updateWhere\(\) depends on the clock/,
+      () => table().updateWhere(isLate, (row) => ({ ...row, group: Date.now() })),
+    ],
+    [
       'a timer on one late row',
       /^retry: .*a timer/,
       () => table().map((row) => (isLate(row) ? performance.now() : 0)),

@@ -18,6 +18,17 @@ expectTypeOf(rowOf(trips.select('delay'))).toEqualTypeOf<{ delay: number | null 
 expectTypeOf(rowOf(trips.leftJoin(stops, 'stop', 'id'))).toEqualTypeOf<[Trip, Stop | null]>();
 expectTypeOf(rowOf(trips.sortBy(desc('delay'), 'at').limit(3))).toEqualTypeOf<Trip>();
 
+expectTypeOf(
+  rowOf(
+    trips.updateWhere(
+      ({ stop }) => stop > 1,
+      (trip) => ({ ...trip, delay: null }),
+    ),
+  ),
+).toEqualTypeOf<Trip>();
+// @ts-expect-error The change must return a whole row.
+trips.updateWhere(Boolean, () => ({ delay: 0 }));
+
 // A group has a row, but the whole dataset may have none.
 const byStop = trips.groupBy('stop').aggregate((a) => ({ last: a.max('at') }));
 const overall = trips.aggregate((a) => ({ last: a.max('at') }));

@@ -39,7 +39,7 @@ export class NewTables {
     this.#finder = finder;
     this.#locate = locate;
     this.#newLakeTables = outputTarget?.newLakeTables ?? [];
-    const loadsDirectory = outputTarget?.kind === 'directory' && isLoad(outputTarget.rules.mode);
+    const loadsDirectory = outputTarget?.kind === 'directory' && isLoad(outputTarget.mode);
     if (!loadsDirectory || outputLocation === undefined) return;
     const members = outputLayouts(passes).map(({ directory }) =>
       childOf(outputLocation, directory),

@@ -9,33 +9,28 @@ import {
 } from '@lisping/core';
 import {
   childOf,
-  createRelativizer,
   createReplacementTest,
   isTableName,
   locateTable,
   OutputCommitter,
-  overwriteRulesOf,
   type Committer,
   type CommitterOptions,
   type FileRef,
   type FileSystem,
   type Location,
   type OverwriteOptions,
-  type OverwriteRules,
   type TableCommits,
+  type WriteMode,
 } from '@lisping/io';
 import type { TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from './input-request.ts';
 import type { ResolvedInputs } from './inputs.ts';
+import { assertDirectoryFitsMode } from './old-rows/directory.ts';
+import { assertFitsMode } from './old-rows/rules.ts';
+import { traceOldRows } from './old-rows/trace.ts';
 import { outputLayouts } from './output-layouts.ts';
 import type { RunSettings } from './settings.ts';
-import {
-  assertUpdatable,
-  ChangedFiles,
-  chooseSearch,
-  updateOfMembersError,
-  type UpdateSummary,
-} from './update.ts';
+import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } from './update.ts';
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
 export interface OutputTarget extends OutputKind {
@@ -69,9 +64,9 @@ export interface OutputPlan {
 
 interface OpenOptions
   extends
-    OverwriteOptions,
-    Omit<CommitterOptions, keyof OverwriteRules>,
-    Pick<TableOutputOptions, 'environment'> {
+    Pick<OverwriteOptions, 'delta'>,
+    Omit<CommitterOptions, 'mode'>,
+    Pick<TableOutputOptions, 'mode' | 'addColumns' | 'environment'> {
   readonly settings: RunSettings;
   /** Called if a plain directory cannot be opened, so that the caller can throw its own error instead. */
   readonly onDirectoryError?: ((error: unknown) => never) | undefined;
@@ -90,10 +85,12 @@ export async function openOutput(
   program: ProgramOutline,
   options: OpenOptions,
 ): Promise<OutputTarget> {
-  const rules = overwriteRulesOf(options);
+  const { mode } = options;
+  const hasMembers = outputLayouts(program.passes).some(({ directory }) => directory !== '');
+  if (mode.kind === 'update' && hasMembers) throw updateOfMembersError();
   await assertNoVersion(files, location);
-  const context = { files, location, rules, settings: options.settings, program };
-  const tableOptions = { ...options, ...rules, program: program.facts.name };
+  const context = { files, location, mode, settings: options.settings, program };
+  const tableOptions = { ...options, program: program.facts.name };
   if (await hasMemberTables(context, options)) return await openMemberTables(context, tableOptions);
   if (options.delta === true || isTableName(location) || (await isDeltaTable(files, location))) {
     const { TableOutput } = await import('@lisping/tables');
@@ -101,12 +98,12 @@ export async function openOutput(
     return {
       kind: 'lake table',
       newLakeTables: table.isNew ? [location] : [],
-      rules,
+      mode,
       duplicate: table.duplicate && { commit: table.duplicate },
       plan: (inputs) => planLakeTable(table, { ...context, inputs }),
     };
   }
-  if (rules.append !== undefined) {
+  if (mode.kind === 'append') {
     throw new LispingError(
       'LISPING_E_USAGE',
       `--append needs a table, but ${location} is not one`,
@@ -115,22 +112,22 @@ export async function openOutput(
       },
     );
   }
-  const committer = await OutputCommitter.open(files, location, { ...options, ...rules }).catch(
+  const committer = await OutputCommitter.open(files, location, { ...options, mode }).catch(
     options.onDirectoryError,
   );
   return {
     kind: 'directory',
     newLakeTables: [],
-    rules,
+    mode,
     duplicate: null,
-    plan: async (inputs) => planDirectory(committer, { rules, program, inputs }),
+    plan: async (inputs) => planDirectory(committer, { mode, program, inputs }),
   };
 }
 
 interface OutputContext {
   readonly files: FileSystem;
   readonly location: string;
-  readonly rules: OverwriteRules;
+  readonly mode: WriteMode;
   readonly settings: RunSettings;
   readonly program: ProgramOutline;
 }
@@ -156,16 +153,15 @@ async function hasMemberTables(
 }
 
 async function openMemberTables(
-  { files, location, rules, program }: OutputContext,
+  { files, location, mode, program }: OutputContext,
   options: TableOutputOptions,
 ): Promise<OutputTarget> {
-  if (rules.isUpdate === true) throw updateOfMembersError();
   const { MemberTables } = await import('@lisping/tables');
   const members = await MemberTables.open(files, location, outputLayouts(program.passes), options);
   return {
     kind: 'lake table',
     newLakeTables: members.newTables,
-    rules,
+    mode,
     duplicate: members.duplicates && { commits: members.duplicates },
     async plan({ tables = [], newTables = [] }) {
       const plan = await members.plan(
@@ -178,11 +174,12 @@ async function openMemberTables(
 }
 
 async function planLakeTable(table: TableOutput, context: PlanContext): Promise<OutputPlan> {
-  const { files, location, rules, settings, program, inputs } = context;
+  const { files, location, mode, settings, program, inputs } = context;
   const { tables = [], newTables = [] } = inputs;
   const scans = tables.filter((scan) => scan.isCurrent && table.isSameAs(scan));
   const tableInputs = [...scans, ...newTables].map(({ input }) => input);
-  if (rules.isUpdate === true) assertUpdatable(program, tableInputs, location);
+  const oldRows = traceOldRows(program.facts.rowFlow, '', tableInputs);
+  assertFitsMode(oldRows, mode, location);
   const ofTable = await table.plan(outputLayouts(program.passes), tables, newTables.length > 0);
   const plan = {
     ...ofTable,
@@ -190,9 +187,9 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
     tableRoots: [ofTable.root],
     rewrittenInputs: inputsWith(inputs, ofTable.mayReplace),
   };
-  if (rules.isUpdate !== true) return plan;
+  if (mode.kind !== 'update') return plan;
 
-  const { input, obstacle } = chooseSearch(program, tableInputs, inputs, settings);
+  const { input, obstacle } = chooseSearch(program, oldRows.inputs, inputs, settings);
   if (obstacle !== null) return { ...plan, update: { rewritesAll: true, reason: obstacle } };
   const changedFiles = new ChangedFiles(
     files,
@@ -204,29 +201,16 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
 
 function planDirectory(
   committer: Committer,
-  { rules, program, inputs }: Pick<PlanContext, 'rules' | 'program' | 'inputs'>,
+  { mode, program, inputs }: Pick<PlanContext, 'mode' | 'program' | 'inputs'>,
 ): OutputPlan {
   const root = committer.location;
   const rewrittenInputs = inputsWith(
     inputs,
-    createReplacementTest(root, rules, outputLayouts(program.passes)),
+    createReplacementTest(root, mode, outputLayouts(program.passes)),
   );
   const plan = { root, warnings: [], rewrittenInputs, createCommitter: () => committer };
-  if (rules.isUpdate !== true) return plan;
-
-  // `--update` requires an input that reads the output directory. Such an input has no files if the directory is new or
-  // the filters skip all its partitions, but it still counts. The committer checks that the inputs cover the whole
-  // directory.
-  const { skipped = [], newTables = [] } = inputs;
-  const relativize = createRelativizer(root);
-  const skipping = skipped.filter(({ locations }) =>
-    locations.some((each) => relativize(each) !== null),
-  );
-  assertUpdatable(
-    program,
-    [...rewrittenInputs, ...[...skipping, ...newTables].map(({ input }) => input)],
-    root,
-  );
+  assertDirectoryFitsMode(program, inputs, mode, root);
+  if (mode.kind !== 'update') return plan;
   return { ...plan, update: { rewritesAll: true, reason: 'the table is a plain directory' } };
 }
 

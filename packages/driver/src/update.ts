@@ -2,8 +2,7 @@
 //
 // For example, `orders.merge(changes, 'id', 'id')` may change rows in only 3 of a lake table's 1,000 files. An extra
 // pass, the search, lists those 3 files. The later passes read and rewrite only them, and the commit keeps the other
-// 997. This file checks that the program reads the table that it writes, decides whether a search is possible, and
-// hands the result of the search to the later passes and to the commit.
+// 997. This file decides whether a search is possible, and hands its result to the later passes and to the commit.
 import {
   assert,
   instructionsIn,
@@ -11,7 +10,6 @@ import {
   relativePathOf,
   RowCodec,
   withInstructions,
-  withSite,
   type ProgramOutline,
   type UpdateFacts,
 } from '@lisping/core';
@@ -30,46 +28,10 @@ export interface UpdateSummary {
   readonly reason: string | null;
 }
 
-/**
- * Checks that a program can update its output. `tableInputs` are the names of the inputs that read its current rows.
- *
- * @throws `LISPING_E_USAGE`
- */
-export function assertUpdatable(
-  { passes, facts }: ProgramOutline,
-  tableInputs: readonly string[],
-  output: string,
-): void {
-  if (passes.some(({ directory }) => directory !== null && directory !== ''))
-    throw updateOfMembersError();
-  if (tableInputs.length === 0) {
-    const message = `Cannot use --update: the program does not read the current rows of ${output}, so it would delete them all`;
-    throw new LispingError('LISPING_E_USAGE', message, {
-      hint: "Start from the table, as in `read('orders', format).merge(changes, 'id', 'id')`, and bind that input to the output, without a version. To delete all old rows on purpose, pass `--overwrite-partitions all` instead.",
-    });
-  }
-  for (const { input, selection } of facts.updates)
-    if (tableInputs.includes(input) && selection !== undefined)
-      throw selectionError(selection, output);
-}
-
 export function updateOfMembersError(): LispingError {
   return new LispingError('LISPING_E_USAGE', 'Cannot use --update with outputs()', {
     hint: 'Export one dataset, and update each table in a run of its own.',
   });
-}
-
-/**
- * Returns the error for a program such as `orders.filter(isToday).merge(changes)`. Its result replaces the table, so it
- * would delete all other days, although the user probably meant only to narrow the merge.
- */
-function selectionError(
-  { method, site, before }: NonNullable<UpdateFacts['selection']>,
-  output: string,
-): LispingError {
-  const message = `Cannot use --update: ${method}() comes before ${before}(), and would delete every row of ${output} that it does not keep`;
-  const hint = `If it only selects the rows to change, remove the ${method}(), since --update finds them by itself. If it is meant to delete the other rows, pass \`--overwrite-partitions all\` instead.`;
-  return withSite(new LispingError('LISPING_E_USAGE', message, { hint }), site);
 }
 
 /**

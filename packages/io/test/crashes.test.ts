@@ -18,6 +18,7 @@ import {
   commit,
   createTree,
   machine,
+  MODES,
   partitionedBy,
   reading,
   replacing,
@@ -111,13 +112,18 @@ async function write(files: FileSystem, processes: Processes, name: string, writ
   const { kind, days, isMerge } = writer;
   if (kind === 'partition') {
     const parts = { 'part-00000': name, [`part-00001.${name}`]: name };
-    return await commit(files, `${TABLE}/day=${days[0]}`, parts, { mode: 'files', processes });
+    return await commit(files, `${TABLE}/day=${days[0]}`, parts, {
+      mode: MODES.overwrite,
+      processes,
+    });
   }
   const input = isMerge ? await reading(files, TABLE, { processes }) : undefined;
   const old = await contentsOf(files, input?.files ?? []);
   return await commit(files, TABLE, filesOf(name, days, old), {
-    mode: kind,
-    namedPartitions: kind === 'named' ? [...days, 2].map((day) => `day=${day}`) : undefined,
+    mode:
+      kind === 'named'
+        ? { kind: 'replace-named', partitions: [...days, 2].map((day) => `day=${day}`) }
+        : MODES[kind],
     layouts: partitionedBy('day'),
     input,
     processes,

@@ -46,7 +46,9 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   const fileOf = async (name: string): Promise<FileRef> =>
     fileAt(`${root}/${name}`, (await files.status(`${root}/${name}`))!);
   const stage = async (text: string, through = files) => {
-    const committer = await OutputCommitter.open(through, toLocation(root), { mode: 'written' });
+    const committer = await OutputCommitter.open(through, toLocation(root), {
+      mode: { kind: 'replace-written' },
+    });
     await committer.setupJob({ layouts: [{ directory: '', partitionBy: [{ name: 'day' }] }] });
     await committer.commitTask([{ name: `day=${text}/part-00000`, content: contentOf(text) }]);
     return committer;
@@ -175,7 +177,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   test('of jobs that race for a directory, exactly one commits', async () => {
     const texts = ['a', 'b', 'c', 'd', 'e', 'f'];
     const committers = await Promise.all(
-      texts.map(() => OutputCommitter.open(files, toLocation(root), { mode: 'nothing' })),
+      texts.map(() => OutputCommitter.open(files, toLocation(root), { mode: { kind: 'create' } })),
     );
     const commit = (at: number): Promise<void> =>
       committing(committers[at]!, () =>
@@ -203,7 +205,9 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   });
 
   test('publishes only the uploads that were added, and leaves the others to `repair`', async () => {
-    const committer = await OutputCommitter.open(files, toLocation(root), { mode: 'nothing' });
+    const committer = await OutputCommitter.open(files, toLocation(root), {
+      mode: { kind: 'create' },
+    });
     const staging = await committer.setupJob();
     staging.addUpload(await files.upload(`${root}/part-00000`, contentOf('won')));
     await files.upload(`${root}/part-00000`, contentOf('lost'));

@@ -5,7 +5,7 @@ import {
   directoryStaging,
   MemoryFileSystem,
   type FileSystem,
-  type OverwriteRules,
+  type WriteMode,
   type TableCommit,
 } from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
@@ -56,11 +56,13 @@ const writer = fc.record<Writer>({
   fault: fc.constantFrom('none', 'lost-request', 'lost-response', 'repeated', 'late'),
 });
 
-function rulesOf({ kind, day, appendName }: Writer): OverwriteRules {
-  if (kind === 'append') return { mode: 'nothing', append: appendName };
-  if (kind === 'update') return { mode: 'all', isUpdate: true };
-  if (kind === 'named') return { mode: 'named', namedPartitions: [`day=${day}`] };
-  return { mode: kind === 'all' ? 'all' : 'written' };
+function modeOf({ kind, day, appendName }: Writer): WriteMode {
+  if (kind === 'append') return { kind, name: appendName };
+  if (kind === 'update') return { kind };
+  if (kind === 'named') return { kind: 'replace-named', partitions: [`day=${day}`] };
+  return kind === 'all'
+    ? { kind: 'replace-all', mayChangeSchema: false }
+    : { kind: 'replace-written' };
 }
 
 /** The serial model: returns the rows after a writer has run alone. */
@@ -166,7 +168,7 @@ async function runWriter(
   const store = lake.storeOn(files, connection.catalog);
   try {
     const output = await TableOutput.inStore(files, store, 'rows', {
-      ...rulesOf(given),
+      mode: modeOf(given),
       backOff: async () => {},
     });
     if (output.duplicate !== null) return output.duplicate;
@@ -263,7 +265,9 @@ test.each(FORMATS)(
     const store = lake.storeOn(lake.files, lake.catalog);
     const stage = async (append: string, sources: TableSource[] = []) =>
       await stageRows(
-        await TableOutput.inStore(lake.files, store, ROOT, { mode: 'nothing', append }),
+        await TableOutput.inStore(lake.files, store, ROOT, {
+          mode: { kind: 'append', name: append },
+        }),
         [{ day: append, id: 1 }],
         sources,
       );
@@ -294,7 +298,7 @@ test('`written` does not replace whole months for a program that partitions by d
     lake.files,
     lake.storeOn(lake.files, lake.catalog),
     ROOT,
-    { mode: 'written' },
+    { mode: { kind: 'replace-written' } },
   );
   await expect(stageRows(output, [])).rejects.toMatchObject({
     hint: expect.stringContaining('deletes all old rows of each month(day)'),

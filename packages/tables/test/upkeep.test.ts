@@ -129,7 +129,7 @@ class History {
       expect(found.sort((a, b) => a.id - b.id)).toEqual(rows.toSorted((a, b) => a.id - b.id));
     }
     const writer = table.writer({ removesFiles: false });
-    expect(new Set(NAMES.filter((name) => writer.hasAppend(name)))).toEqual(
+    expect(new Set(NAMES.filter((name) => writer.appendNames().has(name)))).toEqual(
       new Set(this.#versions.get(this.#current)?.names),
     );
   }
@@ -158,7 +158,9 @@ class History {
     const { lake } = this;
     const stageAppend = async (append: string) =>
       stageRows(
-        await TableOutput.inStore(lake.files, lake.store, ROOT, { mode: 'nothing', append }),
+        await TableOutput.inStore(lake.files, lake.store, ROOT, {
+          mode: { kind: 'append', name: append },
+        }),
         [row],
       );
     switch (kind) {
@@ -166,8 +168,7 @@ class History {
         return await (await stageAppend(appendName)).commitJob();
       case 'update': {
         const output = await TableOutput.inStore(lake.files, lake.store, ROOT, {
-          mode: 'all',
-          isUpdate: true,
+          mode: { kind: 'update' },
         });
         const table = (await lake.store.load()) ?? expect.unreachable();
         const kept = table.files.filter(({ constants }) => constants['day'] !== row.day);
@@ -243,5 +244,5 @@ test('Iceberg does not give a snapshot the name of its sibling, once their paren
   ] as const)
     await history.apply({ ...usual, ...each });
   const writer = (await history.lake.store.load())?.writer({ removesFiles: false });
-  expect(NAMES.filter((name) => writer?.hasAppend(name))).toEqual(['a', 'c']);
+  expect(NAMES.filter((name) => writer?.appendNames().has(name))).toEqual(['a', 'c']);
 });

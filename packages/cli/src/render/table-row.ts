@@ -24,12 +24,21 @@ export function describeCommit({
   version,
   addedFiles,
   removedFiles,
+  addedRows,
+  removedRows,
   isDuplicate,
 }: TableCommit): string[] {
   if (isDuplicate) return ['none, since the table already has a change with this name'];
-  return [
+  const files = [
     `version ${version}`,
     `${plural(addedFiles, 'file')} added`,
     `${formatCount(removedFiles)} removed`,
   ];
+  if (removedFiles === 0) return files;
+  // With both numbers of rows, a user sees at once if a commit has deleted more than was meant.
+  return [...files, `${describeRows(addedRows)} added`, `${describeRows(removedRows)} removed`];
+}
+
+function describeRows(count: number | null): string {
+  return count === null ? 'an unknown number of rows' : plural(count, 'row');
 }

@@ -51,6 +51,18 @@ test.each([true, false])(
   },
 );
 
+test('updateWhere rewrites only the file of a row that passes, which may move', async () => {
+  const path = await append(newPath(), OLD);
+  const moved = table.updateWhere(
+    ({ id }) => id === 2,
+    (row) => ({ ...row, day: 3 }),
+  );
+  expect(await update(path, moved, { strict: true })).toMatchObject({
+    commit: { removedFiles: 1, addedRows: 1 },
+  });
+  expect(await rowsOf(path)).toEqual(['1 0 1', '2 0 3', '3 0 3']);
+});
+
 test('the search counts nothing, and a run without a change commits nothing', async () => {
   const path = await append(newPath(), OLD);
   const erased = table.filter(({ id }, { counter }) => {
@@ -77,7 +89,6 @@ test('an expectation tests the rows of the kept files too', async () => {
 
 test.each<[string, Rows]>([
   ['pass through map()', table.map((row) => row)],
-  ['only the argument of semiJoin()', CHANGE.semiJoin(table, 'id', 'id')],
   ['may skip', read('table', parquet({ schema, malformed: 'skip' }))],
   ['schema differ', read('table', parquet({ schema: { ...schema, n: 'number' } }))],
 ])('all files are rewritten with the reason "%s"', async (reason, rows) => {
@@ -106,7 +117,7 @@ test.each([true, false])(
       .map((row) => row)
       .merge(CHANGE, 'id', 'id')
       .sortBy('id');
-    await expect(update(path, sorted)).rejects.toThrow('filter() comes before merge()');
+    await expect(update(path, sorted)).rejects.toThrow('filter() comes before map()');
     await expect(update(path, CHANGE, { input: undefined })).rejects.toThrow(
       'does not read the current rows',
     );
@@ -164,6 +175,16 @@ const OPERATORS: Record<string, (rows: Rows, changes: Rows, limit: number) => Ro
   byValue: (rows, _, limit) => rows.filter((row) => row.n !== limit),
   byRange: (rows, _, limit) => rows.filter((row) => row.n >= limit),
   byPartition: (rows, _, limit) => rows.filter((row) => row.day !== limit),
+  updateValue: (rows, _, limit) =>
+    rows.updateWhere(
+      (row) => row.n === limit,
+      (row) => ({ ...row, id: row.day, n: row.n + 1 }),
+    ),
+  movePartition: (rows, _, limit) =>
+    rows.updateWhere(
+      (row) => row.day === limit,
+      (row) => ({ ...row, day: row.n || null }),
+    ),
   map: (rows) => rows.map((row) => ({ ...row, n: row.n + 1 })),
 };
 
@@ -199,7 +220,9 @@ test('random updates give the rows of the whole program', { tags: 'long' }, asyn
       const before = await rowsOf(path);
       const expected = await rowsOf(path, program);
       const { commit } = await update(path, program).catch((error: Error) => {
-        fc.pre(!/^Cannot use --update: (filter|semiJoin)\(\) comes before/.test(error.message));
+        fc.pre(
+          !/^Cannot use --update: (filter|semiJoin|antiJoin)\(\) comes before/.test(error.message),
+        );
         throw error;
       });
       expect(await rowsOf(path)).toEqual(expected);

@@ -14,14 +14,10 @@ export interface UpdatePath {
 }
 
 /** Returns the first path from a read of `input` to `node`, or null if there is none. */
-export function findPath(
-  node: Node,
-  input: string,
-  parentsOf: (child: Node) => readonly Node[] = passedParents,
-): UpdatePath | null {
+export function findPath(node: Node, input: string): UpdatePath | null {
   if (node.kind === 'read') return node.name === input ? { read: node, steps: [] } : null;
-  for (const parent of parentsOf(node)) {
-    const path = findPath(parent, input, parentsOf);
+  for (const parent of passedParents(node)) {
+    const path = findPath(parent, input);
     if (path !== null) return { ...path, steps: [...path.steps, node] };
   }
   return null;
@@ -29,15 +25,10 @@ export function findPath(
 
 /** Returns the parents of which a node passes each row on unchanged, unless it drops the row or has a change for it. */
 function passedParents(node: Node): readonly Node[] {
-  if (node.kind === 'filter' || node.kind === 'expect') return [node.parent];
+  if (node.kind === 'filter' || node.kind === 'updateWhere' || node.kind === 'expect')
+    return [node.parent];
   if (node.kind === 'union') return node.parents;
   return node.kind === 'join' && ['semi', 'anti', 'merge'].includes(node.type) ? [node.left] : [];
-}
-
-/** Like `passedParents`, but also for the operators that end a path, such as `map` and `sortBy`. */
-function receiversOf(node: Node): readonly Node[] {
-  if (node.kind === 'join') return [node.left];
-  return 'parent' in node ? [node.parent] : passedParents(node);
 }
 
 /** Says for each input of a program with one output what `--update` could do, if that input were its table. */
@@ -46,16 +37,9 @@ export function updateFactsOf(plan: Plan): UpdateFacts[] {
   if (write === undefined || other !== undefined) return [];
   return [...inputsOf(write)].map((input) => {
     const path = findPath(write.parent, input);
-    if (path !== null) {
-      const selection = findSelection(path, (node) => isMerge(node) || node.kind === 'union');
-      return { input, obstacle: findSchemaObstacle(path.read, write), selection };
-    }
-    // `orders.filter(isToday).merge(…).sortBy('id')` has no path, but its filter would still delete all other rows. A
-    // union is allowed here, since its sides may divide the table between them, as in
-    // `old.map(f).union(recent.map(g))`.
-    const chain = findPath(write.parent, input, receiversOf);
-    const selection = chain === null ? undefined : findSelection(chain, isMerge);
-    return { input, obstacle: describeEnd(write.parent, input), selection };
+    const obstacle =
+      path === null ? describeEnd(write.parent, input) : findSchemaObstacle(path.read, write);
+    return { input, obstacle };
   });
 }
 
@@ -68,8 +52,7 @@ function describeEnd(node: Node, input: string): string {
   const parents = passedParents(node);
   const next = parents.find((parent) => inputsOf(parent).has(input));
   if (next !== undefined) return describeEnd(next, input);
-  const role = parents.length > 0 ? 'are only the argument of' : 'pass through';
-  return `the table's rows ${role} ${node.call.method}()`;
+  return `the table's rows pass through ${node.call.method}()`;
 }
 
 /** Says why reading and writing a row might change or drop it, or returns null. */
@@ -99,24 +82,4 @@ function hasDate(declaration: unknown): boolean {
   if (typeof declaration === 'object' && declaration !== null)
     return Object.values(declaration).some(hasDate);
   return declaration === 'date' || declaration === 'date?';
-}
-
-function isMerge(node: Node): boolean {
-  return node.kind === 'join' && node.type === 'merge';
-}
-
-/**
- * Finds a `filter` or a `semiJoin` before a step that adds rows. Its author probably means to select the rows to change,
- * but it would delete all others, so the driver refuses it.
- */
-function findSelection(
-  { steps }: UpdatePath,
-  addsRows: (node: Node) => boolean,
-): UpdateFacts['selection'] {
-  const selecting = steps.find(
-    (node) => node.kind === 'filter' || (node.kind === 'join' && node.type === 'semi'),
-  );
-  if (selecting === undefined) return undefined;
-  const adding = steps.slice(steps.indexOf(selecting)).find(addsRows);
-  return adding && { ...selecting.call, before: adding.call.method };
 }

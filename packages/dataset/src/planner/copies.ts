@@ -36,7 +36,9 @@ function copying(parent: Node, projection: Projection): FusedStep {
 
 /** Returns true if the user's code may have created a branch's rows. Other rows are unchanged by encoding. */
 function hasUsersRows({ source, steps }: Branch): boolean {
-  const creator = steps.findLast(({ node }) => ['map', 'flatMap', 'copy'].includes(node.kind));
+  const creator = steps.findLast(({ node }) =>
+    ['map', 'updateWhere', 'flatMap', 'copy'].includes(node.kind),
+  );
   if (creator !== undefined) return creator.node.kind !== 'copy';
   if (source.kind !== 'input') return false;
   const hasSchema = source.node.kind === 'read' && Boolean(source.node.format.table?.select);

@@ -42,7 +42,10 @@ function copyStep(step: Node, originalParent: Node, parent: Node): Node {
   if (step.kind === 'join')
     return { ...step, left: parent, other: { kind: 'cache', call: step.call, parent: step.other } };
   // The copy of an expectation still waits for the original's `verdict`, the pass that tests all rows of the table.
-  assert(step.kind === 'filter' || step.kind === 'expect', 'a path has no other operator');
+  assert(
+    step.kind === 'filter' || step.kind === 'updateWhere' || step.kind === 'expect',
+    'a path has no other operator',
+  );
   return { ...step, parent };
 }
 
@@ -71,6 +74,12 @@ function divide(rows: Node, step: Node): Record<'touched' | 'untouched', Node> |
     return {
       touched: searchStep(rows, step, { kind: 'test', f: step.f, keeps: false }),
       untouched: searchStep(rows, step, { kind: 'test', f: step.f, keeps: true }),
+    };
+  }
+  if (step.kind === 'updateWhere') {
+    return {
+      touched: searchStep(rows, step, { kind: 'test', f: step.test, keeps: true }),
+      untouched: searchStep(rows, step, { kind: 'test', f: step.test, keeps: false }),
     };
   }
   if (step.kind !== 'join') return null;

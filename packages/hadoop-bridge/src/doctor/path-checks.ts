@@ -56,9 +56,10 @@ export async function checkOutputPath(
   const path = toClusterPath(output, paths);
   const probe = createWriteProbe({ ...paths.hdfs, nameNodes, user });
   try {
-    await assertWritable(hdfsFileSystem(hdfs), CLUSTER + path, 'unsupported').catch(
-      rethrowAsHdfsExists,
-    );
+    await assertWritable(hdfsFileSystem(hdfs), CLUSTER + path, {
+      mode: { kind: 'create' },
+      lacksFlags: true,
+    }).catch(rethrowAsHdfsExists);
     await checkOutput({ probe, output: path, staging, reduces: 1 });
     await checkWritable(hdfs, parentOf(path));
   } finally {

@@ -51,6 +51,7 @@ export async function startTrial(
     inputs: [],
     output: toLocation(`${directory}/trial-${randomBytes(4).toString('hex')}`),
     settings: resolveSettings({ splitBytes: 1 }),
+    mode: { kind: 'create' },
     fetch: null,
   });
   return { message: readTrialOutput(hdfs, submission), kill: () => submission.kill() };

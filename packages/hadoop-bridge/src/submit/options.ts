@@ -3,12 +3,13 @@ import type { PortableBundle } from '@lisping/bundle';
 import type { PassRef, ProgramOutline } from '@lisping/core';
 import type { Engine, InputArgument, Program, RunProgress, RunSettings } from '@lisping/driver';
 import type { HdfsOptions } from '@lisping/hdfs';
-import type { FileSystems, Location, OverwriteOptions } from '@lisping/io';
+import type { FileSystems, Location, OverwriteOptions, WriteMode } from '@lisping/io';
 import type { RouteOptions, Via } from './route.ts';
 import type { PassPlace } from './submission-engine.ts';
 
 /** The options of a `Submission`. */
-export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, OverwriteOptions {
+export interface SubmitOptions
+  extends Omit<RouteOptions, 'environment'>, Pick<OverwriteOptions, 'addColumns' | 'delta'> {
   readonly outline: ProgramOutline;
   /** Returns the program of `outline`, which reads from `files`. */
   readonly connect: (files: FileSystems) => Program;
@@ -24,6 +25,7 @@ export interface SubmitOptions extends Omit<RouteOptions, 'environment'>, Overwr
   /** Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a `source`. */
   readonly inputs: readonly InputArgument[];
   readonly output: Location;
+  readonly mode: WriteMode;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
   /** Further options of the HDFS client. */

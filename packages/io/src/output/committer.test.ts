@@ -6,6 +6,7 @@ import {
   commit,
   createTree,
   machine,
+  MODES,
   partitionedBy,
   reading,
   replacing,
@@ -21,13 +22,12 @@ import { errorCode, LispingError } from '@lisping/core';
 import { toLocation } from '../native-path.ts';
 import type { LockOptions } from './lock.ts';
 import { respell } from './naming.ts';
-import type { OverwriteMode } from '../load-rules/modes.ts';
 import { repairTable } from './repair.ts';
 
 const OUT = `${MEMORY}/lake/out`;
 const UUID = '5f1c2b7e-0d3a-4c8e-9b6f-1a2b3c4d5e6f';
 const written = (...columns: string[]) =>
-  ({ mode: 'written', layouts: partitionedBy(...columns) }) as const;
+  ({ mode: MODES.written, layouts: partitionedBy(...columns) }) as const;
 const treeWith = (...paths: string[]): Tree =>
   Object.fromEntries(paths.map((path) => [path, 'old']));
 
@@ -54,7 +54,7 @@ describe('the mode `written`', () => {
   ])('for a column of type %s, compares %s and %s by value', async (type, theirs, ours, count) => {
     await createTree(files, OUT, treeWith(`${theirs}/data`));
     const layouts = [{ directory: '', partitionBy: [{ name: 'x', type }] }];
-    await commit(files, OUT, { [`${ours}/part-00000`]: 'new' }, { mode: 'written', layouts });
+    await commit(files, OUT, { [`${ours}/part-00000`]: 'new' }, { mode: MODES.written, layouts });
     expect(Object.keys(await treeOf(files, OUT))).toHaveLength(3 - count);
   });
 
@@ -122,7 +122,7 @@ describe('the mode `written`', () => {
       { directory: 'n/sum', partitionBy: [] },
     ];
     const staged = { 'good/day=2/part-00000': 'new', 'n/sum/part-00000': '12345' };
-    expect(await commit(files, OUT, staged, { mode: 'written', layouts })).toEqual({
+    expect(await commit(files, OUT, staged, { mode: MODES.written, layouts })).toEqual({
       added: 1,
       replaced: 0,
       removed: 0,
@@ -133,7 +133,7 @@ describe('the mode `written`', () => {
       ],
     });
     expect(await treeOf(files, OUT)).toEqual({ _SUCCESS: '', ...kept, ...staged });
-    const inTable = stage(files, `${OUT}/good`, {}, { mode: 'written', layouts });
+    const inTable = stage(files, `${OUT}/good`, {}, { mode: MODES.written, layouts });
     await expect(inTable).rejects.toThrow('holds day=');
   });
 });
@@ -143,8 +143,8 @@ describe('the mode `named`', () => {
     { directory: 'sales', partitionBy: [{ name: 'year', type: 'int' }, { name: 'month' }] },
     { directory: 'total', partitionBy: [] },
   ];
-  const named = (...namedPartitions: string[]) =>
-    ({ mode: 'named', namedPartitions, layouts }) as const;
+  const named = (...partitions: string[]) =>
+    ({ mode: { kind: 'replace-named', partitions }, layouts }) as const;
 
   test('replaces all partitions below a name, and each member without partitions', async () => {
     const kept = treeWith('sales/year=1/month=1/a');
@@ -189,14 +189,19 @@ describe('a run that reads its table', () => {
   const skippingAll = () => reading(files, OUT, { skips: () => true });
 
   test.each(['', '/day=1', '/day=1/hour=1'])(
-    'may not use the mode `files` at "%s"',
+    'may not use the mode `overwrite` at "%s"',
     async (path) => {
       await createTree(
         files,
         OUT,
         treeWith(path === '' ? 'part-00000' : 'day=1/hour=1/part-00000'),
       );
-      const staged = stage(files, OUT + path, {}, { mode: 'files', input: await skippingAll() });
+      const staged = stage(
+        files,
+        OUT + path,
+        {},
+        { mode: MODES.overwrite, input: await skippingAll() },
+      );
       await expect(staged).rejects.toThrow(path === '/day=1' ? 'holds partitions' : 'would delete');
     },
   );
@@ -228,7 +233,7 @@ describe('a run that reads its table', () => {
     await createTree(files, `${MEMORY}/lake`, treeWith('in/day=1/a', 'out/part-00000'));
     const input = await reading(files, `${MEMORY}/lake/in`, { skips: () => true });
     const findAgain = vi.spyOn(input, 'findAgain');
-    await commit(files, OUT, {}, { mode: 'files', input });
+    await commit(files, OUT, {}, { mode: MODES.overwrite, input });
     expect(findAgain).not.toHaveBeenCalled();
   });
 });
@@ -238,7 +243,7 @@ describe('the fit of a load', () => {
 
   test('refuses a partition whose value has another type', async () => {
     await createTree(files, OUT, { 'day=1/a': '{"id":1}', 'day=1.5/a': '{"id":1}' });
-    const staged = stage(files, OUT, {}, { mode: 'written', layouts: tableIn(IDS, 'day') });
+    const staged = stage(files, OUT, {}, { mode: MODES.written, layouts: tableIn(IDS, 'day') });
     await expect(staged).rejects.toEqual(misfit('has the value "1.5"'));
   });
 
@@ -247,14 +252,14 @@ describe('the fit of a load', () => {
     { tags: 'long' },
     async () => {
       await createTree(files, OUT, { 'day=1/part-00000': '{"id":1,"note":"a"}' });
-      const options = { mode: 'files', layouts: tableIn(IDS) } as const;
+      const options = { mode: MODES.overwrite, layouts: tableIn(IDS) } as const;
       await expect(stage(files, `${OUT}/day=2`, {}, options)).rejects.toEqual(misfit('"note"'));
       await commit(files, `${OUT}/day=1`, { 'part-00000': '{"id":1}' }, options);
     },
   );
 
   test('is checked again if another run has created the table meanwhile', async () => {
-    const options = { mode: 'written', layouts: tableIn(IDS, 'day') } as const;
+    const options = { mode: MODES.written, layouts: tableIn(IDS, 'day') } as const;
     const committer = await stage(files, OUT, { 'day=2/part-00000': '{"id":2}' }, options);
     await createTree(files, OUT, { 'day=1/part-00000': '{"id":"one"}' });
     await expect(committer.commitJob()).rejects.toEqual(misfit('the value "one"'));
@@ -267,7 +272,7 @@ describe('the fit of a load', () => {
         files,
         OUT,
         {},
-        { mode: 'all', layouts: tableIn(format), input: await reading(files, OUT) },
+        { mode: MODES.all, layouts: tableIn(format), input: await reading(files, OUT) },
       );
     await expect(rewrite(IDS)).rejects.toEqual(misfit('has the column "day"'));
     await rewrite(jsonLines({ schema: { id: 'int', day: 'int' } }));
@@ -279,7 +284,7 @@ describe('the fit of a load', () => {
       files,
       OUT,
       {},
-      { mode: 'written', layouts: tableIn(jsonLines(), 'm', 'd') },
+      { mode: MODES.written, layouts: tableIn(jsonLines(), 'm', 'd') },
     );
     const naming = committer.namingOf('');
     const respelled = ['m=3/d=1', 'm=3/d=4', 'm=4/d=1'].map((path) => respell(path, naming));
@@ -346,22 +351,17 @@ describe('a reader', () => {
 });
 
 describe('an output that exists', () => {
-  test.each<[OverwriteMode, string[], string, string]>([
-    ['nothing', ['_SUCCESS', 'part-00000'], 'already exists', 'pass `--overwrite`, which deletes'],
-    ['nothing', ['day=1/000000_0'], 'already exists', '`--overwrite-partitions day=VALUE`'],
+  test.each<[keyof typeof MODES, string[], string, string]>([
+    ['create', ['_SUCCESS', 'part-00000'], 'already exists', 'pass `--overwrite`, which deletes'],
+    ['create', ['day=1/000000_0'], 'already exists', '`--overwrite-partitions day=VALUE`'],
+    ['create', ['_SUCCESS', 'a/day=1/x'], 'already exists', '`--overwrite-partitions a/day=VALUE`'],
     [
-      'nothing',
-      ['_SUCCESS', 'a/day=1/x'],
-      'already exists',
-      '`--overwrite-partitions a/day=VALUE`',
-    ],
-    [
-      'files',
+      'overwrite',
       ['_SUCCESS', 'a/day=1/x'],
       'holds partitions',
       '`--overwrite-partitions a/day=VALUE`',
     ],
-    ['files', ['thesis.tex'], 'thesis.tex, which is not job output', 'Choose another'],
+    ['overwrite', ['thesis.tex'], 'thesis.tex, which is not job output', 'Choose another'],
     ['all', ['day=1/x', 'thesis.tex'], 'thesis.tex, which is not job output', 'Choose another'],
     ['all', ['lr=0.1/model.ckpt'], 'model.ckpt is not named like', 'Choose another'],
     ['written', ['thesis.tex'], 'thesis.tex, which is not job output', 'Choose another'],
@@ -369,7 +369,7 @@ describe('an output that exists', () => {
     ['all', ['a/part-00000', 'b/part-00000'], 'no _SUCCESS shows', 'Choose another'],
   ])('is refused in the mode `%s` if it holds %j', async (mode, paths, message, hint) => {
     await createTree(files, OUT, treeWith(...paths));
-    await expect(stage(files, OUT, {}, { mode })).rejects.toMatchObject({
+    await expect(stage(files, OUT, {}, { mode: MODES[mode] })).rejects.toMatchObject({
       message: expect.stringContaining(message),
       hint: expect.stringContaining(hint),
     });
@@ -420,7 +420,7 @@ describe('table formats', () => {
       status: (at) => (at.startsWith(OUT) ? files.status(at) : Promise.reject(denied)),
       list: (at) => (at.startsWith(OUT) ? files.list(at) : Promise.reject(denied)),
     });
-    await commit(restricted, OUT, { 'part-00001': 'new' }, { mode: 'files' });
+    await commit(restricted, OUT, { 'part-00001': 'new' }, { mode: MODES.overwrite });
     expect(await findFiles(restricted, toLocation(OUT))).toMatchObject([
       { path: '/lake/out/part-00001' },
     ]);
@@ -446,7 +446,7 @@ describe('an interrupted commit', () => {
       ...treeWith('v=2/a', 'in/a'),
     });
     expect(await findFiles(files, toLocation(`${OUT}/v=2,${OUT}/in`))).toHaveLength(2);
-    await commit(files, `${OUT}/new`, {}, { mode: 'nothing' });
+    await commit(files, `${OUT}/new`, {}, { mode: MODES.create });
     await expect(findFiles(files, toLocation(`${OUT}/v=1`))).rejects.toThrow('interrupted');
   });
 
@@ -457,7 +457,7 @@ describe('an interrupted commit', () => {
     const added = { ...interrupted({ added: ['x'], files: ['x'] }), x: 'new' };
     await createTree(files, OUT + crashed, added);
     const layouts = [{ directory: next === '' ? 'good' : '', partitionBy: [{ name: 'day' }] }];
-    await stage(files, OUT + next, {}, { mode: 'written', layouts });
+    await stage(files, OUT + next, {}, { mode: MODES.written, layouts });
     expect(await treeOf(files, OUT)).toEqual({});
   });
 

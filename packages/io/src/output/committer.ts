@@ -79,7 +79,7 @@ interface Job<Area> {
  * Only `commitJob` changes the output. The commit is atomic, even if the process dies.
  *
  * @example
- * const committer = await OutputCommitter.open(files, toLocation('sales'), { mode: 'written' });
+ * const committer = await OutputCommitter.open(files, toLocation('sales'), { mode: { kind: 'replace-written' } });
  * await committer.setupJob({ layouts: [{ directory: '', partitionBy: [{ name: 'day' }] }] });
  * await committer.commitTask([{ name: 'day=1/part-00000', content }]);
  * const partitions = await committer.commitJob();
@@ -192,7 +192,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       ),
       this.#assertNoOuterCommit(),
     ]);
-    await assertWritable(files, location, this.#options.mode);
+    await assertWritable(files, location, this.#options);
   }
 
   async #planLoad(setup: JobSetup): Promise<Load> {

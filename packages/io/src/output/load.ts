@@ -9,14 +9,21 @@
 import { LispingError, type FileSchema } from '@lisping/core';
 import { fileAt, type FileRef, type FileSystem, type ListedFile } from '../file-system.ts';
 import { createRelativizer } from '../identity.ts';
-import { isLoad, keepsPartitions, type OverwriteRules } from '../load-rules/modes.ts';
+import {
+  isLoad,
+  keepsPartitions,
+  mayChangeSchema,
+  scopeOf,
+  type WriteMode,
+} from '../load-rules/modes.ts';
 import type { NamedPartitions } from '../load-rules/named-partitions.ts';
 import { childOf, isWithin } from '../location.ts';
 import type { Location } from '../native-path.ts';
 import { findSpellings, namingAt, suffixesOf, type PartNaming } from './naming.ts';
-import { assertOutputExcludes, listReplaceable } from './overwrite.ts';
+import { assertOutputExcludes, listReplaceable, type WriteOptions } from './overwrite.ts';
 import { OwnInput, type RunInput } from './own-input.ts';
 import {
+  assertKeepsPartitioning,
   assertNotInOwnPartition,
   layoutOf,
   listPartitions,
@@ -38,7 +45,7 @@ export interface JobSetup {
   readonly protect?: readonly Location[];
 }
 
-export type LoadOptions = OverwriteRules & FitOptions;
+export type LoadOptions = WriteOptions & FitOptions;
 
 /** An output whose files are compared with those of its table. */
 interface CheckedOutput {
@@ -51,7 +58,7 @@ interface CheckedOutput {
 /** A load: one run's change to one output directory, with the checks that the change must pass. */
 export class Load {
   readonly layouts: readonly OutputLayout[];
-  /** The partitions that the user has named, or null unless the mode is `named`. */
+  /** The partitions that the user has named, or null unless the mode is `replace-named`. */
   readonly named: NamedPartitions | null;
   readonly #files: FileSystem;
   readonly #location: string;
@@ -91,7 +98,7 @@ export class Load {
     this.#target = tableOf(location);
     this.#options = options;
     this.layouts = layouts;
-    this.named = namedPartitionsOf(options, layouts);
+    this.named = namedPartitionsOf(options.mode, layouts);
   }
 
   /** Returns how to name the files of the output in `directory`. */
@@ -132,7 +139,7 @@ export class Load {
       if (keptFile !== null) fit.checkCompression(keptFile);
       // `checkRewritten` has already checked the files that the run has read.
       const unread = filesOf(layout, refilled).filter(({ path }) => !this.#own?.read.has(path));
-      if (this.#options.overwriteSchema !== true) await fit.checkReplaced(unread);
+      if (!mayChangeSchema(this.#options.mode)) await fit.checkReplaced(unread);
     }
   }
 
@@ -146,15 +153,16 @@ export class Load {
     const partitions = keepsPartitions(mode)
       ? await listPartitions(files, location, this.layouts)
       : [];
-    const mayReplace = mode === 'files' || isLoad(mode);
+    const mayReplace = scopeOf(mode) !== 'nothing';
     const own = input && mayReplace ? await OwnInput.find(files, location, input) : null;
     if (own !== null) await this.#protect(own, whole, partitions);
     for (const directory of isLoad(mode) ? whole : []) {
       const isRewritten = this.rewrites(directory);
-      const below = mode === 'all' ? 'skip' : 'refuse';
+      const below = keepsPartitions(mode) ? 'refuse' : 'skip';
       await listReplaceable(files, location, directory, { partitions: below, isRewritten });
     }
     for (const layout of this.layouts) {
+      if (mode.kind === 'update') assertKeepsPartitioning(location, layout, own?.existing ?? []);
       if (layout.schema !== undefined)
         await this.#planOutput({ ...layout, schema: layout.schema }, partitions);
     }
@@ -163,7 +171,7 @@ export class Load {
   }
 
   /**
-   * Protects a table that the run also reads. In the mode `files`, throws if the input has a file in the
+   * Protects a table that the run also reads. With `--overwrite`, throws if the input has a file in the
    * output. Otherwise, takes a snapshot of the files that the commit may replace, and checks that the input
    * covers each directory in `whole` that the run reads from.
    */
@@ -172,7 +180,7 @@ export class Load {
     whole: readonly string[],
     partitions: readonly string[],
   ): Promise<void> {
-    if (this.#options.mode === 'files') {
+    if (!isLoad(this.#options.mode)) {
       const [file] = (await own.covered()).values();
       if (file !== undefined) throw overwritesInputError(this.#location, file);
       return;
@@ -189,13 +197,14 @@ export class Load {
     layout: OutputLayout & { readonly schema: FileSchema },
     partitions: readonly string[],
   ): Promise<void> {
-    const { mode, overwriteSchema = false } = this.#options;
+    const { mode } = this.#options;
+    const overwriteSchema = mayChangeSchema(mode);
     const fit = new TableFit(this.#files, this.#target, layout, this.#options);
     const isWhole = !keepsPartitions(mode) || layout.partitionBy.length === 0;
     const mayKeepFiles = !isWhole || this.#target.output !== '';
     const keptFile = mayKeepFiles ? await fit.checkTable() : null;
     const replacesTable = isWhole && keptFile === null;
-    if (replacesTable && !this.rewrites(mode === 'all' ? '' : layout.directory)) return;
+    if (replacesTable && !this.rewrites(keepsPartitions(mode) ? layout.directory : '')) return;
     const existing = filesOf(layout, this.#own?.existing ?? []);
     // Choose a sample file of the table. `--overwrite-schema` skips the comparison with replaced files, but not
     // with kept files.
@@ -219,10 +228,10 @@ export class Load {
 
   /**
    * Throws if the commit may delete an existing file that belongs to none of the program's outputs. In the mode
-   * `all`, a member of `outputs()` that the program reads, but no longer writes, would lose every column.
+   * `replace-all`, a member of `outputs()` that the program reads, but no longer writes, would lose every column.
    */
   #assertNoOutputDropped(): void {
-    if (this.#options.overwriteSchema === true) return;
+    if (mayChangeSchema(this.#options.mode)) return;
     const dropped = this.#own?.existing.find(({ path }) => !layoutOf(path, this.layouts));
     if (dropped === undefined) return;
     const message = `The output does not fit the table: the program writes nothing in place of ${dropped.ref.location}`;
@@ -236,10 +245,10 @@ export class Load {
     const own = this.#own;
     if (own === null) return;
     const isWritten = this.#createPartitionTest(staged);
-    // Every file in the snapshot is replaced, except in the mode `written`, which keeps partitions that get no
+    // Every file in the snapshot is replaced, except in the mode `replace-written`, which keeps partitions that get no
     // rows.
     const isReplaced = (file: StoredFile): boolean =>
-      this.#options.mode !== 'written' || isWritten(file);
+      this.#options.mode.kind !== 'replace-written' || isWritten(file);
     const rewritten = own.existing.filter((file) => own.read.has(file.path) && isReplaced(file));
     if (keepsPartitions(this.#options.mode)) {
       const isInRewritten = this.#createPartitionTest(rewritten);
@@ -247,7 +256,7 @@ export class Load {
         (file) => partitionOfFile(file.path) !== null && isInRewritten(file),
       );
     }
-    if (this.#options.overwriteSchema === true) return;
+    if (mayChangeSchema(this.#options.mode)) return;
     for (const { layout, fit } of this.#outputs)
       await fit.checkRewritten(filesOf(layout, rewritten), ({ path }) => own.parses(path));
   }
@@ -269,12 +278,16 @@ export class Load {
 
   /** Returns the directories whose files the commit replaces entirely, regardless of which rows the run writes. */
   #replacedWhole(): string[] {
-    const { mode } = this.#options;
-    if (mode === 'files' || mode === 'all') return [''];
-    if (!keepsPartitions(mode)) return [];
-    return this.layouts
-      .filter(({ partitionBy }) => partitionBy.length === 0)
-      .map(({ directory }) => directory);
+    switch (scopeOf(this.#options.mode)) {
+      case 'nothing':
+        return [];
+      case 'partitions':
+        return this.layouts
+          .filter(({ partitionBy }) => partitionBy.length === 0)
+          .map(({ directory }) => directory);
+      case 'everything':
+        return [''];
+    }
   }
 
   /** Yields the current version of each file that has rows. */
@@ -290,17 +303,17 @@ export class Load {
 /** Returns a test for the input files that a load into the directory `location` may replace. */
 export function createReplacementTest(
   location: string,
-  rules: OverwriteRules,
+  mode: WriteMode,
   layouts: readonly OutputLayout[],
 ): (file: FileRef) => boolean {
-  if (!isLoad(rules.mode)) return () => false;
+  if (!isLoad(mode)) return () => false;
   const relativize = createRelativizer(location);
-  const named = namedPartitionsOf(rules, layouts);
+  const named = namedPartitionsOf(mode, layouts);
   return (file) => {
     const path = relativize(file.location);
     if (path === null) return false;
     return (
-      rules.mode === 'all' || (layoutOf(path, layouts) !== undefined && !named?.excludes(path))
+      !keepsPartitions(mode) || (layoutOf(path, layouts) !== undefined && !named?.excludes(path))
     );
   };
 }

@@ -16,7 +16,6 @@ import {
   type RunInput,
 } from '../../src/index.ts';
 import type { Processes } from '../../src/output/lock.ts';
-import type { OverwriteMode } from '../../src/load-rules/modes.ts';
 import { contentOf, failing, hasCode, treeOf, type WithFileSystem } from './contract.ts';
 
 /** The text of each file, by its path. */
@@ -27,6 +26,13 @@ export async function createTree(files: FileSystem, root: string, tree: Tree): P
     Object.entries(tree).map(([path, text]) => files.create(`${root}/${path}`, contentOf(text))),
   );
 }
+
+export const MODES = {
+  create: { kind: 'create' },
+  overwrite: { kind: 'replace-unpartitioned' },
+  written: { kind: 'replace-written' },
+  all: { kind: 'replace-all', mayChangeSchema: false },
+} as const;
 
 export function partitionedBy(...names: string[]): OutputLayout[] {
   return [{ directory: '', partitionBy: names.map((name) => ({ name })) }];
@@ -104,7 +110,7 @@ async function crashBefore(marker: string, ...[files, ...args]: Parameters<typeo
   });
 }
 
-/** Returns a file system that differs from `files` in some methods. */
+/** Returns a file system that differs from `overwrite` in some methods. */
 export function replacing(files: FileSystem, methods: Partial<FileSystem>): FileSystem {
   return {
     status: (location) => files.status(location),
@@ -135,10 +141,13 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
   const TABLE = { _SUCCESS: '', 'day=1/part-00000': 'one', 'day=2/part-00000': 'two' };
   const DELIVERY = { 'day=2/part-00001': 'second', 'day=3/part-00000': 'third' };
   const LOADED = { _SUCCESS: '', 'day=1/part-00000': 'one', ...DELIVERY };
-  const byDay = (mode: OverwriteMode) => ({ mode, layouts: partitionedBy('day') });
+  const byDay = (mode: keyof typeof MODES) => ({
+    mode: MODES[mode],
+    layouts: partitionedBy('day'),
+  });
 
   it('shows nothing before the commit, and only the output after it', {}, async (files, out) => {
-    const committer = await stage(files, out, NEW, { mode: 'nothing' });
+    const committer = await stage(files, out, NEW, { mode: MODES.create });
     expect(await treeOf(files, out)).toEqual({});
     expect(await committer.commitJob()).toBeNull();
     expect(await treeOf(files, out)).toEqual({ _SUCCESS: '', ...NEW });
@@ -146,7 +155,7 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
   });
 
   it('leaves the old output alone when it aborts', OLD, async (files, out) => {
-    const committer = await stage(files, out, NEW, { mode: 'files' });
+    const committer = await stage(files, out, NEW, { mode: MODES.overwrite });
     const failed = committer.commitTask([{ name: 'part-00002', content: failing }]);
     await expect(failed).rejects.toThrow();
     await committer.abortJob();
@@ -156,15 +165,15 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
   });
 
   it('replaces old output as a whole, and only on request', OLD, async (files, out) => {
-    await expect(commit(files, out, NEW, { mode: 'nothing' })).rejects.toEqual(EXISTS);
+    await expect(commit(files, out, NEW, { mode: MODES.create })).rejects.toEqual(EXISTS);
     for (let run = 0; run < 2; run++) {
-      await commit(files, out, NEW, { mode: 'files' });
+      await commit(files, out, NEW, { mode: MODES.overwrite });
       expect(await treeOf(files, out)).toEqual({ _SUCCESS: '', ...NEW });
     }
   });
 
   it('does not replace output that was committed meanwhile', {}, async (files, out) => {
-    const committer = await stage(files, out, NEW, { mode: 'nothing' });
+    const committer = await stage(files, out, NEW, { mode: MODES.create });
     await createTree(files, out, OLD);
     await expect(committer.commitJob()).rejects.toEqual(EXISTS);
     await committer.abortJob();
@@ -172,7 +181,7 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
   });
 
   it('replaces the written partitions, and keeps the others', TABLE, async (files, out) => {
-    await expect(commit(files, out, DELIVERY, byDay('files'))).rejects.toEqual(EXISTS);
+    await expect(commit(files, out, DELIVERY, byDay('overwrite'))).rejects.toEqual(EXISTS);
     expect(await commit(files, out, DELIVERY, byDay('written'))).toEqual({
       added: 1,
       replaced: 1,
@@ -246,7 +255,9 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
       await expect(findFiles(files, toLocation(`${out}/day=1/part-00000`))).rejects.toEqual(
         refused,
       );
-      await expect(commit(files, `${out}/day=1`, NEW, { mode: 'files' })).rejects.toEqual(refused);
+      await expect(commit(files, `${out}/day=1`, NEW, { mode: MODES.overwrite })).rejects.toEqual(
+        refused,
+      );
     },
   );
 }

@@ -3,7 +3,7 @@ import type { FileSchema } from '@lisping/core';
 import { csv, jsonLines } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import { findFiles, toLocation, type OutputLayout } from '../../src/index.ts';
-import { commit, createTree, reading, stage, type Tree } from './committer-contract.ts';
+import { commit, createTree, MODES, reading, stage, type Tree } from './committer-contract.ts';
 import { hasCode, treeOf, type WithFileSystem } from './contract.ts';
 
 /** Returns the layout of a table with this format, which is partitioned by the `int` columns `names`. */
@@ -27,9 +27,9 @@ const TABLE = { _SUCCESS: '', 'day=01/data_0.csv': 'id\n1\n', 'day=02/data_0.csv
 const ROWS = 'id\n3\n';
 const CONFLICT = hasCode('LISPING_E_OUTPUT_TAKEN');
 const layouts = tableIn(IDS, 'day');
-const written = { mode: 'written', layouts } as const;
-const named = (...namedPartitions: string[]) =>
-  ({ mode: 'named', namedPartitions, layouts }) as const;
+const written = { mode: MODES.written, layouts } as const;
+const named = (...partitions: string[]) =>
+  ({ mode: { kind: 'replace-named', partitions }, layouts }) as const;
 
 export function testLoads(withFileSystem: WithFileSystem): void {
   /** The test gets the location of a table that holds `tree`. */
@@ -47,7 +47,7 @@ export function testLoads(withFileSystem: WithFileSystem): void {
     await expect(stage(files, out, {}, { ...written, compress: 'gzip' })).rejects.toEqual(
       misfit('--compress'),
     );
-    await commit(files, out, { 'day=1/part-00000': '{}\n' }, { ...json, mode: 'all' });
+    await commit(files, out, { 'day=1/part-00000': '{}\n' }, { ...json, mode: MODES.all });
   });
 
   it('compares the output with each replaced partition', TABLE, async (files, out) => {
@@ -73,7 +73,7 @@ export function testLoads(withFileSystem: WithFileSystem): void {
     await commit(files, out, added, written);
     expect(await treeOf(files, out)).toEqual({ ...TABLE, ...added });
     await createTree(files, out, { _common_metadata: 'old' });
-    await commit(files, `${out}/day=4`, { 'part-00000.csv': ROWS }, { mode: 'nothing' });
+    await commit(files, `${out}/day=4`, { 'part-00000.csv': ROWS }, { mode: MODES.create });
     expect(await files.status(`${out}/_common_metadata`)).toBeNull();
   });
 
@@ -103,18 +103,22 @@ export function testLoads(withFileSystem: WithFileSystem): void {
   it('drops a column of a file that it reads only on request', EVOLVED, async (files, out) => {
     const input = await reading(files, out);
     const rewritten = { 'day=01/part-00000.csv': ROWS };
-    for (const options of [written, named('day=1'), { mode: 'all', layouts } as const])
+    for (const options of [written, named('day=1'), { mode: MODES.all, layouts } as const])
       await expect(commit(files, out, rewritten, { ...options, input })).rejects.toEqual(
         misfit('day=01/a.csv has the column "note"'),
       );
     expect(await treeOf(files, out)).toEqual(EVOLVED);
-    await commit(files, out, rewritten, { mode: 'all', overwriteSchema: true, layouts, input });
+    await commit(files, out, rewritten, {
+      mode: { kind: 'replace-all', mayChangeSchema: true },
+      layouts,
+      input,
+    });
     expect(await treeOf(files, out)).toEqual({ _SUCCESS: '', ...rewritten });
   });
 
   const EVENTS = { _SUCCESS: '', 'part-00000': '{"id":1}\n{"id":2,"geo":{"lat":1,"lon":2}}\n' };
   it('keeps the properties of JSON without a schema', EVENTS, async (files, out) => {
-    const options = { mode: 'written', layouts: tableIn(jsonLines()) } as const;
+    const options = { mode: MODES.written, layouts: tableIn(jsonLines()) } as const;
     const rewrite = async (text: string) =>
       commit(files, out, { 'part-00000': text }, { ...options, input: await reading(files, out) });
     await expect(rewrite('{"id":2,"geo":{"lat":1}}\n')).rejects.toEqual(misfit('"geo.lon"'));
@@ -123,7 +127,7 @@ export function testLoads(withFileSystem: WithFileSystem): void {
   });
 
   it('replaces a whole table only if its input covers it', TABLE, async (files, out) => {
-    const options = { mode: 'all', layouts: tableIn(NOTES, 'day') } as const;
+    const options = { mode: MODES.all, layouts: tableIn(NOTES, 'day') } as const;
     const rewritten = { 'day=01/part-00000.csv': 'id,note\n1,new\n' };
     const part = await reading(files, `${out}/day=01`);
     await expect(stage(files, out, {}, { ...options, input: part })).rejects.toThrow(

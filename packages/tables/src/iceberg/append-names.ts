@@ -21,8 +21,8 @@ const FORK = 'lisping.fork.';
 /** `origin` is the snapshot that has made the append, as `ID,SEQUENCE_NUMBER`. */
 type Append = readonly [name: string, origin: string];
 
-export function hasAppend({ properties }: Metadata, name: string): boolean {
-  return properties.has(TAKEN + name);
+export function appendNamesOf(metadata: Metadata): Set<string> {
+  return new Set(propertiesWith(metadata, TAKEN).map(([name]) => name));
 }
 
 /** Returns the update that takes a name. */

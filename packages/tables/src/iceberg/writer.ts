@@ -16,7 +16,7 @@ import type {
   TableWriter,
   TypedPartitionField,
 } from '../lake-table.ts';
-import { hasAppend, takeAppendName } from './append-names.ts';
+import { appendNamesOf, takeAppendName } from './append-names.ts';
 import { moveMainTo, requireUnchanged, sendCommit, SUMMARY } from './commit.ts';
 import {
   describeNewFile,
@@ -82,8 +82,8 @@ export class IcebergWriter implements TableWriter {
     }
   }
 
-  hasAppend(name: string): boolean {
-    return hasAppend(this.#committed, name);
+  appendNames(): ReadonlySet<string> {
+    return appendNamesOf(this.#committed);
   }
 
   async prepare(change: Change): Promise<PreparedCommit> {

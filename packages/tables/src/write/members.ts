@@ -24,6 +24,7 @@ import {
   type PartNaming,
   type StagingArea,
   type TableCommit,
+  type WriteMode,
 } from '@lisping/io';
 import type { TableSource } from '../read/open.ts';
 import type { TableCommitter } from './committer.ts';
@@ -58,20 +59,21 @@ export class MemberTables {
     layouts: readonly OutputLayout[],
     options: TableOutputOptions,
   ): Promise<MemberTables> {
-    assertInMembers(
-      options.namedPartitions ?? [],
-      layouts.map(({ directory }) => directory),
-    );
+    const { mode } = options;
+    if (mode.kind === 'replace-named')
+      assertInMembers(
+        mode.partitions,
+        layouts.map(({ directory }) => directory),
+      );
     const members: Member[] = [];
     for (const layout of layouts.toSorted((a, b) => compareStrings(a.directory, b.directory))) {
       const name = layout.directory;
       const own = isTableName(location)
         ? `${location}.${name.replaceAll('/', '.')}`
         : childOf(location, name);
-      const namedPartitions = options.namedPartitions?.filter((path) => isWithin(path, name));
       const output = await TableOutput.open(files, own, {
         ...options,
-        namedPartitions,
+        mode: narrowToMember(mode, name),
         member: name,
       });
       members.push({ name, location: own, output, layouts: [{ ...layout, directory: '' }] });
@@ -132,6 +134,11 @@ export class MemberTables {
         ),
     };
   }
+}
+
+function narrowToMember(mode: WriteMode, member: string): WriteMode {
+  if (mode.kind !== 'replace-named') return mode;
+  return { ...mode, partitions: mode.partitions.filter((path) => isWithin(path, member)) };
 }
 
 function assertInMembers(partitions: readonly string[], members: readonly string[]): void {

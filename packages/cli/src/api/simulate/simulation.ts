@@ -103,7 +103,8 @@ export async function simulateSubject(
       output === undefined
         ? undefined
         : await OutputCommitter.open(files, toLocation(output), {
-            mode: 'unsupported',
+            mode: { kind: 'create' },
+            lacksFlags: true,
             compress: options.compress,
           });
     try {

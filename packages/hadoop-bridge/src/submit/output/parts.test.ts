@@ -41,7 +41,8 @@ const format = { kind: 'text', header: '', quote: undefined } as const;
 const outputs = [{ directory: '', count: PARTS.length, emptyFile: null, format }];
 const fetching = async () => ({
   fetch: await OutputCommitter.open(localFileSystem, toLocation(join(here, 'out')), {
-    mode: 'unsupported',
+    mode: { kind: 'create' },
+    lacksFlags: true,
   }),
 });
 
