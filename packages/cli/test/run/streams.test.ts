@@ -21,7 +21,7 @@ export default read('visits', csv({ header: true, schema: { id: 'int' } }))
   .groupBy('name').aggregate((a) => ({ n: a.count() })).sortBy('name');`,
   'forget.mjs': `import { readdirSync } from 'node:fs';
 import { fromRows, run } from '${pathToFileURL(require.resolve('lisping')).href}';
-const count = () => console.log(readdirSync(process.env.TMPDIR).filter((name) => name.startsWith('.lisping-')).length);
+const count = () => console.log(readdirSync(process.env.TMPDIR, { recursive: true }).filter((name) => name.includes('results-')).length);
 const [disposed] = [await run(fromRows([1])), await run(fromRows([2]))];
 count();
 await disposed[Symbol.asyncDispose]();

@@ -1,6 +1,6 @@
 // Captures a job's output pairs, for its `final` function or for the caller of `run()`. The printed
 // parts cannot be parsed back ("3" and 3 look the same), so the pairs are also serialized to files.
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import {
@@ -24,6 +24,7 @@ interface Capture {
 }
 
 const LENGTH_BYTES = 4;
+const CHUNK_BYTES = 256 * 1024;
 
 export function captureResults(file: FileWriter): Capture {
   const errors: unknown[] = [];
@@ -99,22 +100,36 @@ export function* readResults(paths: readonly string[]): Generator<Result> {
   for (const path of paths) yield* resultsIn(path);
 }
 
-/** Reads one result at a time, because the file may not fit in memory. */
+/** Reads one chunk at a time, because the file may not fit in memory. */
 function* resultsIn(path: string): Generator<Result> {
   const codec = createRowCodec();
+  const { size } = statSync(path);
+  let position = 0;
+  let unread: Buffer = Buffer.alloc(0);
+  const take = (length: number): Buffer => {
+    if (unread.length < length)
+      unread = readChunk(path, position, Math.min(Math.max(length, CHUNK_BYTES), size - position));
+    // A regular file gives a short read only at its end.
+    if (unread.length < length)
+      throw new LispingError('LISPING_E_SEGMENT_CORRUPT', `${path} is truncated`);
+    const bytes = unread.subarray(0, length);
+    unread = unread.subarray(length);
+    position += length;
+    return bytes;
+  };
+  while (position < size) {
+    const length = take(LENGTH_BYTES).readUInt32LE();
+    // A deserialized byte array is a view of its source. The copy keeps it from retaining the whole chunk.
+    yield deserializeResult(Buffer.from(take(length)), codec);
+  }
+}
+
+/** Reads up to `length` bytes. It closes the file each time, because a caller may abandon its iterator without ending it. */
+function readChunk(path: string, position: number, length: number): Buffer {
+  const chunk = Buffer.allocUnsafe(length);
   const fd = openSync(path, 'r');
-  const length = Buffer.alloc(LENGTH_BYTES);
   try {
-    for (let at = 0; readSync(fd, length, 0, LENGTH_BYTES, at) === LENGTH_BYTES;) {
-      const body = Buffer.allocUnsafe(length.readUInt32LE());
-      at += LENGTH_BYTES;
-      // A regular file gives a short read only at its end.
-      if (readSync(fd, body, 0, body.length, at) < body.length) {
-        throw new LispingError('LISPING_E_SEGMENT_CORRUPT', `${path} is truncated`);
-      }
-      at += body.length;
-      yield deserializeResult(body, codec);
-    }
+    return chunk.subarray(0, readSync(fd, chunk, 0, length, position));
   } finally {
     closeSync(fd);
   }
