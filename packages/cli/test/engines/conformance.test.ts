@@ -161,6 +161,7 @@ test('the local engine gives the right answers', async () => {
     'a.csv': 5,
     'c.csv.gz': 30,
     'd.csv': 200,
+    offsets: 4 + 2 + 2,
     'lisping.reduce_input_records': 2, // from one task for all files, and from the seed
   });
   const [onePass, diamond, dataset] = ALL.map((plan) => local.get(plan)!);

@@ -198,16 +198,20 @@ const archive = read('archive', format).filter((visit) => visit.day > 9);
 export default ({ parameter }) => parameter('throws', 'yes') && outputs({
   visits: visits
     .filter(({ n }, { counter, input }) => (counter(input.file.split('/').at(-1), n), true))
+    .filter((_, { counter, input }) => (counter('offsets', input.offset), true))
     .aggregate((a) => ({ n: a.sum('n') })).write(csv({ columns: ['n'] })),
   archive: archive.write(format),
 });`,
 
   'table.mjs': `import { parquet, read } from 'lisping';
 const format = parquet({ schema: { trip: 'int', name: 'string?', day: 'day' } });
-export default ({ parameter }) => parameter('throws', 'yes') && read('trips', format).filter(({ trip }) => trip !== 7).write(format);`,
+export default ({ parameter }) => parameter('throws', 'yes') && read('trips', format).filter(({ trip }) => trip !== 7)
+  .map((row, { counter, input }) => (counter('offsets', Math.round(1000 * input.offset)), row))
+  .write(format);`,
 
   'lookup.mjs': `${ORDERS_AND_USERS}
 export default ({ parameter }) => parameter('throws', 'yes') && orders
+  .map((row, { counter, input }) => (counter('offsets', input.offset), row))
   .expect('small amounts', ({ amount }) => amount < 100, { maxFailed: 0.5 })
   .expectCount({ min: 12 })
   .lookup(users, 'user', 'next', { after: 'id' })
