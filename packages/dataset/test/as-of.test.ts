@@ -79,6 +79,11 @@ test.each([
   [decimal('10.01'), 9, 10],
   ['2026-03-01', '2026-01-01T00:00:00.000000Z', '2026-03-01T00:00:00.000000Z'],
   ['2026-03-01T08:00:00.000000', '2026-03-01', '2026-03-01T08:00:00.000000Z'],
+  ['2026-03-01 15:00:00', '2026-01-01', '2026-03-01'],
+  ['2026-03-01', '2026-01-01T00:00:00.000Z', '2026-03-01T00:00:00.000Z'],
+  ['2026-02-28T23:30-01:00', '2026-01', '2026-03'],
+  ['9999-12-31 23:00-05', new Date(0), '9999-12-31T23:59:59Z'],
+  ['2026-03-01 00:00:00.0000001', '2026-03-01', '2026-03-01 00:00:00.000000100'],
 ])('%s is compared by its value', async (at, from, until) => {
   expect(
     await periodAt(at, [
@@ -88,8 +93,23 @@ test.each([
   ).toBe(1);
 });
 
+test.each([
+  ['2026-03-01T08:00:00.000000Z', '2026-03-01 12:00:00'],
+  ['2026-03-01T00:30+01:00', '2026-03-01'],
+  ['2026-03-01T00:00:00Z', '2026-03-01T00:00:00.000001Z'],
+  ['2026-03-01T00:00:00.00000009Z', '2026-03-01 00:00:00.0000001'],
+])('%s is before %s', async (at, until) => {
+  expect(await periodAt(at, [{ from: '2026-01-01', until }])).toBe(0);
+});
+
+test.each(['', '03/01/2026', '2026-02-30', '9'])('the text "%s" is an error', async (until) => {
+  await expect(periodAt('2026-03-01', [{ from: '2026-01-01', until }])).rejects.toThrow(
+    `cannot read "${until}" in "until" as a time`,
+  );
+});
+
 test('times of different types are an error', async () => {
-  await expect(periodAt('5', [{ from: 1, until: null }])).rejects.toThrow(
+  await expect(periodAt('2026-03-01', [{ from: 1, until: null }])).rejects.toThrow(
     /cannot compare .* in "at" with .* in "from"/,
   );
 });

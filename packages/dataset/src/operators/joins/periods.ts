@@ -10,6 +10,7 @@
 // and the earlier ones: those that end last or, without `until`, those with its own `from`. A second match is already an
 // error, so two are enough.
 import { describeValue, estimateBytes, isDate, isDecimal } from '@lisping/core';
+import { parseTime } from '@lisping/formats';
 import type { AsOf } from '../../logical/expressions.ts';
 import { compareUtf8, textOf } from '../encoding.ts';
 import { createKeyEncoder, getterOf } from '../keys.ts';
@@ -19,15 +20,20 @@ import { showRow, type Operator } from '../operator.ts';
 const REMEMBERED_PERIODS_MIN = 4;
 /** The estimated memory of a `Period`, apart from its row. */
 const PERIOD_BYTES = 250;
-const DAY_OR_DATETIME = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d:\d\d\.\d{6})?$/;
-/** A template whose end completes a day or a datetime. Its date is never used. */
-const MIDNIGHT = '0000-00-00T00:00:00.000000Z';
+const MONTH = /^\d{4}-\d\d$/;
+/** Captures the digits of a fraction after the microsecond, without trailing zeros. */
+const FINER_DIGITS = /\.\d{6}(\d*[1-9])/;
 
-/** The value of one of the three columns. Times of the same `type` have the order of their `text`. */
+/** The value of one of the three columns. Times of the same `type` are ordered by their last three fields, in turn. */
 interface Time {
   readonly column: string;
   readonly value: unknown;
-  readonly type: 'string' | 'numeric' | 'date';
+  readonly type: 'instant' | 'numeric';
+  /** The milliseconds of an instant since 1970, or 0 for a numeric value. */
+  readonly milliseconds: number;
+  /** The microseconds after that, from 0 to 999. */
+  readonly microseconds: number;
+  /** The digits of an instant after the microsecond, or the encoded key of a numeric value. */
   readonly text: string;
 }
 
@@ -126,7 +132,13 @@ export class PeriodFinder {
   }
 
   #compare(a: Time, b: Time): number {
-    if (a.type === b.type) return compareUtf8(a.text, b.text);
+    if (a.type === b.type) {
+      return (
+        a.milliseconds - b.milliseconds ||
+        a.microseconds - b.microseconds ||
+        compareUtf8(a.text, b.text)
+      );
+    }
     throw this.#operator.error(
       'LISPING_E_KEY',
       `lookup() cannot compare ${describeValue(a.value)} in "${a.column}" with ${describeValue(b.value)} in "${b.column}"`,
@@ -142,25 +154,43 @@ function createTimeGetter(operator: Operator, column: string): TimeOf {
   return (row) => {
     const value = get(row);
     if (value === null) return null;
-    if (typeof value === 'string')
-      return { column, value, type: 'string', text: spellAsTimestamp(value) };
-    if (typeof value === 'number' || typeof value === 'bigint' || isDecimal(value))
-      return { column, value, type: 'numeric', text: textOf(encode(value)) };
-    if (isDate(value)) return { column, value, type: 'date', text: textOf(encode(value)) };
+    if (typeof value === 'string') return parseInstant(operator, column, value);
+    if (typeof value === 'number' || typeof value === 'bigint' || isDecimal(value)) {
+      const text = textOf(encode(value));
+      return { column, value, type: 'numeric', milliseconds: 0, microseconds: 0, text };
+    }
+    const milliseconds = isDate(value) ? value.getTime() : Number.NaN;
+    if (!Number.isNaN(milliseconds))
+      return { column, value, type: 'instant', milliseconds, microseconds: 0, text: '' };
     throw operator.error(
       'LISPING_E_KEY',
       `lookup() needs a time in "${column}", but it holds ${describeValue(value)}`,
-      'Name columns of days, timestamps, Dates, numbers or strings in `asOf`.',
+      'Name columns of days, timestamps, Dates, numbers or ISO 8601 strings in `asOf`.',
     );
   };
 }
 
 /**
- * Completes a day or a datetime to the timestamp of its first instant in UTC, and leaves any other text as it is. The
- * compiler cannot tell these types apart, and as text, the day 2026-03-01 would precede a period from its own midnight.
+ * Parses ISO 8601 text. A month or a day stands for its first instant, and a time without a zone is in UTC.
+ *
+ * @throws `LISPING_E_KEY` for any other text, whose order need not be that of its time: 12/31/2025 follows 01/01/2026.
  */
-function spellAsTimestamp(text: string): string {
-  return DAY_OR_DATETIME.test(text) ? text + MIDNIGHT.slice(text.length) : text;
+function parseInstant(operator: Operator, column: string, value: string): Time {
+  const time = parseTime(value) ?? (MONTH.test(value) ? parseTime(`${value}-01`) : undefined);
+  if (time === undefined) throw invalidTimeError(operator, column, value);
+  const { milliseconds, microseconds, isFiner } = time;
+  const text = isFiner ? (FINER_DIGITS.exec(value)?.[1] ?? '') : '';
+  return { column, value, type: 'instant', milliseconds, microseconds, text };
+}
+
+function invalidTimeError(operator: Operator, column: string, text: string): Error {
+  return operator.error(
+    'LISPING_E_KEY',
+    `lookup() cannot read ${showRow(text)} in "${column}" as a time`,
+    text === ''
+      ? "Use null for a missing time or an open period. In a CSV file, give the column a type such as 'day?' or 'timestamp?'."
+      : "Convert the column to a number, or to ISO 8601 text such as '2026-03-01' or '2026-03-01 15:00:00+01:00', in its schema or with map().",
+  );
 }
 
 function tooManyPeriodsError(operator: Operator, row: unknown, memoryBytes: number): Error {
