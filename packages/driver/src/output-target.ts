@@ -108,7 +108,7 @@ export async function openOutput(
       'LISPING_E_USAGE',
       `--append needs a table, but ${location} is not one`,
       {
-        hint: 'To create a new directory as a Delta Lake table, also pass `--delta`. A plain directory is loaded by whole partitions, with `--overwrite-partitions`.',
+        hint: 'To create a new directory as a Delta Lake table, also pass `--delta`. To add rows to a plain directory, read it too, export `table.union(newRows)`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.',
       },
     );
   }

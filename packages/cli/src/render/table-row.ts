@@ -29,16 +29,17 @@ export function describeCommit({
   isDuplicate,
 }: TableCommit): string[] {
   if (isDuplicate) return ['none, since the table already has a change with this name'];
-  const files = [
-    `version ${version}`,
-    `${plural(addedFiles, 'file')} added`,
-    `${formatCount(removedFiles)} removed`,
-  ];
-  if (removedFiles === 0) return files;
+  const added = `${plural(addedFiles, 'file')} added`;
+  const removed = `${formatCount(removedFiles)} removed`;
+  if (removedFiles === 0) return [`version ${version}`, added, removed];
   // With both numbers of rows, a user sees at once if a commit has deleted more than was meant.
-  return [...files, `${describeRows(addedRows)} added`, `${describeRows(removedRows)} removed`];
+  return [
+    `version ${version}`,
+    `${added} (${describeRows(addedRows)})`,
+    `${removed} (${describeRows(removedRows)})`,
+  ];
 }
 
 function describeRows(count: number | null): string {
-  return count === null ? 'an unknown number of rows' : plural(count, 'row');
+  return count === null ? 'rows unknown' : plural(count, 'row');
 }

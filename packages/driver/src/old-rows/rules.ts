@@ -47,7 +47,7 @@ function requireOldRows({ inputs, consultedBy }: OldRows, table: string): Refusa
   if (consultedBy === undefined)
     return {
       message: `Cannot use --update: the program does not read the current rows of ${table}, so it would delete them all`,
-      remedy: `Start from the table, as in ${MERGE}, and bind that input to the output, without a version. To only add rows to a Delta Lake or Iceberg table, pass \`--append NAME\`.`,
+      remedy: `Read the table, and bind that input to the output, without a version. Then \`table.union(newRows)\` adds rows, and ${MERGE} replaces the rows with the same key. A Delta Lake or Iceberg table also takes new rows with \`--append NAME\`.`,
     };
   return {
     message: `Cannot use --update: the rows of ${table} are only the argument of ${consultedBy.method}(), so the program may not keep them`,

@@ -11,7 +11,7 @@ export interface OldRows {
   readonly inputs: readonly string[];
   /** The operators that drop old rows, unless a union has made up for them. */
   readonly selections: readonly Selection[];
-  /** Whether some old rows may arrive as they were. */
+  /** Whether some old rows arrive without having passed a function that gives a new row, such as that of `map`. */
   readonly hasUnchanged: boolean;
   /** An operator that may both drop and change old rows. */
   readonly reshapedBy?: FlowOperator | undefined;

@@ -20,8 +20,9 @@ function holdsAppends(versions: readonly TableVersion[], hasNamedAppends: boolea
   const loads = versions.filter(({ addedFiles }) => addedFiles !== 0);
   for (const [at, { mode, removedFiles }] of loads.entries()) {
     if (mode === 'overwrite') return false;
+    // A restore also restores the names of appends, so they say whether it has brought back appended rows.
     if (mode === 'restore' && hasNamedAppends) return true;
-    // Another tool's append has no name. Any first load only adds files too, so it proves nothing.
+    // Another tool's append has no name, but removes no file. The oldest load does not count, since it had none to remove.
     if (removedFiles === 0 && at < loads.length - 1) return true;
   }
   return hasNamedAppends;
