@@ -190,11 +190,11 @@ describe('a job that does not run', () => {
     expect(outcome).toMatchObject({ error: null, lines: ['all\t80'] });
   });
 
-  it('rejects a missing parameter, missing input and input without records', async () => {
+  it('rejects a missing parameter, missing input and a source without records', async () => {
     const asks = job({ map: (_line, emit, context) => emit(context.parameter('x')) });
     await expect(check(asks, three)).rejects.toMatchObject({ code: 'LISPING_E_PARAMETER' });
     await expect(check(lines)).rejects.toThrow('Missing required flag --input');
-    await expect(check(lines, fileOf('in', 0, String))).rejects.toThrow('Nothing was tested');
+    await expect(check(job({ source: () => [], map() {} }))).rejects.toThrow('Nothing was tested');
   });
 });
 

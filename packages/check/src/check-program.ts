@@ -28,7 +28,7 @@ const SHARE_MIN = 1 / 4;
 /**
  * Checks a program. It yields to the event loop between tasks and properties.
  *
- * @throws `LISPING_E_USAGE` if there is no input or it has no records, the errors of reading it,
+ * @throws `LISPING_E_USAGE` if there is no input or its paths have no records, the errors of reading it,
  * and `LISPING_E_PARAMETER` or `LISPING_E_SIDE_FILE` if the job asks for one that was not passed.
  */
 export async function checkProgram(

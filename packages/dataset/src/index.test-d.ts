@@ -2,7 +2,7 @@
 import { decimal, type Decimal } from '@lisping/core';
 import { csv, lines, type RowOf, type Schema } from '@lisping/formats';
 import { expectTypeOf } from 'vitest';
-import { desc, read, type Dataset } from './index.ts';
+import { desc, outputs, read, type Dataset } from './index.ts';
 
 declare function rowOf<T>(dataset: Dataset<T>): T;
 
@@ -28,6 +28,8 @@ expectTypeOf(
 ).toEqualTypeOf<Trip>();
 // @ts-expect-error The change must return a whole row.
 trips.updateWhere(Boolean, () => ({ delay: 0 }));
+
+outputs(trips.tryMap(({ stop }) => stop));
 
 // A group has a row, but the whole dataset may have none.
 const byStop = trips.groupBy('stop').aggregate((a) => ({ last: a.max('at') }));

@@ -100,6 +100,16 @@ export function inputsOf(input: Input | undefined): InputArgument[] {
 }
 
 /**
+ * Like `inputsOf`, for `check()` and `simulate()`, to which a property test may pass `[]` for no rows. In a run, `[]` could
+ * be a list of paths that is empty by mistake, and must not replace an output.
+ */
+export function testInputsOf(input: Input | undefined): InputArgument[] {
+  return Array.isArray(input) && input.length === 0
+    ? [createRowFile('input', [])]
+    : inputsOf(input);
+}
+
+/**
  * Returns the arguments of `run()` apart from its streams, and each stream with the name of its input, if it has one.
  */
 export function separateStreams(input: RunInput | undefined): {

@@ -1,4 +1,5 @@
 // The public API of @lisping/sim-engine.
+export { describeJobTime } from './job-time.ts';
 export {
   type Recording,
   type ShrunkReply,

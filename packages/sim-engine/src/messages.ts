@@ -18,6 +18,7 @@ import type {
 } from '@lisping/core';
 import type { Fault, Knobs, SimulationResult, TimelineLine, TaskProgress } from '@lisping/sim';
 import type { EncodedRun } from '@lisping/report';
+import type { JobTime } from './job-time.ts';
 import type { SimSubject } from './subject.ts';
 
 /** What to simulate, for a new run or for a replay. */
@@ -105,11 +106,13 @@ export interface SimHeader {
 /** The result of a simulation, in a form that can cross threads. */
 export interface SimReply extends Omit<
   SimulationResult,
-  'verdict' | 'output' | 'error' | 'resolved'
+  'verdict' | 'output' | 'error' | 'resolved' | 'jobTimes'
 > {
   /** `inconclusive`: the job failed with an error that may come from reading only a part of the input. */
   readonly verdict: SimulationResult['verdict'] | 'inconclusive';
   readonly title: SimHeader;
+  /** How long the job has taken, with and without faults. Null if a schedule has failed, or none has produced output. */
+  readonly jobTime: JobTime | null;
   /** In the order in which they ran. A loop repeats its passes. */
   readonly passes: readonly (PassSummary & Readonly<Record<'maps' | 'reduces', number>>)[];
   /** The rows into and out of each operator of a dataset, as in a run. Empty unless the schedules have passed. */

@@ -4,6 +4,7 @@ import { passAt, type ErrorReport, type LispingError } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from './faults.ts';
+import { sumJobTimes } from './job-time.ts';
 import type { EvaluatedProgram, PreparedSimulation } from './prepare.ts';
 import type { SimHeader, SimReply, SimRequest } from './messages.ts';
 import type { PassesResult } from './engine.ts';
@@ -53,7 +54,7 @@ export function replyOf(
   run: PassesResult,
 ): Omit<SimReply, 'simulationMilliseconds'> {
   const { passes, last, summary, outputs } = run;
-  const { output, error, resolved: _, ...figures } = sumResults(run);
+  const { output, error, resolved: _, jobTimes: _ofLastPass, ...figures } = sumResults(run);
   const outputAt = (step: number): SimulationResult['output'] =>
     passes[step]?.result.output ?? output;
   const named = error === undefined ? null : located(error, prepared);
@@ -68,6 +69,7 @@ export function replyOf(
     ...figures,
     verdict: isInconclusive ? 'inconclusive' : figures.verdict,
     title: titleOf(request, prepared, faults),
+    jobTime: sumJobTimes(passes.map(({ result }) => result)),
     counters: summary.counters,
     operators: figures.verdict === 'passed' ? summary.operators : [],
     passes: passes.map(({ plan }, step) => ({

@@ -11,10 +11,14 @@ import { sortByTime } from './faults/fault.ts';
 /** The maximum duration of a fault, in microseconds. */
 const MAX_DURATION = 15_000_000;
 
+/** The kinds that usually end the job without output. They must be rare, or few lists would compare any output. */
+const ENDING_KINDS: readonly FaultKind[] = ['cancel', 'output-deleted'];
+const USUAL_WEIGHT = 30;
+
 /**
  * Generates lists of up to 20 faults of any kind, sorted by time.
  *
- * Some lists cannot be survived, such as one in which a task fails on every replica. Set
+ * At least 9 in 10 lists let the job succeed. The others cancel it, or fail a task on every replica, for example. Set
  * `allowFatalFaults`, as below, so that a job failure caused by such a list still passes.
  *
  * @example
@@ -23,7 +27,12 @@ const MAX_DURATION = 15_000_000;
  */
 export function faultsArbitrary(options: FaultGeneratorOptions): fc.Arbitrary<Fault[]> {
   const kinds = FAULT_KINDS.filter((kind) => options.without?.includes(kind) !== true);
-  const fault = fc.oneof(...kinds.map((kind) => faultArbitrary(kind, options)));
+  const fault = fc.oneof(
+    ...kinds.map((kind) => ({
+      arbitrary: faultArbitrary(kind, options),
+      weight: ENDING_KINDS.includes(kind) ? 1 : USUAL_WEIGHT,
+    })),
+  );
   return fc.array(fault, { maxLength: 20, size: 'medium' }).map((faults) => sortByTime(faults));
 }
 

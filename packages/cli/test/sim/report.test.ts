@@ -374,7 +374,7 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
 
   test('ignores an invalid URL fragment', async () => {
     const page = await open('passed.html', '#e=99999999&n=none&z=9-3&v=x&q=%E0%A4%A&r=-1&s=..&&=');
-    expect(await page.textContent('.moment')).toMatch(/event [\d,]+ of [\d,]+/);
+    expect(await page.textContent('.moment')).toMatch(/trace entry [\d,]+ of [\d,]+/);
   });
 
   test('stays small and draws a bounded number of shapes with 100,000 events', async () => {

@@ -12,6 +12,7 @@ import { Diagram } from './diagram.ts';
 import { button, h } from '../page/dom.ts';
 import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
+import { laneOrder } from './lanes.ts';
 import { bindShortcuts, helpDialog, type Shortcut } from './shortcuts.ts';
 import { listedRecords, type Listed } from './listed.ts';
 import { lowerBound, type Run } from './model.ts';
@@ -211,7 +212,7 @@ export class App {
     this.#lists = [listedRecords(run, false), listedRecords(run, true)];
     this.#states = new NodeStates(run, this.#report.lease);
     const onSpan = (from: number, to: number): void => this.#change(spanWithin(run, from, to));
-    const label = `${run.title}: ${plural(run.count, 'event')} on ${plural(run.nodes.length - 1, 'node')} over ${(run.end / 1e6).toFixed(1)} seconds. Use the arrow keys to step through events.`;
+    const label = `${run.title}: ${plural(run.count, 'trace entry', 'trace entries')} on ${plural(run.nodes.length - 1, 'node')} over ${(run.end / 1e6).toFixed(1)} seconds. Use the arrow keys to step through events.`;
     this.#diagram = new Diagram(run, label, {
       onSelect: (record, node) => this.#select(record, node === 0 ? undefined : node),
       onSpan,
@@ -420,9 +421,9 @@ export class App {
   }
 
   #stepNode(by: 1 | -1): void {
-    const run = this.#run;
-    const view = this.#view;
-    this.#change({ node: Math.max(1, Math.min(run.nodes.length - 1, view.node + by)) });
+    const nodes = laneOrder(this.#run);
+    const { node } = this.#view;
+    this.#change({ node: nodes[nodes.indexOf(node) + by] ?? node });
   }
 
   #cycleTheme(): void {

@@ -36,7 +36,7 @@ function half(run: Run, palette: Palette): HTMLElement {
   const facts = [
     plural(run.faults.length, 'fault'),
     plural(run.nodes.length - 1, 'node'),
-    plural(run.count, 'event'),
+    plural(run.count, 'trace entry', 'trace entries'),
   ];
   const diagram = new Diagram(run, `${run.title}: ${facts.join(', ')}`, {
     onSelect: (selected, at) => change({ record: selected, node: at === 0 ? state.node : at }),

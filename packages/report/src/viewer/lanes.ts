@@ -7,7 +7,7 @@
  *   primary   |                             lanes
  *   replica-1 | [map-0]
  */
-import type { Run } from './model.ts';
+import { nodeName, type Run } from './model.ts';
 import type { ReportedFault } from '../format/report.ts';
 
 /** The width of the column of node names, on the left. */
@@ -41,11 +41,22 @@ export interface Layout {
   readonly height: number;
 }
 
+function isReplica(name: string): boolean {
+  return /^(replica|worker)-/.test(name);
+}
+
+/** Returns the nodes from top to bottom. Replicas without an attempt come last, since most of a large cluster may be idle. */
+export function laneOrder(run: Run): number[] {
+  const busy = new Set(run.bars.node);
+  const isIdle = (node: number): boolean => isReplica(nodeName(run, node)) && !busy.has(node);
+  const nodes = [...run.nodes.keys()].slice(1);
+  return [...nodes.filter((node) => !isIdle(node)), ...nodes.filter(isIdle)];
+}
+
 /** Fits the lanes into `height` pixels, unless that would make them too thin to read. */
 export function layOut(run: Run, height: number, isTall: boolean): Layout {
   const faults = packFaults(run);
   const faultsEnd = AXIS + faults.rows * FAULT_ROW + (faults.rows > 0 ? 6 : 0);
-  const isReplica = (name: string): boolean => /^(replica|worker)-/.test(name);
   const replicas = run.nodes.filter(isReplica).length;
   const others = run.nodes.length - 1 - replicas;
   const room = (height - faultsEnd - others * NODE_LANE - 8) / Math.max(1, replicas);
@@ -54,13 +65,13 @@ export function layOut(run: Run, height: number, isTall: boolean): Layout {
   const lane = Math.round(Math.min(most, Math.max(least, Math.floor(room))));
   const lanes: Lane[] = [];
   let top = faultsEnd;
-  run.nodes.forEach((name, node) => {
-    if (node === 0) return;
+  for (const node of laneOrder(run)) {
+    const name = nodeName(run, node);
     const own = isReplica(name) ? lane : NODE_LANE;
     const middle = top + own / 2;
     lanes.push({ node, top, height: own, middle, isReplica: isReplica(name) });
     top += own;
-  });
+  }
   const laneOf: (Lane | undefined)[] = [];
   for (const each of lanes) laneOf[each.node] = each;
   return { faults: faults.placed, lanes, laneOf, height: top + 8 };

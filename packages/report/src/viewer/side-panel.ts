@@ -25,7 +25,7 @@ export function recordPanel(run: Run, record: number, events: PanelEvents): HTML
       h(
         'span',
         { class: 'faint' },
-        `event ${formatCount(record + 1)} of ${formatCount(run.count)}`,
+        `trace entry ${formatCount(record + 1)} of ${formatCount(run.count)}`,
       ),
     ),
     h(

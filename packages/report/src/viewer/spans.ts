@@ -27,7 +27,16 @@ export interface Spans {
   }[];
   /** When all faults healed, if they did. */
   readonly healedAt: number | null;
+  /** The status that each node has after the last event, when all half-open intervals have ended. */
+  readonly final: { readonly at: number; readonly statuses: ReadonlyMap<number, NodeStatus> };
 }
+
+const STATUS_AFTER: Readonly<Record<string, NodeStatus>> = {
+  started: 'up',
+  stopped: 'down',
+  paused: 'paused',
+  resumed: 'up',
+};
 
 export function spansOf(run: Run): Spans {
   // A simulated node is down until its process starts.
@@ -36,11 +45,14 @@ export function spansOf(run: Run): Spans {
   );
   const paused = run.nodes.map((): Interval[] => []);
   const scoreboards = new Map<number, ScoreboardInterval[][]>();
+  const statuses = new Map<number, NodeStatus>();
   let healedAt: number | null = null;
   for (let record = 0; record < run.count; record++) {
     const [event, what] = shapeOf(run, record);
     const node = run.node[record] ?? 0;
     const at = run.at[record] ?? 0;
+    const status = STATUS_AFTER[event];
+    if (status !== undefined) statuses.set(node, status);
     switch (event) {
       case 'started':
         close(down[node], at);
@@ -77,6 +89,7 @@ export function spansOf(run: Run): Spans {
     paused,
     scoreboards: [...scoreboards].map(([primary, of]) => ({ primary, of })),
     healedAt,
+    final: { at: run.end, statuses },
   };
 
   /** Ends the last interval of a list at `at`, if that interval is still open. */
@@ -94,6 +107,8 @@ export function isWithin(intervals: readonly Interval[] | undefined, at: number)
 export type NodeStatus = 'not-started' | 'up' | 'down' | 'paused';
 
 export function statusAt(spans: Spans, node: number, at: number): NodeStatus {
+  const final = spans.final.statuses.get(node);
+  if (at >= spans.final.at && final !== undefined) return final;
   const [first] = spans.down[node] ?? [];
   if (first?.from === 0 && at < first.to) return 'not-started';
   if (isWithin(spans.down[node], at)) return 'down';

@@ -8,6 +8,7 @@ import {
   type SimulationResult,
   type TraceEvent,
 } from '@lisping/sim';
+import { describeJobTime, type JobTime } from '../job-time.ts';
 import type { Recording, SimReply, SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { replayCommand } from '../replay/command.ts';
@@ -64,7 +65,7 @@ export class RunCollector {
       role: 'minimal',
       title: shrunk.minimal ? 'Minimal failing schedule' : 'Smaller failing schedule',
       command: this.#command(replay),
-      facts: factsOf({ seed, replicas }, [events]),
+      facts: factsOf({ seed, replicas }, [events], null),
       slots: options.slots,
       events,
       timeline: shrunk.timeline,
@@ -97,7 +98,10 @@ export class RunCollector {
         original: this.#command(reply.replay),
         minimal: this.#command(reply.shrunk?.replay ?? reply.replay),
       },
-      facts: [...factsOf(reply.title, this.#passes), ...scheduleFact(this.#request, reply, run)],
+      facts: [
+        ...factsOf(reply.title, this.#passes, reply.jobTime),
+        ...scheduleFact(this.#request, reply, run),
+      ],
       runs: runs.map(encodeRun),
       outlines,
       steps: reply.passes.map((pass, step) => ({
@@ -151,12 +155,15 @@ function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 
 function factsOf(
   { seed, replicas }: { readonly seed: string; readonly replicas: number },
   passes: readonly (readonly TraceEvent[])[],
+  jobTime: JobTime | null,
 ): string[] {
   const microseconds = passes.reduce((sum, events) => sum + (events.at(-1)?.at ?? 0), 0);
   return [
     `seed ${seed}`,
     plural(replicas, 'replica'),
-    `${(microseconds / 1e6).toFixed(1)} s simulated`,
+    jobTime === null
+      ? `${(microseconds / 1e6).toFixed(1)} s simulated`
+      : `job ${describeJobTime(jobTime).join(', ')}`,
   ];
 }
 

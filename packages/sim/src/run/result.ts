@@ -27,7 +27,7 @@ interface Totals {
   readonly schedules: number;
   /** The number of simulated events. */
   readonly events: number;
-  /** The virtual time of all schedules together. */
+  /** The virtual time of all schedules together, which go on after the job until their faults have ended. */
   readonly simulatedMicroseconds: number;
   /** The number of injected faults, by kind. */
   readonly faults: Readonly<Record<string, number>>;
@@ -47,6 +47,14 @@ interface Totals {
   readonly traceHash: string;
 }
 
+/** When the client has learned of the job's success. A schedule goes on after that, until its faults have ended. */
+interface JobTimes {
+  /** By the index of each schedule in which the job has succeeded. */
+  readonly bySchedule: ReadonlyMap<number, Microseconds>;
+  /** With the seed of the first schedule, and no faults. */
+  readonly faultFree: Microseconds;
+}
+
 /** The verdict and statistics of a simulation. */
 export interface SimulationResult extends Totals {
   /**
@@ -58,6 +66,8 @@ export interface SimulationResult extends Totals {
    * The simulated duration of the job without faults. Pass it as an option to skip measuring it.
    */
   readonly makespan: Microseconds;
+  /** Present with the option `timesJob`, if the job has succeeded in a schedule, and does so without faults. */
+  readonly jobTimes?: JobTimes | undefined;
   /** The checks of the first failing schedule, or of the last schedule if all passed. */
   readonly checks: readonly Check[];
   /** The output of the last schedule in which the job succeeded. Empty if it never did. */
@@ -120,6 +130,8 @@ export interface ScheduleStats extends Pick<
 > {
   /** The final status of the first job. */
   readonly status: JobCompleted['status'] | undefined;
+  /** When the client has learned that status. */
+  readonly completedAt: Microseconds | undefined;
 }
 
 export function scheduleStats(
@@ -128,7 +140,18 @@ export function scheduleStats(
 ): ScheduleStats {
   const { events, now, hash, applied, ineffectiveFaults, forcedRestarts, stats } = outcome;
   const status = completion?.status;
-  return { events, now, hash, applied, ineffectiveFaults, forcedRestarts, stats, status };
+  const completedAt = completion === null ? undefined : outcome.completions.get(completion.job)?.at;
+  return {
+    events,
+    now,
+    hash,
+    applied,
+    ineffectiveFaults,
+    forcedRestarts,
+    stats,
+    status,
+    completedAt,
+  };
 }
 
 /** Accumulates the statistics of schedules. */

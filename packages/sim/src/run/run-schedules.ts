@@ -63,6 +63,8 @@ interface LoopResult<Run> {
   readonly reported: Run & { readonly schedule: number };
   /** The last schedule in which the job succeeded. */
   readonly succeeded: Run | null;
+  /** When the job succeeded, by the index of each schedule in which it did. */
+  readonly successTimes: ReadonlyMap<number, Microseconds>;
   readonly memo: SimulationResult['memo'];
 }
 
@@ -84,6 +86,7 @@ export function runSchedules<Run extends ScheduleRun>(
   const simulation = { makespan: runner.makespan, runAhead: runAheadInLoop(runner) };
   let reported: Visited<Run> | null = null;
   let succeeded: Visited<Run> | null = null;
+  const successTimes = new Map<number, Microseconds>();
   let hasFailed = false;
   for (let schedule = 0; schedule < schedules; schedule++) {
     if (skipped?.has(schedule) === true) continue;
@@ -93,8 +96,12 @@ export function runSchedules<Run extends ScheduleRun>(
     totals.add(visited.summary);
     memo.hits += visited.summary.memo.hits;
     memo.misses += visited.summary.memo.misses;
-    const hasOutput = visited.summary.status === 'succeeded';
-    if (hasOutput) succeeded = visited;
+    const { status, completedAt } = visited.summary;
+    const hasOutput = status === 'succeeded' && completedAt !== undefined;
+    if (hasOutput) {
+      succeeded = visited;
+      successTimes.set(schedule, completedAt);
+    }
     if (!hasFailed) reported = visited;
     hasFailed ||= visited.summary.verdict !== 'passed';
     const shouldContinue = onSchedule?.(schedule + 1, hasFailed, hasOutput) ?? true;
@@ -103,6 +110,7 @@ export function runSchedules<Run extends ScheduleRun>(
   if (reported === null) throw new LispingError('LISPING_E_USAGE', 'schedules must be at least 1');
   return {
     totals,
+    successTimes,
     memo,
     reported: { ...fullRun(runner, reported), schedule: reported.schedule },
     succeeded: succeeded === null ? null : fullRun(runner, succeeded),

@@ -10,9 +10,10 @@ const setting = { replicas: REPLICAS, makespan: 20_000_000, maps: 6, reduces: 2 
 const reference = referenceWorkload();
 
 test(
-  'generated schedules are valid, and the protocol passes all checks under them',
+  'generated schedules are valid, pass all checks, and mostly let the job succeed',
   { tags: 'long' },
   () => {
+    let succeeded = 0;
     fc.assert(
       fc.property(faultsArbitrary(setting), (faults) => {
         expect(parseFaults(JSON.parse(JSON.stringify(faults)), REPLICAS)).toEqual(faults);
@@ -36,9 +37,11 @@ test(
           taskTimeoutMs: Infinity,
         });
         expect(result.checks.filter(({ ok }) => !ok)).toEqual([]);
+        if (result.output.records > 0) succeeded++;
       }),
-      { numRuns: 60 },
+      { numRuns: 200 },
     );
+    expect(succeeded).toBeGreaterThanOrEqual(180);
   },
 );
 

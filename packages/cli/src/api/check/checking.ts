@@ -12,7 +12,7 @@ import {
   type PropertyResult,
 } from '@lisping/check';
 import { rejectWarnings } from '@lisping/core';
-import { inputsOf, withSettings, type WithSettings } from '@lisping/driver';
+import { testInputsOf, withSettings, type WithSettings } from '@lisping/driver';
 import { processWarnings } from '@lisping/runtime';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
@@ -41,7 +41,7 @@ export async function checkJob(
     sample: options.sample,
     seed,
     startedAt,
-    inputs: inputsOf(options.input),
+    inputs: testInputsOf(options.input),
     limit: { seconds: timeLimit },
     warnings: [...processWarnings(job, options.settings), ...propertyWarnings(ofTypes)],
   };

@@ -60,6 +60,7 @@ export interface SimulateResult extends Pick<
   SimReply,
   | 'verdict'
   | 'schedules'
+  | 'jobTime'
   | 'events'
   | 'simulatedMicroseconds'
   | 'faults'

@@ -57,6 +57,7 @@ export function simResult(
     replicas: reply.title.replicas,
     verdict: reply.verdict,
     schedules: reply.schedules,
+    jobTime: reply.jobTime,
     events: reply.events,
     simulatedMicroseconds: reply.simulatedMicroseconds,
     wallMilliseconds,

@@ -3,7 +3,7 @@
 import { sha256Of } from '@lisping/bundle';
 import { compileInThread } from '@lisping/bundle/load-analyzer';
 import type { CompiledProgram, Warning } from '@lisping/core';
-import { commitOutputs, inputsOf, withSettings, type WithSettings } from '@lisping/driver';
+import { commitOutputs, testInputsOf, withSettings, type WithSettings } from '@lisping/driver';
 import { workersThatFit } from '@lisping/host';
 import {
   committing,
@@ -154,7 +154,7 @@ function requestOf(
   return {
     running: RUNNING_COPY,
     subject,
-    inputs: inputsOf(options.input),
+    inputs: testInputsOf(options.input),
     pass: options.pass,
     settings: options.settings,
     replicas: options.replicas ?? 50,

@@ -13,9 +13,9 @@ import { resolveSettings } from '@lisping/driver';
 export async function checkTest(
   job: string,
   result: CheckResult,
-  options: CheckOptions & { readonly input: readonly string[] },
+  options: CheckOptions & { readonly input: readonly string[] | undefined },
 ): Promise<JobTest> {
-  const { input, seed } = options;
+  const { input = [], seed } = options;
   const settings = resolveSettings(options);
   const failed = result.properties.find(({ status }) => status === 'failed');
   const embedded = failed === undefined ? null : await failingFiles(job, failed, options);

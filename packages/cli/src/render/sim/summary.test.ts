@@ -42,6 +42,12 @@ const PASSED: SimReply = {
   },
   passes: [{ ...PASS, maps: 200 }],
   traceHash: '6f43970bcaab8a3c',
+  jobTime: {
+    schedules: 1,
+    meanMicroseconds: 33e6,
+    slowestMicroseconds: 33e6,
+    faultFreeMicroseconds: 30e6,
+  },
   makespan: 30_000_000,
   checks: [{ name: 'nothing-left-behind', title: 'Nothing leaks', ok: true }],
   cancelled: 0,
@@ -82,6 +88,10 @@ function maxWidth(text: string): number {
   const lines = text.split('\n').filter((line) => !line.includes('lisping '));
   return Math.max(...lines.map((line) => stringWidth(line)));
 }
+
+test("gives the job's time with and without faults", () => {
+  expect(summarize({})).toContain('Job time  33.0 s (1.10×) | 30.0 s without faults');
+});
 
 test('wraps a long list of faults', () => {
   const kinds = ['crash', 'loss', 'delay', 'reorder', 'pause', 'disk-slow', 'disk-full', 'hold'];

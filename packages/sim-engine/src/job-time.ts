@@ -1,0 +1,46 @@
+// Says how much the faults have slowed a program. Its passes run one after the other, so their times add up.
+import type { SimulationResult } from '@lisping/sim';
+
+/** The simulated time from the start of a program to its success, over all its passes. */
+export interface JobTime {
+  /** The number of schedules in which the program has succeeded. The others have no time. */
+  readonly schedules: number;
+  /** The mean of those schedules. With one schedule, this is the time of the job. */
+  readonly meanMicroseconds: number;
+  /** The longest of them. */
+  readonly slowestMicroseconds: number;
+  /** The time of one schedule with the same seed, and without faults. */
+  readonly faultFreeMicroseconds: number;
+}
+
+/** Returns null if a pass has no times, since it has never succeeded. */
+export function sumJobTimes(results: readonly SimulationResult[]): JobTime | null {
+  const passes = results.flatMap(({ jobTimes }) => jobTimes ?? []);
+  const last = passes.at(-1);
+  if (last === undefined || passes.length < results.length) return null;
+  // A schedule reaches the last pass only if it has succeeded in all earlier ones.
+  const times = [...last.bySchedule.keys()].map((schedule) =>
+    sum(passes.map(({ bySchedule }) => bySchedule.get(schedule) ?? 0)),
+  );
+  return {
+    schedules: times.length,
+    meanMicroseconds: Math.round(sum(times) / times.length),
+    slowestMicroseconds: times.reduce((a, b) => Math.max(a, b)),
+    faultFreeMicroseconds: sum(passes.map(({ faultFree }) => faultFree)),
+  };
+}
+
+/** Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.59×)` and `27.0 s without faults`. */
+export function describeJobTime(time: JobTime): string[] {
+  const seconds = (microseconds: number): string => `${(microseconds / 1e6).toFixed(1)} s`;
+  const withRatio = (microseconds: number): string =>
+    `${seconds(microseconds)} (${(microseconds / time.faultFreeMicroseconds).toFixed(2)}×)`;
+  const mean = withRatio(time.meanMicroseconds);
+  const baseline = `${seconds(time.faultFreeMicroseconds)} without faults`;
+  if (time.schedules === 1) return [mean, baseline];
+  return [`mean ${mean}`, `slowest ${withRatio(time.slowestMicroseconds)}`, baseline];
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((a, b) => a + b, 0);
+}
