@@ -141,7 +141,7 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
     expect(await page.innerText('.rows')).not.toContain('journal');
     await press(page, 'ArrowRight');
     expect(await page.locator('.rows [aria-selected=true]').count()).toBe(1);
-    await page.getByLabel(`show ${hidden} internal events`).check();
+    await page.getByLabel(`show ${hidden} internal entries`).check();
     await painted(page);
     expect(await listed()).toBe(traceLines().length);
     expect(await page.innerText('.rows')).toContain('journal');

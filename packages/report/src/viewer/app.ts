@@ -349,7 +349,7 @@ export class App {
     const recordsOf = ({ all, ofNode }: Listed): Uint32Array =>
       ({ all, node: ofNode[node], matches: this.#matches })[list] ?? all;
     const [few = 0, every = 0] = this.#lists.map((each) => recordsOf(each).length);
-    const count = plural(every - few, 'internal event');
+    const count = plural(every - few, 'internal entry', 'internal entries');
     this.#internal.checked = view.showsInternal;
     this.#internalCount.textContent = `show ${count}`;
     this.#internal.parentElement?.toggleAttribute('hidden', list === 'matches');

@@ -24,6 +24,8 @@ export interface Lane {
   readonly height: number;
   readonly middle: number;
   readonly isReplica: boolean;
+  /** True for every other lane. */
+  readonly isShaded: boolean;
 }
 
 /** A fault drawn in one of the rows above the lanes. */
@@ -69,7 +71,14 @@ export function layOut(run: Run, height: number, isTall: boolean): Layout {
     const name = nodeName(run, node);
     const own = isReplica(name) ? lane : NODE_LANE;
     const middle = top + own / 2;
-    lanes.push({ node, top, height: own, middle, isReplica: isReplica(name) });
+    lanes.push({
+      node,
+      top,
+      height: own,
+      middle,
+      isReplica: isReplica(name),
+      isShaded: lanes.length % 2 === 0,
+    });
     top += own;
   }
   const laneOf: (Lane | undefined)[] = [];

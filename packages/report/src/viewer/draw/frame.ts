@@ -47,7 +47,7 @@ export function drawBackground(scene: Scene): void {
     if (lane.node === node) {
       context.fillStyle = palette.line;
       context.fillRect(0, y, span.width, lane.height);
-    } else if (lane.node % 2 === 1) {
+    } else if (lane.isShaded) {
       context.fillStyle = palette.band;
       context.fillRect(0, y, span.width, lane.height);
     }
