@@ -4,17 +4,10 @@
  *
  * @module lisping/sim
  */
-export {
-  faultScript,
-  keyValueModel,
-  linearizable,
-  registerModel,
-  simulateMachines,
-} from '@lisping/sim';
+export { keyValueModel, linearizable, registerModel, simulateMachines } from '@lisping/sim';
 export type {
   BaseFault,
   ClientOperation,
-  FaultScript,
   KeyValueCall,
   Machine,
   MachineChecks,
