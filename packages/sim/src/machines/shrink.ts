@@ -3,27 +3,25 @@
  */
 import { sortByTime, type BaseFault } from '../faults/fault.ts';
 import { tryParseFault, type FaultSchema } from '../faults/parse.ts';
+import { BudgetedRunner } from '../faults/shrink/budgeted-runner.ts';
 import {
   derivedSeeds,
   removeFaults,
   simplifyFaults,
   type Candidate,
-  type Trials,
 } from '../faults/shrink/list-passes.ts';
 import type { MachineOutcome } from './run.ts';
 
 type MachineCandidate = Candidate<BaseFault>;
 
-/** The budget is counted in events, not seconds, so the result does not depend on the hardware. */
+/** In events. */
 const BUDGET = 3_000_000;
 /** The fixed cost of a run, in events. */
 const COST_OF_RUN = 500;
 const MAX_ROUNDS = 4;
 
-/** Runs the schedules that the shrinking passes propose, and keeps the last that fails the check as `best`. */
-class MachineTrials implements Trials<BaseFault> {
-  best: MachineCandidate;
-  private spent = 0;
+/** Runs the schedules that the shrinking passes propose, and charges their cost to the budget. */
+class MachineTrials extends BudgetedRunner<MachineCandidate> {
   private readonly check: string;
   private readonly run: (candidate: MachineCandidate) => MachineOutcome;
   private readonly schema: FaultSchema<BaseFault>;
@@ -34,21 +32,10 @@ class MachineTrials implements Trials<BaseFault> {
     run: (candidate: MachineCandidate) => MachineOutcome,
     schema: FaultSchema<BaseFault>,
   ) {
-    this.best = first;
+    super(first, BUDGET);
     this.check = check;
     this.run = run;
     this.schema = schema;
-  }
-
-  get exhausted(): boolean {
-    return this.spent >= BUDGET;
-  }
-
-  improves(change: Partial<MachineCandidate>): boolean {
-    const candidate = { ...this.best, ...change };
-    if (this.exhausted || !this.fails(candidate)) return false;
-    this.best = candidate;
-    return true;
   }
 
   /** True if the candidate fails the same check as the original. */

@@ -1,7 +1,4 @@
-/**
- * Runs candidates for the shrinking passes and keeps the smallest that reproduces the failure. The
- * budget is counted in simulated events, so the result does not depend on the machine's speed.
- */
+/** Runs the candidates for shrinking a failure of a MapReduce job, and charges their cost to the budget. */
 import { isLispingError } from '@lisping/core';
 import { type KeyGroup, recordsByKey } from '../../oracle/oracle.ts';
 import { splitsOf } from '../../workload/job-workload.ts';
@@ -11,6 +8,7 @@ import { InputPieces } from './input-pieces.ts';
 import type { ShrinkCase } from './shrink-case.ts';
 import { matchesFailure, type FailureSignature } from './failure-signature.ts';
 import { validFault } from '../../cluster/faults/parse.ts';
+import { BudgetedRunner } from '../../faults/shrink/budgeted-runner.ts';
 import type { Validator } from '../../faults/shrink/simpler-faults.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 
@@ -33,44 +31,18 @@ export interface ShrinkRunnerOptions {
   readonly onRun: (runner: ShrinkRunner) => boolean;
 }
 
-export class ShrinkRunner {
-  /** The smallest case so far that reproduces the failure. */
-  best: ShrinkCase;
-  /** In events. */
-  spent = 0;
-  budget: number;
+export class ShrinkRunner extends BudgetedRunner<ShrinkCase> {
   runs = 0;
-  /** Set when `onRun` asks to stop. */
-  private stopped = false;
   private readonly config: ShrinkRunnerOptions;
   private latest: { readonly testCase: ShrinkCase; readonly simulation: Simulation } | null = null;
 
   constructor(first: ShrinkCase, config: ShrinkRunnerOptions) {
-    this.best = first;
-    this.budget = config.budget;
+    super(first, config.budget);
     this.config = config;
   }
 
   readonly valid: Validator<Fault> = (fields) => validFault(fields, this.best.replicas);
 
-  /** True once the budget is spent or the caller has stopped the search. */
-  get exhausted(): boolean {
-    return this.stopped || this.spent >= this.budget;
-  }
-
-  /** Runs the candidate. If it reproduces the failure, it becomes the new `best`. */
-  accepts(candidate: ShrinkCase): boolean {
-    if (this.exhausted || !this.fails(candidate)) return false;
-    this.best = candidate;
-    return true;
-  }
-
-  /** Like `accepts`, for `best` with this change. */
-  improves(change: Partial<ShrinkCase>): boolean {
-    return this.accepts({ ...this.best, ...change });
-  }
-
-  /** Whether the candidate reproduces the failure. Runs it even if the budget is spent. */
   fails(candidate: ShrinkCase): boolean {
     try {
       return matchesFailure(this.run(candidate), this.config.failure);
