@@ -3,6 +3,7 @@
  * the runs diverge. The cause can be in the user's code or in the simulator.
  */
 import { withOtherDateAndLocale } from '../../kernel/date-and-locale.ts';
+import { findFirstDifference } from '../../kernel/first-difference.ts';
 import type { SimulationOptions } from '../../run/options.ts';
 import {
   recordRun,
@@ -50,10 +51,9 @@ export async function checkDeterminism(
 
 /** Returns the first difference between two recorded runs, or `null` if they are identical. */
 export function compareRuns(first: Recording, second: Recording): Divergence | null {
-  const commonEvents = commonPrefixLength(first.digests, second.digests);
-  const sameDigests =
-    commonEvents === first.digests.length && commonEvents === second.digests.length;
-  if (sameDigests && first.hash === second.hash) return null;
+  const difference = findFirstDifference(first.digests, second.digests);
+  if (difference === null && first.hash === second.hash) return null;
+  const commonEvents = difference ?? first.digests.length;
   const one = first.steps[commonEvents] ?? null;
   const other = second.steps[commonEvents] ?? null;
   return {
@@ -62,18 +62,6 @@ export function compareRuns(first: Recording, second: Recording): Divergence | n
     second: other,
     inUserCode: isExecution(one) && isExecution(other),
   };
-}
-
-/** Each digest covers all earlier events, so a binary search finds the first difference. */
-function commonPrefixLength(one: readonly string[], other: readonly string[]): number {
-  let low = 0;
-  let high = Math.min(one.length, other.length) + 1;
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if (one[middle - 1] === other[middle - 1]) low = middle;
-    else high = middle;
-  }
-  return low;
 }
 
 function isExecution(step: RecordedStep | null): boolean {
