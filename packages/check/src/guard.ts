@@ -1,8 +1,7 @@
 // Runs a job's code so that neither an infinite loop nor `process.exit()` ends the check.
 // The job runs many times, so what it prints is discarded.
-import { syncBuiltinESMExports } from 'node:module';
 import { LispingError, type RecordRef } from '@lisping/core';
-import { intercept } from '@lisping/host';
+import { intercept, syncImports } from '@lisping/host';
 import { runWithWatchdog, WatchdogTimeout, type Step } from '@lisping/host/instruments';
 import { processExitError } from '@lisping/runtime';
 
@@ -29,7 +28,7 @@ let onExit: ((code: number) => never) | null = null;
  */
 export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number, expectedMs = 0): T {
   const restoreExit = intercept(process, 'exit', ([code]) => onExit?.(Number(code ?? 0)));
-  syncBuiltinESMExports(); // for `import { exit } from 'node:process'`
+  syncImports(); // for `import { exit } from 'node:process'`
   const outer = onExit;
   const exits: LispingError[] = [];
   let tracker: Tracker | undefined;
@@ -54,7 +53,7 @@ export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number, e
   } finally {
     onExit = outer;
     restoreExit();
-    syncBuiltinESMExports();
+    syncImports();
     for (const restore of unmute) restore();
   }
 }

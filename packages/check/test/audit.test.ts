@@ -76,6 +76,11 @@ describe('a wrong program fails', () => {
       () => table().map((row) => (isLate(row) ? Date.now() : 0)),
     ],
     [
+      'the process id on one late row',
+      /^retry: .*map\(\) depends on the host.*4993/,
+      () => table().map((row) => (isLate(row) ? process.pid : 0)),
+    ],
+    [
       'the clock in the test of updateWhere',
       /updateWhere\(\) depends on the clock/,
       () =>

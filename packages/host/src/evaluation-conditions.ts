@@ -4,10 +4,10 @@
 // It also records the last use of the clock or a random generator. The planner calls filters to skip partitions, and
 // must know if a filter's result depends on more than its row.
 import crypto, { createCipheriv, createHash, type Cipher } from 'node:crypto';
-import { syncBuiltinESMExports } from 'node:module';
 import type { ImpureSource } from '@lisping/core';
 import { replaceClock } from './clock.ts';
 import { replaceCalls } from './intercept.ts';
+import { syncImports } from './sync-imports.ts';
 
 /** What the clock and the random generators give while a program is evaluated. It is plain data. */
 export interface EvaluationConditions {
@@ -92,12 +92,12 @@ export function takeImpureSource(): ImpureSource | null {
 /** Calls `work`, during which `takeImpureSource` sees every source, even if `prepareHost` has not run on this thread. */
 export function observingImpureSources<T>(work: () => T): T {
   const restores = [observeClockAndMath(), observeCrypto()];
-  syncBuiltinESMExports();
+  syncImports();
   try {
     return work();
   } finally {
     for (const restore of restores) restore();
-    syncBuiltinESMExports();
+    syncImports();
   }
 }
 

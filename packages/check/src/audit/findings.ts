@@ -10,7 +10,7 @@ import { inconclusiveError, propertyError } from '../verdict.ts';
 const DEFAULTS: readonly (readonly [PropertyName, Finding])[] = [
   ['runs', passed('The passes run without an error')],
   ['purity', passed('Functions give one result for a row, and do not modify it')],
-  ['retry', passed('No result depends on the clock, randomness or the locale')],
+  ['retry', passed('No result depends on the clock, randomness, locale or host')],
   ['state', passed('No function keeps state that changes its results')],
   ['environment', passed('No function reads an environment variable without --env')],
   ['side-effects', passed('No function writes a file, or opens a socket or process')],

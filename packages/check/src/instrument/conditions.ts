@@ -1,8 +1,8 @@
-// Controls what a task can observe besides its input: random numbers, the clock, timers and the locale.
+// Controls what a task can observe besides its input: random numbers, the clock, timers, the locale and the host.
 import crypto from 'node:crypto';
-import { syncBuiltinESMExports } from 'node:module';
-import { intercept } from '@lisping/host';
+import { intercept, isSyncingImports, syncImports } from '@lisping/host';
 import { Draws, replaceClock, replaceDefaultLocale } from '@lisping/host/instruments';
+import { replaceHost, type Host } from './host.ts';
 import { advanceTimers } from './timers.ts';
 
 export interface Conditions {
@@ -13,10 +13,12 @@ export interface Conditions {
   readonly locale: string;
   /** The extra time that passes before each reading of the clock or a timer, as on a machine that stalls. */
   readonly stallMs: number;
+  /** Null for the real host. */
+  readonly host: Host | null;
 }
 
 /** A `timer` is `performance.now()` or the like. The results of `crypto` are observed, but not controlled. */
-export type Source = 'random' | 'now' | 'locale' | 'crypto' | 'timer';
+export type Source = 'random' | 'now' | 'locale' | 'crypto' | 'timer' | 'host';
 
 const CRYPTO_FUNCTIONS = [
   'randomUUID',
@@ -30,7 +32,7 @@ const STALLED_MS_MAX = 8e15;
 const RANDOM_STEPS = 2 ** 30;
 
 export function usualConditions(): Conditions {
-  return { random: 0.5, now: Date.now(), locale: 'en-US', stallMs: 0 };
+  return { random: 0.5, now: Date.now(), locale: 'en-US', stallMs: 0, host: null };
 }
 
 /** The values that some conditions give, in order. */
@@ -62,15 +64,24 @@ class Readings {
  */
 export class ConditionControl {
   readonly #onUse: (source: Source) => void;
+  readonly #isJobRunning: () => boolean;
   #readings = new Readings(usualConditions());
   /** The sum of all stalls. It outlives `#readings`, so that a deadline from the top level of a job file passes in a later call. */
   #stalledMs = 0;
 
-  constructor(onUse: (source: Source) => void) {
+  /**
+   * While `isJobRunning` returns false, the host is the real one. Lisping names its temporary files by its process id, and
+   * other runs remove the files of a process that does not exist.
+   */
+  constructor(onUse: (source: Source) => void, isJobRunning: () => boolean = () => true) {
     this.#onUse = onUse;
+    this.#isJobRunning = isJobRunning;
   }
 
-  /** Replaces the built-in functions, and returns a function that restores them. */
+  /**
+   * Replaces the built-in functions, and returns a function that restores them. A named import of `pid` is a plain value:
+   * it follows only the conditions that apply at this call, and its reads are not observed.
+   */
   install(): Restore {
     const use = this.#onUse;
     const original = Math.random;
@@ -82,22 +93,31 @@ export class ConditionControl {
         CRYPTO_FUNCTIONS.map((name) => intercept(owner, name, () => use('crypto'))),
       ),
       advanceTimers(() => (use('timer'), this.#stall())),
+      replaceHost(() => this.#readHost()),
     ];
-    syncBuiltinESMExports();
+    syncImports();
     return () => {
       Math.random = original;
       undo.forEach((restore) => restore());
-      syncBuiltinESMExports();
+      syncImports();
     };
   }
 
-  /** After `install`: applies conditions until the returned function is called. It is cheap enough for a single row. */
+  /** Applies conditions until the returned function is called. It is cheap enough for a single row. */
   apply(conditions: Conditions): Restore {
     const outer = this.#readings;
     this.#readings = new Readings(conditions);
     return () => {
       this.#readings = outer;
     };
+  }
+
+  #readHost(): Host | null {
+    const { host } = this.#readings.conditions;
+    if (isSyncingImports()) return host;
+    if (!this.#isJobRunning()) return null;
+    this.#onUse('host');
+    return host;
   }
 
   /** Stalls once if the conditions say so, and returns how far the time is ahead. */
@@ -130,5 +150,5 @@ export function withConditions<T>(
   const control = new ConditionControl((source) => {
     if (!uses.has(source)) uses.set(source, new Error());
   });
-  return { result: thenRestore([control.install(), control.apply(conditions)], work), uses };
+  return { result: thenRestore([control.apply(conditions), control.install()], work), uses };
 }

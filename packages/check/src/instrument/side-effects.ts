@@ -3,8 +3,7 @@
 import childProcess from 'node:child_process';
 import dgram from 'node:dgram';
 import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
-import { intercept } from '@lisping/host';
+import { intercept, syncImports } from '@lisping/host';
 import net from 'node:net';
 
 /** A call that was blocked. It is thrown at the job, and its stack locates the call. */
@@ -106,11 +105,11 @@ export function interceptSideEffects(): () => void {
       }),
     ),
   );
-  syncBuiltinESMExports();
+  syncImports();
   return () => {
     isIntercepting = false;
     undo.forEach((restore) => restore());
-    syncBuiltinESMExports();
+    syncImports();
   };
 }
 

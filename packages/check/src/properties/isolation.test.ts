@@ -3,7 +3,7 @@ import { execSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import fs, { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { get } from 'node:http';
-import { tmpdir } from 'node:os';
+import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compileJobs, encodeUtf8, job, type AnyJob } from '@lisping/core';
 import { resolveSettings } from '@lisping/driver';
@@ -65,6 +65,8 @@ test.each<[string, RegExp, (line: string) => unknown]>([
   ['a UUID', /^retry: .*crypto/, () => randomUUID()],
   ['toLocaleString()', /^retry: .*locale/, () => (1234.5).toLocaleString()],
   ['Intl.Collator', /^retry: .*locale/, () => new Intl.Collator().compare('ä', 'z')],
+  ['the user', /^retry: .*host/, () => os.userInfo().username],
+  ['a test for a single core', /^retry: .*host/, () => os.availableParallelism() === 1],
   ['a counter', /^state/, () => calls++],
   ['a variable', /^environment: The output depends/, () => process.env['LISPING_TEST_UNSET']],
 ])('detects %s', async (_, problem, compute) => {

@@ -8,6 +8,7 @@ import {
   type Conditions,
   type Source,
 } from '../instrument/conditions.ts';
+import { LARGE_HOST, SMALL_HOST } from '../instrument/host.ts';
 import type { InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import { differing, findCounterexample } from './counterexample.ts';
@@ -34,6 +35,11 @@ const RANDOM_HINT =
 
 export const DEADLINE_HINT =
   'Limit the work by a number of steps instead of by a deadline, and use elapsed time only for logging.';
+
+export const HOST_CAUSE = "the host's name, cores, user or process id";
+export const HOST_LABELS = ['on this host', 'on another host'] as const;
+export const HOST_HINT =
+  'A task may run in any process on any host. Pass such a value with --param, or use it only for logging.';
 
 const UNCHANGED: Retry = {
   change: {},
@@ -85,6 +91,13 @@ export function retriesAt(now: number): Retry[] {
         "The output depends on the default locale, which is en-US in Lisping's tasks but may differ when the job runs in your own process",
       hint: "Name the locale, as in a.localeCompare(b, 'en-US') or n.toLocaleString('en-US'), or compare strings with <.",
     })),
+    ...[LARGE_HOST, SMALL_HOST].map((host): Retry => ({
+      source: 'host',
+      change: { host },
+      labels: HOST_LABELS,
+      message: `The output depends on ${HOST_CAUSE}`,
+      hint: HOST_HINT,
+    })),
     {
       change: { attempt: 1 },
       labels: ATTEMPTS,
@@ -96,7 +109,7 @@ export function retriesAt(now: number): Retry[] {
 
 export const retry: Property = property('retry', (subject) => {
   const found = firstChange(subject);
-  if (found === null) return passed('Output survives a retry with another clock and locale');
+  if (found === null) return passed('Output survives a retry with another clock, locale and host');
   if (stateSeenOnRetry(subject) !== null) return skipped('See the failure of state');
   const {
     changed: { message, hint },
@@ -126,7 +139,9 @@ const firstChange = oncePerSubject((subject) => {
   const whole = run(subject.records, {});
   for (const each of retriesAt(usual.now)) {
     const { source, change, labels } = each;
-    if (source !== undefined && !whole.uses.has(source)) continue;
+    // One other host is always tried, since the reads of `import { pid } from 'node:process'` cannot be observed.
+    const mayMatter = source === undefined || whole.uses.has(source) || change.host === LARGE_HOST;
+    if (!mayMatter) continue;
     const counterexample = findCounterexample(subject, (records) => {
       const first = records === subject.records ? whole : run(records, {});
       return differing(labels, first.result, run(records, change).result);

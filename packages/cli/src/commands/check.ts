@@ -10,7 +10,7 @@ export class CheckCommand extends BaseCommand {
   static override usage = 'check JOB [--input PATH]... [FLAGS]';
   static override description = `Runs the TypeScript compiler on the job file, and then tests the program on its input. No output is written.
 
-A dataset program runs once while its functions are audited. They must give one result for a row, leave it unchanged, keep no state, have no side effects, and not depend on the clock or on random numbers. The summary lists the rows that reached each function.
+A dataset program runs once while its functions are audited. They must give one result for a row, leave it unchanged, keep no state, have no side effects, and not depend on the clock, the host or random numbers. The summary lists the rows that reached each function.
 
 A job() runs many times on a sample. Its output must also not depend on the order of values, the splits, or how often the combiner runs. A failure is minimized to the fewest records that show it.
 
