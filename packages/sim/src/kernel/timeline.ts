@@ -15,7 +15,15 @@ export interface TimelineLine {
   readonly title?: string;
 }
 
+/** The subject of a line that replaces others. */
+const OMITTED = '…';
+
+/** Returns true if the line replaces omitted lines. */
+export function isOmission({ node }: TimelineLine): boolean {
+  return node === OMITTED;
+}
+
 /** The line that replaces `count` omitted lines. */
 export function omittedLines(at: Microseconds, count: number): TimelineLine {
-  return { at, node: '…', text: `${count} events omitted`, isViolation: false };
+  return { at, node: OMITTED, text: `${count} events omitted`, isViolation: false };
 }

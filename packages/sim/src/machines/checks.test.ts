@@ -133,3 +133,24 @@ test('the shrinker keeps a fault that only a stronger one could simplify', () =>
   });
   expect(failure?.faults).toEqual([fault]);
 });
+
+test('a history is inconclusive until one call has a response', () => {
+  const call = { kind: 'call', input: 'read' } as const;
+  const silent = simulateMachines({ nodes: { x: scripted(call) }, seed: 'a' });
+  expect(silent.verdict).toBe('inconclusive');
+  expect(silent.report).toContain('no call got a response');
+  const x = scripted(call, call, { kind: 'return', output: 0 });
+  expect(simulateMachines({ nodes: { x }, seed: 'a' }).verdict).toBe('passed');
+});
+
+test('a failure has the events that its timeline omits, and the report says where', () => {
+  const { failure, report } = simulateMachines({
+    nodes: { x: scripted() },
+    seed: 'a',
+    always: { 'ends early': ({ now }) => now < 5_000_000 },
+  });
+  const heartbeat = expect.objectContaining({ at: 2_500_000, node: 'x' });
+  expect(failure?.timeline).not.toContainEqual(heartbeat);
+  expect(failure?.fullTimeline).toContainEqual(heartbeat);
+  expect(report).toContain('result.failure.fullTimeline');
+});

@@ -2,7 +2,7 @@
 import { formatCount, plural } from '@lisping/core';
 import type { Microseconds } from '@lisping/protocol';
 import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
-import type { TimelineLine } from '../kernel/timeline.ts';
+import { isOmission, type TimelineLine } from '../kernel/timeline.ts';
 
 /** A failed schedule. It has been shrunk, unless the failure is nondeterminism. */
 export interface MachineFailure {
@@ -23,6 +23,8 @@ export interface MachineFailure {
   readonly faults: readonly BaseFault[];
   /** The events that lead to the failure, in a few readable lines. */
   readonly timeline: readonly TimelineLine[];
+  /** Every event of the run, including those that `timeline` omits. It has no line for the violation. */
+  readonly fullTimeline: readonly TimelineLine[];
   /** The number of events until the failure. */
   readonly events: number;
   /** The size of the schedule before shrinking. */
@@ -31,7 +33,10 @@ export interface MachineFailure {
 
 /** The result of {@link simulateMachines}. Counts are summed over all schedules that ran. */
 export interface MachinesResult {
-  /** `no-convergence` means that an `eventually` check failed, and `inconclusive` that no schedule reached one of the goals. */
+  /**
+   * `no-convergence` means that an `eventually` check failed. `inconclusive` means that no schedule reached one of the goals, or
+   * that the clients recorded calls but no response.
+   */
   readonly verdict: 'passed' | 'failed' | 'no-convergence' | 'inconclusive';
   /** The number of schedules that ran. */
   readonly schedules: number;
@@ -94,9 +99,20 @@ function goalLines({ goals, schedules }: Pick<MachinesResult, 'goals' | 'schedul
   });
 }
 
-function verdictLines({ verdict, failure }: Pick<MachinesResult, 'verdict' | 'failure'>): string[] {
+/** Returns true if there are calls but no response. Such a history is linearizable whatever the system does. */
+export function lacksResponses({ calls, responses }: MachinesResult['history']): boolean {
+  return calls > 0 && responses === 0;
+}
+
+function verdictLines({ verdict, failure, history }: Omit<MachinesResult, 'report'>): string[] {
   if (failure !== null) return failureLines(failure);
   if (verdict === 'passed') return ['  PASSED'];
+  if (lacksResponses(history)) {
+    return [
+      '  INCONCLUSIVE  No check failed, but no call got a response.',
+      '                Make sure that the system answers, and that the clients record each response with a "return" effect.',
+    ];
+  }
   return [
     '  INCONCLUSIVE  No check failed, but no schedule reached the goals that are marked "?".',
     '                Run more schedules, raise "duration", allow more faults, or give the clients more work.',
@@ -117,10 +133,14 @@ function failureLines(failure: MachineFailure): string[] {
   // Shrinking removes faults. The events may grow, because the violation can come later.
   const from = faults.length < original.faults ? ` (shrunk from ${original.faults})` : '';
   const size = `with ${plural(faults.length, 'fault')}${from}, after ${plural(events, 'event')}`;
+  const hasOmissions = timeline.some(isOmission);
   return [
     `  FAILED    in schedule ${schedule}, ${size}`,
     ...lines,
     '',
+    ...(hasOmissions
+      ? ['  timeline  This is an excerpt. Every event is in result.failure.fullTimeline.']
+      : []),
     `  replay    seed: ${JSON.stringify(seed)}, faults: ${faults.length === 0 ? '[]' : '['}`,
     ...faults.map((fault) => `    ${JSON.stringify(fault)},`),
     ...(faults.length === 0 ? [] : ['  ]']),

@@ -2,7 +2,7 @@
 import type { Microseconds } from '@lisping/protocol';
 import type { BaseFaultKind } from '../faults/fault.ts';
 import { combinedHash } from '../kernel/trace-hash.ts';
-import type { MachineFailure, MachinesResult } from './report.ts';
+import { lacksResponses, type MachineFailure, type MachinesResult } from './report.ts';
 import type { MachineOutcome } from './run.ts';
 
 export class Totals {
@@ -48,7 +48,8 @@ export class Totals {
 
   private verdictFor(failure: MachineFailure | null): MachinesResult['verdict'] {
     if (failure !== null) return this.hasTimedOut ? 'no-convergence' : 'failed';
-    return [...this.goals.values()].includes(0) ? 'inconclusive' : 'passed';
+    const hasMissedGoal = [...this.goals.values()].includes(0);
+    return hasMissedGoal || lacksResponses(this.history) ? 'inconclusive' : 'passed';
   }
 }
 

@@ -153,6 +153,6 @@ function summarize(skipped: readonly Entry[], repeats: ReadonlySet<Entry>): Time
   return [{ ...line, text: `${plural(skipped.length, 'event')} that repeat earlier ones` }];
 }
 
-function lineOf({ at, node, text }: Entry): TimelineLine {
+export function lineOf({ at, node, text }: Entry): TimelineLine {
   return { at, node, text, isViolation: false };
 }

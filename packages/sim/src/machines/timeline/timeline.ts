@@ -27,7 +27,7 @@ import {
   type Names,
 } from '../protocol.ts';
 import type { Violation } from '../run.ts';
-import { excerpt, focusTime, type Entry } from './excerpt.ts';
+import { excerpt, focusTime, lineOf, type Entry } from './excerpt.ts';
 import { formatValue, ValueSeries } from './values.ts';
 
 /** The faults that keep a message in the network. A timeline with one of them ends with the messages that are missing. */
@@ -83,6 +83,11 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
       ...this.missingMessages(at),
       { at, node: 'check', text, isViolation: true, title: name },
     ];
+  }
+
+  /** Returns a line for every entry. */
+  formatAll(): TimelineLine[] {
+    return this.entries.map(lineOf);
   }
 
   /** Returns lines for the oldest and the newest messages that are in the network at this time. */
