@@ -6,7 +6,8 @@ import { simulateRaft } from './simulation.ts';
 const SWARM = { seed: 'test', faults: 'swarm', schedules: 100 } as const;
 
 test('finds the stale read, with a schedule that the correct protocol survives', () => {
-  const { check, seed, faults } = simulateRaft('stale-read', SWARM).failure ?? expect.unreachable();
+  const { failure } = simulateRaft('stale-read', { ...SWARM, schedules: 1000 });
+  const { check, seed, faults } = failure ?? expect.unreachable();
   expect(check).toBe('the store is linearizable');
   expect(simulateRaft('none', { seed, faults }).failure).toBeNull();
 });

@@ -28,7 +28,7 @@ interface Storm {
   readonly choices: Choices;
   /** The nodes that the option `spare` does not exempt from faults, or all nodes if it lists every one. */
   readonly servers: readonly string[];
-  /** The duration of one of the system's own timers. The lengths of the faults are scaled by it. */
+  /** The length of a timeout that the system may have. The lengths of the faults are scaled by it. */
   readonly timer: Microseconds;
   /** No fault begins later. */
   readonly end: Microseconds;
@@ -51,7 +51,8 @@ const INGREDIENTS: readonly (readonly [draw: (storm: Storm) => BaseFault[], perc
   [partitions, 60],
   [brokenLinks, 25],
   [blockedMessages, 50],
-  [nodeTrouble, 30],
+  [nodeTrouble, 25],
+  [clockJumps, 30],
 ];
 
 /** The most faults of one ingredient that come and go. */
@@ -136,16 +137,26 @@ function crashesAtWrites(storm: Storm): BaseFault[] {
   });
 }
 
-/** Pauses, slow computation, full disks or clock jumps. */
+/** Pauses, slow computation or full disks. */
 function nodeTrouble(storm: Storm): BaseFault[] {
-  const { choices, timer } = storm;
-  const kind = choices.pick('pause', 'pause', 'slow', 'disk-full', 'clock');
+  const { choices } = storm;
+  const kind = choices.pick('pause', 'pause', 'slow', 'disk-full');
   return drawOutages(storm).map((outage) => {
     if (kind === 'slow') return { ...outage, kind, factor: choices.pick(2, 10) };
-    if (kind === 'clock')
-      return { ...outage, kind, offset: choices.between(-timer, timer), drift: 0 };
     return { ...outage, kind };
   });
+}
+
+/** Clocks jump in both directions, often past a deadline. A lease then ends on one node while its holder still works. */
+function clockJumps(storm: Storm): BaseFault[] {
+  const { system, choices, timer } = storm;
+  const farthest = choices.pick(timer, system.duration, system.timerMax);
+  return drawOutages(storm).map((outage) => ({
+    ...outage,
+    kind: 'clock',
+    offset: choices.between(-farthest, farthest),
+    drift: 0,
+  }));
 }
 
 function brokenLinks(storm: Storm): BaseFault[] {

@@ -218,7 +218,7 @@ test('storms use groups and kinds of message, and only the faults that are allow
   log.triggers.push({ kind: 'message', at: 0, node: 'a', peer: 'b', content: { type: 'vote' } });
   log.timers.add(1);
   log.timers.add(100_000);
-  const limits = { duration: 1_000_000, diskLatency: 0, timerMax: Infinity };
+  const limits = { duration: 1_000_000, diskLatency: 0, timerMax: 60_000_000 };
   const swarm = machineSwarm({
     ...limits,
     seed: 'a',
@@ -243,4 +243,32 @@ test('storms use groups and kinds of message, and only the faults that are allow
     { kind: 'loss', message: 'vote' },
   ])
     expect(faults).toContainEqual(expect.objectContaining(fault));
+});
+
+test('a fault outlasts a deadline that sets no timer', { tags: 'long' }, () => {
+  const client = (): Machine => {
+    const effects: MachineEffect[] = [];
+    const ping = (): void => {
+      effects.push({ kind: 'send', to: 'sessions', message: 'ping' });
+      effects.push({ kind: 'set-timer', timer: 'ping', after: 50_000 });
+    };
+    return { effects, start: ping, timer: ping };
+  };
+  const sessions = (): Machine => {
+    let lastPing = Infinity;
+    const receive = (now: number): void => {
+      if (now - lastPing > 5_000_000) throw new Error('no such session');
+      lastPing = now;
+    };
+    return { effects: [], receive };
+  };
+  const { failure } = simulateMachines({
+    nodes: { client, sessions },
+    seed: 'a',
+    schedules: 200,
+    faults: 'swarm',
+    without: ['clock'],
+    twice: false,
+  });
+  expect(failure?.detail).toContain('no such session');
 });
