@@ -42,7 +42,7 @@ export function replaceHost(currentHost: () => Host | null): () => void {
   const undo = [
     replaceFunction(os, 'hostname', ({ name }) => name),
     replaceFunction(os, 'availableParallelism', ({ cores }) => cores),
-    replaceFunction(os, 'cpus', ({ cores }) => Array(cores).fill(cpus()[0])),
+    replaceFunction(os, 'cpus', ({ cores }) => Array<unknown>(cores).fill(cpus()[0])),
     replaceFunction(os, 'userInfo', ({ user, uid }) => ({
       ...userInfo(),
       username: user,
