@@ -1,4 +1,5 @@
 // Says how much the faults have slowed a program. Its passes run one after the other, so their times add up.
+import { formatCount } from '@lisping/core';
 import type { SimulationResult } from '@lisping/sim';
 
 /** The simulated time from the start of a program to its success, over all its passes. */
@@ -30,15 +31,28 @@ export function sumJobTimes(results: readonly SimulationResult[]): JobTime | nul
   };
 }
 
-/** Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.59×)` and `27.0 s without faults`. */
-export function describeJobTime(time: JobTime): string[] {
+/**
+ * Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.59×)` and `27.0 s without faults`. If no fault was
+ * injected, it leaves out the ratios, which would show only how the seeds differ.
+ */
+export function describeJobTime(
+  time: JobTime,
+  { schedules, faults }: Pick<SimulationResult, 'schedules' | 'faults'>,
+): string[] {
+  const hasFaults = sum(Object.values(faults)) > 0;
   const seconds = (microseconds: number): string => `${(microseconds / 1e6).toFixed(1)} s`;
-  const withRatio = (microseconds: number): string =>
-    `${seconds(microseconds)} (${(microseconds / time.faultFreeMicroseconds).toFixed(2)}×)`;
-  const mean = withRatio(time.meanMicroseconds);
+  const describe = (microseconds: number): string => {
+    const ratio = (microseconds / time.faultFreeMicroseconds).toFixed(2);
+    return hasFaults ? `${seconds(microseconds)} (${ratio}×)` : seconds(microseconds);
+  };
+  const mean = describe(time.meanMicroseconds);
   const baseline = `${seconds(time.faultFreeMicroseconds)} without faults`;
-  if (time.schedules === 1) return [mean, baseline];
-  return [`mean ${mean}`, `slowest ${withRatio(time.slowestMicroseconds)}`, baseline];
+  if (schedules === 1) return [mean, baseline];
+  const label =
+    time.schedules < schedules
+      ? `mean of the ${formatCount(time.schedules)} that succeeded`
+      : 'mean';
+  return [`${label} ${mean}`, `slowest ${describe(time.slowestMicroseconds)}`, baseline];
 }
 
 function sum(values: readonly number[]): number {

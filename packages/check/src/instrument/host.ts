@@ -53,6 +53,7 @@ export function replaceHost(currentHost: () => Host | null): () => void {
       replaceFunction(process, name, ({ uid }) => uid),
     ),
     replaceValue(process, 'pid', () => currentHost()?.pid),
+    replaceValue(process, 'ppid', () => currentHost()?.pid),
   ];
   // Node has `navigator` since version 21.
   const navigator: unknown = Reflect.get(globalThis, 'navigator');

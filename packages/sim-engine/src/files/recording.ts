@@ -8,7 +8,7 @@ import {
   type SimulationResult,
   type TraceEvent,
 } from '@lisping/sim';
-import { describeJobTime, type JobTime } from '../job-time.ts';
+import { describeJobTime } from '../job-time.ts';
 import type { Recording, SimReply, SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { replayCommand } from '../replay/command.ts';
@@ -99,7 +99,11 @@ export class RunCollector {
         minimal: this.#command(reply.shrunk?.replay ?? reply.replay),
       },
       facts: [
-        ...factsOf(reply.title, this.#passes, reply.jobTime),
+        ...factsOf(
+          reply.title,
+          this.#passes,
+          reply.jobTime && describeJobTime(reply.jobTime, reply),
+        ),
         ...scheduleFact(this.#request, reply, run),
       ],
       runs: runs.map(encodeRun),
@@ -155,7 +159,7 @@ function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 
 function factsOf(
   { seed, replicas }: { readonly seed: string; readonly replicas: number },
   passes: readonly (readonly TraceEvent[])[],
-  jobTime: JobTime | null,
+  jobTime: readonly string[] | null,
 ): string[] {
   const microseconds = passes.reduce((sum, events) => sum + (events.at(-1)?.at ?? 0), 0);
   return [
@@ -163,7 +167,7 @@ function factsOf(
     plural(replicas, 'replica'),
     jobTime === null
       ? `${(microseconds / 1e6).toFixed(1)} s simulated`
-      : `job ${describeJobTime(jobTime).join(', ')}`,
+      : `job ${jobTime.join(', ')}`,
   ];
 }
 

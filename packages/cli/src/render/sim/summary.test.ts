@@ -91,6 +91,9 @@ function maxWidth(text: string): number {
 
 test("gives the job's time with and without faults", () => {
   expect(summarize({})).toContain('Job time  33.0 s (1.10×) | 30.0 s without faults');
+  expect(summarize({ schedules: 4, faults: {} })).toContain(
+    'mean of the 1 that succeeded 33.0 s | slowest',
+  );
 });
 
 test('wraps a long list of faults', () => {
