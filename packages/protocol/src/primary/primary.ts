@@ -51,6 +51,7 @@ import {
 } from './membership.ts';
 import { scoreboard, sendClusterStatus, sendJobStatus } from './status.ts';
 import { onLocationRequest, pushLocations } from './locations.ts';
+import { discountPause } from './pauses.ts';
 import { schedule } from './scheduler.ts';
 import { speculate } from './speculation.ts';
 import {
@@ -180,6 +181,8 @@ export class Primary implements Machine {
     const { state } = this;
     const gap = now - state.lastEventAt;
     if (state.lastEventAt >= 0 && gap > 2 * state.timing.tickInterval) {
+      // Up to one tick passes between two events even without a pause.
+      discountPause(state, gap - state.timing.tickInterval);
       state.gracePeriodUntil = now + state.timing.expiryTimeout;
       if (state.awaitedReplicas.size > 0) state.awaitUntil = state.gracePeriodUntil;
       state.pauseCheck = 'required';
