@@ -19,6 +19,16 @@ test('the primary and a majority of the replicas always heal', () => {
   expect(chooseMinority(permanent, 2).faults.size).toBe(0);
 });
 
+test.each([
+  ['primary,replica-0<->store', []],
+  ['primary,replica-0<->replica-1,replica-2,replica-3,replica-4', []],
+  ['primary,replica-0<->replica-1,replica-2', ['replica-1', 'replica-2']],
+])('the cut %s stays only if one whole end fits in the minority', (link, outside) => {
+  const { replicas, faults } = chooseMinority([cut(link)], 5);
+  expect([...replicas]).toEqual(outside);
+  expect(faults.size).toBe(outside.length > 0 ? 1 : 0);
+});
+
 test('a replica that never restarts counts toward the minority', () => {
   const crash: Fault = {
     kind: 'crash',
