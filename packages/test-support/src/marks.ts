@@ -10,6 +10,7 @@ import {
   type Effect,
   type EffectResult,
   type Epoch,
+  type HeartbeatResponse,
   type JobId,
   type JournalEntry,
   type Message,
@@ -73,6 +74,8 @@ export function noMarks(): MarkCounts {
 /** The history of one task within a schedule. */
 interface TaskTrack {
   readonly assigned: AttemptId[];
+  /** The attempts that were assigned while the primary let an earlier one keep running. */
+  readonly speculative: AttemptId[];
   readonly uploaded: AttemptId[];
   readonly revoked: AttemptId[];
   /** The attempts whose report has reached a primary. */
@@ -111,6 +114,7 @@ export class Marks implements Observer {
     const key = `${job} ${kind} ${task}`;
     const track = this.#tasks.get(key) ?? {
       assigned: [],
+      speculative: [],
       uploaded: [],
       revoked: [],
       reported: [],
@@ -164,6 +168,25 @@ export class Marks implements Observer {
       } else if (response.kind === 'heartbeat-response' || response.kind === 'register-response') {
         for (const attempt of response.attemptsToKill) this.#task(attempt).revoked.push(attempt);
       }
+      if (message.kind === 'heartbeat' && response.kind === 'heartbeat-response') {
+        this.#findSpeculativeAttempts(message.running, response);
+      }
+    }
+  }
+
+  /**
+   * Records the later attempt of each task whose running attempt the response leaves alive. An assignment does not
+   * say whether it is speculative, but the primary revokes an attempt before it retries the task.
+   */
+  #findSpeculativeAttempts(running: readonly AttemptId[], response: HeartbeatResponse): void {
+    const mayOmitKills = response.attemptsToKill.length === this.#world?.timing.pageSize;
+    if (response.resync || mayOmitKills) return;
+    for (const original of running) {
+      const { assigned, revoked, reported, speculative } = this.#task(original);
+      if (includesAttempt(original, revoked) || includesAttempt(original, reported)) continue;
+      const latest = assigned.at(-1);
+      if (latest?.epoch !== response.epoch || original.epoch !== response.epoch) continue;
+      if (!sameAttempt(latest, original)) speculative.push(latest);
     }
   }
 
@@ -277,13 +300,12 @@ export class Marks implements Observer {
   #onWon(attempt: AttemptId): void {
     const track = this.#task(attempt);
     track.won = attempt;
-    const { assigned, uploaded, succeeded } = track;
+    const { speculative, uploaded, succeeded } = track;
     // Another success arrived after the winner's, and before the winner's was durable.
     if (includesAttempt(attempt, succeeded.slice(0, -1))) {
       this.#counts['two attempts of a task finished together']++;
     }
-    const [first] = assigned;
-    if (first !== undefined && first.epoch === attempt.epoch && !sameAttempt(first, attempt)) {
+    if (includesAttempt(attempt, speculative)) {
       this.#counts['speculative attempt won']++;
     }
     if (uploaded.some((other) => !sameAttempt(other, attempt))) {

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { Marks, MARKS, noMarks } from '@lisping/test-support/marks';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
 import { simulate } from '../../src/run/simulate.ts';
+import { clusterOptions } from '../support/run-schedule.ts';
 
 const wordCount = job({
   name: 'word-count',
@@ -42,4 +43,22 @@ test('the swarm hits every mark within 1,000 schedules', { tags: 'long' }, () =>
     onSchedule: () => missing().length > 0,
   });
   expect(missing()).toEqual([]);
+});
+
+test('a retry does not count as a speculative attempt', () => {
+  const countWins = (noSpeculation: true | undefined): number => {
+    const counts = noMarks();
+    simulate({
+      ...clusterOptions('default'),
+      faults: [
+        { kind: 'slow', target: 'replica-0', at: 1_000_000, until: 200_000_000, factor: 10 },
+        { kind: 'cut', target: 'replica-1<->*', at: 2_000_000, until: 9_000_000 },
+      ],
+      knobs: { noSpeculation },
+      observe: () => [new Marks(counts)],
+    });
+    return counts['speculative attempt won'];
+  };
+  expect(countWins(true)).toBe(0);
+  expect(countWins(undefined)).toBeGreaterThan(0);
 });
