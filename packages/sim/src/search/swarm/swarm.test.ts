@@ -27,7 +27,9 @@ test('every scenario occurs, has a unique name and gives valid faults', { tags: 
       parseFaults(faults, options.replicas);
     }
   });
-  expect([...seen].sort()).toEqual([...SCENARIOS.map(({ name }) => name), 'report-races'].sort());
+  expect([...seen].sort()).toEqual(
+    [...SCENARIOS.map(({ name }) => name), 'report-races', 'storm'].sort(),
+  );
 });
 
 test('a failure names its scenarios', () => {
