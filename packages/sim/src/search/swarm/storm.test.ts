@@ -8,10 +8,10 @@ const makespan = 20_000_000;
 /** The end of a run that slow transfers have made ten times as long. */
 const lastEvent: InjectionPoint = {
   at: 10 * makespan,
-  source: 'message',
-  kind: 'job-status',
+  source: 'journal',
+  kind: 'job-outcome',
   node: 'primary',
-  peer: 'client',
+  peer: null,
   task: null,
 };
 
@@ -40,9 +40,14 @@ test('a storm spreads its faults over the slowed run', () => {
   expect(late.length).toBeGreaterThan(allFaults.length / 3);
 });
 
-test.each(['crash', 'cancel', 'output-deleted'])(
+test.each(['crash', 'output-deleted'])(
   'a storm leaves out %s, which is excluded or ends the job',
   (kind) => {
     expect(allFaults.map((fault) => fault.kind)).not.toContain(kind);
   },
 );
+
+test('a storm cancels a job only as it ends', () => {
+  const times = allFaults.filter(({ kind }) => kind === 'cancel').map(({ at }) => at);
+  expect(new Set(times)).toEqual(new Set([lastEvent.at]));
+});
