@@ -257,7 +257,7 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
       .filter((e) => e.role !== 'option').length`;
     expect(await page.evaluate(unnamed)).toBe(0);
     expect(await page.getAttribute('.scroller canvas', 'aria-label')).toMatch(
-      /events on \d+ nodes/,
+      /trace entries on \d+ nodes/,
     );
   });
 
