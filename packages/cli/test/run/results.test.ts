@@ -1,7 +1,8 @@
 // The results of `run()` without an output: they stay readable, and hold no file descriptors.
 import { readdirSync, statSync } from 'node:fs';
+import { scratch } from '@lisping/test-support/cli';
 import { fromRows, outputs, run } from 'lisping';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 
 const rows = fromRows([1, 2]);
 
@@ -21,6 +22,11 @@ async function collect<T>(results: AsyncIterable<T>): Promise<T[]> {
 }
 
 test('descriptors do not grow with the number of runs', { tags: ['needs-proc'] }, async () => {
+  // Other test files of this process leave unread results. A temporary directory of its own keeps this test out of their store.
+  vi.stubEnv('TMPDIR', scratch());
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+  });
   const first = await run(rows);
   const before = countDescriptors();
   await collect(await run(rows));

@@ -2,9 +2,14 @@
 //
 // Each workspace has a listening socket, and a caller may never read its results. So the unread results of all runs
 // share one workspace, which is removed with the last of them.
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { removeQuietly, withWriteErrors, type LocalWorkspace } from '@lisping/io';
+import {
+  removeQuietly,
+  renameWithRetrySync,
+  withWriteErrors,
+  type LocalWorkspace,
+} from '@lisping/io';
 
 export interface StoredResults {
   readonly paths: readonly string[];
@@ -25,7 +30,7 @@ export function storeResults(files: readonly string[], workspace: LocalWorkspace
   const store = findStoreBeside(workspace) ?? { workspace, unread: new Set() };
   const paths = files.map((file) => {
     const path = join(store.workspace.path, `results-${storedFiles++}`);
-    withWriteErrors(path, () => renameSync(file, path));
+    withWriteErrors(path, () => renameWithRetrySync(file, path));
     return path;
   });
   if (store.workspace !== workspace) workspace.remove();
