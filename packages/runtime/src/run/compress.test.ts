@@ -21,7 +21,7 @@ const count = job({
 
 it('writes a gzip file for every part, even an empty one, and describes the stored files', async () => {
   await run(count, withSettings({ input, output, compress: 'gzip' }));
-  const options = { input, output, reduces: 5, overwrite: true };
+  const options = { input, output, reduces: 5, mode: { kind: 'replace-unpartitioned' } } as const;
   const { parts } = await run(count, withSettings({ ...options, compress: 'gzip' }));
   const names = [0, 1, 2, 3, 4].map((n) => `part-0000${n}.gz`);
   expect(readdirSync(output).sort()).toEqual(['_SUCCESS', ...names]);
