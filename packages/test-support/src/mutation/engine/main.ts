@@ -14,7 +14,7 @@ const USAGE = `Usage: npm run -s mutants -- [NAME...] [FLAGS]
 Runs the swarm against the named mutants, or against all of them.
 Exits with 1 if a mutant survives that is not marked as a known survivor.
 
-  --schedules N    Schedules per mutant [default: 1000]
+  --schedules N    Schedules per mutant [default: 3000]
   --seed TEXT      Seed of the schedules [default: mutants]
   --sample         Run one mutant of each source file, as CI does`;
 
@@ -32,7 +32,7 @@ function parseCommandLine(): { mutants: readonly Mutant[]; schedules: number; se
     const { values, positionals } = parseArgs({
       allowPositionals: true,
       options: {
-        schedules: { type: 'string', default: '1000' },
+        schedules: { type: 'string', default: '3000' },
         seed: { type: 'string', default: 'mutants' },
         sample: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h' },
