@@ -1,5 +1,6 @@
 // Interprets the paths that users type. A comma-separated list is split as Hadoop does: commas inside
-// braces do not split. There is no escape, so a name with a comma must be a glob: `a{\,}b`.
+// braces do not split. There is no escape, so `escapeLiteralPaths` first turns an existing name with a
+// comma into a glob: `a{\,}b`.
 import { LispingError } from '../../errors/lisping-error.ts';
 
 /** Splits `a,{b,c}/d` into `a` and `{b,c}/d`. Throws `LISPING_E_USAGE` for an empty path. */
