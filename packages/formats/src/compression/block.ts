@@ -4,7 +4,6 @@ import { zlib } from '../libraries.ts';
 import { ByteQueue } from './decoder.ts';
 import { decodeMembers } from './decompress.ts';
 import { uncompressSnappy } from './snappy.ts';
-import { headerOfOnlyFrame } from './zstd.ts';
 
 /** `snappy` has Hadoop's framing. The raw codecs have no header and no checksum. */
 export type BlockCodec = Compression | 'raw-snappy' | 'raw-deflate' | 'brotli';
@@ -28,8 +27,7 @@ export function decompressBlock(
   bytesMax: number,
 ): Uint8Array {
   if (codec === 'raw-snappy') return uncompressSnappy(compressed, bytesMax);
-  if (codec === 'zstd') return decompressZstd(compressed, bytesMax);
-  if (codec !== 'snappy' && codec !== 'bzip2') {
+  if (codec !== 'snappy' && codec !== 'bzip2' && codec !== 'zstd') {
     const options = { maxOutputLength: Math.max(1, bytesMax), info: true };
     // Node's types do not know that `info` changes the result.
     const { buffer, engine } = zlib()[NATIVE[codec]](compressed, options) as unknown as WithInfo;
@@ -39,28 +37,6 @@ export function decompressBlock(
     throw new Error('a block is longer than its compressed data');
   }
   return decodeAll(codec, compressed, bytesMax);
-}
-
-/**
- * Uses Node's decoder, if it has one, for a block that is one complete frame. Its versions differ
- * in how they treat a truncated frame, and the bytes after a frame.
- */
-function decompressZstd(compressed: Uint8Array, bytesMax: number): Uint8Array {
-  const { zstdDecompressSync } = zlib();
-  const frame = zstdDecompressSync === undefined ? null : headerOfOnlyFrame(compressed);
-  if (zstdDecompressSync === undefined || frame === null)
-    return decodeAll('zstd', compressed, bytesMax);
-  let cause: unknown;
-  try {
-    const bytes = zstdDecompressSync(compressed, { maxOutputLength: Math.max(1, bytesMax) });
-    const hasDeclaredSize = frame.contentSize === null || frame.contentSize === bytes.length;
-    if (hasDeclaredSize && bytes.length <= bytesMax) return plain(bytes);
-  } catch (error) {
-    cause = error;
-  }
-  // This throws the error that every version of Node reports, unless fzstd misses the corruption.
-  decodeAll('zstd', compressed, bytesMax);
-  throw new Error('invalid zstd data', { cause });
 }
 
 function decodeAll(codec: Compression, compressed: Uint8Array, bytesMax: number): Uint8Array {
