@@ -3,16 +3,13 @@
 // A column is stored as a sequence of pages. With pages of 1,000 rows, reading row 2,500 parses only the headers of the
 // first two pages, and decompresses the third.
 import type { DecodedArray } from 'hyparquet';
+import type { ColumnCursor, Rows } from '../columnar/column-cursor.ts';
+import { ReusedArray } from '../columnar/reused-array.ts';
 import type { FlatVector } from '../schema/vectors.ts';
-import {
-  wrongRowsError,
-  type ColumnCursor,
-  type ColumnInGroup,
-  type Rows,
-} from './column-cursor.ts';
+import { wrongRowsError, type ColumnInGroup } from './column-in-group.ts';
 import { ROW_LEVELS, withinOptional } from './nested/levels.ts';
 import type { PageValues } from './page-values.ts';
-import { pagesOf, ReusedArray, type Page, type StoredPage } from './pages.ts';
+import { pagesOf, type Page, type StoredPage } from './pages.ts';
 import { converterOf, isText, type Convert } from './values.ts';
 import { vectorValues } from './vectors.ts';
 

@@ -1,6 +1,7 @@
 // The position in a nested column of a row group. The pages of its leaves end at different rows, so it decodes them all
 // when the first row is needed. It then builds the values of only those rows that are asked for.
-import type { ColumnCursor, ColumnInGroup, Rows } from '../column-cursor.ts';
+import type { ColumnCursor, Rows } from '../../columnar/column-cursor.ts';
+import type { ColumnInGroup } from '../column-in-group.ts';
 import { createAssembler, type Assemble } from './assembly.ts';
 import { decodeLeaves } from './leaf-entries.ts';
 import { describeStored } from './stored-parts.ts';

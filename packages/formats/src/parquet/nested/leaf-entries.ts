@@ -1,7 +1,7 @@
 // Decodes the leaves of a nested column in one row group. It also checks that their levels describe the same rows,
 // since the assembly would otherwise mix the values of different rows.
 import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
-import { wrongRowsError, type ColumnInGroup } from '../column-cursor.ts';
+import { wrongRowsError, type ColumnInGroup } from '../column-in-group.ts';
 import { PageBuffers, pagesOf } from '../pages.ts';
 import { isText } from '../values.ts';
 import { ROW_LEVELS, withinList, withinOptional, type Levels } from './levels.ts';

@@ -3,7 +3,7 @@
 // To get 4 of 1,000 rows, it takes one from each run of 250. The place within a run varies, since the data may have a
 // period. The choice depends only on the file, so every host draws the same sample, whatever its splits.
 import { mix32 } from '@lisping/core';
-import type { Group } from './footer.ts';
+import type { RowGroup } from './row-groups.ts';
 
 /**
  * The size above which a row counts as several. The share to sample is chosen for rows of a typical size, so a file of
@@ -13,7 +13,7 @@ const ROW_BYTES_MAX = 4096;
 
 /** Returns a mask with 1 for each row to skip. `deleted` is such a mask too, and its rows stay skipped. */
 export function thinRows(
-  group: Group,
+  group: RowGroup,
   share: number,
   deleted: Uint8Array | null,
 ): Uint8Array | null {

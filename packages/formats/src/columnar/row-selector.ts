@@ -1,4 +1,4 @@
-// Selects the rows of a Parquet file that its table has not deleted, and that pass a task's column tests (ADR 81). A
+// Selects the rows of a columnar file that its table has not deleted, and that pass a task's column tests (ADR 81). A
 // test judges each entry of a dictionary once, however many rows have it.
 //
 // A column test predicts from one column that the program's filters will drop a row. For `row.country === 'DE'` and the
@@ -7,7 +7,7 @@ import type { ColumnTest, ColumnTests } from '@lisping/core';
 import type { FileColumns } from '../binary/table-input.ts';
 import type { FlatVector, Vector } from '../schema/vectors.ts';
 import type { ColumnCursor } from './column-cursor.ts';
-import { ReusedArray } from './pages.ts';
+import { ReusedArray } from './reused-array.ts';
 
 /**
  * A test earns credit for each row that it drops, pays `COST` for its work, and runs only while it has credit. So a

@@ -1,0 +1,53 @@
+// The layout that Parquet and ORC share. A file is a sequence of row groups, which ORC calls stripes. A group stores
+// each column in separate chunks of bytes.
+import type { ByteRange, Decoder, FormatContext, RangeReader } from '@lisping/core';
+import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
+
+/** Whole rows are about ten times as large as their file, but most programs use only some columns. */
+export const COMPRESSION_RATIO = 4;
+
+export interface RowGroup extends ByteRange {
+  readonly rows: number;
+}
+
+/** Divides a file of `size` bytes. As in parquet-java, a group belongs to the split that would hold its middle. */
+export function splitBetweenGroups(groups: readonly RowGroup[], size: number, splitBytes: number): ByteRange[] {
+  const starts = [0];
+  for (const { start, length } of groups.slice(1))
+    if (start + length / 2 - starts.at(-1)! > splitBytes && start > starts.at(-1)!)
+      starts.push(start);
+  return starts.map((start, at) => ({ start, length: (starts[at + 1] ?? size) - start }));
+}
+
+export function groupsInSplit<G extends RowGroup>(groups: readonly G[], { start, length }: ByteRange): G[] {
+  return groups.filter((group) => group.start >= start && group.start < start + length);
+}
+
+/** Reads adjacent chunks with one request. */
+export function* readChunks<Chunk extends ByteRange>(chunks: readonly Chunk[]): RangeReader<Map<Chunk, Uint8Array>> {
+  const runs: Chunk[][] = [];
+  const endOf = ({ start, length }: ByteRange): number => start + length;
+  for (const chunk of chunks.toSorted((a, b) => a.start - b.start)) {
+    const run = runs.at(-1);
+    if (run !== undefined && endOf(run.at(-1)!) === chunk.start) run.push(chunk);
+    else runs.push([chunk]);
+  }
+  const fetched = new Map<Chunk, Uint8Array>();
+  for (const run of runs) {
+    const { start } = run[0]!;
+    const bytes = yield { start, length: endOf(run.at(-1)!) - start };
+    for (const chunk of run)
+      fetched.set(chunk, bytes.subarray(chunk.start - start, endOf(chunk) - start));
+  }
+  return fetched;
+}
+
+/** Returns a decoder that reports invalid UTF-8, at the offset of the group. */
+export function textDecoder(file: string, group: RowGroup, context: FormatContext): Decoder {
+  return (bytes, start, end) => {
+    const text = context.decode(bytes, start, end);
+    if (text.includes('\uFFFD') && isInvalid(context, bytes, start, end))
+      reportInvalidText(context, 'lines', file, group.start);
+    return text;
+  };
+}
