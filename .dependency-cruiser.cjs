@@ -110,7 +110,7 @@ module.exports = {
       core,
       '^(node:)?(fs|module|zlib)$',
       npm('csv-parse', 'iconv-lite', 'hysnappy', 'pako', 'unbzip2-stream'),
-      npm('hyparquet', 'hyparquet-compressors', 'hyparquet-writer'),
+      npm('hyparquet', 'hyparquet-compressors', 'hyparquet-writer', 'pbf'),
     ),
     {
       name: 'formats-without-files',

@@ -14,6 +14,7 @@ import { JSON_ARRAY_HINT } from '../lines/json-hints.ts';
 import { jsonLines } from '../lines/json-lines.ts';
 import { parseExactly } from '../lines/json-numerals.ts';
 import { lines } from '../lines/lines.ts';
+import { orcColumns, orcWithoutUnions } from '../orc/describe.ts';
 import { parquetColumns } from '../parquet/describe.ts';
 import { parquet } from '../parquet/parquet.ts';
 import { partitionsOf } from '../schema/partitions.ts';
@@ -21,7 +22,7 @@ import { partitionValue } from '../schema/read-row.ts';
 import { columnsOf, type Schema } from '../schema/schema.ts';
 import { convertValue } from '../schema/typed-values.ts';
 import { sequenceFile } from '../sequence-file/sequence-file.ts';
-import { AVRO, HEAD_BYTES, PARQUET, SEQUENCE_FILE } from '../text/signatures.ts';
+import { AVRO, HEAD_BYTES, ORC, PARQUET, SEQUENCE_FILE } from '../text/signatures.ts';
 import { isRow } from '../types/convert.ts';
 import type { Declaration } from '../types/declaration.ts';
 import { DATETIME } from '../types/times.ts';
@@ -127,6 +128,10 @@ function* readContent(
     const { columns, rowCount } = yield* parquetColumns(size, isWholeTable);
     return tableContent('parquet', rows, columns, isWholeTable && rows.length === rowCount);
   }
+  if (ORC.test(head)) {
+    const rows = yield* read(orcWithoutUnions());
+    return tableContent('orc', rows, yield* orcColumns(path, size), false);
+  }
   if (AVRO.test(head))
     return tableContent('avro', yield* read(avro()), yield* avroColumns(path, size), false);
   if (SEQUENCE_FILE.test(head)) {
@@ -181,13 +186,15 @@ function sentencesOf(format: string, { widened, omitted }: TypeNotes): string[] 
   const sentences: string[] = [];
   // A dataset can read JSON without a schema, but not Parquet or Avro.
   const place = format === 'jsonLines' ? '' : ', in a job()';
+  // orc() never reads a union.
+  const remedy = format === 'orc' ? '' : ` To read these too, use ${format}() without a schema${place}.`;
   if (widened.length > 0)
     sentences.push(
       `A copy has the same values, but other types, in: ${widened.join(', ')}. It fails at a value that does not fit.`,
     );
   if (omitted.length > 0)
     sentences.push(
-      `A schema has no type for these columns: ${omitted.join(', ')}. To read these too, use ${format}() without a schema${place}.`,
+      `A schema has no type for these columns: ${omitted.join(', ')}.${remedy}`,
     );
   return sentences;
 }

@@ -22,6 +22,7 @@ const EXCLUDE = `Choose an input pattern that matches only the text files. ${AS_
 
 /** The first page starts with its header or, if that is encrypted, with the header's length. */
 export const PARQUET: RegExp = /^PAR[1E](\x15|[^]{2}\0\0)/;
+export const ORC: RegExp = /^ORC[^]*[\0\x04-\x08]/;
 export const AVRO: RegExp = /^Obj\x01[^]*(\x16avro\.schema|\0)/;
 export const SEQUENCE_FILE: RegExp = /^SEQ[\x04-\x06]/;
 
@@ -34,7 +35,7 @@ const BINARY: readonly Signature[] = [
   [PARQUET, 'a Parquet file', readWith('parquet')],
   [AVRO, 'an Avro file', readWith('avro')],
   [SEQUENCE_FILE, 'a Hadoop SequenceFile', readWith('sequenceFile')],
-  [/^ORC[^]*[\0\x04-\x08]/, 'an ORC file', convert('Hive or Spark')],
+  [ORC, 'an ORC file', readWith('orc')],
   [/^ARROW1\0\0/, 'an Arrow file', convert('pyarrow')],
   [/^RCF\x01[^]*\0/, 'an RCFile', convert('Hive')],
   [/^SQLite format 3\0/, 'an SQLite database', convert('`sqlite3 -csv`')],

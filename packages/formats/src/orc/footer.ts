@@ -1,0 +1,115 @@
+// Reads the end of an ORC file. The last byte is the length of the postscript, which gives the compression and the
+// length of the footer before it. The footer lists the types and the stripes.
+import type { ByteRange, RangeReader } from '@lisping/core';
+import type { RowGroup } from '../columnar/row-groups.ts';
+import type { ZoneRules } from '../legacy-time/time-zone.ts';
+import { decompressMetadata, findCodec, type Codec } from './compression.ts';
+import { FOOTER, Message, POSTSCRIPT, STRIPE } from './message.ts';
+import { parseTypes, type OrcStruct } from './types.ts';
+import { COPY_HINT, unsupportedError } from './unsupported.ts';
+
+export const MAGIC = 'ORC';
+/** Most footers are shorter, and then take one request. */
+const TAIL_BYTES = 32_768;
+const CALENDAR = { unknown: 0, hybrid: 1 } as const;
+const JAVA_WRITER = 0;
+/** The columns in which a transactional table wraps each inserted, updated or deleted row. */
+const ACID_COLUMNS = 'operation,originaltransaction,bucket,rowid,currenttransaction,row';
+
+export interface Footer {
+  readonly root: OrcStruct;
+  /** The stripes that have rows, in file order. */
+  readonly stripes: readonly Stripe[];
+  readonly codec: Codec;
+  /** True if days before 1582-10-15 are counted in the Julian calendar. */
+  readonly isHybrid: boolean;
+  readonly zoneRules: ZoneRules;
+}
+
+/** Its range covers its streams, and then its own footer. */
+export interface Stripe extends RowGroup {
+  readonly footer: ByteRange;
+}
+
+interface Tail {
+  readonly postscript: Message;
+  readonly footer: Message;
+  readonly codec: Codec;
+}
+
+/** @throws `LISPING_E_INPUT_READ` for a feature that is not supported, and a plain `Error` for a corrupt file. */
+export function* readFooter(file: string, size: number): RangeReader<Footer> {
+  const { footer, codec } = yield* readTail(file, size);
+  const root = parseTypes(footer.messages(FOOTER.types));
+  // Without its key, an encrypted column would read as its mask, such as null.
+  if (footer.has(FOOTER.encryption))
+    throw unsupportedError(file, 'it has encrypted columns', `${COPY_HINT} The copy is not encrypted.`);
+  if (root.fields.map(({ name }) => name.toLowerCase()).join() === ACID_COLUMNS) {
+    const hint = "Such files hold changes, which Hive must merge. Export the table with Hive, as in `CREATE EXTERNAL TABLE copy STORED AS ORC AS SELECT * FROM original` (without EXTERNAL before Hive 3), and read the copy.";
+    throw unsupportedError(file, 'it belongs to a transactional (ACID) table', hint);
+  }
+  const isFromJava = footer.number(FOOTER.writer) === JAVA_WRITER;
+  const calendar = footer.number(FOOTER.calendar);
+  return {
+    root,
+    stripes: parseStripes(footer, size),
+    codec,
+    isHybrid: calendar === CALENDAR.unknown ? isFromJava : calendar === CALENDAR.hybrid,
+    zoneRules: isFromJava ? 'java.util' : 'java.time',
+  };
+}
+
+export function* readTail(file: string, size: number): RangeReader<Tail> {
+  const last = (length: number): ByteRange => ({ start: size - length, length });
+  const end = yield last(Math.min(size, TAIL_BYTES));
+  // Hive 0.11 writes the magic number only at the start.
+  const endsWithMagic = isMagic(end.subarray(-1 - MAGIC.length, -1));
+  if (!endsWithMagic && !isMagic(yield { start: 0, length: MAGIC.length }))
+    throw new Error(`it does not start with "${MAGIC}"`);
+  const postscriptBytes = (end.at(-1) ?? 0) + 1;
+  const postscript = parsePostscript(end.subarray(-postscriptBytes, -1));
+  const [major = 0, minor = 0] = postscript.numbers(POSTSCRIPT.version);
+  if (major > 0) throw unsupportedError(file, `it has version ${major}.${minor} of ORC`, COPY_HINT);
+  const codec = findCodec(file, postscript.number(POSTSCRIPT.compression), postscript.number(POSTSCRIPT.chunkBytes));
+  const length = postscript.number(POSTSCRIPT.footerLength) + postscriptBytes;
+  const tail = length > end.length ? yield last(length) : end;
+  const footer = new Message(decompressMetadata(tail.subarray(-length, -postscriptBytes), codec));
+  return { postscript, footer, codec };
+}
+
+function isMagic(bytes: Uint8Array): boolean {
+  return Buffer.from(bytes).toString('latin1') === MAGIC;
+}
+
+function parsePostscript(bytes: Uint8Array): Message {
+  let cause: unknown;
+  try {
+    const postscript = new Message(bytes);
+    if (postscript.number(POSTSCRIPT.footerLength) > 0) return postscript;
+  } catch (error) {
+    cause = error;
+  }
+  throw new Error('it does not end with a footer, so it may be truncated', { cause });
+}
+
+function parseStripes(footer: Message, size: number): Stripe[] {
+  const stripes = Array.from(footer.messages(FOOTER.stripes), parseStripe).filter(({ rows }) => rows > 0);
+  let end = MAGIC.length;
+  let rows = 0;
+  for (const stripe of stripes) {
+    if (stripe.start < end) throw new Error('its stripes overlap');
+    end = stripe.start + stripe.length;
+    rows += stripe.rows;
+  }
+  if (end > size) throw new Error('a stripe lies outside the file');
+  if (footer.has(FOOTER.rows) && rows !== footer.number(FOOTER.rows))
+    throw new Error('its stripes do not add up to its number of rows');
+  return stripes;
+}
+
+function parseStripe(message: Message): Stripe {
+  const start = message.number(STRIPE.start);
+  const streamBytes = message.number(STRIPE.indexLength) + message.number(STRIPE.dataLength);
+  const footer = { start: start + streamBytes, length: message.number(STRIPE.footerLength) };
+  return { start, length: streamBytes + footer.length, rows: message.number(STRIPE.rows), footer };
+}

@@ -1,0 +1,34 @@
+// What the decoders of scalar columns take and return. They produce the physical values of the matching Parquet type,
+// so that both formats convert values to the types of a schema with the same code.
+import type { Decoder } from '@lisping/core';
+import type { DecodedArray, SchemaElement } from 'hyparquet';
+import type { TimeZone } from '../legacy-time/time-zone.ts';
+import type { ColumnStreams } from './stripe.ts';
+
+/** The fetched columns of one stripe. */
+export interface StripeSource {
+  readonly streamsOf: (id: number) => ColumnStreams;
+  readonly decodeText: Decoder;
+  /** True if days before 1582-10-15 are counted in the Julian calendar. */
+  readonly isHybrid: boolean;
+  /** Returns the writer's zone. It throws if that is unknown, so only a TIMESTAMP column calls it. */
+  readonly findZone: () => TimeZone;
+}
+
+/** Some values of a column, without its nulls. */
+export interface PhysicalValues {
+  readonly element: SchemaElement;
+  readonly values: DecodedArray;
+  /** Present if `values` is a dictionary. These are then the positions of the column's values in it. */
+  readonly keys?: Int32Array;
+}
+
+/** Moves past `count` values. The result finishes decoding them, and is not called if a filter drops all their rows. */
+export type NextValues = (count: number) => () => PhysicalValues;
+
+/** Like `Array.from({ length }, …)`, which is several times slower. */
+export function createArray<T>(length: number, create: (at: number) => T): T[] {
+  const values: T[] = [];
+  for (let at = 0; at < length; at++) values.push(create(at));
+  return values;
+}

@@ -1,0 +1,72 @@
+// Reads the stripes of an ORC file, and fetches only the streams of the columns in use (ADR 98).
+import type { FormatContext, InputFormat, RangeReader } from '@lisping/core';
+import { binaryFormat } from '../binary/binary-format.ts';
+import type { Project } from '../binary/table-input.ts';
+import { GroupReader } from '../columnar/group-reader.ts';
+import { COMPRESSION_RATIO, groupsInSplit, splitBetweenGroups, textDecoder } from '../columnar/row-groups.ts';
+import { findTimeZone, type TimeZone } from '../legacy-time/time-zone.ts';
+import { StripeCursor } from './cursor.ts';
+import { readFooter, type Footer, type Stripe } from './footer.ts';
+import { openPages } from './pages.ts';
+import { chooseParts, idsOf, type Part } from './parts.ts';
+import { fetchStreams, readStripeFooter } from './stripe.ts';
+import type { OrcStruct } from './types.ts';
+import { unsupportedError } from './unsupported.ts';
+
+/** How another format that reads ORC files differs from `orc()`. */
+export interface OrcDialect {
+  /** Renames or removes fields at any depth, before they are matched with the schema. Each type keeps its `id`. */
+  readonly renameColumns?: (root: OrcStruct, file: string, context: FormatContext) => OrcStruct;
+  /** Names the writer's zone. It is called only to read a TIMESTAMP from a stripe that names none. [default: UTC] */
+  readonly defaultZone?: (file: string) => string;
+}
+
+interface OpenFile {
+  readonly file: string;
+  readonly footer: Footer;
+  readonly dialect: OrcDialect;
+  readonly context: FormatContext;
+}
+
+export function orcInput(project: Project, dialect: OrcDialect = {}): InputFormat<unknown> {
+  return binaryFormat({
+    name: 'orc',
+    kind: 'ORC file',
+    compressionRatio: COMPRESSION_RATIO,
+    *planSplits({ path, size }, splitBytes) {
+      return splitBetweenGroups((yield* readFooter(path, size)).stripes, size, splitBytes);
+    },
+    *read({ file, fileSize, start, length }, emit, context) {
+      const footer = yield* readFooter(file, fileSize);
+      // A file without rows, such as an empty bucket of Hive, may declare no columns.
+      if (footer.stripes.length === 0) return;
+      const root = dialect.renameColumns?.(footer.root, file, context) ?? footer.root;
+      const names = root.fields.map(({ name }) => name);
+      const projection = project(file, names, context);
+      const columns = projection.columns.map((column) => chooseParts(root, { ...column, file }));
+      const reader = new GroupReader({ file, projection, columns, emit, context });
+      for (const stripe of groupsInSplit(footer.stripes, { start, length }))
+        yield* readStripe(stripe, reader, { file, footer, dialect, context });
+    },
+  });
+}
+
+function* readStripe(stripe: Stripe, reader: GroupReader<Part>, open: OpenFile): RangeReader<void> {
+  const { codec, isHybrid } = open.footer;
+  const stripeFooter = yield* readStripeFooter(stripe, codec);
+  const decodeText = textDecoder(open.file, stripe, open.context);
+  const findZone = (): TimeZone => findWriterZone(stripeFooter.zone, open);
+  yield* reader.read(stripe, function* (parts) {
+    const streamsOf = yield* fetchStreams(stripeFooter, new Set(parts.flatMap(idsOf)), codec);
+    const source = { streamsOf, decodeText, isHybrid, findZone };
+    return parts.map((part) => new StripeCursor(stripe, openPages(part, source)));
+  });
+}
+
+function findWriterZone(recorded: string | undefined, { file, footer, dialect }: OpenFile): TimeZone {
+  const name = recorded ?? dialect.defaultZone?.(file) ?? 'UTC';
+  const zone = findTimeZone(name, footer.zoneRules);
+  if (zone !== undefined) return zone;
+  const hint = 'Leave out its TIMESTAMP columns. If the zone is new, use a later version of Node.';
+  throw unsupportedError(file, `its times are in the zone ${JSON.stringify(name)}`, hint);
+}

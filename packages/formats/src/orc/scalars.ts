@@ -1,0 +1,125 @@
+// Decodes the values of a scalar column in one stripe.
+import type { DecodedArray, SchemaElement } from 'hyparquet';
+import { fromHybridDay } from '../legacy-time/hybrid-calendar.ts';
+import { UTC } from '../legacy-time/time-zone.ts';
+import type { ScalarType } from '../types/column-type.ts';
+import { STRING } from '../types/strings.ts';
+import { openBooleans, openBytes } from './byte-runs.ts';
+import { openDecimals } from './decimals.ts';
+import { openIntegers, openOffsets } from './integer-runs.ts';
+import { narrow, type Longs } from './longs.ts';
+import { createArray, type NextValues, type StripeSource } from './physical.ts';
+import type { Next, Stream } from './stream.ts';
+import type { ColumnStreams } from './stripe.ts';
+import { openTimestamps } from './timestamps.ts';
+import type { OrcScalar } from './types.ts';
+
+const BOOLEAN: SchemaElement = { name: '', type: 'BOOLEAN' };
+const INT32: SchemaElement = { name: '', type: 'INT32' };
+const INT64: SchemaElement = { name: '', type: 'INT64' };
+const FLOAT: SchemaElement = { name: '', type: 'FLOAT' };
+const DOUBLE: SchemaElement = { name: '', type: 'DOUBLE' };
+const DATE: SchemaElement = { name: '', type: 'INT32', converted_type: 'DATE' };
+const BINARY: SchemaElement = { name: '', type: 'BYTE_ARRAY' };
+const TEXT: SchemaElement = { name: '', type: 'BYTE_ARRAY', converted_type: 'UTF8' };
+
+/** A dictionary is read in steps of so many entries, so that a corrupt size fails before it claims memory. */
+const DICTIONARY_STEP = 4096;
+const DICTIONARY_SIZE_MAX = 50_000_000;
+
+type DecodeSlice = (bytes: Uint8Array, start: number, end: number) => string | Uint8Array;
+
+/** `wanted` is the column's type in the schema, if it has one. */
+export function openScalars(type: OrcScalar, wanted: ScalarType | undefined, source: StripeSource): NextValues {
+  const { isHybrid, decodeText } = source;
+  const streams = source.streamsOf(type.id);
+  switch (type.kind) {
+    case 'boolean': {
+      const next = openBooleans(streams.open('data'));
+      return eagerly(BOOLEAN, (count) => createArray(count, next));
+    }
+    case 'tinyint': {
+      const next = openBytes(streams.open('data'));
+      return eagerly(INT32, (count) => new Int32Array(count).map(next));
+    }
+    case 'smallint':
+    case 'int':
+      return openSigned(streams, INT32, narrow);
+    case 'bigint':
+      return openSigned(streams, INT64, (longs) => new BigInt64Array(longs.buffer));
+    case 'date':
+      return openSigned(streams, DATE, isHybrid ? (longs) => narrow(longs).map(fromHybridDay) : narrow);
+    case 'float': {
+      const data = streams.open('data');
+      return eagerly(FLOAT, (count) => new Float32Array(data.take(4 * count).slice().buffer));
+    }
+    case 'double': {
+      const data = streams.open('data');
+      return eagerly(DOUBLE, (count) => new Float64Array(data.take(8 * count).slice().buffer));
+    }
+    case 'string':
+    case 'varchar':
+    case 'char':
+      return openByteArrays(streams, TEXT, decodeText);
+    case 'binary':
+      if (wanted === STRING) return openByteArrays(streams, TEXT, decodeText);
+      return openByteArrays(streams, BINARY, (bytes, start, end) => bytes.subarray(start, end));
+    case 'decimal':
+      return openDecimals(streams, type.scale);
+    case 'timestamp':
+      return openTimestamps(streams, { zone: source.findZone(), isHybrid }, wanted);
+    case 'instant':
+      return openTimestamps(streams, { zone: UTC, isHybrid }, wanted);
+  }
+}
+
+/** Adapts a decoder that has no work to defer. */
+function eagerly(element: SchemaElement, next: Next<DecodedArray>): NextValues {
+  return (count) => {
+    const values = next(count);
+    return () => ({ element, values });
+  };
+}
+
+function openSigned(streams: ColumnStreams, element: SchemaElement, convert: (longs: Longs) => DecodedArray): NextValues {
+  const next = openIntegers(streams, 'data', 'signed');
+  return eagerly(element, (count) => convert(next(count)));
+}
+
+function openByteArrays(streams: ColumnStreams, element: SchemaElement, decode: DecodeSlice): NextValues {
+  if (!streams.hasDictionary) {
+    const next = openSlices(streams.open('data'), openOffsets(streams), decode);
+    return (count) => {
+      const decodeAll = next(count);
+      return () => ({ element, values: decodeAll() });
+    };
+  }
+  const values = readDictionary(streams, decode);
+  const nextKeys = openIntegers(streams, 'data', 'unsigned');
+  return (count) => {
+    const keys = narrow(nextKeys(count));
+    for (let at = 0; at < count; at++)
+      if (keys[at]! >>> 0 >= values.length) throw new Error('a string is not in its dictionary');
+    return () => ({ element, values, keys });
+  };
+}
+
+function readDictionary(streams: ColumnStreams, decode: DecodeSlice): unknown[] {
+  const { dictionarySize: size } = streams;
+  if (size > DICTIONARY_SIZE_MAX) throw new Error('a dictionary is too large');
+  const next = openSlices(streams.open('dictionary'), openOffsets(streams), decode);
+  const entries: unknown[] = [];
+  while (entries.length < size) {
+    const decodeAll = next(Math.min(DICTIONARY_STEP, size - entries.length));
+    entries.push(...decodeAll());
+  }
+  return entries;
+}
+
+function openSlices(data: Stream, nextOffsets: Next<Int32Array>, decode: DecodeSlice): Next<() => unknown[]> {
+  return (count) => {
+    const offsets = nextOffsets(count);
+    const bytes = data.take(offsets[count]!);
+    return () => createArray(count, (at) => decode(bytes, offsets[at]!, offsets[at + 1]!));
+  };
+}
