@@ -1,5 +1,5 @@
 // Tests the directories that `partitionBy` writes.
-import { csv, jsonLines } from '@lisping/formats';
+import { csv, hive, jsonLines } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import { desc, fromRows } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
@@ -60,4 +60,11 @@ test('interleaved rows keep their order in files that are written in several pie
   expect(parts).toEqual(
     Object.fromEntries([0, 1, 2].map((p) => [`p=${p}/part-00000`, linesOf(p).join('')])),
   );
+});
+
+test('hive() needs no time zone for a datetime that only names a directory', () => {
+  const format = hive({ schema: { p: 'datetime', n: 'int' } });
+  const rows = fromRows([{ p: '2026-03-01T08:00:00.000000', n: 1 }]);
+  expect(() => rows.write(format, { partitionBy: ['p'] })).not.toThrow();
+  expect(() => rows.write(format, { partitionBy: ['n'] })).toThrow('needs "timeZone"');
 });

@@ -30,6 +30,21 @@ export interface TableFile {
   readonly constants: ColumnTexts;
   /** The positions of the deleted rows, from `DeletedRowsEncoder`. */
   readonly deletedRows?: string | undefined;
+  /** True if the table counts all days in the Gregorian calendar, even in a file from Hive. Iceberg does. */
+  readonly ignoresFileCalendar?: boolean | undefined;
+  /** For text in a Hive table: the `ROW FORMAT` of the file's partition. [default: Hive's] */
+  readonly textLayout?: TextLayout | undefined;
+}
+
+/** How Hive spells rows as text. */
+export interface TextLayout {
+  /** The characters between columns, between the items of a list or a map, and between a key and its value. */
+  readonly delimiters: readonly [string, string, string];
+  /** The character that makes the next one ordinary, if there is one. */
+  readonly escape: string | null;
+  readonly nullText: string;
+  /** The number of lines to skip at the start of each file. */
+  readonly headerLines: number;
 }
 
 /**

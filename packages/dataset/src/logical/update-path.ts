@@ -65,6 +65,7 @@ function findSchemaObstacle({ format, keeps }: ReadNode, write: WriteNode): stri
   if (
     read?.format !== 'parquet' ||
     written?.format !== 'parquet' ||
+    read.dialect !== written.dialect ||
     !haveSameColumns(read.columns, written.columns)
   )
     return 'the read and the written schema differ';

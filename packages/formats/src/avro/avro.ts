@@ -2,6 +2,7 @@
 import type { InputFormat, RangeReader } from '@lisping/core';
 import type { Cursor } from '../binary/cursor.ts';
 import type { Describe } from '../binary/description.ts';
+import { STANDARD_DIALECT, type Dialect } from '../binary/dialect.ts';
 import {
   assertMarker,
   decompressed,
@@ -11,11 +12,16 @@ import {
 } from '../binary/synced-format.ts';
 import { tableInput, type ColumnsOption, type Project } from '../binary/table-input.ts';
 import type { BlockCodec } from '../compression/block.ts';
+import {
+  findSparkCalendar,
+  type Calendar,
+  type FileProperties,
+} from '../legacy-time/stored-time.ts';
 import { zlib } from '../libraries.ts';
 import type { MalformedOption } from '../malformed.ts';
 import type { DiagnosedSchema, RowOf, Schema, SchemaOptions } from '../schema/schema.ts';
 import { compileSchema } from './schema.ts';
-import { Decoder, items, sized, varint, type AvroType } from './types.ts';
+import { Decoder, items, readAs, sized, varint, type AvroType } from './types.ts';
 
 const CODECS: Readonly<Record<string, BlockCodec | null>> = {
   null: null,
@@ -29,6 +35,7 @@ interface Header {
   readonly fields: NonNullable<AvroType['fields']>;
   readonly codec: BlockCodec | null;
   readonly marker: Uint8Array;
+  readonly properties: FileProperties;
 }
 
 /**
@@ -62,18 +69,29 @@ export function avro(
   return tableInput('avro', options, avroInput);
 }
 
-function avroInput(project: Project): InputFormat<unknown> {
+export function avroInput(
+  project: Project,
+  dialect: Dialect = STANDARD_DIALECT,
+): InputFormat<unknown> {
   return syncedFormat({
     name: 'avro',
     kind: 'Avro file',
     markerAt: 'end',
     parseHeader,
-    createBlockParser({ fields, codec, marker }, context) {
+    createBlockParser({ fields, codec, marker, properties }, context) {
       const names = fields.map(([name]) => name);
       const { columns, toRow } = project(context.file, names, context);
-      const readers = fields.map(([name, { read, skip = read }]) => {
+      const times = { file: context.file, calendar: findCalendar(properties), properties };
+      // Adapting the compiled schema costs more than reading a small file, and most files do not need it.
+      const isStandard = dialect === STANDARD_DIALECT && times.calendar !== 'hybrid';
+      const readers = fields.map(([name, type]) => {
         const index = columns.findIndex((column) => column.name === name);
-        return { index, read: index < 0 ? skip : read };
+        if (index < 0) return { index, read: type.skip ?? type.read };
+        if (isStandard) return { index, read: type.read };
+        return {
+          index,
+          read: readAs(type, columns[index]?.declared?.field, { ...dialect, times }),
+        };
       });
       const values: unknown[] = columns.map(() => null);
       return (cursor) => {
@@ -103,7 +121,13 @@ function parseHeader(cursor: Cursor, file: string): Header {
   const marker = cursor.take(16);
   const type = typeOf(metadata.get('avro.schema') ?? 'null');
   const codec = supported(CODECS, metadata.get('avro.codec') ?? 'null', 'codec', file);
-  return { fields: type.fields ?? [['value', type]], codec, marker };
+  return { fields: type.fields ?? [['value', type]], codec, marker, properties: metadata };
+}
+
+function findCalendar(properties: FileProperties): Calendar {
+  const isProleptic = properties.get('writer.proleptic'); // from Hive 3.1.3
+  if (isProleptic !== undefined) return isProleptic === 'true' ? 'gregorian' : 'hybrid';
+  return findSparkCalendar(properties, 'DateTime') ?? 'unmarked';
 }
 
 let lastSchema: { readonly json: string; readonly type: AvroType } | undefined;

@@ -1,6 +1,12 @@
 // Gives Avro values the meaning of their logical types, with the same results as for Parquet.
 import { decimalOf, exactly, nanoseconds, widened, type Describe } from '../binary/description.ts';
 import { dateOf, decimalText, timestampText } from '../binary/exact-values.ts';
+import {
+  adjustDay,
+  adjustFineTime,
+  type AdjustTime,
+  type TimeKind,
+} from '../legacy-time/stored-time.ts';
 import { DAY_MS } from '../types/time-text.ts';
 import type { AvroType } from './types.ts';
 
@@ -21,6 +27,29 @@ export function logicalType(base: AvroType, schema: Readonly<Record<string, unkn
     skip: base.skip ?? base.read,
     describe,
   });
+  /** Like `as`, for a day or a time. `shift` applies an adjustment to its underlying value. */
+  const asTime = <T>(
+    kind: TimeKind,
+    describe: Describe,
+    convert: (value: T) => unknown,
+    shift: (value: T, adjust: AdjustTime) => T,
+  ): AvroType => ({
+    ...as(describe, convert),
+    adapt(declared, { timeRule, times }) {
+      // A local time is newer than the hybrid calendar.
+      const calendar = isLocal ? 'gregorian' : times.calendar;
+      const adjust = timeRule({ ...times, calendar, kind }, declared);
+      return as(describe, adjust ? (value: T) => convert(shift(value, adjust)) : convert).read;
+    },
+  });
+  const asTimestamp = (
+    describe: Describe,
+    perMillisecond: bigint,
+    convert: (time: bigint) => unknown,
+  ): AvroType =>
+    asTime(isLocal ? 'local' : 'instant', describe, convert, (time, adjust) =>
+      adjustFineTime(time, perMillisecond, adjust),
+    );
   switch (`${String(type)} ${String(name).replace(/^local-/, '')}`) {
     case 'bytes decimal':
     case 'fixed decimal':
@@ -31,15 +60,17 @@ export function logicalType(base: AvroType, schema: Readonly<Record<string, unkn
     case 'fixed uuid':
       return size === 16 ? as(widened('uuid', 'string'), uuidText) : base;
     case 'int date':
-      return as(exactly('day'), (days: number) => dateOf(days * DAY_MS));
+      return asTime('day', exactly('day'), (days: number) => dateOf(days * DAY_MS), adjustDay);
     case 'long timestamp-millis':
-      return as(isLocal ? widened(String(name), fine) : exactly('date'), (time: bigint) =>
+      return asTimestamp(isLocal ? widened(String(name), fine) : exactly('date'), 1n, (time) =>
         dateOf(Number(time)),
       );
     case 'long timestamp-micros':
-      return as(exactly(fine), (time: bigint) => timestampText(time, 6));
+      return asTimestamp(exactly(fine), 1000n, (time) => timestampText(time, 6));
     case 'long timestamp-nanos':
-      return as(nanoseconds(String(name), fine), (time: bigint) => timestampText(time, 9));
+      return asTimestamp(nanoseconds(String(name), fine), 1_000_000n, (time) =>
+        timestampText(time, 9),
+      );
     case 'string uuid':
       return { ...base, describe: widened('uuid', 'string') };
     case 'int time-millis':

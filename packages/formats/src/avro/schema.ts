@@ -4,11 +4,23 @@
 // `["null", "string"]` becomes a function that reads the index of a branch, and then nothing or a string.
 import type { Cursor } from '../binary/cursor.ts';
 import { exactly, structOf, unsupported, widened } from '../binary/description.ts';
+import { declaredParts, matchFields } from '../binary/dialect.ts';
 import { createToObject } from '../compile.ts';
 import { isRow } from '../types/convert.ts';
 import { mapOf, orNull } from '../types/declaration.ts';
 import { logicalType } from './logical-types.ts';
-import { choose, int, items, long, sized, varint, type AvroType, type Decoder } from './types.ts';
+import {
+  choose,
+  int,
+  items,
+  long,
+  readAs,
+  sized,
+  varint,
+  type AvroType,
+  type Decoder,
+  type Read,
+} from './types.ts';
 
 const string = (decoder: Decoder): string => decoder.readText(decoder, varint(decoder));
 const skipSized = (cursor: Cursor): number => cursor.skip(varint(cursor));
@@ -96,10 +108,17 @@ function define(
   return compiled;
 }
 
-function array({ read, describe }: AvroType): AvroType {
+function array(itemType: AvroType): AvroType {
+  const { describe } = itemType;
+  const readArray =
+    (readItem: Read): Read =>
+    (decoder) =>
+      items(decoder, readItem);
   return {
     name: 'array',
-    read: (decoder) => items(decoder, read),
+    read: readArray(itemType.read),
+    adapt: (declared, reading) =>
+      readArray(readAs(itemType, declaredParts(declared, 'list')[0], reading)),
     describe(path, notes) {
       const item = describe(`${path}[]`, notes);
       return item && [item];
@@ -107,11 +126,17 @@ function array({ read, describe }: AvroType): AvroType {
   };
 }
 
-function map({ read, describe }: AvroType): AvroType {
-  const entry = (decoder: Decoder): unknown[] => [string(decoder), read(decoder)];
+function map(valueType: AvroType): AvroType {
+  const { describe } = valueType;
+  const readMap = (readValue: Read): Read => {
+    const entry = (decoder: Decoder): unknown[] => [string(decoder), readValue(decoder)];
+    return (decoder) => items(decoder, entry);
+  };
   return {
     name: 'map',
-    read: (decoder) => items(decoder, entry),
+    read: readMap(valueType.read),
+    adapt: (declared, reading) =>
+      readMap(readAs(valueType, declaredParts(declared, 'map')[1], reading)),
     describe(path, notes) {
       const value = describe(`${path}.value`, notes);
       return value && mapOf('string', value);
@@ -139,28 +164,45 @@ function record(schema: Schema, name: string, named: Names): AvroType {
   );
   const names = fields.map(([field]) => field);
   if (new Set(names).size < names.length) invalid(names);
-  const toObject = createToObject<unknown>(names);
-  const readers = fields.map(([, { read }]) => read);
   return {
     name,
     fields,
-    read: (decoder) => toObject(readers.map((read) => read(decoder))),
+    read: readRecord(
+      names,
+      fields.map(([, { read }]) => read),
+    ),
+    adapt(struct, reading) {
+      const declared = matchFields(names, declaredParts(struct, 'struct'), reading);
+      return readRecord(
+        names.map((stored, at) => declared[at]?.name ?? stored),
+        fields.map(([, type], at) => readAs(type, declared[at], reading)),
+      );
+    },
     describe: structOf(fields.map(([field, { describe }]) => [field, describe])),
   };
+}
+
+function readRecord(names: readonly string[], readers: readonly Read[]): Read {
+  const toObject = createToObject<unknown>(names);
+  return (decoder) => toObject(readers.map((read) => read(decoder)));
 }
 
 /** Compiles a union. If several branches are not null, a value names its branch, as in `{ int: 7 }`. */
 function union(branches: readonly AvroType[]): AvroType {
   const others = branches.filter(({ name }) => name !== 'null');
-  const readers = branches.map(({ name, read }) =>
-    name === 'null' || others.length === 1
-      ? read
-      : (decoder: Decoder) => ({ [name]: read(decoder) }),
-  );
+  const readUnion = (readBranch: (branch: AvroType) => Read): Read => {
+    const readers = branches.map((branch): Read => {
+      const read = readBranch(branch);
+      if (branch.name === 'null' || others.length === 1) return read;
+      return (decoder) => ({ [branch.name]: read(decoder) });
+    });
+    return (decoder) => choose(decoder, readers)(decoder);
+  };
   const skippers = branches.map(({ read, skip }) => skip ?? read);
   return {
     name: 'union',
-    read: (decoder) => choose(decoder, readers)(decoder),
+    read: readUnion(({ read }) => read),
+    adapt: (declared, reading) => readUnion((branch) => readAs(branch, declared, reading)),
     skip: (decoder) => choose(decoder, skippers)(decoder),
     describe(path, notes) {
       const [only] = others;

@@ -1,7 +1,10 @@
 // An Avro type, and the encodings of integers and collections (Avro 1.12, "Binary Encoding").
 import { Cursor } from '../binary/cursor.ts';
+import type { Dialect } from '../binary/dialect.ts';
 import type { ReadText } from '../binary/synced-format.ts';
 import type { Describe } from '../binary/description.ts';
+import type { StoredTime } from '../legacy-time/stored-time.ts';
+import type { Field } from '../types/column-type.ts';
 
 /**
  * How many more items than bytes a block may have. A null or an empty record takes no bytes, so a corrupt count of them
@@ -26,16 +29,31 @@ export class Decoder extends Cursor {
   }
 }
 
+export type Read = (decoder: Decoder) => unknown;
+
+/** How the values of one file are read. */
+export interface Reading extends Dialect {
+  /** What all times of the file have in common. */
+  readonly times: Omit<StoredTime, 'kind'>;
+}
+
 export interface AvroType {
   /** The name of the type, which labels its values in a union of several types. */
   readonly name: string;
-  readonly read: (decoder: Decoder) => unknown;
+  readonly read: Read;
+  /** Present if the type may hold times or records, whose values depend on the `Reading`. Call it through `readAs`. */
+  readonly adapt?: (declared: Field | undefined, reading: Reading) => Read;
   /** Moves past a value, if that is faster or safer than reading it. */
   readonly skip?: (decoder: Decoder) => unknown;
   /** Gives the type in a Lisping schema that holds its values. */
   readonly describe: Describe;
   /** Present for a record. */
   readonly fields?: readonly (readonly [name: string, type: AvroType])[];
+}
+
+/** Returns the function that reads a type's values for a field of a schema, or for none. */
+export function readAs(type: AvroType, declared: Field | undefined, reading: Reading): Read {
+  return type.adapt?.(declared, reading) ?? type.read;
 }
 
 /** Reads a zigzag varint that is a safe integer, as every length and count is. */

@@ -11,6 +11,7 @@ import {
   type OnRecord,
   type OpenSplit,
   type RangeReader,
+  type RecordParser,
 } from '@lisping/core';
 
 export interface BinaryFormat<R> {
@@ -74,14 +75,23 @@ export function binaryFormat<R>({
         const hint = 'Decompress it. If only its blocks are compressed, remove the extension.';
         throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
       }
-      const reader = checked(file, fileSize, read(split, emit, context));
-      let step = fileSize === 0 ? undefined : reader.next();
-      return {
-        nextRange: () => step?.value ?? null,
-        write: (bytes) => !(step = reader.next(bytes)).done,
-        end() {},
-      };
+      return createRangeParser(
+        fileSize === 0 ? null : checked(file, fileSize, read(split, emit, context)),
+      );
     },
+  };
+}
+
+/** Creates the parser that runs a reader of one split. Null stands for a file with nothing to read. */
+export function createRangeParser(reader: RangeReader<void> | null): RecordParser {
+  let step = reader?.next();
+  return {
+    nextRange: () => step?.value ?? null,
+    write(bytes) {
+      step = reader?.next(bytes);
+      return step?.done === false;
+    },
+    end() {},
   };
 }
 

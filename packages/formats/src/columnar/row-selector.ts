@@ -46,7 +46,7 @@ export class RowSelector {
   constructor(tests: ColumnTests | undefined, columns: FileColumns['columns']) {
     this.#onDropped = tests?.onDropped;
     this.#tests = (tests?.list() ?? []).flatMap((test) => {
-      const at = columns.findIndex(({ name }) => name === test.column);
+      const at = columns.findIndex(({ declared }) => declared?.field.name === test.column);
       const { type, isNullable = false } = columns[at]?.declared?.field ?? {};
       if (type?.kind !== 'scalar') return [];
       return [new ColumnFilter(test, { at, isNullable, thaw: type.frozen?.thaw })];

@@ -14,13 +14,14 @@ import {
 
 export type CsvSchema = Extract<FileSchema, { format: 'csv' }>;
 
-/** Returns the fields of the first two records. */
+/** Returns the fields of the first `count` records. */
 export function readCsvStart(
   file: InputFile,
   { delimiter, quote, escape }: CsvSchema,
+ count = 2,
 ): RangeReader<string[][]> {
-  const format = csv({ delimiter, quote, ...(escape !== false && { escape }), relaxQuotes: true });
-  return firstRecords(format, file, { min: 2, max: 2, chunkBytes: 16_384 }, () => {});
+  const format = csv({ delimiter, quote, ...(escape !== false && { escape }), relaxQuotes: true, relaxColumnCount: true });
+  return firstRecords(format, file, { min: count, max: count, chunkBytes: 16_384 }, () => {});
 }
 
 export function* compareCsv(

@@ -17,14 +17,15 @@ import {
 import { lines } from '../lines/lines.ts';
 import { parquet } from '../parquet/parquet.ts';
 import { firstRecords, visitRecords } from '../preview/first-records.ts';
-import { describeNonText, HEAD_BYTES, PARQUET } from '../text/signatures.ts';
+import { AVRO, describeNonText, HEAD_BYTES, PARQUET, SEQUENCE_FILE } from '../text/signatures.ts';
 import type { Field } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { parseColumn } from '../types/declaration.ts';
 import { compareCsv, readCsvStart } from './csv.ts';
+import { findMisspelledTime } from './hive-text.ts';
 import { compareJson, visitPaths } from './json.ts';
 import { otherFormat, type Comparison, type Fit, type Misfit } from './misfit.ts';
-import { compareParquet, compareParquetTypes } from './parquet.ts';
+import { compareParquet, compareParquetTypes, type ParquetSchema } from './parquet.ts';
 
 export { missingColumn, type Fate, type Fit, type Misfit } from './misfit.ts';
 
@@ -35,6 +36,14 @@ const FORMAT_NAMES: Readonly<Record<FileSchema['format'], string>> = {
   text: 'text',
 };
 
+/** The signatures of the binary formats that a table may have, but no output. */
+const READ_ONLY_FORMATS = [AVRO, SEQUENCE_FILE, /^ORC/, /^RCF/];
+
+const LOAD_THROUGH_HIVE =
+  'Lisping cannot write that format. Write hive() or parquet() to another directory. For a table of Hive, create an external table there that is STORED AS PARQUET, and copy its rows with INSERT in Hive or Spark.';
+const WRITE_HIVE_TEXT =
+  "hive() writes only Parquet. Write the table's format, or choose another directory. For flat rows in Hive's default text, use `csv({ schema, header: false, delimiter: '\\x01', quote: false, nulls: ['\\\\N'] })`.";
+
 /** Compares an output with the footer, the header or the lines of a file. */
 export function* compareWithFile(
   schema: FileSchema,
@@ -44,12 +53,17 @@ export function* compareWithFile(
   const head = yield { start: 0, length: Math.min(file.size, HEAD_BYTES) };
   const signature = Buffer.from(head).toString('latin1');
   const written = FORMAT_NAMES[schema.format];
+  const nonText = describeNonText(signature);
+  if (nonText !== undefined && READ_ONLY_FORMATS.some((format) => format.test(signature)))
+    return { ...otherFormat(nonText, written), remedy: LOAD_THROUGH_HIVE };
   if (schema.format === 'parquet') {
-    if (!PARQUET.test(signature)) return otherFormat(describeNonText(signature) ?? 'text', written);
-    return yield* compareParquet(file.size, parseColumns(schema.columns), comparison);
+    const { columns, dialect } = schema;
+    if (PARQUET.test(signature))
+      return yield* compareParquet(file.size, parseColumns(columns), { ...comparison, dialect });
+    const misfit = otherFormat(nonText ?? 'text', written);
+    return dialect === 'hive' ? { ...misfit, remedy: WRITE_HIVE_TEXT } : misfit;
   }
-  const nonText = compressionOf(file.path) === null ? describeNonText(signature) : undefined;
-  if (nonText !== undefined) return otherFormat(nonText, written);
+  if (nonText !== undefined && compressionOf(file.path) === null) return otherFormat(nonText, written);
   try {
     return yield* compareText(schema, file, comparison);
   } catch (error) {
@@ -64,11 +78,11 @@ export function* compareWithFile(
  * the first misfit, or else the names of the columns whose type the file does not show.
  */
 export function compareTypes(
-  columns: DeclaredColumns,
+  { columns, dialect }: ParquetSchema,
   { size }: InputFile,
   names?: readonly string[],
 ): RangeReader<Misfit | string[]> {
-  return compareParquetTypes(size, parseColumns(columns), names);
+  return compareParquetTypes(size, parseColumns(columns), dialect, names);
 }
 
 function* compareText(
@@ -84,7 +98,10 @@ function* compareText(
   if (schema.format === 'csv') {
     if (values.some(isRow)) return otherFormat(FORMAT_NAMES.jsonLines, written);
     if (schema.columns === null) return 'fits';
-    return yield* compareCsv(file, schema, parseColumns(schema.columns), comparison);
+    const columns = parseColumns(schema.columns);
+    const fit = yield* compareCsv(file, schema, columns, comparison);
+    if (fit !== 'fits') return fit;
+    return (yield* findMisspelledTime(file, schema, columns)) ?? fit;
   }
   // Without a schema, a line may be any JSON value.
   const isJson = values.some(isRow) || (schema.columns === null && !values.includes(undefined));

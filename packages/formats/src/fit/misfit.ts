@@ -7,6 +7,8 @@ export interface Misfit {
   readonly kind: 'format' | 'layout' | 'missing column' | 'new column' | 'type' | 'unwritable type';
   /** Completes a sentence that starts with the file's path. */
   readonly problem: string;
+  /** What to do, if the usual advice for the kind does not apply. */
+  readonly remedy?: string;
 }
 
 /** `unknown` means that the file is empty or corrupt, and so says nothing about its table. */

@@ -1,10 +1,11 @@
 // Compares an output's columns with those in the footer of a Parquet file.
-import type { RangeReader } from '@lisping/core';
+import type { FileSchema, RangeReader } from '@lisping/core';
 import type { SchemaElement, SchemaTree } from 'hyparquet';
 import { describeLeaf, sizedKindOf } from '../parquet/describe.ts';
-import { readFooter } from '../parquet/footer.ts';
+import { readFooter, type Footer } from '../parquet/footer.ts';
 import { kindOf, shapeOf } from '../parquet/values.ts';
 import type { Field } from '../types/column-type.ts';
+import { findMovedForImpala, findUnreadableByHive } from './hive-parquet.ts';
 import {
   findRequired,
   missingColumn,
@@ -23,15 +24,29 @@ const UNWRITABLE = /^(UUID|FLOAT16|TIME|TIME_\w+|INTERVAL|BSON|GEOMETRY|GEOGRAPH
 const NARROW = /^(INT_(8|16)|UINT_\d+)$/;
 const NANOSECONDS = /^(TIMESTAMP_NANOS|INT96)$/;
 
+export type ParquetSchema = Extract<FileSchema, { format: 'parquet' }>;
+
+interface ParquetComparison extends Comparison {
+  readonly dialect: ParquetSchema['dialect'];
+}
+
 export function* compareParquet(
   size: number,
   columns: readonly Field[],
-  comparison: Comparison,
+  comparison: ParquetComparison,
 ): RangeReader<Fit> {
-  const stored = yield* readColumns(size);
-  if (stored === null) return 'unknown';
-  const inFile = stored.filter(({ element }) => !comparison.inPath.includes(element.name));
-  return compareFields(inFile, columns, '', comparison) ?? 'fits';
+  const footer = yield* tryReadFooter(size);
+  if (footer === null) return 'unknown';
+  const inFile = footer.columns.filter((node) => !comparison.inPath.some((name) => hasName(node, name, comparison)));
+  const misfit = compareFields(inFile, columns, '', comparison);
+  if (comparison.dialect === 'hive') return misfit ?? findMovedForImpala(footer, columns) ?? 'fits';
+  // The advice to use hive() comes first, since hive() also fits more names and types.
+  return findUnreadableByHive(footer, columns) ?? misfit ?? 'fits';
+}
+
+/** Compares names as the readers of the output do. Hive ignores case. */
+function hasName({ element }: SchemaTree, name: string, { dialect }: ParquetComparison): boolean {
+  return dialect === 'hive' ? element.name.toLowerCase() === name.toLowerCase() : element.name === name;
 }
 
 /**
@@ -41,14 +56,17 @@ export function* compareParquet(
 export function* compareParquetTypes(
   size: number,
   columns: readonly Field[],
+  dialect: ParquetSchema['dialect'],
   names: readonly string[] | undefined,
 ): RangeReader<Misfit | string[]> {
-  const stored = (yield* readColumns(size)) ?? [];
-  const wanted = names ?? stored.map(({ element }) => element.name);
+  const stored = (yield* tryReadFooter(size))?.columns ?? [];
+  const comparison: ParquetComparison = { fate: 'kept', inPath: [], dialect };
   const undecided: string[] = [];
-  for (const field of columns.filter(({ name }) => wanted.includes(name))) {
-    const node = stored.find(({ element }) => element.name === field.name);
-    const misfit = node && compareField(node, field, { fate: 'kept', inPath: [] });
+  for (const field of columns) {
+    const node = stored.find((each) => hasName(each, field.name, comparison));
+const isWanted = names?.includes(field.name) ?? node !== undefined;
+if (!isWanted) continue;
+    const misfit = node && compareField(node, field, comparison);
     if (misfit !== undefined) return misfit;
     if (node === undefined || hasNullType(node)) undecided.push(field.name);
   }
@@ -60,10 +78,10 @@ function hasNullType({ element, children }: SchemaTree): boolean {
 }
 
 /** Returns null for a corrupt file, which a load may replace. */
-function* readColumns(size: number): RangeReader<readonly SchemaTree[] | null> {
+function* tryReadFooter(size: number): RangeReader<Footer | null> {
   const footer = readFooter(size);
   try {
-    return (yield* footer).columns;
+    return yield* footer;
   } catch {
     return null;
   }
@@ -73,20 +91,20 @@ function compareFields(
   stored: readonly SchemaTree[],
   fields: readonly Field[],
   prefix: string,
-  comparison: Comparison,
+  comparison: ParquetComparison,
 ): Misfit | undefined {
   for (const node of stored) {
-    const field = fields.find(({ name }) => name === node.element.name);
+    const field = fields.find(({ name }) => hasName(node, name, comparison));
     const misfit = field
       ? compareField(node, field, comparison)
       : missingColumn(prefix + node.element.name);
     if (misfit !== undefined) return misfit;
   }
-  const added = fields.filter(({ name }) => stored.every(({ element }) => element.name !== name));
+  const added = fields.filter(({ name }) => !stored.some((node) => hasName(node, name, comparison)));
   return findRequired(added, comparison);
 }
 
-function compareField(node: SchemaTree, field: Field, comparison: Comparison): Misfit | undefined {
+function compareField(node: SchemaTree, field: Field, comparison: ParquetComparison): Misfit | undefined {
   if (node.element.repetition_type !== 'REPEATED') return compareValue(node, field, comparison);
   const { type } = field;
   return type.kind === 'list'
@@ -95,7 +113,7 @@ function compareField(node: SchemaTree, field: Field, comparison: Comparison): M
 }
 
 /** Compares one value of a node, whatever its repetition. */
-function compareValue(node: SchemaTree, field: Field, comparison: Comparison): Misfit | undefined {
+function compareValue(node: SchemaTree, field: Field, comparison: ParquetComparison): Misfit | undefined {
   const kind = sizedKindOf(node.element);
   const isUnwritable =
     UNWRITABLE.test(kind) ||
@@ -106,7 +124,10 @@ function compareValue(node: SchemaTree, field: Field, comparison: Comparison): M
     const problem = `has the type ${kind} in the column "${field.path}", which Lisping cannot write`;
     return { kind: 'unwritable type', problem };
   }
-  if (node.children.length === 0) return compareLeaf(node.element, field);
+  if (node.children.length === 0) {
+const compare = comparison.dialect === 'hive' ? compareHiveLeaf : compareLeaf;
+return compare(node.element, field);
+}
   const { type } = field;
   const shape = shapeOf(node);
   switch (shape.kind) {
@@ -125,6 +146,21 @@ function compareValue(node: SchemaTree, field: Field, comparison: Comparison): M
       if (type.kind !== 'struct') return otherType(field, 'a struct');
       return compareFields(node.children, type.fields, `${field.path}.`, comparison);
   }
+}
+
+/** Like `compareLeaf`, for the output of `hive()`, which stores every time as an INT96 in UTC. */
+function compareHiveLeaf(element: SchemaElement, field: Field): Misfit | undefined {
+  const { name } = field.type;
+  const { logical_type: logical } = element;
+  if (logical?.type === 'TIMESTAMP' && !logical.isAdjustedToUTC) {
+    const problem = `has local times in the column "${field.path}", but hive() stores times in UTC`;
+    return { kind: 'type', problem, remedy: 'Write the output with parquet() instead of hive().' };
+  }
+  const kind = kindOf(element);
+  if (kind === 'INT96' && (name === 'datetime' || name === 'date')) return undefined;
+  // Impala and old versions of Hive do not mark strings.
+  if (kind === 'BYTE_ARRAY' && name === 'string') return undefined;
+  return compareLeaf(element, field);
 }
 
 /** The output must have the type that `lisping head` declares. */

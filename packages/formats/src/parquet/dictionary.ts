@@ -28,7 +28,9 @@ export interface Dictionary {
 /** Returns null unless the dictionary and its indexes have at most half the size of the values. */
 export function buildDictionary(values: PlainValues): Dictionary | null {
   const { layout, count, bytes } = values;
-  if (layout.type === 'BOOLEAN' || count < 2) return null;
+  // The hash table compares whole words. A boolean or a decimal that is shorter would gain little from an index.
+  const isShort = layout.type !== 'BYTE_ARRAY' && layout.width < WORD_BYTES;
+  if (isShort || count < 2) return null;
   const entries = new ByteWriter();
   const indexes = new Uint16Array(count);
   const hasWords = layout.width === WORD_BYTES || layout.width === 2 * WORD_BYTES;

@@ -12,6 +12,17 @@ export interface Footer {
   readonly columns: readonly SchemaTree[];
   /** The groups that have rows, in file order. Each range reaches to the next group. */
   readonly groups: readonly Group[];
+  readonly writer: WriterNotes;
+}
+
+/** What a file says about the program that wrote it. */
+export interface WriterNotes {
+  /** Such as `parquet-mr version 1.8.1`, or empty. */
+  readonly createdBy: string;
+  /** The name of the schema's root, such as `hive_schema`. */
+  readonly rootName: string;
+  /** The key-value metadata. */
+  readonly properties: ReadonlyMap<string, string>;
 }
 
 export interface Group extends ByteRange {
@@ -54,6 +65,11 @@ export function* readFooter(size: number): RangeReader<Footer> {
     throw new Error('a row group lies outside the file');
   return {
     columns,
+    writer: {
+      createdBy: metadata.created_by ?? '',
+      rootName: metadata.schema[0]?.name ?? '',
+      properties: new Map(metadata.key_value_metadata?.map(({ key, value = '' }) => [key, value])),
+    },
     groups: groups.map((group, at) => ({
       ...group,
       length: (groups[at + 1]?.start ?? size - length) - group.start,

@@ -2,23 +2,20 @@
 // column, or a scalar within a nested one. `nested/levels.ts` explains its entries and their levels.
 import { ByteWriter } from '@lisping/core';
 import type { ByteWriter as FileWriter, ParquetWriter } from 'hyparquet-writer';
-import { hyparquetWriterPages } from '../libraries.ts';
 import type { PhysicalValue, ScalarType } from '../types/column-type.ts';
+import type { FormatVersion } from './writer-dialect.ts';
 import { buildDictionary, type Dictionary } from './dictionary.ts';
 import type { Levels } from './nested/levels.ts';
+import { DICTIONARY_ENCODINGS, NO_BYTES, PageWriter, type Compress, type PageRange } from './page-writer.ts';
 import { layoutOf, locateValues, writePlain, type Layout, type PlainValues } from './plain.ts';
 import { writePacked, writeRuns } from './runs.ts';
 import { boundsForFooter, findBounds, type Bounds } from './statistics.ts';
 
 /** A page of plain values ends with the row that reaches this size. */
 const PAGE_BYTES = 1024 * 1024;
-const NO_BYTES = new Uint8Array(0);
 
 // The writer has its own version of hyparquet, whose types it does not export.
 type ColumnChunk = ParquetWriter['row_groups'][number]['columns'][number];
-type PageHeader = Parameters<ReturnType<typeof hyparquetWriterPages>['writePageHeader']>[1];
-
-type Compress = (bytes: Uint8Array) => Uint8Array;
 
 /** A leaf in the schema of a file. */
 export interface LeafColumn {
@@ -43,20 +40,6 @@ export interface WrittenChunk {
   /** The entries without a value, which include empty lists. */
   readonly nulls: number;
   readonly bounds: Bounds | null;
-}
-
-/** The rows of a data page, as a range of the leaf's values and a range of its entries. */
-interface PageRange {
-  readonly start: number;
-  readonly end: number;
-  readonly entriesStart: number;
-  readonly entriesEnd: number;
-  readonly rows: number;
-}
-
-interface EncodedLevels {
-  readonly repetitions: Uint8Array;
-  readonly definitions: Uint8Array;
 }
 
 /** The entries of one leaf in one row group. */
@@ -117,14 +100,14 @@ export class LeafWriter {
   }
 
   /** Writes the pages, and returns what the footer needs to know. */
-  write(out: FileWriter, compress: Compress): WrittenChunk {
+  write(out: FileWriter, compress: Compress, version: FormatVersion): WrittenChunk {
     const values = locateValues(this.#plain, this.#layout, this.#count);
     const dictionary = buildDictionary(values);
-    const pages = new PageWriter(out, compress);
+    const pages = new PageWriter(out, compress, version);
     const start = out.offset;
     if (dictionary !== null) pages.writeDictionary(dictionary.entries);
     const dataStart = out.offset;
-    const encoding = dictionary === null ? 'PLAIN' : 'RLE_DICTIONARY';
+    const encoding = dictionary === null ? 'PLAIN' : DICTIONARY_ENCODINGS[version].indexes;
     for (const range of this.#splitIntoPages(values, dictionary === null ? PAGE_BYTES : Infinity)) {
       const levels = {
         repetitions: encodeLevels(this.#repetitions, this.#leaf.levels.repetition, range),
@@ -180,15 +163,19 @@ function encodeLevels(levels: ByteWriter | null, max: number, range: PageRange):
 }
 
 /** Returns the entry of a chunk in the footer. */
-export function describeChunk(chunk: WrittenChunk): ColumnChunk {
+export function describeChunk(chunk: WrittenChunk, version: FormatVersion): ColumnChunk {
   const { leaf, start, dataStart, end, bounds } = chunk;
   const { element } = leaf.type.parquet;
   const hasDictionary = dataStart > start;
+  const { entries, indexes } = DICTIONARY_ENCODINGS[version];
+  // parquet-java 1.8, which Hive 2 has, does not know `min_value` and `max_value`. If a chunk counts any nulls, it takes
+  // both bounds for 0, and a filter skips rows that match (PARQUET-1217).
+  const countsNulls = version === 2 || chunk.nulls === 0;
   return {
     file_offset: BigInt(start),
     meta_data: {
       type: layoutOf(element).type,
-      encodings: hasDictionary ? ['PLAIN', 'RLE_DICTIONARY'] : ['PLAIN'],
+      encodings: hasDictionary ? [...new Set([entries, indexes])] : ['PLAIN'],
       path_in_schema: [...leaf.path],
       codec: 'SNAPPY',
       num_values: BigInt(chunk.entries),
@@ -196,7 +183,7 @@ export function describeChunk(chunk: WrittenChunk): ColumnChunk {
       total_uncompressed_size: BigInt(chunk.uncompressedBytes),
       data_page_offset: BigInt(dataStart),
       statistics: {
-        null_count: BigInt(chunk.nulls),
+        ...(countsNulls && { null_count: BigInt(chunk.nulls) }),
         ...(bounds && boundsForFooter(bounds, element)),
       },
       ...(hasDictionary && { dictionary_page_offset: BigInt(start) }),
@@ -222,59 +209,3 @@ function encodeValues(
   return out.bytes.subarray(0, out.length);
 }
 
-/** Compresses the pages of one chunk, and gives them their headers. */
-class PageWriter {
-  /** The size of the pages so far, with their headers. */
-  uncompressedBytes = 0;
-  readonly #out: FileWriter;
-  readonly #compress: Compress;
-
-  constructor(out: FileWriter, compress: Compress) {
-    this.#out = out;
-    this.#compress = compress;
-  }
-
-  writeDictionary({ count, bytes }: PlainValues): void {
-    const header = { num_values: count, encoding: 'PLAIN' } as const;
-    this.#write({ type: 'DICTIONARY_PAGE', dictionary_page_header: header }, NO_BYTES, bytes);
-  }
-
-  writeData(
-    range: PageRange,
-    encoding: 'PLAIN' | 'RLE_DICTIONARY',
-    { repetitions, definitions }: EncodedLevels,
-    values: Uint8Array,
-  ): void {
-    const entries = range.entriesEnd - range.entriesStart;
-    const header = {
-      num_values: entries,
-      num_nulls: entries - (range.end - range.start),
-      num_rows: range.rows,
-      encoding,
-      definition_levels_byte_length: definitions.length,
-      repetition_levels_byte_length: repetitions.length,
-      is_compressed: true,
-    };
-    const levels = Buffer.concat([repetitions, definitions]);
-    this.#write({ type: 'DATA_PAGE_V2', data_page_header_v2: header }, levels, values);
-  }
-
-  /** In a page of version 2, the levels are not compressed. */
-  #write(
-    header: Omit<PageHeader, 'uncompressed_page_size' | 'compressed_page_size'>,
-    levels: Uint8Array,
-    values: Uint8Array,
-  ): void {
-    const out = this.#out;
-    const start = out.offset;
-    const compressed = this.#compress(values);
-    hyparquetWriterPages().writePageHeader(out, {
-      uncompressed_page_size: levels.length + values.length,
-      compressed_page_size: levels.length + compressed.length,
-      ...header,
-    });
-    out.appendBytes(levels);
-    this.uncompressedBytes += out.offset - start + values.length;
-    out.appendBytes(compressed);
-  }
-}

@@ -43,9 +43,7 @@ function writeNumber(out: ByteWriter, { type, width }: Layout, value: number): v
   } else if (type === 'INT32') {
     view.setInt32(at, value, true);
   } else if (type === 'FIXED_LEN_BYTE_ARRAY') {
-    for (let i = at; i < at + width - 8; i++) view.setInt8(i, value < 0 ? -1 : 0);
-    view.setInt32(at + width - 8, Math.floor(value / WORD));
-    view.setInt32(at + width - 4, value);
+    setBigEndian(view, at, width, value);
   } else if (Number.isNaN(value)) {
     // NaN has many bit patterns, and which one a computation gives depends on the processor.
     if (type === 'DOUBLE') view.setBigUint64(at, 0x7ff8_0000_0000_0000n, true);
@@ -57,13 +55,26 @@ function writeNumber(out: ByteWriter, { type, width }: Layout, value: number): v
   }
 }
 
-/** Writes an INT64, or a decimal of more than 8 bytes, which is big-endian. */
+/** Sets `width` bytes to a safe integer, in two's complement. Each step keeps the low bits of the rest. */
+function setBigEndian(view: DataView, at: number, width: number, value: number): void {
+  let end = at + width;
+  let rest = value;
+  for (; end - at >= 4; end -= 4, rest = Math.floor(rest / WORD)) view.setInt32(end - 4, rest);
+  for (; end > at; end--, rest >>= 8) view.setInt8(end - 1, rest);
+}
+
+/** Writes an INT64, an INT96, or the bytes of a decimal, which are big-endian. */
 function writeBigint(out: ByteWriter, { type, width }: Layout, value: bigint): void {
   out.reserve(width);
   const { view, length: at } = out;
   out.length = at + width;
   if (type === 'INT64') {
     view.setBigInt64(at, value, true);
+    return;
+  }
+  if (type === 'INT96') {
+    view.setBigInt64(at, value, true); // keeps the low 64 bits
+    view.setInt32(at + 8, Number(value >> 64n), true);
     return;
   }
   let end = at + width;

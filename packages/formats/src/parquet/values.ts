@@ -10,6 +10,7 @@ import {
   millisecondOf,
   timestampText,
 } from '../binary/exact-values.ts';
+import type { AdjustTime } from '../legacy-time/stored-time.ts';
 import { hyparquetConvert } from '../libraries.ts';
 import type { ColumnType } from '../types/column-type.ts';
 import { NUMBER } from '../types/numbers.ts';
@@ -17,14 +18,21 @@ import { STRING } from '../types/strings.ts';
 import { DAY_MS } from '../types/time-text.ts';
 import { DATE } from '../types/times.ts';
 
-const DAY_NS = 86_400_000_000_000n;
-const JULIAN_DAY_OF_1970 = 2_440_588n;
+export const DAY_NS = 86_400_000_000_000n;
+export const JULIAN_DAY_OF_1970 = 2_440_588n;
 /** Larger powers of ten are not exact. */
 export const EXACT_SCALE_MAX = 22;
 const SCALE_MAX = 1000;
 
+/** The description of a column in a file's footer, with what the reader has added. */
+export interface ColumnElement extends SchemaElement {
+  /** Present for a leaf whose days or times must be adjusted as its pages are decoded. */
+  readonly adjustTime?: AdjustTime;
+}
+
 /** A column of a file, or a part of a nested one. */
 export interface ColumnNode extends SchemaTree {
+  readonly element: ColumnElement;
   /** True if the file's table no longer has it. It must not be read, whatever its name. */
   readonly isDropped?: boolean;
   /** The fields that the file's table has added to this struct, and that have a default. */

@@ -10,6 +10,7 @@ import {
 import { avro, avroColumns } from '../avro/avro.ts';
 import type { Describe, TypeNotes } from '../binary/description.ts';
 import { csv } from '../csv/csv.ts';
+import { hive } from '../hive/hive.ts';
 import { JSON_ARRAY_HINT } from '../lines/json-hints.ts';
 import { jsonLines } from '../lines/json-lines.ts';
 import { parseExactly } from '../lines/json-numerals.ts';
@@ -27,6 +28,7 @@ import { isRow } from '../types/convert.ts';
 import type { Declaration } from '../types/declaration.ts';
 import { DATETIME } from '../types/times.ts';
 import { firstRecords } from './first-records.ts';
+import { guessHiveColumns, looksLikeHiveText } from './guess-hive.ts';
 import { guessDialect, guessFields, guessFromText, guessNulls, looksLikeHeader } from './guess.ts';
 import { refine } from './refine.ts';
 import { findRejections } from './rejections.ts';
@@ -136,9 +138,13 @@ function* readContent(
     return tableContent('avro', yield* read(avro()), yield* avroColumns(path, size), false);
   if (SEQUENCE_FILE.test(head)) {
     const rows = (yield* read(sequenceFile())).map(([key, value]) => ({ key, value }));
+    const values = rows.flatMap(({ value }) => (typeof value === 'string' ? [value] : []));
+    if (rows.every(hasEmptyKey) && looksLikeHiveText(values))
+      return yield* hiveContent(values, read);
     return { format: 'sequenceFile', options: {}, rows, notes: ['Each record is [key, value].'] };
   }
   const texts = yield* read(lines());
+  if (looksLikeHiveText(texts)) return yield* hiveContent(texts, read);
   const filled = texts.filter((text) => text.trim() !== '');
   const isJson = looksLikeJson(filled);
   let problem = 'It has no rows.';
@@ -152,6 +158,24 @@ function* readContent(
   const reason = /^\s*\[\s*(\{|$)/.test(filled[0] ?? '') ? JSON_ARRAY_HINT : problem;
   const notes = [`The file is shown as lines, not as CSV or JSON Lines. ${reason}`];
   return { format: 'lines', options: {}, rows: texts.map((line) => ({ line })), notes };
+}
+
+function hasEmptyKey({ key }: Row): boolean {
+  return key === null || (key instanceof Uint8Array && key.length === 0);
+}
+
+function* hiveContent(texts: readonly string[], read: Read): RangeReader<Content> {
+  const { schema, optional } = guessHiveColumns(texts);
+  const options = optional.length === 0 ? {} : { optional };
+  return {
+    format: 'hive',
+    options,
+    columns: new Map(Object.entries(schema)),
+    rows: yield* read<Row>(hive({ schema, ...options })),
+    notes: [
+      `${guessed('The types are', texts)} In Hive, \`DESCRIBE\` shows the table's names and types.`,
+    ],
+  };
 }
 
 function tableContent(
@@ -187,15 +211,14 @@ function sentencesOf(format: string, { widened, omitted }: TypeNotes): string[] 
   // A dataset can read JSON without a schema, but not Parquet or Avro.
   const place = format === 'jsonLines' ? '' : ', in a job()';
   // orc() never reads a union.
-  const remedy = format === 'orc' ? '' : ` To read these too, use ${format}() without a schema${place}.`;
+  const remedy =
+    format === 'orc' ? '' : ` To read these too, use ${format}() without a schema${place}.`;
   if (widened.length > 0)
     sentences.push(
       `A copy has the same values, but other types, in: ${widened.join(', ')}. It fails at a value that does not fit.`,
     );
   if (omitted.length > 0)
-    sentences.push(
-      `A schema has no type for these columns: ${omitted.join(', ')}.${remedy}`,
-    );
+    sentences.push(`A schema has no type for these columns: ${omitted.join(', ')}.${remedy}`);
   return sentences;
 }
 

@@ -17,6 +17,7 @@ import { parseScalar } from '../types/declaration.ts';
 import { BIGINT, NUMBER } from '../types/numbers.ts';
 import { checkWellFormed, STRING } from '../types/strings.ts';
 import { DATE, DATETIME, TIMESTAMP } from '../types/times.ts';
+import { lookUpName, type ColumnName } from './names.ts';
 import { createFieldWriter } from './write-row.ts';
 
 const NULL = '__HIVE_DEFAULT_PARTITION__';
@@ -55,9 +56,13 @@ export function partitionsOf(path: string, place: FilePlace = ''): Map<string, P
   return partitions;
 }
 
-/** Returns the columns whose values in a file are replaced by those in its path. */
-export function overriddenColumns(path: string, place: FilePlace | undefined): string[] {
-  return [...overridingTexts({ path, place }).keys()];
+/** Returns true if a column's values in a file are replaced by the one in its path. */
+export function isOverridden(
+  column: ColumnName,
+  path: string,
+  place: FilePlace | undefined,
+): boolean {
+  return lookUpName(overridingTexts({ path, place }), column) !== undefined;
 }
 
 /** Returns the values, as text, that replace those in the files below a directory. */
@@ -73,13 +78,13 @@ export function overridingTexts({ path, place }: InputDirectory): Map<string, st
  * Returns the values that all rows below a directory share, by column. It leaves out one that does not fit its type.
  */
 export function typedConstantsBelow(
-  columns: readonly Field[],
+  columns: readonly (Field & ColumnName)[],
   directory: InputDirectory,
 ): Map<string, unknown> {
   const texts = overridingTexts(directory);
   return new Map(
     columns.flatMap((column) => {
-      const text = texts.get(column.name);
+      const text = lookUpName(texts, column);
       const value = text === undefined ? undefined : parsePartitionValue(column, text);
       return value === undefined ? [] : [[column.name, value]];
     }),

@@ -11,7 +11,8 @@ import {
 import type { MalformedRecord } from '../malformed.ts';
 import { type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
-import { overriddenColumns, parsePartitionValue, partitionsOf } from './partitions.ts';
+import { findName, lookUpName } from './names.ts';
+import { isOverridden, parsePartitionValue, partitionsOf } from './partitions.ts';
 import type { Column } from './schema.ts';
 
 /**
@@ -24,7 +25,7 @@ export function partitionValue(
   file: string,
   place: FilePlace | undefined,
 ): unknown {
-  const text = partitionsOf(file, place).get(column.name)?.text;
+  const text = lookUpName(partitionsOf(file, place), column)?.text;
   if (text === undefined) return undefined;
   const value = parsePartitionValue(column, text);
   if (value !== undefined) return value;
@@ -42,8 +43,7 @@ export function locateColumn(
   { input, names, all = names }: FileColumns,
   context: FormatContext,
 ): { index: number; constant: unknown } {
-  const isOverridden = overriddenColumns(input, context.place).includes(column.name);
-  const index = isOverridden ? -1 : names.indexOf(column.name);
+  const index = isOverridden(column, input, context.place) ? -1 : names.indexOf(column.name);
   const constant = index < 0 ? partitionValue(column, input, context.place) : null;
   if (constant === undefined) reportMissing(column, input, all, context);
   return { index, constant: constant ?? null };
@@ -82,14 +82,14 @@ export function reportMissing(
 }
 
 /** Returns true if a file may lack a nullable column or field without a warning. */
-export function mayBeAbsent({ path, optional }: Column, place: FilePlace | undefined): boolean {
-  return optional.includes(path) || isInTable(path, place);
+export function mayBeAbsent(column: Column, place: FilePlace | undefined): boolean {
+  return column.optional.includes(column.path) || isInTable(column, place);
 }
 
 /** Returns true if the file's table has the field at `path`. The file is then from before that field was added. */
-function isInTable(path: string, place: FilePlace | undefined): boolean {
+function isInTable({ path, ignoresCase = false }: Column, place: FilePlace | undefined): boolean {
   const contains = ({ type, children = [] }: TableColumn, at: string): boolean =>
-    at === path ||
+    findName([at], { name: path, ignoresCase }) !== undefined ||
     children.some((child) => contains(child, type === 'list' ? `${at}[]` : `${at}.${child.name}`));
   return isTableFile(place) && place.columns.some((column) => contains(column, column.name));
 }

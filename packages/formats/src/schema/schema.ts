@@ -22,6 +22,7 @@ import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
 import { withoutRounding } from '../types/exact.ts';
 import { createRowChecker } from './check-row.ts';
+import type { ColumnName } from './names.ts';
 import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
 import type { OutputColumns } from './write-row.ts';
 
@@ -64,7 +65,7 @@ export interface SchemaOptions<S extends Schema = Schema> {
   readonly optional?: readonly ((keyof S & string) | `${keyof S & string}${'.' | '[]'}${string}`)[];
 }
 
-export interface Column<T extends ColumnType = ColumnType> extends Field<T> {
+export interface Column<T extends ColumnType = ColumnType> extends Field<T>, ColumnName {
   /** The paths that a file may lack without a warning. */
   readonly optional: readonly string[];
 }

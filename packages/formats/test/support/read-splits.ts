@@ -1,10 +1,11 @@
 // Feeds a file to a format as a host would: split by split, in chunks that reuse one buffer.
 import {
   decodeUtf8,
-  type FormatContext,
   headerOf,
-  type InputFormat,
   planSplits,
+  type FilePlace,
+  type FormatContext,
+  type InputFormat,
   type Split,
 } from '@lisping/core';
 
@@ -19,13 +20,20 @@ export interface SplitRead<R> {
   readonly warnings: string[];
 }
 
-/** Reads every split of a file, in file order. `scans` lets a format scan the file for its splits. */
+export interface ReadOptions {
+  readonly path?: string;
+  readonly place?: FilePlace;
+  /** Lets a format scan the file for its splits. */
+  readonly scans?: boolean;
+}
+
+/** Reads every split of a file, in file order. */
 export function readSplits<R>(
   format: InputFormat<R>,
   bytes: Uint8Array,
   splitBytes: number,
   chunkBytes: number,
-  { path = 'f', scans = false } = {},
+  { path = 'f', place, scans = false }: ReadOptions = {},
 ): SplitRead<R>[] {
   const file = { path, size: bytes.length };
   const scan = scans
@@ -36,12 +44,12 @@ export function readSplits<R>(
     step = scan!.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
   const splitting = step?.done ? step.value : format.splittable;
   const splits = planSplits([file], splitBytes, () => splitting).sort((a, b) => a.start - b.start);
-  return splits.map((split) => readSplit(format, path, bytes, split, chunkBytes));
+  return splits.map((split) => readSplit(format, { file: path, place }, bytes, split, chunkBytes));
 }
 
 function readSplit<R>(
   format: InputFormat<R>,
-  file: string,
+  { file, place }: { file: string; place: FilePlace | undefined },
   bytes: Uint8Array,
   split: Split,
   chunkBytes: number,
@@ -51,6 +59,7 @@ function readSplit<R>(
   const warnings: string[] = [];
   const context: FormatContext = {
     decode: decodeUtf8,
+    place,
     header: split.start > 0 ? headerOf(format, file, bytes) : undefined,
     warn: (code, describe) => warnings.push(`${code}: ${describe().message}`),
     count(counter: string, n: number) {

@@ -100,7 +100,7 @@ export class TableFit {
   async #checkTypes(file: FileRef, names?: readonly string[]): Promise<readonly string[]> {
     if (this.#schema.format !== 'parquet') return [];
     const { compareTypes } = await loadFormats();
-    const comparison = compareTypes(this.#schema.columns, file, names);
+    const comparison = compareTypes(this.#schema, file, names);
     const result =
       (await unlessReplaced(runRangeReader(this.#files, file, comparison))) ?? names ?? [];
     if ('problem' in result) throw this.#error(file, result);
@@ -277,12 +277,12 @@ export class TableFit {
     return fit;
   }
 
-  #error({ location }: FileRef, { kind, problem }: Misfit): LispingError {
+  #error({ location }: FileRef, { kind, problem, remedy }: Misfit): LispingError {
     const [origin, path] = splitOrigin(location);
     const head = commandOn(location, ['head', origin + escapeName(path)], this.#options.nameNode);
     const message = `The output does not fit the table: ${location} ${problem}`;
     return new LispingError('LISPING_E_TABLE_MISMATCH', message, {
-      hint: `${REMEDIES[kind]} This command prints the format and the schema of the file:\n${head}`,
+      hint: `${remedy ?? REMEDIES[kind]} This command prints the format and the schema of the file:\n${head}`,
     });
   }
 }

@@ -39,6 +39,7 @@ export async function scanTable(
       columns: table.columns,
       constants,
       ...(deletedRows !== '' && { deletedRows }),
+      ...(table.kind === 'Iceberg' && { ignoresFileCalendar: true }),
     };
     return { ...(await findFile(files, location)), place };
   });

@@ -1,0 +1,98 @@
+// Matches the columns of an ORC file with those of its table, as Hive does.
+//
+// Hive 1 names the columns of every file `_col0`, `_col1` and so on, so those match by position. All other names, and
+// the fields of structs, match by name, ignoring case.
+import { LispingError, plural } from '@lisping/core';
+import { declaredParts, matchFields } from '../binary/dialect.ts';
+import type { OrcDialect } from '../orc/reader.ts';
+import type { OrcField, OrcStruct, OrcType } from '../orc/types.ts';
+import type { Field } from '../types/column-type.ts';
+import type { HiveRead } from './hive-read.ts';
+import {
+  findStored,
+  LIST_ALL_COLUMNS_HINT,
+  listStoredColumns,
+  type StoredColumns,
+} from './stored-columns.ts';
+import { isInstant, localTimeError, missingZoneError } from './times.ts';
+
+export function createOrcDialect({ schema, columns, timeZone }: HiveRead): OrcDialect {
+  return {
+    renameColumns(root, file, { place }) {
+      const stored = listStoredColumns(schema, file, place);
+      const hasNames = !root.fields.every(({ name }) => /^_col\d+$/.test(name));
+      const fields = hasNames ? root.fields : nameByPosition(root, stored, file);
+      if (stored.source === 'metastore') {
+        for (const column of columns) assertNotRenamed(column, fields, stored, file);
+      }
+      return { ...root, fields: respellFields(fields, columns, file) };
+    },
+    defaultZone(file) {
+      if (timeZone === undefined) throw missingZoneError(file, 'its times');
+      return timeZone;
+    },
+  };
+}
+
+function nameByPosition(
+  { fields }: OrcStruct,
+  { columns, source }: StoredColumns,
+  file: string,
+): OrcField[] {
+  if (source === 'schema' && fields.length > columns.length) {
+    const message = `${file} has ${plural(fields.length, 'column')} without names, but the schema has ${columns.length}`;
+    throw new LispingError('LISPING_E_RECORD', message, { hint: LIST_ALL_COLUMNS_HINT });
+  }
+  return fields.flatMap(({ type }, at) => {
+    const column = columns[at];
+    return column === undefined ? [] : [{ name: column.name, type }];
+  });
+}
+
+/**
+ * Refuses a column that the file lacks, if the file has a column at its position that the table lacks. Spark reads null
+ * there, while Trino and some versions of Hive read that other column, so neither answer is safe.
+ */
+function assertNotRenamed(
+  column: Field,
+  fields: readonly OrcField[],
+  table: StoredColumns,
+  file: string,
+): void {
+  const other = fields[findStored(table.columns, column)];
+  if (other === undefined || findStored(fields, column) >= 0) return;
+  if (findStored(table.columns, other) >= 0) return;
+  throw new LispingError(
+    'LISPING_E_TABLE_FORMAT',
+    `${file} has the column "${other.name}" where its table has "${column.name}", so the column may have been renamed`,
+    {
+      hint: `Hive and Spark disagree on its values. Leave it out, or read the table's directory with orc(), and declare both "${other.name}" and "${column.name}" as optional.`,
+    },
+  );
+}
+
+/** Gives the fields that are read the spelling of the schema, at every depth. */
+function respellFields(
+  fields: readonly OrcField[],
+  declared: readonly Field[],
+  file: string,
+): OrcField[] {
+  const names = fields.map(({ name }) => name);
+  const matches = matchFields(names, declared, { ignoresCase: true });
+  return fields.map(({ name, type }, at) => ({
+    name: matches[at]?.name ?? name,
+    type: respell(type, matches[at], file),
+  }));
+}
+
+function respell(type: OrcType, declared: Field | undefined, file: string): OrcType {
+  if (declared === undefined) return type;
+  if (type.kind === 'timestamp' && isInstant(declared)) throw localTimeError(file, declared);
+  if (type.kind === 'struct')
+    return { ...type, fields: respellFields(type.fields, declaredParts(declared, 'struct'), file) };
+  if (type.kind === 'list')
+    return { ...type, item: respell(type.item, declaredParts(declared, 'list')[0], file) };
+  if (type.kind !== 'map') return type;
+  const [key, value] = declaredParts(declared, 'map');
+  return { ...type, key: respell(type.key, key, file), value: respell(type.value, value, file) };
+}

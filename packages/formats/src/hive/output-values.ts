@@ -1,0 +1,112 @@
+// Stores decimals, days and times in Parquet as Hive 2 does. All other types are stored as by `parquet()`.
+//
+// A decimal has the fewest bytes that hold its precision. A day is counted in the hybrid calendar. A time is an INT96,
+// which has a Julian day number and the nanoseconds since midnight, in UTC. For example, the datetime 2016-01-15T23:30
+// in New York is stored as the day 2,457,404 and four and a half hours.
+import { assert, InvalidValueError } from '@lisping/core';
+import { toHybridTime } from '../legacy-time/hybrid-calendar.ts';
+import { findTimeZone, START_OF_1900 } from '../legacy-time/time-zone.ts';
+import type { WriterDialect, Storage } from '../parquet/writer-dialect.ts';
+import { JULIAN_DAY_OF_1970 } from '../parquet/values.ts';
+import { daysSince1970 } from '../types/calendar.ts';
+import { fixedBytesOf } from '../types/decimal.ts';
+import {
+  DAY_MS,
+  hasFourDigitYear,
+  parseDay,
+  parsePrintedTimeOfDay,
+  printDate,
+} from '../types/time-text.ts';
+import { DAY } from '../types/times.ts';
+
+const START_OF_YEAR_1 = daysSince1970(1, 1, 1) * DAY_MS;
+const INT96 = { type: 'INT96' } as const;
+
+/** The reason why Hive has no such day or time. */
+interface Obstacle {
+  readonly reason: string;
+  readonly hint: string;
+}
+
+/** Converts milliseconds since 1970 to those that Hive stores. */
+type Rebase = (time: number) => number | Obstacle;
+
+const REPLACE_HINT = 'Replace the value in map(), with another one or with null.';
+const OUT_OF_RANGE: Obstacle = { reason: 'Hive has only the years 1 to 9999', hint: REPLACE_HINT };
+const SKIPPED_DAY: Obstacle = {
+  reason: "Hive's calendar goes from 1582-10-04 to 1582-10-15",
+  hint: REPLACE_HINT,
+};
+
+const rebaseDay: Rebase = (time) => toHybridTime(time) ?? SKIPPED_DAY;
+
+const HYBRID_DAY: Storage = {
+  element: DAY.parquet.element,
+  store: (day: string, path) => rebaseValue(rebaseDay, parseDay(day) * DAY_MS, day, path) / DAY_MS,
+};
+
+/** Returns the storage of each leaf, for a warehouse in a valid `timeZone`. */
+export function createHiveStorage(timeZone: string): WriterDialect['storageOf'] {
+  const { rebaseLocal, rebaseInstant } = createRebases(timeZone);
+  const byTypeName: Readonly<Record<string, Storage>> = {
+    day: HYBRID_DAY,
+    datetime: createMicrosecondStorage(rebaseLocal),
+    timestamp: createMicrosecondStorage(rebaseInstant),
+    date: {
+      element: INT96,
+      store: (date: Date, path) =>
+        toInt96(rebaseValue(rebaseInstant, date.getTime(), date, path), 0),
+    },
+  };
+  return ({ type: { name, parquet } }) => {
+    const { precision } = parquet.element;
+    if (precision === undefined) return byTypeName[name] ?? parquet;
+    return { ...parquet, element: { ...parquet.element, ...fixedBytesOf(precision) } };
+  };
+}
+
+function createRebases(timeZone: string): { rebaseLocal: Rebase; rebaseInstant: Rebase } {
+  const legacyZone = findTimeZone(timeZone, 'java.util');
+  const zone = findTimeZone(timeZone, 'java.time');
+  assert(legacyZone !== undefined && zone !== undefined, 'hive() has checked its time zone');
+  const skippedDay = { ...SKIPPED_DAY, reason: `${SKIPPED_DAY.reason} in ${timeZone}` };
+  const skippedTime: Obstacle = {
+    reason: `the clocks in ${timeZone} skip that time`,
+    hint: `${REPLACE_HINT} If the column's times are in UTC, declare it as 'timestamp'.`,
+  };
+  const rebaseLocal: Rebase = (local) => {
+    const hybrid = toHybridTime(local);
+    if (hybrid === undefined) return skippedDay;
+    return legacyZone.toInstant(hybrid) ?? skippedTime;
+  };
+  // An instant before 1900 keeps its local time, as in Spark. From then on, both calendars and zone rules agree.
+  const rebaseInstant: Rebase = (instant) =>
+    instant >= START_OF_1900 ? instant : rebaseLocal(zone.toLocal(instant));
+  return { rebaseLocal, rebaseInstant };
+}
+
+function createMicrosecondStorage(rebase: Rebase): Storage {
+  return {
+    element: INT96,
+    store(text: string, path) {
+      const sinceMidnight = parsePrintedTimeOfDay(text);
+      const time = parseDay(text) * DAY_MS + Math.floor(sinceMidnight / 1000);
+      return toInt96(rebaseValue(rebase, time, text, path), sinceMidnight % 1000);
+    },
+  };
+}
+
+/** Rebases `time`, the milliseconds of `value`. @throws `LISPING_E_VALUE` if Hive has no such day or time. */
+function rebaseValue(rebase: Rebase, time: number, value: string | Date, path: string): number {
+  const rebased = time >= START_OF_YEAR_1 && hasFourDigitYear(time) ? rebase(time) : OUT_OF_RANGE;
+  if (typeof rebased === 'number') return rebased;
+  const text = typeof value === 'string' ? value : printDate(value);
+  const problem = `column "${path}" has the value ${text}, but ${rebased.reason}`;
+  throw new InvalidValueError(problem, rebased.hint);
+}
+
+function toInt96(milliseconds: number, microseconds: number): bigint {
+  const days = Math.floor(milliseconds / DAY_MS);
+  const nanoseconds = (milliseconds - days * DAY_MS) * 1_000_000 + microseconds * 1000;
+  return ((BigInt(days) + JULIAN_DAY_OF_1970) << 64n) | BigInt(nanoseconds);
+}

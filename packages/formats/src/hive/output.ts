@@ -1,0 +1,89 @@
+// The output of `hive()`: Parquet as Hive 2 writes it, with the marks that tell later readers so.
+//
+// Hive 2 ignores the marks, and always assumes the hybrid calendar and the zone rules of `java.util`. Spark 3 and later
+// versions of Hive assume those only if the footer says so. `output-values.ts` converts the values.
+import type { OutputFormat } from '@lisping/core';
+import { WRITER_ZONE_KEY } from '../legacy-time/stored-time.ts';
+import { optionError } from '../options.ts';
+import { HIVE_ROOT_NAME } from '../parquet/stored-times.ts';
+import { STANDARD_DIALECT, type WriterDialect } from '../parquet/writer-dialect.ts';
+import { parquetOutput } from '../parquet/writer.ts';
+import { outputOf, type Column } from '../schema/schema.ts';
+import { childrenOf, isScalar, type Field, type ScalarType } from '../types/column-type.ts';
+import { PORTABLE_PRECISION } from '../types/decimal.ts';
+import { createHiveStorage } from './output-values.ts';
+
+/**
+ * Returns the output half of `hive()`. `timeZone` must be valid. A schema that can be read but not written is refused
+ * only by `openOutput`, with `LISPING_E_FORMAT`.
+ */
+export function hiveOutput(columns: readonly Column[], timeZone: string | undefined): OutputFormat {
+  const dialect = createDialect(timeZone);
+  return outputOf('hive', columns, (output) => {
+    const format = parquetOutput(output, dialect);
+    return {
+      ...format,
+      openOutput() {
+        assertWritable(output.columns, timeZone);
+        return format.openOutput();
+      },
+    };
+  });
+}
+
+function createDialect(timeZone: string | undefined): WriterDialect {
+  const javaZone = timeZone === undefined ? undefined : spellForJava(timeZone);
+  return {
+    name: 'hive',
+    version: 1,
+    // Hive converts an INT96 from UTC only if the writer's name starts with `parquet-mr`.
+    createdBy: `parquet-mr-compatible ${STANDARD_DIALECT.createdBy} (build hive)`,
+    rootName: HIVE_ROOT_NAME,
+    properties: {
+      'writer.date.proleptic': 'false',
+      ...(javaZone !== undefined && { [WRITER_ZONE_KEY]: javaZone }),
+      'writer.zone.conversion.legacy': 'true',
+      // Spark reads its other keys only if the file has a version of Spark.
+      'org.apache.spark.version': '3.1.0',
+      'org.apache.spark.legacyDateTime': '',
+      'org.apache.spark.legacyINT96': '',
+      'org.apache.spark.timeZone': javaZone ?? 'UTC',
+    },
+    storageOf: createHiveStorage(timeZone ?? 'UTC'),
+  };
+}
+
+/** Returns a name that both of Java's libraries know: `Europe/Oslo` for `europe/oslo`, and `GMT+05:30` for `+5:30`. */
+function spellForJava(timeZone: string): string {
+  if (timeZone === 'Z') return 'UTC';
+  const offset = /^(?:GMT|UTC)?([+-])(\d+)(:.+)?$/.exec(timeZone);
+  if (offset === null)
+    return new Intl.DateTimeFormat('en-US', { timeZone }).resolvedOptions().timeZone;
+  const [, sign, hours = '', rest = ':00'] = offset;
+  return `GMT${sign}${hours.padStart(2, '0')}${rest}`;
+}
+
+/** Checks the columns of a file, or the parts of a nested one. */
+function assertWritable(fields: readonly Field[], timeZone: string | undefined): void {
+  for (const field of fields) {
+    if (isScalar(field)) assertWritableLeaf(field, timeZone);
+    else assertWritable(childrenOf(field), timeZone);
+  }
+}
+
+function assertWritableLeaf({ path, type }: Field<ScalarType>, timeZone: string | undefined): void {
+  if (type.name === 'datetime' && timeZone === undefined) {
+    throw optionError(
+      'hive',
+      `writing the datetime column "${path}" needs "timeZone"`,
+      "Hive stores a time in UTC, and shows it in the zone of its servers. Name that zone, as in `timeZone: 'America/New_York'`.",
+    );
+  }
+  if ((type.parquet.element.precision ?? 0) > PORTABLE_PRECISION) {
+    throw optionError(
+      'hive',
+      `column "${path}" has the type ${type.name}, but Hive reads at most ${PORTABLE_PRECISION} digits`,
+      'Declare fewer digits, or write the values as strings.',
+    );
+  }
+}

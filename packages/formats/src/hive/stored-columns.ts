@@ -1,0 +1,41 @@
+// The columns of a file that does not name them, such as text. They are the table's columns in their order, without
+// those of its partitions. For a table that is read by its path, the schema stands for the table.
+import { isTableFile, type FilePlace, type TableColumn } from '@lisping/core';
+import { lookUpName, type ColumnName } from '../schema/names.ts';
+import { partitionsOf } from '../schema/partitions.ts';
+import type { Column } from '../schema/schema.ts';
+import { childrenOf, type Field } from '../types/column-type.ts';
+
+export interface StoredColumns {
+  readonly columns: readonly TableColumn[];
+  /**
+   * Where the columns come from. A schema may skip a column or have a wrong type, which would shift or change values
+   * without a sign. So with a schema, readers report some things that Hive passes over.
+   */
+  readonly source: 'metastore' | 'schema';
+}
+
+export const LIST_ALL_COLUMNS_HINT =
+  'These are matched by position, so the schema must list all of them, in the order of `DESCRIBE TABLE`.';
+
+export function listStoredColumns(
+  schema: readonly Column[],
+  file: string,
+  place: FilePlace | undefined,
+): StoredColumns {
+  const partitions = partitionsOf(file, place);
+  const isStored = ({ name }: TableColumn): boolean =>
+    lookUpName(partitions, { name, ignoresCase: true }) === undefined;
+  if (isTableFile(place)) return { columns: place.columns.filter(isStored), source: 'metastore' };
+  return { columns: schema.map(asTableColumn).filter(isStored), source: 'schema' };
+}
+
+/** Returns the position of a declared column or field among the stored ones, or -1. */
+export function findStored(stored: readonly ColumnName[], { name }: ColumnName): number {
+  return stored.findIndex((column) => column.name.toLowerCase() === name.toLowerCase());
+}
+
+function asTableColumn(field: Field): TableColumn {
+  const children = childrenOf(field).map(asTableColumn);
+  return { name: field.name, type: field.type.name, isNullable: true, children };
+}

@@ -1,0 +1,108 @@
+// Reads the lines of Hive's text files and SequenceFiles.
+import {
+  describeValue,
+  LispingError,
+  type FormatContext,
+  type OnRecord,
+  type OpenSplit,
+  type RangeReader,
+  type RecordParser,
+} from '@lisping/core';
+import { lines } from '../../lines/lines.ts';
+import { createTextLines, type OnLine } from '../../lines/text-lines.ts';
+import { sequenceFile } from '../../sequence-file/sequence-file.ts';
+import type { HiveRead } from '../hive-read.ts';
+import { findTextLayout, RowParser } from './rows.ts';
+
+/** How much of a split is read at a time. On a remote file system, each piece is one request. */
+const PIECE_BYTES = 4 * 1024 * 1024;
+/** How much is decoded at a time, and how much is read beyond a split for the end of its last line. */
+const CHUNK_BYTES = 64 * 1024;
+
+/** One split, and the receiver of its rows. */
+export interface SplitRead {
+  readonly split: OpenSplit;
+  readonly emit: OnRecord<unknown>;
+  readonly context: FormatContext;
+}
+
+/** Emits the rows whose lines start within a split of an uncompressed text file. */
+export function* readTextSplit(read: HiveRead, task: SplitRead): RangeReader<void> {
+  const { split, context } = task;
+  const onLine = createLineHandler(read, task, yield* countHeaderLinesLeft(task));
+  // By Hadoop's rule, a split has the line that starts at its end, and not the one at its start. A split that a format
+  // has planned has the records within its range, which is that rule one byte earlier.
+  const start = Math.max(0, split.start - 1);
+  const shifted = { ...split, start, length: split.start + split.length - 1 - start };
+  const onOwnLine: OnLine = (line, offset) => {
+    if (offset >= split.start) onLine(line, offset);
+  };
+  yield* feed(createTextLines(shifted, onOwnLine, context), shifted);
+}
+
+/** Opens a parser for text that the host decompresses as a stream. */
+export function openTextStream(read: HiveRead, task: SplitRead): RecordParser {
+  const { split, context } = task;
+  const { headerLines } = findTextLayout(context.place);
+  return lines().open(split, createLineHandler(read, task, headerLines), context);
+}
+
+/** Opens a parser for a SequenceFile. Hive ignores its keys, and each value is a line. */
+export function openSequenceFile(read: HiveRead, task: SplitRead): RecordParser {
+  const { split, context } = task;
+  const onLine = createLineHandler(read, task, 0);
+  const toLine = (value: unknown): string => {
+    if (typeof value === 'string') return value;
+    if (value instanceof Uint8Array) return context.decode(value, 0, value.length);
+    const message = `${split.file} has ${describeValue(value)} where Hive would have a row as text`;
+    throw new LispingError('LISPING_E_INPUT_READ', message, {
+      hint: 'Read it with sequenceFile().',
+    });
+  };
+  return sequenceFile().open(split, ([, value], offset) => onLine(toLine(value), offset), context);
+}
+
+function createLineHandler(
+  read: HiveRead,
+  { split, emit, context }: SplitRead,
+  headerLines: number,
+): OnLine {
+  const parser = new RowParser(read, split.file, context);
+  let linesToSkip = headerLines;
+  return (line, offset) => {
+    if (linesToSkip > 0) {
+      linesToSkip--;
+      return;
+    }
+    const row = parser.parse(line, offset);
+    if (row !== undefined) emit(row, offset);
+  };
+}
+
+/** Returns how many lines of the file's header do not start before the split. Only a tiny split starts within a header. */
+function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<number> {
+  let left = findTextLayout(context.place).headerLines;
+  if (left === 0 || split.start === 0) return left;
+  const before = { ...split, start: 0, length: split.start - 1 };
+  const silent = { ...context, count() {}, warn() {} };
+  const counter = createTextLines(before, () => left--, silent);
+  const untilHeaderEnds: RecordParser = {
+    write: (chunk) => counter.write(chunk) && left > 0,
+    end: () => counter.end(),
+  };
+  yield* feed(untilHeaderEnds, { ...before, length: 0 });
+  return Math.max(0, left);
+}
+
+/** Writes a file to a parser from the start of a split, until the parser is done. */
+function* feed(parser: RecordParser, { start, length, fileSize }: OpenSplit): RangeReader<void> {
+  let wantsMore = true;
+  for (let at = start; wantsMore && at < fileSize;) {
+    const needed = Math.max(0, start + length - at) + CHUNK_BYTES;
+    const piece = yield { start: at, length: Math.min(needed, PIECE_BYTES, fileSize - at) };
+    for (let from = 0; wantsMore && from < piece.length; from += CHUNK_BYTES)
+      wantsMore = parser.write(piece.subarray(from, from + CHUNK_BYTES));
+    at += piece.length;
+  }
+  parser.end();
+}

@@ -1,0 +1,142 @@
+// Makes rows of the lines of a text file or a SequenceFile, as Hive's LazySimpleSerDe does.
+import {
+  isTableFile,
+  LispingError,
+  plural,
+  shorten,
+  type FilePlace,
+  type FormatContext,
+  type TextLayout,
+} from '@lisping/core';
+import { createFromGetters } from '../../compile.ts';
+import { createMalformedHandler, type OnMalformed } from '../../malformed.ts';
+import { locateColumn, mayBeAbsent, MismatchError, mismatchOf } from '../../schema/read-row.ts';
+import type { Column } from '../../schema/schema.ts';
+import { copyOfConstant } from '../../schema/vectors.ts';
+import { isScalar, type Field } from '../../types/column-type.ts';
+import type { HiveRead } from '../hive-read.ts';
+import {
+  findStored,
+  LIST_ALL_COLUMNS_HINT,
+  listStoredColumns,
+  type StoredColumns,
+} from '../stored-columns.ts';
+import { createFindEnd, DEFAULT_TEXT_LAYOUT, type FindEnd } from './delimiters.ts';
+import { createFieldParser, SurplusFieldsError, type FieldSource } from './fields.ts';
+import { chooseShortcut, NO_SHORTCUT } from './shortcuts.ts';
+
+export function findTextLayout(place: FilePlace | undefined): TextLayout {
+  return (isTableFile(place) ? place.textLayout : undefined) ?? DEFAULT_TEXT_LAYOUT;
+}
+
+/** Parses the lines of one split. It finds the bounds of all fields, and parses only those that are read. */
+export class RowParser implements FieldSource {
+  readonly file: string;
+  readonly layout: TextLayout;
+  readonly allowsSurplus: boolean;
+  readonly #context: FormatContext;
+  readonly #stored: StoredColumns;
+  readonly #onMalformed: OnMalformed;
+  readonly #findEnd: FindEnd;
+  readonly #toRow: (line: string) => object;
+  /** Field `i` of the current line starts at `#starts[i]`, and ends just before `#starts[i + 1]`. */
+  readonly #starts: number[] = [0];
+  #fieldCount = 0;
+  #offset = 0;
+
+  constructor({ schema, columns, skipsMalformed }: HiveRead, file: string, context: FormatContext) {
+    this.file = file;
+    this.layout = findTextLayout(context.place);
+    this.#context = context;
+    this.#stored = listStoredColumns(schema, file, context.place);
+    this.allowsSurplus = this.#stored.source === 'metastore';
+    this.#onMalformed = createMalformedHandler(skipsMalformed, context);
+    this.#findEnd = createFindEnd(this.layout, 0);
+    this.#toRow = createFromGetters(
+      columns.map(({ name }) => name),
+      columns.map((column) => this.#createGetter(column)),
+    );
+  }
+
+  /** Returns undefined for a line that is skipped or rejected as malformed. */
+  parse(line: string, offset: number): object | undefined {
+    this.#offset = offset;
+    try {
+      this.#findFields(line);
+      return this.#toRow(line);
+    } catch (error) {
+      const record = { input: this.file, offset, text: line };
+      if (error instanceof MismatchError)
+        this.#onMalformed(mismatchOf(error.field, error.value, record));
+      else if (error instanceof SurplusFieldsError)
+        this.#onMalformed({ problem: error.message, hint: LIST_ALL_COLUMNS_HINT, record });
+      else throw error;
+      return undefined;
+    }
+  }
+
+  onInvalid(field: Field, text: string): void {
+    this.#reportLoss(field, text, 'reads it as null');
+  }
+
+  onRounded(field: Field, text: string): void {
+    if (this.#stored.source === 'schema') this.#reportLoss(field, text, 'drops some of its digits');
+  }
+
+  #findFields(line: string): void {
+    let count = 0;
+    for (let start = 0; start <= line.length;) {
+      start = this.#findEnd(line, start) + 1;
+      this.#starts[++count] = start;
+    }
+    this.#fieldCount = count;
+    const known = this.#stored.columns.length;
+    if (count > known && !this.allowsSurplus) throw new SurplusFieldsError('A line', count, known);
+  }
+
+  #createGetter(column: Column): (line: string) => unknown {
+    const position = findStored(this.#stored.columns, column);
+    const stored = this.#stored.columns[position];
+    if (stored === undefined) {
+      const names = this.#stored.columns.map(({ name }) => name);
+      const { constant } = locateColumn(column, { input: this.file, names }, this.#context);
+      return () => copyOfConstant(column, constant);
+    }
+    const parse = createFieldParser(stored, column, 1, this);
+    const shortcut = isScalar(column)
+      ? chooseShortcut(stored.type, column.type, this.layout)
+      : NO_SHORTCUT;
+    const warnsIfAbsent = column.isNullable && !mayBeAbsent(column, this.#context.place);
+    const { nullText } = this.layout;
+    const starts = this.#starts;
+    return (line) => {
+      if (position >= this.#fieldCount) {
+        if (warnsIfAbsent) this.#reportAbsent(column);
+        return parse(undefined);
+      }
+      const start = starts[position]!;
+      const end = starts[position + 1]! - 1;
+      if (end - start === nullText.length && line.startsWith(nullText, start))
+        return parse(nullText);
+      return shortcut(line, start, end) ?? parse(line.slice(start, end));
+    };
+  }
+
+  #reportAbsent({ name }: Column): void {
+    this.#context.warn('LISPING_W_MISSING_COLUMN.schema', () => ({
+      message: `The line at byte ${this.#offset} of ${this.file} has only ${plural(this.#fieldCount, 'field')}, so column "${name}" is null there`,
+      hint: `If the table has gained the column since, add \`optional: ['${name}']\` to the format. If its delimiter is not Ctrl-A, read it with csv().`,
+    }));
+  }
+
+  #reportLoss({ path }: Field, text: string, outcome: string): void {
+    const describe = (): string =>
+      `Column "${path}" is ${shorten(JSON.stringify(text), 100)} in ${this.file} at byte ${this.#offset}. That does not fit its type, so Hive ${outcome}`;
+    if (this.#context.isRewrite === true) {
+      throw new LispingError('LISPING_E_TABLE_MISMATCH', describe(), {
+        hint: "The run would replace this file, and lose the value. The table is unchanged. Declare a type that holds it, such as 'string?'.",
+      });
+    }
+    this.#context.warn('LISPING_W_INVALID_FIELD', () => ({ message: describe() }));
+  }
+}

@@ -1,0 +1,58 @@
+// Hive's TIMESTAMP is a local time, and so a `datetime`. Text and ORC store it as such. For Parquet and Avro, Hive
+// converts it from the server's zone to UTC, and converts it back when it reads the file.
+import { LispingError } from '@lisping/core';
+import { fromHybridTime } from '../legacy-time/hybrid-calendar.ts';
+import {
+  chooseZoneRules,
+  correctCalendar,
+  resolveStoredZone,
+  WRITER_ZONE_KEY,
+  type AdjustTime,
+  type StoredTime,
+  type TimeRule,
+} from '../legacy-time/stored-time.ts';
+import type { Field } from '../types/column-type.ts';
+
+/** Creates the rule of `hive()`. `timeZone` is its option, which applies to the files that name no zone. */
+export function createTimeRule(timeZone: string | undefined): TimeRule {
+  return (found, declared) => {
+    const stored: StoredTime =
+      found.calendar === 'unmarked' ? { ...found, calendar: 'hybrid' } : found;
+    if (declared === undefined || stored.kind === 'day') return correctCalendar(stored, declared);
+    if (stored.kind === 'local' && isInstant(declared)) throw localTimeError(stored.file, declared);
+    if (stored.kind === 'local' || isInstant(declared)) return correctCalendar(stored, declared);
+    const zoneName = stored.properties.get(WRITER_ZONE_KEY) ?? timeZone;
+    if (zoneName === undefined) throw missingZoneError(stored.file, `column "${declared.path}"`);
+    return createToLocal(stored, zoneName);
+  };
+}
+
+function createToLocal(stored: StoredTime, zoneName: string): AdjustTime {
+  const zone = resolveStoredZone(zoneName, chooseZoneRules(stored));
+  if (stored.calendar === 'gregorian') return (instant) => zone.toLocal(instant);
+  return (instant) => fromHybridTime(zone.toLocal(instant));
+}
+
+export function isInstant({ type }: Field): boolean {
+  return type.name === 'timestamp' || type.name === 'date';
+}
+
+/** The error for a local time in a column that is declared as an instant, which would be off by the cluster's zone. */
+export function localTimeError(file: string, { path, type }: Field): LispingError {
+  return new LispingError(
+    'LISPING_E_FORMAT',
+    `Column "${path}" is declared as a ${type.name}, which is in UTC, but ${file} has local times`,
+    { hint: "Declare it as 'datetime?', which is Hive's TIMESTAMP." },
+  );
+}
+
+/** `subject` is what needs the zone, such as `column "seen"`. */
+export function missingZoneError(file: string, subject: string): LispingError {
+  return new LispingError(
+    'LISPING_E_FORMAT',
+    `${file} does not say from which time zone Hive has converted ${subject}`,
+    {
+      hint: "Pass the zone of Hive's servers, as in `hive({ schema, timeZone: 'America/New_York' })`. In Hive, `SET system:user.timezone` shows it.",
+    },
+  );
+}

@@ -1,0 +1,78 @@
+// Guesses the columns of Hive's text from a sample of its lines. The text has neither names nor types.
+//
+// A column gets a type only if Hive spells that type so. For example, `2016-01-15T23:30:00` stays a string, since Hive
+// would read it as null in a TIMESTAMP.
+import { createFindEnd, DEFAULT_TEXT_LAYOUT, splitFields } from '../hive/text/delimiters.ts';
+import { createScalarParser } from '../hive/text/scalars.ts';
+import { mapOf, orNull, type Declaration } from '../types/declaration.ts';
+import { guessFromText } from './guess.ts';
+
+const { delimiters, nullText } = DEFAULT_TEXT_LAYOUT;
+/** Hive nests no deeper unless a table asks for it. */
+const LEVEL_MAX = 7;
+
+export interface HiveGuess {
+  readonly schema: Readonly<Record<string, Declaration>>;
+  /** The columns that some lines lack. */
+  readonly optional: readonly string[];
+}
+
+/** Returns true if most lines have one of Hive's delimiters. */
+export function looksLikeHiveText(lines: readonly string[]): boolean {
+  const filled = lines.filter((line) => line !== '');
+  const delimited = filled.filter((line) => line.includes(delimiters[0]));
+  return delimited.length > 0 && 2 * delimited.length >= filled.length;
+}
+
+export function guessHiveColumns(lines: readonly string[]): HiveGuess {
+  const rows = lines.map((line) => splitAt(line, 0));
+  const widths = [...new Set(rows.map(({ length }) => length))];
+  const names = Array.from({ length: Math.max(...widths) }, (_, at) => `column${at + 1}`);
+  const guessAt = (at: number): Declaration =>
+    guessField(
+      rows.map((fields) => fields[at] ?? nullText),
+      1,
+    );
+  return {
+    schema: Object.fromEntries(names.map((name, at) => [name, guessAt(at)])),
+    optional: names.slice(Math.min(...widths)),
+  };
+}
+
+function splitAt(text: string, level: number): string[] {
+  return splitFields(text, createFindEnd(DEFAULT_TEXT_LAYOUT, level));
+}
+
+/** Every field of Hive allows null. A struct looks like a list, and is read as one. */
+function guessField(fields: readonly string[], level: number): Declaration {
+  const texts = fields.filter((text) => text !== nullText);
+  if (!texts.some((text) => isNested(text, level))) return orNull(guessScalar(texts), true);
+  const lists = texts.filter((text) => text !== '').map((text) => splitAt(text, level));
+  const maps = lists.map((items) => items.map((item) => splitAt(item, level + 1)));
+  if (!maps.every((entries) => isMap(entries, level + 2)))
+    return orNull([guessField(lists.flat(), level + 1)], true);
+  const values = maps.flat().map(([, value = nullText]) => value);
+  return orNull(mapOf('string', guessField(values, level + 2)), true);
+}
+
+/** Returns true if a text has a delimiter of this level or a deeper one. */
+function isNested(text: string, level: number): boolean {
+  return level <= LEVEL_MAX && (splitAt(text, level).length > 1 || isNested(text, level + 1));
+}
+
+/** Returns true if a map would lose none of these entries. */
+function isMap(entries: readonly (readonly string[])[], innerLevel: number): boolean {
+  const keys = entries.map(([key = nullText]) => key);
+  return (
+    entries.every(({ length }) => length === 2) &&
+    new Set(keys).size === keys.length &&
+    keys.every((key) => key !== nullText && !isNested(key, innerLevel))
+  );
+}
+
+function guessScalar(texts: readonly string[]): Declaration {
+  const type = guessFromText(texts);
+  const parse = createScalarParser(type);
+  const isParsed = (text: string): boolean => parse(text, () => {}) !== undefined;
+  return type !== 'timestamp' && texts.every(isParsed) ? type : 'string';
+}

@@ -1,0 +1,23 @@
+// Finds a column of a schema among the names that a file, a directory or a table has.
+
+export interface ColumnName {
+  readonly name: string;
+  /** True for the columns of `hive()`, where `userId` and `userid` are one name. */
+  readonly ignoresCase?: boolean;
+}
+
+/** Returns the column's name as `names` spells it, or undefined. An exact match comes first. */
+export function findName(
+  names: readonly string[],
+  { name, ignoresCase = false }: ColumnName,
+): string | undefined {
+  if (names.includes(name)) return name;
+  if (!ignoresCase) return undefined;
+  const inLowerCase = name.toLowerCase();
+  return names.find((each) => each.toLowerCase() === inLowerCase);
+}
+
+/** Returns the column's entry in a map by name. */
+export function lookUpName<T>(byName: ReadonlyMap<string, T>, column: ColumnName): T | undefined {
+  return byName.get(findName([...byName.keys()], column) ?? column.name);
+}
