@@ -1,4 +1,4 @@
-// Speeds up the pass that samples keys for a sort, by letting its Parquet readers skip most rows (ADR 96). We call such
+// Speeds up the pass that samples keys for a sort, by letting its columnar readers skip most rows (ADR 96). We call such
 // a reader, and such a sample, "thinned".
 //
 // A sort samples its keys to give each output part a range. That usually encodes and hashes every row, to keep a few
@@ -17,18 +17,19 @@ export function afterThinning(size: SampleSize): SampleSize {
 }
 
 /**
- * Returns true if a pass samples keys for a sort, reads only Parquet, and has no step that drops or adds rows. The
+ * Returns true if a pass samples keys for a sort, reads only Parquet or ORC, and has no step that drops or adds rows. The
  * answer is the same with and without the optimizer.
  */
 export function isThinnedSample(pass: Pass): boolean {
-  return mainNodeOf(pass)?.kind === 'sample' && branchesOf(pass).every(passesEveryParquetRow);
+  return mainNodeOf(pass)?.kind === 'sample' && branchesOf(pass).every(passesEveryColumnarRow);
 }
 
-function passesEveryParquetRow({ source, steps }: Branch): boolean {
+function passesEveryColumnarRow({ source, steps }: Branch): boolean {
   if (source.kind !== 'input' || source.node.kind !== 'read') return false;
   const { format, keeps } = source.node;
+  const isColumnar = format.name === 'parquet' || format.name === 'orc';
   return (
-    format.name === 'parquet' && keeps === undefined && steps.every(({ node }) => isOneToOne(node))
+ isColumnar && keeps === undefined && steps.every(({ node }) => isOneToOne(node))
   );
 }
 

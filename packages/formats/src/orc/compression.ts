@@ -45,6 +45,13 @@ export function* decompressChunks(stored: Uint8Array, codec: Codec): Generator<U
   }
 }
 
+/** Puts the header of an uncompressed chunk before some bytes. */
+export function storeAsChunk(bytes: Uint8Array): Uint8Array {
+  const header = Buffer.alloc(HEADER_BYTES);
+  header.writeUIntLE(2 * bytes.length + 1, 0, HEADER_BYTES);
+  return Buffer.concat([header, bytes]);
+}
+
 export function decompressMetadata(stored: Uint8Array, codec: Codec): Uint8Array {
   const chunks: Uint8Array[] = [];
   let length = 0;

@@ -45,7 +45,7 @@ export function* readFooter(file: string, size: number): RangeReader<Footer> {
   if (footer.has(FOOTER.encryption))
     throw unsupportedError(file, 'it has encrypted columns', `${COPY_HINT} The copy is not encrypted.`);
   if (root.fields.map(({ name }) => name.toLowerCase()).join() === ACID_COLUMNS) {
-    const hint = "Such files hold changes, which Hive must merge. Export the table with Hive, as in `CREATE EXTERNAL TABLE copy STORED AS ORC AS SELECT * FROM original` (without EXTERNAL before Hive 3), and read the copy.";
+    const hint = `Such files hold changes, which Hive must merge. ${COPY_HINT}`;
     throw unsupportedError(file, 'it belongs to a transactional (ACID) table', hint);
   }
   const isFromJava = footer.number(FOOTER.writer) === JAVA_WRITER;

@@ -2,7 +2,7 @@
 import { LispingError } from '@lisping/core';
 
 export const COPY_HINT =
-  'Copy the table with Hive or Spark, as in `CREATE TABLE copy STORED AS PARQUET AS SELECT * FROM original`, and read the copy.';
+  'In Hive, create an EXTERNAL table with the same columns and no properties, fill it with `INSERT INTO copy SELECT * FROM original`, and read that copy.';
 
 /** `problem` is a clause, such as `it has encrypted columns`. */
 export function unsupportedError(file: string, problem: string, hint: string): LispingError {

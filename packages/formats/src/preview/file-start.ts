@@ -10,6 +10,7 @@ import {
 } from '@lisping/core';
 import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
+import { footerOfFirstStripes } from '../orc/first-stripes.ts';
 import { footerOfFirstGroups } from '../parquet/first-groups.ts';
 
 const CHUNK_BYTES = 64 * 1024;
@@ -39,9 +40,14 @@ export function* readFileStart(
   const length = yield* lengthOfFirstBlocks(format, file, limit);
   if (length === file.size) return yield* readText(file, Infinity);
   const blocks = yield { start: 0, length };
-  if (format.name !== 'parquet') return { bytes: blocks, storedBytes: length };
-  const footer = yield* footerOfFirstGroups(file.size, length);
+  const footer = yield* footerOfFirstBlocks(format, file, length);
   return { bytes: Buffer.concat([blocks, footer]), storedBytes: length };
+}
+
+function* footerOfFirstBlocks(format: InputFormat<unknown>, { path, size }: InputFile, length: number): RangeReader<Uint8Array> {
+  if (format.name === 'parquet') return yield* footerOfFirstGroups(size, length);
+  if (format.name === 'orc') return yield* footerOfFirstStripes(path, size, length);
+  return new Uint8Array(0);
 }
 
 function* lengthOfFirstBlocks(
@@ -50,7 +56,7 @@ function* lengthOfFirstBlocks(
   limit: number,
 ): RangeReader<number> {
   const hasMarkers = format.name === 'avro' || format.name === 'sequenceFile';
-  const hasBlocks = hasMarkers || format.name === 'parquet';
+  const hasBlocks = hasMarkers || format.name === 'parquet' || format.name === 'orc';
   if (!hasBlocks || format.planSplits === undefined || compressionOf(path) !== null) return size;
   const searched = hasMarkers ? Math.min(size, limit + BLOCK_BYTES_MAX) : size;
   const [, second] = yield* format.planSplits({ path, size: searched }, limit);
