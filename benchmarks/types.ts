@@ -12,17 +12,19 @@ import {
   decimal,
   jsonLines,
   mapOf,
+  orc,
   parquet,
   timestamp,
   type Schema,
 } from 'lisping/job';
 import { avroFile } from './avro-file.ts';
 import { median } from './median.ts';
+import { orcFile } from './orc-file.ts';
 
 const ROWS = 100_000;
 const ROUNDS = 7;
 const CHUNK_BYTES = 64 * 1024;
-const FORMATS = ['csv', 'jsonLines', 'parquet', 'avro'];
+const FORMATS = ['csv', 'jsonLines', 'parquet', 'orc', 'avro'];
 
 const dateAt = (row: number): Date => new Date(Date.UTC(2026, 0) + row * 345_679);
 
@@ -96,6 +98,11 @@ async function measure(formatName: string, typeName: string): Promise<number[]> 
     const file = await avroFile(typeName, rows);
     return [nanosecondsPerValue(() => read(avro({ schema }), file)), Number.NaN];
   }
+  if (formatName === 'orc') {
+    const file = orcFile(write(parquet({ schema }), rows));
+    if (file === null) return [Number.NaN, Number.NaN];
+    return [nanosecondsPerValue(() => read(orc({ schema }), file)), Number.NaN];
+  }
   let format: InputFormat<unknown> & OutputFormat<never>;
   if (formatName === 'parquet') format = parquet({ schema });
   else if (formatName === 'jsonLines') format = jsonLines({ schema });
@@ -116,7 +123,7 @@ function measureInProcess(formatName: string, typeName: string): number[] {
 function printTable(): void {
   const printRow = (title: string, cells: readonly string[]): void =>
     console.log(title.padEnd(15) + cells.map((cell) => cell.padStart(16)).join(''));
-  console.log('Nanoseconds per value, and their ratio to those of a string');
+  console.log('Nanoseconds per value, and their ratio to those of a string. ORC needs a python3 with pyarrow.');
   printRow(
     '',
     FORMATS.flatMap((name) => [`read ${name}`, 'write']),

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import type { InputFormat } from '@lisping/core';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { expect, onTestFinished, test } from 'vitest';
-import { avro, csv, lines, parquet, sequenceFile, wholeFiles } from '../src/index.ts';
+import { avro, csv, lines, orc, parquet, sequenceFile, wholeFiles } from '../src/index.ts';
 import { readFileStart, type FileStart } from '../src/preview/file-start.ts';
 import { complete } from './support/complete.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
@@ -57,6 +57,11 @@ test('cuts Parquet after a row group', async () => {
   await duckdb(`COPY (${rows}) TO '${path}' (FORMAT parquet, ROW_GROUP_SIZE 2048)`);
   const bytes = readFileSync(path);
   expectFirstRecords(parquet(), bytes, startOf(parquet(), bytes, bytes.length / 10).bytes);
+});
+
+test.each(['none', 'zlib'])('cuts ORC with the compression %s after a stripe', (codec) => {
+  const bytes = testdata(`orc/hive-sales-${codec}.orc`);
+  expectFirstRecords(orc(), bytes, startOf(orc(), bytes, bytes.length / 2).bytes);
 });
 
 test('decompresses only the start of a file', () => {

@@ -65,7 +65,8 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
     ['PAR1\x15\x04', 'Read it with parquet()'],
     ['Obj\x01\x04\x16avro.schema', 'Read it with avro()'],
     ['SEQ\x06\x19', 'Read it with sequenceFile()'],
-    ['ORC\x06', 'Lisping has no format for it'],
+    ['ORC\x06', 'Read it with orc()'],
+    ['ARROW1\0\0', 'Lisping has no format for it'],
   ])('names the format for %j', (head, hint) => {
     expect(() => read(lines(), raw(head), host)).toThrow(
       expect.objectContaining({ hint: expect.stringContaining(hint) as string }),

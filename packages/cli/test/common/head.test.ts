@@ -39,7 +39,8 @@ const sandbox = createSandbox({
   'avro/b': testdata('avro/sales-snappy.avro'),
   'words.seq': testdata('sequence-file/words-block-gzip.seq'),
   'server.log': 'started\nready, at last\n',
-  'table.orc': 'ORC\x06\0',
+  'times.orc': testdata('orc/hive-julian.orc'),
+  'union.orc': testdata('orc/hive-union.orc'),
   'large.csv.gz': Buffer.concat([
     gzipSync(`n\n${'1\n'.repeat(2e5)}`, { level: 0 }),
     Buffer.from('corrupt'),
@@ -105,6 +106,8 @@ test.for([
     /^A copy has the same values, but other types, in: seats \([^)]*\)\. It fails at a value that does not fit\.$/,
     '{"id":7,"fare":1.25,"note":null,"stops":[1],"seats":2}',
   ],
+  ['times.orc', { day: 'day?', time: 'datetime?' }, /in nanoseconds/, '{"day":"0001-01-01","time":"0001-01-01T00:00:00.000000"}'],
+  ['union.orc', { id: 'int32?', inner: ['nullable', { n: 'int32?' }] }, /either \(it is a union\), inner.either \(it is a union\)\.$/, '{"id":1,"inner":{"n":2}}'],
   ['dirty.jsonl', { n: 'int' }, /rejects 2 of the first 22 records/, '{"n":1}'],
   ['nested.jsonl', { a: { n: ['int'] } }, /rejects 1 of/, '{"a":{"n":[1]}}'],
   ['report.csv', { color: 'string', n: 'int' }, /skipLines/, '{"color":"#f00","n":35}'],
@@ -177,11 +180,6 @@ test('names skipLines for a title, and has no warnings about CSV for lines', asy
 
 test('says how to read a JSON array', async () => {
   expect((await show('array.json')).text).toContain('wholeFiles()');
-});
-
-test('refuses ORC', { tags: 'long' }, async () => {
-  const { code, stderr } = await sandbox.lisping('head', 'table.orc');
-  expect([code, stderr]).toEqual([2, expect.stringContaining('it is an ORC file')]);
 });
 
 test('a table has `int` in its nested columns, unless a value needs `bigint`', async () => {
