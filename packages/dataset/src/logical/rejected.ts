@@ -12,9 +12,9 @@ import {
 export type RejectedRecord = {
   /** The path of its file, relative to the directory of the input, such as `day=2026-03-02/events.jsonl`. */
   file: string;
-  /** Its position in the uncompressed file, in bytes. In Parquet and Avro it is only an estimate. */
+  /** Its position in the uncompressed file, in bytes. In Parquet, ORC and Avro it is only an estimate. */
   offset: number;
-  /** Its line, or for Parquet and Avro its values as JSON. */
+  /** Its line, or for Parquet, ORC and Avro its values as JSON. */
   text: string;
   reason: string;
 };

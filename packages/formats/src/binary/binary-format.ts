@@ -1,4 +1,4 @@
-// What Parquet, Avro and SequenceFiles have in common: a file is a sequence of blocks, each of which
+// What Parquet, ORC, Avro and SequenceFiles have in common: a file is a sequence of blocks, each of which
 // is read whole and holds many records. A split is a range of whole blocks.
 import {
   compressionOf,

@@ -1,4 +1,4 @@
-// Describes the columns of a Parquet or Avro file as a schema would declare them, for `lisping head`.
+// Describes the columns of a Parquet, ORC or Avro file as a schema would declare them, for `lisping head`.
 import { isValidDecimalType } from '../types/decimal.ts';
 import type { Declaration, ScalarName } from '../types/declaration.ts';
 

@@ -12,7 +12,7 @@ interface ScalarValues {
   /** A safe integer. */
   int: number;
   int32: number;
-  /** NaN and infinities are valid only in Parquet and Avro. */
+  /** NaN and infinities are valid only in Parquet, ORC and Avro. */
   number: number;
   float32: number;
   /** Bare digits in text formats, including JSON. */
