@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import type { InputFormat } from '@lisping/core';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { expect, onTestFinished, test } from 'vitest';
-import { avro, csv, lines, orc, parquet, sequenceFile, wholeFiles } from '../src/index.ts';
+import { avro, csv, hive, lines, orc, parquet, sequenceFile, wholeFiles } from '../src/index.ts';
 import { readFileStart, type FileStart } from '../src/preview/file-start.ts';
 import { complete } from './support/complete.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
@@ -42,6 +42,7 @@ test.each<[string, InputFormat<unknown>, Buffer]>([
     csv({ header: true }),
     Buffer.from(`a,b\n${'1,"x\n\ny"\n'.repeat(20)}`),
   ],
+  ["Hive's text", hive({ schema: { a: 'int', b: 'string' } }), Buffer.from('1\x01x\n'.repeat(20))],
   ['Avro', avro(), testdata('avro/sales-null.avro')],
   ['a SequenceFile', sequenceFile(), testdata('sequence-file/words-block-snappy.seq')],
 ])('cuts %s between two records', (_, format, bytes) => {
@@ -57,6 +58,8 @@ test('cuts Parquet after a row group', async () => {
   await duckdb(`COPY (${rows}) TO '${path}' (FORMAT parquet, ROW_GROUP_SIZE 2048)`);
   const bytes = readFileSync(path);
   expectFirstRecords(parquet(), bytes, startOf(parquet(), bytes, bytes.length / 10).bytes);
+  const inHive = hive({ schema: { i: 'int' } });
+  expectFirstRecords(inHive, bytes, startOf(inHive, bytes, bytes.length / 10).bytes);
 });
 
 test.each(['none', 'zlib'])('cuts ORC with the compression %s after a stripe', (codec) => {

@@ -184,7 +184,7 @@ describe('files without names', () => {
     'the schema must list all columns of %s',
     (name) => {
       const format = hive({ schema: { id: 'bigint' } });
-      expect(() => read(format, load(name))).toThrow(failure('RECORD', /the schema has 1/));
+      expect(() => read(format, load(name))).toThrow(failure('RECORD', /instead of 1/));
     },
   );
 

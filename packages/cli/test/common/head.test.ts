@@ -38,6 +38,8 @@ const sandbox = createSandbox({
   'avro/a-empty': '',
   'avro/b': testdata('avro/sales-snappy.avro'),
   'words.seq': testdata('sequence-file/words-block-gzip.seq'),
+  'hive/000000_0': '"a"\x01\x012016-01-15T23:30:00\x01x\x031\x02y\x03\\N\nb\x01c\n',
+  'hive.seq': testdata('hive/flat.seq'),
   'server.log': 'started\nready, at last\n',
   'times.orc': testdata('orc/hive-julian.orc'),
   'union.orc': testdata('orc/hive-union.orc'),
@@ -106,8 +108,18 @@ test.for([
     /^A copy has the same values, but other types, in: seats \([^)]*\)\. It fails at a value that does not fit\.$/,
     '{"id":7,"fare":1.25,"note":null,"stops":[1],"seats":2}',
   ],
-  ['times.orc', { day: 'day?', time: 'datetime?' }, /in nanoseconds/, '{"day":"0001-01-01","time":"0001-01-01T00:00:00.000000"}'],
-  ['union.orc', { id: 'int32?', inner: ['nullable', { n: 'int32?' }] }, /either \(it is a union\), inner.either \(it is a union\)\.$/, '{"id":1,"inner":{"n":2}}'],
+  [
+    'times.orc',
+    { day: 'day?', time: 'datetime?' },
+    /in nanoseconds/,
+    '{"day":"0001-01-01","time":"0001-01-01T00:00:00.000000"}',
+  ],
+  [
+    'union.orc',
+    { id: 'int32?', inner: ['nullable', { n: 'int32?' }] },
+    /either \(it is a union\), inner.either \(it is a union\)\.$/,
+    '{"id":1,"inner":{"n":2}}',
+  ],
   ['dirty.jsonl', { n: 'int' }, /rejects 2 of the first 22 records/, '{"n":1}'],
   ['nested.jsonl', { a: { n: ['int'] } }, /rejects 1 of/, '{"a":{"n":[1]}}'],
   ['report.csv', { color: 'string', n: 'int' }, /skipLines/, '{"color":"#f00","n":35}'],
@@ -119,13 +131,37 @@ test.for([
     /by position/,
     '{"id":1,"name":"axe","column3":null}',
   ],
+  [
+    'hive',
+    {
+      column1: 'string?',
+      column2: 'string?',
+      column3: 'string?',
+      column4: ['nullable', ['map', 'string', 'int?']],
+    },
+    /DESCRIBE/,
+    String.raw`{"column1":"\"a\"","column2":"","column3":"2016-01-15T23:30:00","column4":[["x",1],["y",null]]}`,
+  ],
+  [
+    'hive.seq',
+    {
+      column1: 'bigint?',
+      column2: 'string?',
+      column3: 'number?',
+      column4: 'day?',
+      column5: 'datetime?',
+      column6: 'boolean?',
+    },
+    /DESCRIBE/,
+    '{"column1":1,"column2":"plain","column3":12.5,"column4":"2016-02-29","column5":"2016-01-15T23:30:00.000000","column6":true}',
+  ],
   ['words.seq', undefined, /\[key, value\]/, String.raw`["é\n0",9007199254740992]`],
   ['server.log', undefined, /shown as lines/, '"started"'],
 ] as const)('the call for %s reads it', async ([path, schema, notes, firstRow]) => {
   const shown = (await show(path)).fields;
   expect((shown['options'] as { schema?: unknown }).schema).toEqual(schema);
   expect((shown['notes'] as string[]).join(' ')).toMatch(notes);
-  const source = `({ nullable, read, tryRead, ${String(shown['format'])} }) => ${String(shown['call'])}`;
+  const source = `({ mapOf, nullable, read, tryRead, ${String(shown['format'])} }) => ${String(shown['call'])}`;
   const rows: Lisping.Dataset<unknown> = runInThisContext(source)(lisping);
   const output = `${path.replace(/\W/g, '')}-out`;
   await lisping.run(rows, {

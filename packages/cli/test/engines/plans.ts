@@ -148,11 +148,12 @@ export default ({ parameter }) => parameter('throws', 'yes') && rows
 
   // A filter and a broadcast each make the reader drop rows. It would fail if it built them, since `checked` is null.
   // The simulator's reference run builds every row, so there the column is nullable.
-  // The first 300 known ids come from an ORC file, each of whose three stripes is a split.
-  'parquet.mjs': `import { fromRows, orc, parquet, read } from 'lisping';
+  // The first 300 known ids come from an ORC file, each of whose three stripes is a split. The next 40 are Hive's text.
+  'parquet.mjs': `import { fromRows, hive, orc, parquet, read } from 'lisping';
 const schema = { id: 'int', half: 'int', name: 'string', checked: 'int' };
-const known = fromRows([2600]).flatMap((length) => Array.from({ length }, (_, n) => ({ id: 300 + n })))
-  .union(read('sales', orc({ schema: { id: 'int' } })));
+const known = fromRows([2560]).flatMap((length) => Array.from({ length }, (_, n) => ({ id: 340 + n })))
+  .union(read('sales', orc({ schema: { id: 'int' } })))
+  .union(read('returns', hive({ schema: { id: 'int' } })));
 const checked = { yes: 'int', no: 'int?' };
 export default ({ parameter }) => read('trips', parquet({ schema: { ...schema, checked: checked[parameter('throws', 'yes')] } }))
   .filter((trip) => !trip.name.endsWith('7'))
@@ -316,7 +317,8 @@ export function tripsTable(size: number): Record<string, string | Buffer> {
 
 /** Returns the path of each input of a plan, within the directory `in`. */
 export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
-  if (plan === 'parquet.mjs') return { trips: 'trips.parquet', sales: 'sales.orc' };
+  if (plan === 'parquet.mjs')
+    return { trips: 'trips.parquet', sales: 'sales.orc', returns: '000000_0' };
   if (plan === 'types.mjs') return { trips: 'trips.parquet' };
   if (plan === 'table.mjs') return { trips: 'table' };
   if (plan === 'filtered.mjs') return { users: 'users.jsonl', notes: 'notes.csv' };
@@ -338,7 +340,10 @@ const NOTES = `user,note\n${unmatched(2047)}ann,${'y'.repeat(999)}\nbob,"two lin
 
 export const INPUTS = {
   'in/notes.csv': NOTES,
-  'in/sales.orc': readFileSync(new URL('../../../formats/testdata/orc/hive-sales-zlib.orc', import.meta.url)),
+  'in/000000_0': Array.from({ length: 40 }, (_, n) => `${300 + n}\n`).join(''),
+  'in/sales.orc': readFileSync(
+    new URL('../../../formats/testdata/orc/hive-sales-zlib.orc', import.meta.url),
+  ),
   'in/shop=path/batch=path/day=path/sales.csv': 'batch,day\nfile,file\n',
   'in/shop=path/batch=path/day=second/sales.csv': 'day,batch\nfile,other\n',
   'in/visits/day=1/a.csv': 'n\nnot a number\n',

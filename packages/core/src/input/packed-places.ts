@@ -51,15 +51,28 @@ export function canUnpack(
 /** Validates the result of `PlacePacker.pack`, after it was parsed from untrusted JSON. */
 export function isPackedPlace(value: unknown): value is PackedPlace {
   if (typeof value === 'string') return true;
-  const { root, columns, constants, deletedRows = '' } = propertiesOf(value);
+  const { root, columns, constants, deletedRows = '', textLayout } = propertiesOf(value);
   const isText = (text: unknown): boolean => text === null || typeof text === 'string';
   return (
     typeof root === 'string' &&
     Number.isInteger(columns) &&
     typeof deletedRows === 'string' &&
+    (textLayout === undefined || isTextLayout(textLayout)) &&
     typeof constants === 'object' &&
     constants !== null &&
     Object.values(constants).every(isText)
+  );
+}
+
+function isTextLayout(value: unknown): boolean {
+  const { delimiters, escape, nullText, headerLines } = propertiesOf(value);
+  const isCharacter = (text: unknown): boolean => typeof text === 'string' && text.length === 1;
+  return (
+    Array.isArray(delimiters) &&
+    delimiters.every(isCharacter) &&
+    (escape === null || isCharacter(escape)) &&
+    typeof nullText === 'string' &&
+    Number.isInteger(headerLines)
   );
 }
 

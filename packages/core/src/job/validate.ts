@@ -85,7 +85,7 @@ const PROPERTIES: Readonly<Record<keyof ValidDefinition, Check>> = {
           expected: 'an input format',
           hint: isOutputFormat(value)
             ? '"header" and "columns" cannot be combined for input. Use `header: true` if the files start with the column names, and `columns` if they do not.'
-            : 'Use lines(), bytes(), keyValue(), jsonLines(), csv(), parquet(), orc(), avro(), sequenceFile() or wholeFiles(). Pass input paths with `--input`.',
+            : 'Use lines(), bytes(), keyValue(), jsonLines(), csv(), parquet(), orc(), avro(), hive(), sequenceFile() or wholeFiles(). Pass input paths with `--input`.',
         },
   source: checkSource,
   final: checkSynchronous,

@@ -6,6 +6,7 @@ import { LispingError, plural } from '@lisping/core';
 import { declaredParts, matchFields } from '../binary/dialect.ts';
 import type { OrcDialect } from '../orc/reader.ts';
 import type { OrcField, OrcStruct, OrcType } from '../orc/types.ts';
+import { areUnnamed } from '../schema/names.ts';
 import type { Field } from '../types/column-type.ts';
 import type { HiveRead } from './hive-read.ts';
 import {
@@ -20,7 +21,7 @@ export function createOrcDialect({ schema, columns, timeZone }: HiveRead): OrcDi
   return {
     renameColumns(root, file, { place }) {
       const stored = listStoredColumns(schema, file, place);
-      const hasNames = !root.fields.every(({ name }) => /^_col\d+$/.test(name));
+      const hasNames = !areUnnamed(root.fields.map(({ name }) => name));
       const fields = hasNames ? root.fields : nameByPosition(root, stored, file);
       if (stored.source === 'metastore') {
         for (const column of columns) assertNotRenamed(column, fields, stored, file);
@@ -40,7 +41,7 @@ function nameByPosition(
   file: string,
 ): OrcField[] {
   if (source === 'schema' && fields.length > columns.length) {
-    const message = `${file} has ${plural(fields.length, 'column')} without names, but the schema has ${columns.length}`;
+    const message = `${file} has ${plural(fields.length, 'column')} without names instead of ${columns.length}`;
     throw new LispingError('LISPING_E_RECORD', message, { hint: LIST_ALL_COLUMNS_HINT });
   }
   return fields.flatMap(({ type }, at) => {

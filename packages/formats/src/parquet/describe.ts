@@ -11,6 +11,7 @@ import {
 } from '../binary/description.ts';
 import { mapOf, orNull } from '../types/declaration.ts';
 import { leavesOf, readFooter } from './footer.ts';
+import { HIVE_ROOT_NAME } from './stored-times.ts';
 import { isText, kindOf, scaleOf, shapeOf } from './values.ts';
 
 type Statistics = ColumnMetaData['statistics'];
@@ -26,8 +27,8 @@ interface Evidence {
 export function* parquetColumns(
   size: number,
   isWholeTable: boolean,
-): RangeReader<{ columns: [string, Describe][]; rowCount: number }> {
-  const { columns, groups } = yield* readFooter(size);
+): RangeReader<{ columns: [string, Describe][]; rowCount: number; isFromHive: boolean }> {
+  const { columns, groups, writer } = yield* readFooter(size);
   const leaves = columns.flatMap(leavesOf);
   const chunks = groups.map((group) => group.chunks.flat());
   const evidence: Evidence = {
@@ -37,6 +38,7 @@ export function* parquetColumns(
   return {
     columns: columns.map((column) => [column.element.name, describeField(column, evidence)]),
     rowCount: groups.reduce((sum, { rows }) => sum + rows, 0),
+    isFromHive: writer.rootName === HIVE_ROOT_NAME,
   };
 }
 

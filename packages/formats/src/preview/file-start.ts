@@ -10,6 +10,7 @@ import {
 } from '@lisping/core';
 import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
+import { detectFileFormat } from '../hive/file-format.ts';
 import { footerOfFirstStripes } from '../orc/first-stripes.ts';
 import { footerOfFirstGroups } from '../parquet/first-groups.ts';
 
@@ -35,28 +36,43 @@ export function* readFileStart(
   file: InputFile,
   limit: number,
 ): RangeReader<FileStart> {
-  if (format.csv !== undefined || format.openNumbered !== undefined)
-    return yield* firstLines(format, file, limit);
-  const length = yield* lengthOfFirstBlocks(format, file, limit);
+  const stored = yield* findStoredFormat(format, file);
+  if (stored === 'text') return yield* firstLines(format, file, limit);
+  const length = yield* lengthOfFirstBlocks(format, stored, file, limit);
   if (length === file.size) return yield* readText(file, Infinity);
   const blocks = yield { start: 0, length };
-  const footer = yield* footerOfFirstBlocks(format, file, length);
+  const footer = yield* footerOfFirstBlocks(stored, file, length);
   return { bytes: Buffer.concat([blocks, footer]), storedBytes: length };
 }
 
-function* footerOfFirstBlocks(format: InputFormat<unknown>, { path, size }: InputFile, length: number): RangeReader<Uint8Array> {
-  if (format.name === 'parquet') return yield* footerOfFirstGroups(size, length);
-  if (format.name === 'orc') return yield* footerOfFirstStripes(path, size, length);
+/** Returns `text` for any format of lines, or else the name of the format that the file has. */
+function* findStoredFormat(
+  format: InputFormat<unknown>,
+  { path, size }: InputFile,
+): RangeReader<string> {
+  if (format.csv !== undefined || format.openNumbered !== undefined) return 'text';
+  if (format.name !== 'hive') return format.name;
+  return compressionOf(path) === null ? yield* detectFileFormat(path, size) : 'text';
+}
+
+function* footerOfFirstBlocks(
+  stored: string,
+  { path, size }: InputFile,
+  length: number,
+): RangeReader<Uint8Array> {
+  if (stored === 'parquet') return yield* footerOfFirstGroups(size, length);
+  if (stored === 'orc') return yield* footerOfFirstStripes(path, size, length);
   return new Uint8Array(0);
 }
 
 function* lengthOfFirstBlocks(
   format: InputFormat<unknown>,
+  stored: string,
   { path, size }: InputFile,
   limit: number,
 ): RangeReader<number> {
-  const hasMarkers = format.name === 'avro' || format.name === 'sequenceFile';
-  const hasBlocks = hasMarkers || format.name === 'parquet' || format.name === 'orc';
+  const hasMarkers = stored === 'avro' || stored === 'sequenceFile';
+  const hasBlocks = hasMarkers || stored === 'parquet' || stored === 'orc';
   if (!hasBlocks || format.planSplits === undefined || compressionOf(path) !== null) return size;
   const searched = hasMarkers ? Math.min(size, limit + BLOCK_BYTES_MAX) : size;
   const [, second] = yield* format.planSplits({ path, size: searched }, limit);

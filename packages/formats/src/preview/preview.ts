@@ -18,6 +18,7 @@ import { lines } from '../lines/lines.ts';
 import { orcColumns, orcWithoutUnions } from '../orc/describe.ts';
 import { parquetColumns } from '../parquet/describe.ts';
 import { parquet } from '../parquet/parquet.ts';
+import { areUnnamed } from '../schema/names.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import { partitionValue } from '../schema/read-row.ts';
 import { columnsOf, type Schema } from '../schema/schema.ts';
@@ -37,6 +38,9 @@ import { findRejections } from './rejections.ts';
 const SAMPLE_ROWS = 1000;
 const DIRTY_CSV_HINT =
   'If it is CSV, `skipLines` skips a title, `comment` skips comments, and tryRead() sets bad rows aside.';
+const HIVE_NAMES_NOTE = 'The file names no columns. Take their names from `DESCRIBE` in Hive.';
+const HIVE_TIMES_NOTE =
+  "For the days and times that Hive shows, read it with hive({ schema, timeZone }), and declare each time as 'datetime?'.";
 
 type Row = Readonly<Record<string, unknown>>;
 /** The type of each column, or null if no type holds it. */
@@ -127,15 +131,32 @@ function* readContent(
   // The rows come first, since the formats report a corrupt file.
   if (PARQUET.test(head)) {
     const rows = yield* read(parquet());
-    const { columns, rowCount } = yield* parquetColumns(size, isWholeTable);
-    return tableContent('parquet', rows, columns, isWholeTable && rows.length === rowCount);
+    const { columns, rowCount, isFromHive } = yield* parquetColumns(size, isWholeTable);
+    const content = tableContent(
+      'parquet',
+      rows,
+      columns,
+      isWholeTable && rows.length === rowCount,
+    );
+    return isFromHive ? withNote(content, HIVE_TIMES_NOTE) : content;
   }
   if (ORC.test(head)) {
     const rows = yield* read(orcWithoutUnions());
-    return tableContent('orc', rows, yield* orcColumns(path, size), false);
+    const columns = yield* orcColumns(path, size);
+    const content = tableContent('orc', rows, columns, false);
+    if (!areUnnamed(columns.map(([name]) => name))) return content;
+    return withNote({ ...content, format: 'hive' }, HIVE_NAMES_NOTE);
   }
-  if (AVRO.test(head))
-    return tableContent('avro', yield* read(avro()), yield* avroColumns(path, size), false);
+  if (AVRO.test(head)) {
+    const content = tableContent(
+      'avro',
+      yield* read(avro()),
+      yield* avroColumns(path, size),
+      false,
+    );
+    // Hive 2 leaves no mark in an Avro file, but names it such as 000000_0.
+    return /(^|\/)\d{6}_\d[^/]*$/.test(path) ? withNote(content, HIVE_TIMES_NOTE) : content;
+  }
   if (SEQUENCE_FILE.test(head)) {
     const rows = (yield* read(sequenceFile())).map(([key, value]) => ({ key, value }));
     const values = rows.flatMap(({ value }) => (typeof value === 'string' ? [value] : []));
@@ -160,6 +181,10 @@ function* readContent(
   return { format: 'lines', options: {}, rows: texts.map((line) => ({ line })), notes };
 }
 
+function withNote(content: Content, note: string): Content {
+  return { ...content, notes: [...content.notes, note] };
+}
+
 function hasEmptyKey({ key }: Row): boolean {
   return key === null || (key instanceof Uint8Array && key.length === 0);
 }
@@ -172,9 +197,7 @@ function* hiveContent(texts: readonly string[], read: Read): RangeReader<Content
     options,
     columns: new Map(Object.entries(schema)),
     rows: yield* read<Row>(hive({ schema, ...options })),
-    notes: [
-      `${guessed('The types are', texts)} In Hive, \`DESCRIBE\` shows the table's names and types.`,
-    ],
+    notes: [guessed('The types are', texts), HIVE_NAMES_NOTE],
   };
 }
 

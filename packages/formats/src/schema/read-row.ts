@@ -11,7 +11,7 @@ import {
 import type { MalformedRecord } from '../malformed.ts';
 import { type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
-import { findName, lookUpName } from './names.ts';
+import { areUnnamed, findName, lookUpName } from './names.ts';
 import { isOverridden, parsePartitionValue, partitionsOf } from './partitions.ts';
 import type { Column } from './schema.ts';
 
@@ -75,10 +75,20 @@ export function reportMissing(
   }
   if (mayBeAbsent(column, context.place)) return;
   context.warn('LISPING_W_MISSING_COLUMN.schema', () => {
-    const remedy = `If that is expected, add \`optional: ['${name}']\` to the format.`;
+    const remedy =
+      suggestMatch(column, found) ??
+      `If that is expected, add \`optional: ['${name}']\` to the format.`;
     const { message, hint } = missingColumnError(name, file, found, remedy);
     return { message: `${message}, so it is null there`, hint };
   });
+}
+
+/** Returns a remedy if the file has the column under another name, where `optional` would only hide the loss. */
+function suggestMatch({ name }: Column, found: readonly string[]): string | undefined {
+  if (areUnnamed(found))
+    return 'Hive matches such columns by position. Read the table with hive().';
+  const spelling = findName(found, { name, ignoresCase: true });
+  return spelling === undefined ? undefined : `Names match by case, so spell it "${spelling}".`;
 }
 
 /** Returns true if a file may lack a nullable column or field without a warning. */

@@ -33,7 +33,7 @@ export interface FieldSource {
 /** Ends the parsing of a line. The reader catches it, and reports a malformed record. */
 export class SurplusFieldsError extends Error {
   constructor(subject: string, found: number, declared: number) {
-    super(`${subject} has ${plural(found, 'field')}, but the schema has ${declared},`);
+    super(`${subject} has ${plural(found, 'field')} instead of ${declared}`);
   }
 }
 
