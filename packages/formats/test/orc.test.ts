@@ -123,6 +123,12 @@ test('builds only the rows that pass a column test, within and across pages', ()
   );
 });
 
+test('reads pages of days, one of which has a distant day', () => {
+  const rows = readRows(orc({ schema: { day: 'date' } }), orcFile('arrow-pages'));
+  const expected = range(7000).map((n) => (n === 2500 ? 2_932_896 : n - 100));
+  expect(rows.map(({ day }) => day.getTime() / 86_400_000).join()).toBe(expected.join());
+});
+
 test('ignores the fields that the schema leaves out, and reports those that the file lacks', () => {
   const file = orcFile('hive-union');
   const [read] = readSplits(orc({ schema: { inner: { n: 'int', age: 'int?' } } }), file, 1e9, 1);

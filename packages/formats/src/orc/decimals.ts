@@ -8,6 +8,8 @@ import type { NextValues, PhysicalValues } from './physical.ts';
 import type { Stream } from './stream.ts';
 import type { ColumnStreams } from './stripe.ts';
 
+/** The bits in the first four bytes of a varint. */
+const SMALL_BITS = 28;
 /** The bits in the first seven bytes of a varint, which a number holds exactly. */
 const SAFE_BITS = 49;
 const BITS_MAX = 256;
@@ -30,8 +32,19 @@ export function openDecimals(streams: ColumnStreams, scale: number): NextValues 
 /** Reads a varint of any length, in the zigzag encoding. */
 function readUnscaled(data: Stream): Unscaled {
   let zigzag = 0;
-  let weight = 1;
-  for (let shift = 0; shift < SAFE_BITS; shift += 7) {
+  for (let shift = 0; shift < SMALL_BITS; shift += 7) {
+    const byte = data.byte();
+    zigzag |= (byte & 0x7f) << shift;
+    if (byte < 0x80) return (zigzag >> 1) ^ -(zigzag & 1);
+  }
+  return finishUnscaled(data, zigzag);
+}
+
+/** Reads the rest of a varint that is too long for the operators on bits. */
+function finishUnscaled(data: Stream, lowestBits: number): Unscaled {
+  let zigzag = lowestBits;
+  let weight = 1 << SMALL_BITS;
+  for (let shift = SMALL_BITS; shift < SAFE_BITS; shift += 7) {
     const byte = data.byte();
     zigzag += (byte & 0x7f) * weight;
     if (byte < 0x80) return (zigzag & 1) === 0 ? zigzag / 2 : -(zigzag + 1) / 2;

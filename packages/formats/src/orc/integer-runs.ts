@@ -2,7 +2,7 @@
 // sequence of runs, and the header of each says how it is encoded. In version 2, `0a 27 10` is a short repeat: the
 // header announces two bytes and five values, so the run is 10,000 five times.
 import { REPEATS_MIN, toSignedByte } from './byte-runs.ts';
-import { add, narrow, negate, readPacked, readVarint, unzigzag, type Longs } from './longs.ts';
+import { add, copyWords, narrow, negate, readPacked, readVarint, repeatFirst, unzigzag, type Longs } from './longs.ts';
 import type { Next, Stream } from './stream.ts';
 import type { ColumnStreams, StreamKind } from './stripe.ts';
 
@@ -58,7 +58,8 @@ class RunDecoder {
         this.#used = 0;
       }
       const end = Math.min(this.#filled, this.#used + longs.length - at);
-      for (let from = this.#used; from < end; from++) longs[at++] = run[from]!;
+      copyWords(run, this.#used, end, longs, at);
+      at += end - this.#used;
       this.#used = end;
     }
     return longs;
@@ -98,7 +99,9 @@ class RunDecoder {
   /** Continues the first value to `count` values, with the constant step whose words are `low` and `high`. */
   #extend(count: number, low: number, high: number): void {
     const run = this.#run;
-    for (let at = 1; at < count; at++) add(run, at, at - 1, low, high);
+    const isConstant = low === 0 && high === 0;
+    if (isConstant) repeatFirst(run, count);
+    else for (let at = 1; at < count; at++) add(run, at, at - 1, low, high);
   }
 
   #decodeDirect(count: number, width: number): void {

@@ -7,6 +7,8 @@ export type Longs = Int32Array;
 const WORD_VALUES = 0x1_0000_0000;
 /** With the 7 bits that may be left of a byte, a value of this width still fits in a word. */
 const NARROW_BITS_MAX = 24;
+/** Up to this length, a loop copies faster than a call of `set`. */
+const LOOPED_WORDS_MAX = 32;
 
 /** Returns an integer as a number, which is exact if it is a safe integer. */
 export function numberAt(longs: Longs, at: number): number {
@@ -15,7 +17,7 @@ export function numberAt(longs: Longs, at: number): number {
 
 export function setSafeInteger(longs: Longs, at: number, value: number): void {
   longs[2 * at] = value;
-  longs[2 * at + 1] = Math.floor(value / WORD_VALUES);
+  longs[2 * at + 1] = (value | 0) === value ? value >> 31 : Math.floor(value / WORD_VALUES);
 }
 
 /** Converts integers that must fit in 32 bits. The result reuses their memory. */
@@ -27,6 +29,22 @@ export function narrow(longs: Longs): Int32Array {
     longs[at] = low;
   }
   return longs.subarray(0, count);
+}
+
+/** Copies the words from `start` to before `end`. */
+export function copyWords(source: Longs, start: number, end: number, target: Longs, to: number): void {
+  if (end - start > LOOPED_WORDS_MAX) target.set(source.subarray(start, end), to);
+  else for (let at = start; at < end; at++) target[to + at - start] = source[at]!;
+}
+
+/** Gives the first `count` integers the value of the first. */
+export function repeatFirst(longs: Longs, count: number): void {
+  const low = longs[0]!;
+  const high = longs[1]!;
+  for (let at = 2; at < 2 * count; at += 2) {
+    longs[at] = low;
+    longs[at + 1] = high;
+  }
 }
 
 /** Stores at `to` the sum of the integer at `from` and the one with the words `low` and `high`. */

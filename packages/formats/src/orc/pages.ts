@@ -61,12 +61,22 @@ function mapPages<T, U>(next: NextPage<T>, convert: (page: T) => U): NextPage<U>
 }
 
 function openPresence(streams: ColumnStreams): Next<Presence> {
-  const isPresent = streams.has('present') ? openBooleans(streams.open('present')) : null;
+  if (!streams.has('present')) return openAllPresent();
+  const isPresent = openBooleans(streams.open('present'));
   return (entries) => {
     const indexes = new Int32Array(entries);
     let count = 0;
-    for (let at = 0; at < entries; at++) indexes[at] = isPresent === null || isPresent() ? count++ : -1;
+    for (let at = 0; at < entries; at++) indexes[at] = isPresent() ? count++ : -1;
     return { indexes, count };
+  };
+}
+
+/** The pages of a part without nulls share their indexes. */
+function openAllPresent(): Next<Presence> {
+  let ascending = new Int32Array(0);
+  return (count) => {
+    if (ascending.length < count) ascending = new Int32Array(count).map((_, at) => at);
+    return { indexes: ascending.subarray(0, count), count };
   };
 }
 
@@ -74,20 +84,25 @@ function wantedType({ field }: Part): ScalarType | undefined {
   return field?.type.kind === 'scalar' ? field.type : undefined;
 }
 
-function openScalarPages(part: Part & { kind: 'scalar' }, source: StripeSource): NextPage<ScalarRows> {
+function openScalarPages(
+  part: Part & { kind: 'scalar' },
+  source: StripeSource,
+): NextPage<ScalarRows> {
   const wanted = wantedType(part);
   const nextPresence = openPresence(source.streamsOf(part.id));
   const nextValues = openScalars(part.type, wanted, source);
   let converted: DecodedArray | undefined;
   let typed: FlatVector['values'] | null = null;
   return (entries) => {
-    const { indexes, count } = nextPresence(entries);
+    const presence = nextPresence(entries);
+    const { count } = presence;
     const finish = nextValues(count);
     return () => {
       const { element, values, keys } = finish();
-      if (keys !== undefined) replaceWithKeys(indexes, keys);
+      const indexes = keys === undefined ? presence.indexes : spreadKeys(keys, presence);
       // A dictionary is converted once, for all pages.
-      if (wanted !== undefined && values !== converted) typed = vectorValues(element, wanted, values);
+      if (wanted !== undefined && values !== converted)
+        typed = vectorValues(element, wanted, values);
       converted = values;
       return {
         vector: typed && { kind: 'flat', values: typed, indexes, hasNulls: count < entries },
@@ -97,14 +112,21 @@ function openScalarPages(part: Part & { kind: 'scalar' }, source: StripeSource):
   };
 }
 
-function replaceWithKeys(indexes: Int32Array, keys: Int32Array): void {
+/** Returns the key of each entry, or -1 for null. If there are nulls, it overwrites `indexes`. */
+function spreadKeys(keys: Int32Array, { indexes, count }: Presence): Int32Array {
+  if (count === indexes.length) return keys;
   for (let at = 0; at < indexes.length; at++) {
     const index = indexes[at]!;
     if (index >= 0) indexes[at] = keys[index]!;
   }
+  return indexes;
 }
 
-function lookUp(indexes: Int32Array, values: ArrayLike<unknown>, convert?: (value: never) => unknown): Getter {
+function lookUp(
+  indexes: Int32Array,
+  values: ArrayLike<unknown>,
+  convert?: (value: never) => unknown,
+): Getter {
   return (at) => {
     const index = indexes[at]!;
     if (index < 0) return null;
@@ -120,13 +142,23 @@ function openEntries(part: Part | AbsentPart, source: StripeSource): NextPage<En
       return mapPages(openScalarPages(part, source), (rows) => toEntries(rows, part));
     case 'struct': {
       const names = [...part.fields.keys()];
-      const next = openTuples([...part.fields.values()], source, (getters) => createFromGetters(names, getters));
+      const next = openTuples([...part.fields.values()], source, (getters) =>
+        createFromGetters(names, getters),
+      );
       return withNulls(part, source, next);
     }
     case 'list':
-      return withNulls(part, source, openLists(source.streamsOf(part.id), openEntries(part.item, source)));
+      return withNulls(
+        part,
+        source,
+        openLists(source.streamsOf(part.id), openEntries(part.item, source)),
+      );
     case 'map': {
-      const nextPairs = openTuples([part.key, part.value], source, (getters) => (at) => getters.map((get) => get(at)));
+      const nextPairs = openTuples(
+        [part.key, part.value],
+        source,
+        (getters) => (at) => getters.map((get) => get(at)),
+      );
       return withNulls(part, source, openLists(source.streamsOf(part.id), nextPairs));
     }
   }
@@ -142,13 +174,20 @@ function fitsSchema({ field }: Part, hasNulls: boolean): boolean {
 }
 
 /** Adds the nulls of a list, a map or a struct to its other entries. */
-function withNulls(part: Part, source: StripeSource, nextPresent: NextPage<Entries>): NextPage<Entries> {
+function withNulls(
+  part: Part,
+  source: StripeSource,
+  nextPresent: NextPage<Entries>,
+): NextPage<Entries> {
   const nextPresence = openPresence(source.streamsOf(part.id));
   return (entries) => {
     const { indexes, count } = nextPresence(entries);
     const finish = nextPresent(count);
     const hasNulls = count < entries;
-    const orNull = (get: Getter): Getter => (at) => (indexes[at]! < 0 ? null : get(indexes[at]!));
+    const orNull =
+      (get: Getter): Getter =>
+      (at) =>
+        indexes[at]! < 0 ? null : get(indexes[at]!);
     return () => {
       const page = hasNulls ? wrap(finish(), orNull) : finish();
       return fitsSchema(part, hasNulls) ? page : { ...page, typed: null };
@@ -157,7 +196,11 @@ function withNulls(part: Part, source: StripeSource, nextPresent: NextPage<Entri
 }
 
 /** Reads parts that have equally many entries: the fields of a struct, or the key and the value of a map. */
-function openTuples(parts: readonly (Part | AbsentPart)[], source: StripeSource, join: (getters: Getter[]) => Getter): NextPage<Entries> {
+function openTuples(
+  parts: readonly (Part | AbsentPart)[],
+  source: StripeSource,
+  join: (getters: Getter[]) => Getter,
+): NextPage<Entries> {
   const readers = parts.map((part) => openEntries(part, source));
   return (count) => {
     const pages = readers.map((next) => next(count));
@@ -170,11 +213,13 @@ function openLists(streams: ColumnStreams, nextItems: NextPage<Entries>): NextPa
   return (count) => {
     const offsets = nextOffsets(count);
     const finish = readInSteps(nextItems, offsets[count]!);
-    const toList = (itemAt: Getter): Getter => (at) => {
-      const items: unknown[] = [];
-      for (let item = offsets[at]!; item < offsets[at + 1]!; item++) items.push(itemAt(item));
-      return items;
-    };
+    const toList =
+      (itemAt: Getter): Getter =>
+      (at) => {
+        const items: unknown[] = [];
+        for (let item = offsets[at]!; item < offsets[at + 1]!; item++) items.push(itemAt(item));
+        return items;
+      };
     return () => wrap(finish(), toList);
   };
 }
@@ -182,8 +227,11 @@ function openLists(streams: ColumnStreams, nextItems: NextPage<Entries>): NextPa
 function readInSteps(next: NextPage<Entries>, count: number): () => Entries {
   if (count <= ITEMS_STEP) return next(count);
   if (count > PAGE_ITEMS_MAX) throw new Error('a list or a map is too long');
-  const pages = createArray(Math.ceil(count / ITEMS_STEP), (step) => next(Math.min(ITEMS_STEP, count - step * ITEMS_STEP)));
-  return () => combine(pages, (getters) => (at) => getters[Math.floor(at / ITEMS_STEP)]!(at % ITEMS_STEP));
+  const pages = createArray(Math.ceil(count / ITEMS_STEP), (step) =>
+    next(Math.min(ITEMS_STEP, count - step * ITEMS_STEP)),
+  );
+  return () =>
+    combine(pages, (getters) => (at) => getters[Math.floor(at / ITEMS_STEP)]!(at % ITEMS_STEP));
 }
 
 function wrap({ stored, typed }: Entries, around: (get: Getter) => Getter): Entries {

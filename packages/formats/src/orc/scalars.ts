@@ -1,10 +1,10 @@
 // Decodes the values of a scalar column in one stripe.
 import type { DecodedArray, SchemaElement } from 'hyparquet';
-import { fromHybridDay } from '../legacy-time/hybrid-calendar.ts';
 import { UTC } from '../legacy-time/time-zone.ts';
 import type { ScalarType } from '../types/column-type.ts';
 import { STRING } from '../types/strings.ts';
 import { openBooleans, openBytes } from './byte-runs.ts';
+import { openDates } from './dates.ts';
 import { openDecimals } from './decimals.ts';
 import { openIntegers, openOffsets } from './integer-runs.ts';
 import { narrow, type Longs } from './longs.ts';
@@ -19,7 +19,6 @@ const INT32: SchemaElement = { name: '', type: 'INT32' };
 const INT64: SchemaElement = { name: '', type: 'INT64' };
 const FLOAT: SchemaElement = { name: '', type: 'FLOAT' };
 const DOUBLE: SchemaElement = { name: '', type: 'DOUBLE' };
-const DATE: SchemaElement = { name: '', type: 'INT32', converted_type: 'DATE' };
 const BINARY: SchemaElement = { name: '', type: 'BYTE_ARRAY' };
 const TEXT: SchemaElement = { name: '', type: 'BYTE_ARRAY', converted_type: 'UTF8' };
 
@@ -48,7 +47,7 @@ export function openScalars(type: OrcScalar, wanted: ScalarType | undefined, sou
     case 'bigint':
       return openSigned(streams, INT64, (longs) => new BigInt64Array(longs.buffer));
     case 'date':
-      return openSigned(streams, DATE, isHybrid ? (longs) => narrow(longs).map(fromHybridDay) : narrow);
+      return openDates(streams, isHybrid);
     case 'float': {
       const data = streams.open('data');
       return eagerly(FLOAT, (count) => new Float32Array(data.take(4 * count).slice().buffer));

@@ -31,6 +31,7 @@ for version in "0.11", "0.12":
 rows = range(7000)
 write("pages", {
     "id": rows,
+    "day": pa.array([2932896 if n == 2500 else n - 100 for n in rows], pa.date32()),
     "shop": [None if n % 7 == 0 else f"shop {n % 3}" for n in rows],
     "items": [list(range(70000 if n == 5 else n % 3)) for n in rows],
 }, dictionary_key_size_threshold=1)

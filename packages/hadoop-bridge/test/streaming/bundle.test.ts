@@ -39,6 +39,17 @@ test('is identical when rebuilt, also from another directory', async () => {
   }
 });
 
+test.each([
+  ['orc', true],
+  ['parquet', false],
+])('has the ORC reader and pbf for a job with %s(): %s', async (format, isIncluded) => {
+  const job = `import { job, ${format} } from 'lisping';
+export default job({ input: ${format}(), map() {} });`;
+  const { code } = await bundleForHadoop({ file: writeJob(format, job), jobApi });
+  const markers = ['its stripes overlap', 'readPackedSFixed64'];
+  expect(markers.map((text) => Buffer.from(code).includes(text))).toEqual([isIncluded, isIncluded]);
+});
+
 test('contains no local paths', async () => {
   const { code } = await bundleForHadoop({ file: writeJob('named'), jobApi });
   const text = Buffer.from(code).toString();
