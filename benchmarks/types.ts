@@ -123,7 +123,9 @@ function measureInProcess(formatName: string, typeName: string): number[] {
 function printTable(): void {
   const printRow = (title: string, cells: readonly string[]): void =>
     console.log(title.padEnd(15) + cells.map((cell) => cell.padStart(16)).join(''));
-  console.log('Nanoseconds per value, and their ratio to those of a string. ORC needs a python3 with pyarrow.');
+  console.log(
+    'Nanoseconds per value, and their ratio to those of a string. ORC needs a python3 with pyarrow.',
+  );
   printRow(
     '',
     FORMATS.flatMap((name) => [`read ${name}`, 'write']),

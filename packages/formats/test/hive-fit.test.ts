@@ -7,14 +7,33 @@ import { csv, hive, jsonLines, lines, mapOf, parquet, type Schema } from '../src
 import { complete } from './support/complete.ts';
 import { writeFile } from './support/write-file.ts';
 
-const FLAT = { id: 'bigint?', name: 'string?', amount: 'decimal(9,2)?', since: 'day?', seen: 'datetime?', ok: 'boolean?' } as const;
-const NESTED = { id: 'int32', tags: ['string?'], counts: mapOf('string', 'int32?'), geo: { lat: 'number?', city: 'string?' }, items: [{ sku: 'string?', sizes: ['int32'] }] } as const;
+const FLAT = {
+  id: 'bigint?',
+  name: 'string?',
+  amount: 'decimal(9,2)?',
+  since: 'day?',
+  seen: 'datetime?',
+  ok: 'boolean?',
+} as const;
+const NESTED = {
+  id: 'int32',
+  tags: ['string?'],
+  counts: mapOf('string', 'int32?'),
+  geo: { lat: 'number?', city: 'string?' },
+  items: [{ sku: 'string?', sizes: ['int32'] }],
+} as const;
 
-const load = (name: string): Buffer => readFileSync(new URL(`../testdata/hive/${name}`, import.meta.url));
-const text = (schema: Schema, delimiter = '\x01') => csv({ schema, header: false, delimiter, quote: false, nulls: ['\\N'] });
+const load = (name: string): Buffer =>
+  readFileSync(new URL(`../testdata/hive/${name}`, import.meta.url));
+const text = (schema: Schema, delimiter = '\x01') =>
+  csv({ schema, header: false, delimiter, quote: false, nulls: ['\\N'] });
 
 /** Returns `fits`, `unknown`, or the problem and any remedy of its own. */
-function compare({ fileSchema = { format: 'text' } }: Pick<OutputFormat, 'fileSchema'>, bytes: Buffer, path = 'dt=a/000000_0'): string {
+function compare(
+  { fileSchema = { format: 'text' } }: Pick<OutputFormat, 'fileSchema'>,
+  bytes: Buffer,
+  path = 'dt=a/000000_0',
+): string {
   const file = { path, size: bytes.length };
   const fit = complete(bytes, compareWithFile(fileSchema, file, { fate: 'kept', inPath: [] }));
   return typeof fit === 'string' ? fit : `${fit.problem}. ${fit.remedy ?? ''}`;
@@ -25,7 +44,9 @@ test("hive() fits Hive's Parquet in any case of the names, but only with its typ
   expect(compare(hive({ schema: capitals }), load('nested.parquet'))).toBe('fits');
   for (const seen of ['datetime', 'timestamp', 'date'] as const)
     expect(compare(hive({ schema: { ...FLAT, seen } }), load('flat.parquet'))).toBe('fits');
-  expect(compare(hive({ schema: { ...FLAT, seen: 'day' } }), load('flat.parquet'))).toContain('"seen"');
+  expect(compare(hive({ schema: { ...FLAT, seen: 'day' } }), load('flat.parquet'))).toContain(
+    '"seen"',
+  );
 });
 
 test("parquet() does not fit Hive's decimals", () => {
@@ -44,7 +65,8 @@ test.each([
 
 test('parquet() fits days unless the file has Julian ones', () => {
   const options = { schema: { a: 'day' } } as const;
-  const compareWith = (writer: OutputFormat<never>, a: string): string => compare(parquet(options), writeFile(writer, [{ a }]));
+  const compareWith = (writer: OutputFormat<never>, a: string): string =>
+    compare(parquet(options), writeFile(writer, [{ a }]));
   expect(compareWith(hive(options), '1582-10-04')).toContain('another calendar');
   expect(compareWith(hive(options), '1582-10-15')).toBe('fits');
   expect(compareWith(parquet(options), '1582-10-04')).toBe('fits');
@@ -75,7 +97,9 @@ test.each(['flat.orc', 'nested.orc', 'flat.avro', 'flat.seq'])('no output fits %
 
 test("the remedies for Hive's text lead to an output that fits", () => {
   const file = load('flat.txt');
-  expect(compare(hive({ schema: FLAT }), file)).toContain(String.raw`delimiter: '\x01', quote: false, nulls: ['\\N']`);
+  expect(compare(hive({ schema: FLAT }), file)).toContain(
+    String.raw`delimiter: '\x01', quote: false, nulls: ['\\N']`,
+  );
   expect(compare(text(FLAT), file)).toMatch(/"seen".* as 'string\?'.*replace\('T', ' '\)/);
   expect(compare(text({ ...FLAT, seen: 'string?' }), file)).toBe('fits');
 });
@@ -89,7 +113,12 @@ test.each([
   ['part-00000', '\x01', ['2016-01-01T10:00:00.000000Z'], /^fits$/],
   ['part-00000', '\x01', ['\\N'], /^fits$/],
   ['data_0.csv', ',', ['2016-01-01 10:00:00'], /^fits$/],
-])('a timestamp beside %s, with the delimiter %j and %j: %s', (path, delimiter, times, expected) => {
-  const file = Buffer.from(times.map((time) => `1${delimiter}${time}\n`).join(''));
-  expect(compare(text({ id: 'int', seen: 'timestamp?' }, delimiter), file, path)).toMatch(expected);
-});
+])(
+  'a timestamp beside %s, with the delimiter %j and %j: %s',
+  (path, delimiter, times, expected) => {
+    const file = Buffer.from(times.map((time) => `1${delimiter}${time}\n`).join(''));
+    expect(compare(text({ id: 'int', seen: 'timestamp?' }, delimiter), file, path)).toMatch(
+      expected,
+    );
+  },
+);

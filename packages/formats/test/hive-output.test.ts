@@ -24,21 +24,37 @@ function firstChunk(file: ArrayBuffer) {
 /** Hive's table of the most digits that fit 1 to 16 bytes. */
 const PRECISIONS = [2, 4, 6, 9, 11, 14, 16, 18, 21, 23, 26, 28, 31, 33, 35, 38];
 
-test.each(PRECISIONS.map((precision, at) => [precision, at + 1] as const))('a decimal of %i digits has %i bytes', async (precision, width) => {
-  const max = 10n ** BigInt(precision) - 1n;
-  const values = Array.from({ length: 8 }, () => [-1n, max, 0n, -max, 12n]).flat();
-  const file = write({ a: `decimal(${precision},0)` }, values.map((value) => fromUnscaled(value, 0)));
-  expect(parquetMetadata(file).schema[1]).toMatchObject({ type: 'FIXED_LEN_BYTE_ARRAY', type_length: width });
-  expect(await readColumn(file)).toEqual(values.map(Number));
-  expect(firstChunk(file)).toMatchObject({
-    encodings: [width < 4 ? 'PLAIN' : 'PLAIN_DICTIONARY'],
-    statistics: { min_value: Number(-max), max_value: Number(max), null_count: 0n },
-  });
-});
+test.each(PRECISIONS.map((precision, at) => [precision, at + 1] as const))(
+  'a decimal of %i digits has %i bytes',
+  async (precision, width) => {
+    const max = 10n ** BigInt(precision) - 1n;
+    const values = Array.from({ length: 8 }, () => [-1n, max, 0n, -max, 12n]).flat();
+    const file = write(
+      { a: `decimal(${precision},0)` },
+      values.map((value) => fromUnscaled(value, 0)),
+    );
+    expect(parquetMetadata(file).schema[1]).toMatchObject({
+      type: 'FIXED_LEN_BYTE_ARRAY',
+      type_length: width,
+    });
+    expect(await readColumn(file)).toEqual(values.map(Number));
+    expect(firstChunk(file)).toMatchObject({
+      encodings: [width < 4 ? 'PLAIN' : 'PLAIN_DICTIONARY'],
+      statistics: { min_value: Number(-max), max_value: Number(max), null_count: 0n },
+    });
+  },
+);
 
 test('times are stored as Hive stored them, without bounds or a count of nulls', async () => {
-  const ofHive = new Uint8Array(readFileSync(new URL('../testdata/hive/flat.parquet', import.meta.url)));
-  const file = write({ a: 'datetime?' }, ['2016-01-15T23:30:00.000000', '2016-07-15T23:30:00.123000', '1965-06-01T12:00:00.000000', null]);
+  const ofHive = new Uint8Array(
+    readFileSync(new URL('../testdata/hive/flat.parquet', import.meta.url)),
+  );
+  const file = write({ a: 'datetime?' }, [
+    '2016-01-15T23:30:00.000000',
+    '2016-07-15T23:30:00.123000',
+    '1965-06-01T12:00:00.000000',
+    null,
+  ]);
   expect(await readColumn(file)).toEqual(await readColumn(ofHive.buffer, 'seen'));
   expect(firstChunk(file)?.type).toBe('INT96');
   expect(firstChunk(file)?.statistics).toEqual({});
@@ -65,7 +81,10 @@ test.each([
 test('nested values are converted too', async () => {
   const schema = { a: [{ at: 'day?', prices: mapOf('string', 'decimal(4,0)') }] } as const;
   const file = write(schema, [[], [{ at: '0001-01-01', prices: [['x', decimal(-300)]] }]]);
-  expect(await readColumn(file)).toEqual([[], [{ at: new Date('0000-12-30'), prices: { x: -300 } }]]);
+  expect(await readColumn(file)).toEqual([
+    [],
+    [{ at: new Date('0000-12-30'), prices: { x: -300 } }],
+  ]);
 });
 
 test.each([
@@ -78,7 +97,10 @@ test.each([
   expect(() => write({ a }, [value])).toThrow(reason);
 });
 
-test.each([['europe/oslo', 'Europe/Oslo'], ['+5:30', 'GMT+05:30']])('the footer has the marks of the calendar, and names %s as %s', (given, zone) => {
+test.each([
+  ['europe/oslo', 'Europe/Oslo'],
+  ['+5:30', 'GMT+05:30'],
+])('the footer has the marks of the calendar, and names %s as %s', (given, zone) => {
   const footer = parquetMetadata(write({ a: 'int' }, [1], given));
   const entries = footer.key_value_metadata?.map(({ key, value }) => [key, value] as const);
   expect(footer.created_by).toMatch(/^parquet-mr.* lisping version \d+ \(build \w+\)$/);

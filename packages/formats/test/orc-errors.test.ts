@@ -10,7 +10,10 @@ const listOf = (id: number) => ({ [TYPE.kind]: KIND.list, [TYPE.children]: id })
 
 function expectRefusal(file: Buffer, message: string, format = orc()): void {
   expect(() => readRows(format, file)).toThrow(
-    expect.objectContaining({ code: 'LISPING_E_INPUT_READ', message: expect.stringContaining(message) as string }),
+    expect.objectContaining({
+      code: 'LISPING_E_INPUT_READ',
+      message: expect.stringContaining(message) as string,
+    }),
   );
 }
 
@@ -19,7 +22,13 @@ test.each([
   ['its column "either" is a union', orcFile('hive-union')],
   ['it belongs to a transactional (ACID) table', orcFile('hive-acid')],
   ['it has encrypted columns', forgeOrc({ types: [INT], footer: { [FOOTER.encryption]: [{}] } })],
-  ['its times are in the zone "Mars"', forgeOrc({ types: [{ [TYPE.kind]: KIND.timestamp }], stripeFooter: { [STRIPE_FOOTER.zone]: 'Mars' } })],
+  [
+    'its times are in the zone "Mars"',
+    forgeOrc({
+      types: [{ [TYPE.kind]: KIND.timestamp }],
+      stripeFooter: { [STRIPE_FOOTER.zone]: 'Mars' },
+    }),
+  ],
 ])('refuses a valid file if %s', (problem, file) => {
   expectRefusal(file, `Cannot read f: ${problem}, which is not supported`);
 });
@@ -32,16 +41,28 @@ test.each<[string, Forgery]>([
   ['a string or a list is too long', { types: [STRING], streams: [['length', 'ffffffffff07']] }],
   ['a list or a map is too long', { types: [listOf(1), INT], streams: [['length', 'ffffffff7f']] }],
   ['an integer is too large', { types: [INT], streams: [['data', 'ffffffffff7f']] }],
-  ['a string is not in its dictionary', { types: [STRING], streams: [['data', 'ff00']], stripeFooter: { [STRIPE_FOOTER.encodings]: [{ [ENCODING.kind]: 1 }] } }],
+  [
+    'a string is not in its dictionary',
+    {
+      types: [STRING],
+      streams: [['data', 'ff00']],
+      stripeFooter: { [STRIPE_FOOTER.encodings]: [{ [ENCODING.kind]: 1 }] },
+    },
+  ],
 ])('refuses a corrupt file if %s', (problem, forgery) => {
   expectRefusal(forgeOrc(forgery), `f is not a valid ORC file: ${problem}`);
 });
 
 test('refuses an absurd number of rows, even if no column is read', () => {
-  expectRefusal(forgeOrc({ types: [INT], rows: 1e15 }), 'too short for its number of rows', orc({ columns: [] }));
+  expectRefusal(
+    forgeOrc({ types: [INT], rows: 1e15 }),
+    'too short for its number of rows',
+    orc({ columns: [] }),
+  );
 });
 
 test('refuses a file that is cut anywhere', () => {
   const file = orcFile('hive-julian');
-  for (let length = 1; length < file.length; length++) expectRefusal(file.subarray(0, length), 'f is not a valid ORC file');
+  for (let length = 1; length < file.length; length++)
+    expectRefusal(file.subarray(0, length), 'f is not a valid ORC file');
 });

@@ -18,7 +18,12 @@ function scan<R>(format: InputFormat<R>, bytes: Buffer, tests: ColumnTest[] = []
   const emit = (row: R): number => rows.push(row);
   const columnTests = { emit, list: () => tests, onDropped() {} };
   const split = { file: 'f', fileSize: bytes.length, start: 0, length: bytes.length };
-  const parser = format.open(split, emit, { decode: decodeUtf8, warn() {}, count() {}, columnTests });
+  const parser = format.open(split, emit, {
+    decode: decodeUtf8,
+    warn() {},
+    count() {},
+    columnTests,
+  });
   let fetched = 0;
   for (let next; (next = parser.nextRange?.()); fetched += next.length)
     parser.write(bytes.subarray(next.start, next.start + next.length));
@@ -40,12 +45,23 @@ test.each(['0.11', '0.12'])("reads every type from Hive's version %s", (version)
     ['raw', 'bytes?', Uint8Array.of(0, 1), Uint8Array.of()],
     ['price', 'decimal(9,2)?', decimal('12.5'), decimal(-100)],
     ['wide', 'string?', `-${'9'.repeat(28)}.9999999999`, '0.5000000000'],
-    ['stops', nullable([nullable({ name: 'string?', fare: 'number' })]), [{ name: 'a', fare: 1.1 }, null, { name: null, fare: 2 }], []],
-    ['votes', nullable(mapOf('string', nullable(['int?']))), Object.entries({ x: [1, null], y: null }), []],
+    [
+      'stops',
+      nullable([nullable({ name: 'string?', fare: 'number' })]),
+      [{ name: 'a', fare: 1.1 }, null, { name: null, fare: 2 }],
+      [],
+    ],
+    [
+      'votes',
+      nullable(mapOf('string', nullable(['int?']))),
+      Object.entries({ x: [1, null], y: null }),
+      [],
+    ],
   ] as const;
   const schema = Object.fromEntries(columns.map(([name, type]) => [name, type]));
   const rows = readRows(orc({ schema }), orcFile(`hive-types-${version}`));
-  for (const [name, , first, last] of columns) expect(rows.map((row) => row[name])).toEqual([first, null, last]);
+  for (const [name, , first, last] of columns)
+    expect(rows.map((row) => row[name])).toEqual([first, null, last]);
 });
 
 test('rounds no value without a schema', () => {
@@ -57,36 +73,69 @@ test('rounds no value without a schema', () => {
 });
 
 test.each(['julian', 'gregorian'])('reads local times from New York in the %s calendar', (name) => {
-  const times = ['0001-01-01T00:00:00.000000', '1582-10-04T12:00:00.000000', '1800-06-01T12:00:00.000000', '1969-12-31T12:00:00.500000',
-    '1969-12-31T12:00:00.000001', '2016-01-15T23:30:00.000000', '2016-07-15T23:30:00.123456', '9999-12-31T23:59:59.999999'];
+  const times = [
+    '0001-01-01T00:00:00.000000',
+    '1582-10-04T12:00:00.000000',
+    '1800-06-01T12:00:00.000000',
+    '1969-12-31T12:00:00.500000',
+    '1969-12-31T12:00:00.000001',
+    '2016-01-15T23:30:00.000000',
+    '2016-07-15T23:30:00.123456',
+    '9999-12-31T23:59:59.999999',
+  ];
   const format = orc({ schema: { day: 'day', time: 'datetime' } });
-  expect(readRows(format, orcFile(`hive-${name}`))).toEqual(times.map((time) => ({ day: time.slice(0, 10), time })));
+  expect(readRows(format, orcFile(`hive-${name}`))).toEqual(
+    times.map((time) => ({ day: time.slice(0, 10), time })),
+  );
 });
 
 test("reads pyarrow's times, and does not round nanoseconds", () => {
   const file = orcFile('arrow-times');
   const schema = { day: 'day', time: 'datetime', instant: 'timestamp' } as const;
   const row = (day: string, time: string) => ({ day, time, instant: `${time}Z` });
-  expect(readRows(orc({ schema }), file)).toEqual([row('0001-01-01', '0001-01-01T00:00:00.000000'), row('1582-10-10', '1969-12-31T23:59:59.500000')]);
+  expect(readRows(orc({ schema }), file)).toEqual([
+    row('0001-01-01', '0001-01-01T00:00:00.000000'),
+    row('1582-10-10', '1969-12-31T23:59:59.500000'),
+  ]);
   expect(() => readRows(orc({ schema: { fine: 'datetime' } }), file)).toThrow('00.000000001');
 });
 
 test('takes the zone of a stripe that names none from the dialect', () => {
   // 181 days after the start of 2015.
-  const file = forgeOrc({ types: [{ [TYPE.kind]: KIND.timestamp }], streams: [['data', 'ff80fef40e'], ['secondary', 'ff00']] });
+  const file = forgeOrc({
+    types: [{ [TYPE.kind]: KIND.timestamp }],
+    streams: [
+      ['data', 'ff80fef40e'],
+      ['secondary', 'ff00'],
+    ],
+  });
   const options = { schema: { value: 'datetime' } } as const;
-  const inOslo = tableInput('orc', options, (project) => orcInput(project, { defaultZone: () => 'Europe/Oslo' }));
+  const inOslo = tableInput('orc', options, (project) =>
+    orcInput(project, { defaultZone: () => 'Europe/Oslo' }),
+  );
   expect(readRows(orc(options), file)).toEqual([{ value: '2015-07-01T00:00:00.000000' }]);
   expect(readRows(inOslo, file)).toEqual([{ value: '2015-07-01T01:00:00.000000' }]);
 });
 
 test('keeps all digits of a decimal whose column declares no scale', () => {
-  const file = forgeOrc({ types: [{ [TYPE.kind]: KIND.decimal }], streams: [['data', '0e'], ['secondary', 'ff28']] });
+  const file = forgeOrc({
+    types: [{ [TYPE.kind]: KIND.decimal }],
+    streams: [
+      ['data', '0e'],
+      ['secondary', 'ff28'],
+    ],
+  });
   expect(readRows(orc(), file)).toEqual([{ value: '0.00000000000000000007' }]);
 });
 
 test.each(['0.11', '0.12'])('decodes every kind of run in version %s', (version) => {
-  const schema = { repeated: 'int', stepped: 'int', falling: 'int', wide: 'bigint', patched: 'int' } as const;
+  const schema = {
+    repeated: 'int',
+    stepped: 'int',
+    falling: 'int',
+    wide: 'bigint',
+    patched: 'int',
+  } as const;
   expect(readRows(orc({ schema }), orcFile(`arrow-runs-${version}`))).toEqual(
     range(600).map((n) => ({
       repeated: 0 - Math.floor(n / 5),
@@ -99,11 +148,14 @@ test.each(['0.11', '0.12'])('decodes every kind of run in version %s', (version)
 });
 
 test.each(['none', 'zlib', 'snappy', 'zstd', 'lz4'])('splits a file with the codec %s', (codec) => {
-  const read = (splitBytes: number) => readSplits(orc({ schema: SALES }), orcFile(`hive-sales-${codec}`), splitBytes, 1);
+  const read = (splitBytes: number) =>
+    readSplits(orc({ schema: SALES }), orcFile(`hive-sales-${codec}`), splitBytes, 1);
   const splits = read(80);
   expect(splits.map(({ records }) => records.length)).toEqual([100, 100, 100]);
   expect(allRecords(splits)).toEqual(allRecords(read(1e9)));
-  expect(allRecords(splits).map(([row]) => row)).toEqual(range(300).map((id) => ({ id, shop: shopOf(id), note: `sale number ${id}` })));
+  expect(allRecords(splits).map(([row]) => row)).toEqual(
+    range(300).map((id) => ({ id, shop: shopOf(id), note: `sale number ${id}` })),
+  );
 });
 
 test('fetches only the columns in use', () => {

@@ -37,9 +37,11 @@ export type DeclaredColumns = readonly (readonly [name: string, declaration: unk
 export type FileSchema =
   | { readonly format: 'text' }
   | {
-readonly format: 'parquet'; readonly columns: DeclaredColumns;
-/** Present for `hive()`, which stores decimals, days and times as Hive does. */
-readonly dialect?: 'hive' }
+      readonly format: 'parquet';
+      readonly columns: DeclaredColumns;
+      /** Present for `hive()`, which stores decimals, days and times as Hive does. */
+      readonly dialect?: 'hive';
+    }
   | { readonly format: 'jsonLines'; readonly columns: DeclaredColumns | null }
   | {
       readonly format: 'csv';

@@ -28,9 +28,7 @@ function passesEveryColumnarRow({ source, steps }: Branch): boolean {
   if (source.kind !== 'input' || source.node.kind !== 'read') return false;
   const { format, keeps } = source.node;
   const isColumnar = format.name === 'parquet' || format.name === 'orc';
-  return (
- isColumnar && keeps === undefined && steps.every(({ node }) => isOneToOne(node))
-  );
+  return isColumnar && keeps === undefined && steps.every(({ node }) => isOneToOne(node));
 }
 
 /** Returns a format that reads enough rows for the sample of the current task, or all rows if its size is unknown. */

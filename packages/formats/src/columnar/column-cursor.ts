@@ -21,4 +21,3 @@ export interface Rows {
   /** Returns a value as the file has it. @throws `LISPING_E_RECORD` for a time that is out of range. */
   storedValueAt(this: void, row: number): unknown;
 }
-

@@ -3,7 +3,14 @@
 // A column test predicts from one column that the program's filters will drop a row. With a filter such as
 // `row.country === 'DE'`, the reader first fetches only `country`, and the group's other columns only if a row may
 // pass.
-import { assert, isLispingError, LispingError, type FormatContext, type OnRecord, type RangeReader } from '@lisping/core';
+import {
+  assert,
+  isLispingError,
+  LispingError,
+  type FormatContext,
+  type OnRecord,
+  type RangeReader,
+} from '@lisping/core';
 import { offsetInBlock } from '../binary/binary-format.ts';
 import type { FileColumns } from '../binary/table-input.ts';
 import type { ColumnCursor, Rows } from './column-cursor.ts';
@@ -43,7 +50,11 @@ export class GroupReader<Column> {
   }
 
   /** Emits the rows of a group. `deleted` is 1 for each row that the file's table has deleted. */
-  *read(group: RowGroup, open: OpenColumns<Column>, deleted: Uint8Array | null = null): RangeReader<void> {
+  *read(
+    group: RowGroup,
+    open: OpenColumns<Column>,
+    deleted: Uint8Array | null = null,
+  ): RangeReader<void> {
     const { columns, context } = this.#scan;
     const { sampledShare } = context;
     const skipped = sampledShare === undefined ? deleted : thinRows(group, sampledShare, deleted);
@@ -135,4 +146,3 @@ function emitRun(
     if (record !== undefined) emit(record, offset);
   }
 }
-

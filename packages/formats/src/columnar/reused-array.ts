@@ -9,4 +9,3 @@ export class ReusedArray {
     return this.#array.subarray(0, length);
   }
 }
-

@@ -11,7 +11,11 @@ export interface RowGroup extends ByteRange {
 }
 
 /** Divides a file of `size` bytes. As in parquet-java, a group belongs to the split that would hold its middle. */
-export function splitBetweenGroups(groups: readonly RowGroup[], size: number, splitBytes: number): ByteRange[] {
+export function splitBetweenGroups(
+  groups: readonly RowGroup[],
+  size: number,
+  splitBytes: number,
+): ByteRange[] {
   const starts = [0];
   for (const { start, length } of groups.slice(1))
     if (start + length / 2 - starts.at(-1)! > splitBytes && start > starts.at(-1)!)
@@ -19,12 +23,17 @@ export function splitBetweenGroups(groups: readonly RowGroup[], size: number, sp
   return starts.map((start, at) => ({ start, length: (starts[at + 1] ?? size) - start }));
 }
 
-export function groupsInSplit<G extends RowGroup>(groups: readonly G[], { start, length }: ByteRange): G[] {
+export function groupsInSplit<G extends RowGroup>(
+  groups: readonly G[],
+  { start, length }: ByteRange,
+): G[] {
   return groups.filter((group) => group.start >= start && group.start < start + length);
 }
 
 /** Reads adjacent chunks with one request. */
-export function* readChunks<Chunk extends ByteRange>(chunks: readonly Chunk[]): RangeReader<Map<Chunk, Uint8Array>> {
+export function* readChunks<Chunk extends ByteRange>(
+  chunks: readonly Chunk[],
+): RangeReader<Map<Chunk, Uint8Array>> {
   const runs: Chunk[][] = [];
   const endOf = ({ start, length }: ByteRange): number => start + length;
   for (const chunk of chunks.toSorted((a, b) => a.start - b.start)) {

@@ -18,9 +18,15 @@ export type CsvSchema = Extract<FileSchema, { format: 'csv' }>;
 export function readCsvStart(
   file: InputFile,
   { delimiter, quote, escape }: CsvSchema,
- count = 2,
+  count = 2,
 ): RangeReader<string[][]> {
-  const format = csv({ delimiter, quote, ...(escape !== false && { escape }), relaxQuotes: true, relaxColumnCount: true });
+  const format = csv({
+    delimiter,
+    quote,
+    ...(escape !== false && { escape }),
+    relaxQuotes: true,
+    relaxColumnCount: true,
+  });
   return firstRecords(format, file, { min: count, max: count, chunkBytes: 16_384 }, () => {});
 }
 

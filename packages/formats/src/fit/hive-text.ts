@@ -41,12 +41,17 @@ export function* findMisspelledTime(
       .find((text) => text !== '' && !schema.nulls.includes(text));
     if (sample !== undefined && DAY.test(sample)) return misspelled(column, 'day', '`day(value)`');
     // Without a value, only its name tells a file of Hive from one that `csv()` wrote.
-    if (sample === undefined ? hasHiveName : HIVE_TIME.test(sample)) return misspelled(column, 'string', conversion);
+    if (sample === undefined ? hasHiveName : HIVE_TIME.test(sample))
+      return misspelled(column, 'string', conversion);
   }
   return undefined;
 }
 
-function misspelled({ path, type, isNullable }: Field, newType: string, conversion: string): Misfit {
+function misspelled(
+  { path, type, isNullable }: Field,
+  newType: string,
+  conversion: string,
+): Misfit {
   const declaration = isNullable ? `${newType}?` : newType;
   const values = isNullable ? 'each value that is not null' : 'each value';
   return {

@@ -63,7 +63,8 @@ export function* compareWithFile(
     const misfit = otherFormat(nonText ?? 'text', written);
     return dialect === 'hive' ? { ...misfit, remedy: WRITE_HIVE_TEXT } : misfit;
   }
-  if (nonText !== undefined && compressionOf(file.path) === null) return otherFormat(nonText, written);
+  if (nonText !== undefined && compressionOf(file.path) === null)
+    return otherFormat(nonText, written);
   try {
     return yield* compareText(schema, file, comparison);
   } catch (error) {

@@ -37,7 +37,9 @@ export function* compareParquet(
 ): RangeReader<Fit> {
   const footer = yield* tryReadFooter(size);
   if (footer === null) return 'unknown';
-  const inFile = footer.columns.filter((node) => !comparison.inPath.some((name) => hasName(node, name, comparison)));
+  const inFile = footer.columns.filter(
+    (node) => !comparison.inPath.some((name) => hasName(node, name, comparison)),
+  );
   const misfit = compareFields(inFile, columns, '', comparison);
   if (comparison.dialect === 'hive') return misfit ?? findMovedForImpala(footer, columns) ?? 'fits';
   // The advice to use hive() comes first, since hive() also fits more names and types.
@@ -46,7 +48,9 @@ export function* compareParquet(
 
 /** Compares names as the readers of the output do. Hive ignores case. */
 function hasName({ element }: SchemaTree, name: string, { dialect }: ParquetComparison): boolean {
-  return dialect === 'hive' ? element.name.toLowerCase() === name.toLowerCase() : element.name === name;
+  return dialect === 'hive'
+    ? element.name.toLowerCase() === name.toLowerCase()
+    : element.name === name;
 }
 
 /**
@@ -64,8 +68,8 @@ export function* compareParquetTypes(
   const undecided: string[] = [];
   for (const field of columns) {
     const node = stored.find((each) => hasName(each, field.name, comparison));
-const isWanted = names?.includes(field.name) ?? node !== undefined;
-if (!isWanted) continue;
+    const isWanted = names?.includes(field.name) ?? node !== undefined;
+    if (!isWanted) continue;
     const misfit = node && compareField(node, field, comparison);
     if (misfit !== undefined) return misfit;
     if (node === undefined || hasNullType(node)) undecided.push(field.name);
@@ -100,11 +104,17 @@ function compareFields(
       : missingColumn(prefix + node.element.name);
     if (misfit !== undefined) return misfit;
   }
-  const added = fields.filter(({ name }) => !stored.some((node) => hasName(node, name, comparison)));
+  const added = fields.filter(
+    ({ name }) => !stored.some((node) => hasName(node, name, comparison)),
+  );
   return findRequired(added, comparison);
 }
 
-function compareField(node: SchemaTree, field: Field, comparison: ParquetComparison): Misfit | undefined {
+function compareField(
+  node: SchemaTree,
+  field: Field,
+  comparison: ParquetComparison,
+): Misfit | undefined {
   if (node.element.repetition_type !== 'REPEATED') return compareValue(node, field, comparison);
   const { type } = field;
   return type.kind === 'list'
@@ -113,7 +123,11 @@ function compareField(node: SchemaTree, field: Field, comparison: ParquetCompari
 }
 
 /** Compares one value of a node, whatever its repetition. */
-function compareValue(node: SchemaTree, field: Field, comparison: ParquetComparison): Misfit | undefined {
+function compareValue(
+  node: SchemaTree,
+  field: Field,
+  comparison: ParquetComparison,
+): Misfit | undefined {
   const kind = sizedKindOf(node.element);
   const isUnwritable =
     UNWRITABLE.test(kind) ||
@@ -125,9 +139,9 @@ function compareValue(node: SchemaTree, field: Field, comparison: ParquetCompari
     return { kind: 'unwritable type', problem };
   }
   if (node.children.length === 0) {
-const compare = comparison.dialect === 'hive' ? compareHiveLeaf : compareLeaf;
-return compare(node.element, field);
-}
+    const compare = comparison.dialect === 'hive' ? compareHiveLeaf : compareLeaf;
+    return compare(node.element, field);
+  }
   const { type } = field;
   const shape = shapeOf(node);
   switch (shape.kind) {

@@ -32,7 +32,10 @@ export function findCodec(file: string, kind: number, chunkBytes: number): Codec
   return (chunk) => decompressBlock(name, chunk, bytesMax);
 }
 
-export function* decompressChunks(stored: Uint8Array, codec: Codec): Generator<Uint8Array, undefined> {
+export function* decompressChunks(
+  stored: Uint8Array,
+  codec: Codec,
+): Generator<Uint8Array, undefined> {
   if (codec === null) {
     yield stored;
     return;

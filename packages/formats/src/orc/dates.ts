@@ -18,7 +18,8 @@ export function openDates(streams: ColumnStreams, isHybrid: boolean): NextValues
   const range = new DayRange();
   return (count) => {
     const days = narrow(nextDays(count));
-    return () => range.encode(days) ?? { element: DATE, values: isHybrid ? days.map(fromHybridDay) : days };
+    return () =>
+      range.encode(days) ?? { element: DATE, values: isHybrid ? days.map(fromHybridDay) : days };
   };
 }
 

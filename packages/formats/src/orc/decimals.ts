@@ -13,7 +13,9 @@ const SMALL_BITS = 28;
 /** The bits in the first seven bytes of a varint, which a number holds exactly. */
 const SAFE_BITS = 49;
 const BITS_MAX = 256;
-const POWERS_OF_TEN = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15];
+const POWERS_OF_TEN = [
+  1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15,
+];
 
 type Unscaled = number | bigint;
 
@@ -60,7 +62,11 @@ function finishUnscaled(data: Stream, lowestBits: number): Unscaled {
 }
 
 /** A shortcut for `rescale` without bigints. Returns null unless all results are safe integers. */
-function rescaleSafely(integers: readonly Unscaled[], scales: Int32Array, scale: number): PhysicalValues | null {
+function rescaleSafely(
+  integers: readonly Unscaled[],
+  scales: Int32Array,
+  scale: number,
+): PhysicalValues | null {
   const longs = new Int32Array(2 * integers.length);
   for (let at = 0; at < integers.length; at++) {
     const integer = integers[at];
@@ -73,10 +79,16 @@ function rescaleSafely(integers: readonly Unscaled[], scales: Int32Array, scale:
 }
 
 /** Gives all values the column's scale. If a value is finer, as Hive 0.11 allows, they get its scale, so none is rounded. */
-function rescale(integers: readonly Unscaled[], scales: Int32Array, columnScale: number): PhysicalValues {
+function rescale(
+  integers: readonly Unscaled[],
+  scales: Int32Array,
+  columnScale: number,
+): PhysicalValues {
   scales.forEach(assertScale);
   const scale = scales.reduce((finest, each) => Math.max(finest, each), columnScale);
-  const values = integers.map((integer, at) => BigInt(integer) * 10n ** BigInt(scale - scales[at]!));
+  const values = integers.map(
+    (integer, at) => BigInt(integer) * 10n ** BigInt(scale - scales[at]!),
+  );
   return { element: elementWith(scale), values };
 }
 

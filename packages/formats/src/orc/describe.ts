@@ -1,6 +1,14 @@
 // Describes the columns of an ORC file from its footer, for `lisping head`.
 import type { InputFormat, RangeReader } from '@lisping/core';
-import { decimalOf, exactly, nanoseconds, structOf, unsupported, widened, type Describe } from '../binary/description.ts';
+import {
+  decimalOf,
+  exactly,
+  nanoseconds,
+  structOf,
+  unsupported,
+  widened,
+  type Describe,
+} from '../binary/description.ts';
 import { tableInput } from '../binary/table-input.ts';
 import { mapOf, orNull } from '../types/declaration.ts';
 import { readFooter } from './footer.ts';
@@ -13,7 +21,9 @@ export function* orcColumns(path: string, size: number): RangeReader<[string, De
 
 /** Like `orc()` without a schema, but leaves out the fields that `orc()` would refuse. */
 export function orcWithoutUnions(): InputFormat<Record<string, unknown>> {
-  const format = tableInput('orc', {}, (project) => orcInput(project, { renameColumns: keepReadableFields }));
+  const format = tableInput('orc', {}, (project) =>
+    orcInput(project, { renameColumns: keepReadableFields }),
+  );
   return format as InputFormat<Record<string, unknown>>; // the records of a table are rows
 }
 

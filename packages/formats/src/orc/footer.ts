@@ -43,7 +43,11 @@ export function* readFooter(file: string, size: number): RangeReader<Footer> {
   const root = parseTypes(footer.messages(FOOTER.types));
   // Without its key, an encrypted column would read as its mask, such as null.
   if (footer.has(FOOTER.encryption))
-    throw unsupportedError(file, 'it has encrypted columns', `${COPY_HINT} The copy is not encrypted.`);
+    throw unsupportedError(
+      file,
+      'it has encrypted columns',
+      `${COPY_HINT} The copy is not encrypted.`,
+    );
   if (root.fields.map(({ name }) => name.toLowerCase()).join() === ACID_COLUMNS) {
     const hint = `Such files hold changes, which Hive must merge. ${COPY_HINT}`;
     throw unsupportedError(file, 'it belongs to a transactional (ACID) table', hint);
@@ -70,7 +74,11 @@ export function* readTail(file: string, size: number): RangeReader<Tail> {
   const postscript = parsePostscript(end.subarray(-postscriptBytes, -1));
   const [major = 0, minor = 0] = postscript.numbers(POSTSCRIPT.version);
   if (major > 0) throw unsupportedError(file, `it has version ${major}.${minor} of ORC`, COPY_HINT);
-  const codec = findCodec(file, postscript.number(POSTSCRIPT.compression), postscript.number(POSTSCRIPT.chunkBytes));
+  const codec = findCodec(
+    file,
+    postscript.number(POSTSCRIPT.compression),
+    postscript.number(POSTSCRIPT.chunkBytes),
+  );
   const length = postscript.number(POSTSCRIPT.footerLength) + postscriptBytes;
   const tail = length > end.length ? yield last(length) : end;
   const footer = new Message(decompressMetadata(tail.subarray(-length, -postscriptBytes), codec));
@@ -93,7 +101,9 @@ function parsePostscript(bytes: Uint8Array): Message {
 }
 
 function parseStripes(footer: Message, size: number): Stripe[] {
-  const stripes = Array.from(footer.messages(FOOTER.stripes), parseStripe).filter(({ rows }) => rows > 0);
+  const stripes = Array.from(footer.messages(FOOTER.stripes), parseStripe).filter(
+    ({ rows }) => rows > 0,
+  );
   let end = MAGIC.length;
   let rows = 0;
   for (const stripe of stripes) {

@@ -2,18 +2,35 @@
 // sequence of runs, and the header of each says how it is encoded. In version 2, `0a 27 10` is a short repeat: the
 // header announces two bytes and five values, so the run is 10,000 five times.
 import { REPEATS_MIN, toSignedByte } from './byte-runs.ts';
-import { add, copyWords, narrow, negate, readPacked, readVarint, repeatFirst, unzigzag, type Longs } from './longs.ts';
+import {
+  add,
+  copyWords,
+  narrow,
+  negate,
+  readPacked,
+  readVarint,
+  repeatFirst,
+  unzigzag,
+  type Longs,
+} from './longs.ts';
 import type { Next, Stream } from './stream.ts';
 import type { ColumnStreams, StreamKind } from './stripe.ts';
 
 const RUN_MAX = 512;
 const RUN_KIND = { shortRepeat: 0, direct: 1, patchedBase: 2, delta: 3 } as const;
 /** The widths in bits, by their codes. */
-const WIDTHS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 26, 28, 30, 32, 40, 48, 56, 64];
+const WIDTHS = [
+  1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 26, 28, 30,
+  32, 40, 48, 56, 64,
+];
 /** Bounds the sum of the lengths in a page, and so the memory for a corrupt length. */
 const OFFSET_MAX = 0x4000_0000;
 
-export function openIntegers(streams: ColumnStreams, kind: StreamKind, sign: 'signed' | 'unsigned'): Next<Longs> {
+export function openIntegers(
+  streams: ColumnStreams,
+  kind: StreamKind,
+  sign: 'signed' | 'unsigned',
+): Next<Longs> {
   const decoder = new RunDecoder(streams.open(kind), streams.runVersion, sign === 'signed');
   return (count) => decoder.read(count);
 }

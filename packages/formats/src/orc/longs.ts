@@ -32,7 +32,13 @@ export function narrow(longs: Longs): Int32Array {
 }
 
 /** Copies the words from `start` to before `end`. */
-export function copyWords(source: Longs, start: number, end: number, target: Longs, to: number): void {
+export function copyWords(
+  source: Longs,
+  start: number,
+  end: number,
+  target: Longs,
+  to: number,
+): void {
   if (end - start > LOOPED_WORDS_MAX) target.set(source.subarray(start, end), to);
   else for (let at = start; at < end; at++) target[to + at - start] = source[at]!;
 }
@@ -89,7 +95,13 @@ export function readVarint(input: Stream, longs: Longs, at: number, isSigned: bo
 }
 
 /** Reads the integers from `first` to before `end`. Each has `width` bits, the highest first. */
-export function readPacked(input: Stream, longs: Longs, first: number, end: number, width: number): void {
+export function readPacked(
+  input: Stream,
+  longs: Longs,
+  first: number,
+  end: number,
+  width: number,
+): void {
   let next = input.skip(((end - first) * width + 7) >> 3);
   const { bytes } = input;
   let buffer = 0;

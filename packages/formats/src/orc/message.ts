@@ -2,9 +2,28 @@
 // apache/orc-format. pbf decodes the wire format, but trusts lengths, so they are checked here.
 import { pbf } from '../libraries.ts';
 
-export const POSTSCRIPT = { footerLength: 1, compression: 2, chunkBytes: 3, version: 4, magic: 8000 } as const;
-export const FOOTER = { stripes: 3, types: 4, rows: 6, writer: 9, encryption: 10, calendar: 11 } as const;
-export const STRIPE = { start: 1, indexLength: 2, dataLength: 3, footerLength: 4, rows: 5 } as const;
+export const POSTSCRIPT = {
+  footerLength: 1,
+  compression: 2,
+  chunkBytes: 3,
+  version: 4,
+  magic: 8000,
+} as const;
+export const FOOTER = {
+  stripes: 3,
+  types: 4,
+  rows: 6,
+  writer: 9,
+  encryption: 10,
+  calendar: 11,
+} as const;
+export const STRIPE = {
+  start: 1,
+  indexLength: 2,
+  dataLength: 3,
+  footerLength: 4,
+  rows: 5,
+} as const;
 export const TYPE = { kind: 1, children: 2, fieldNames: 3, precision: 5, scale: 6 } as const;
 export const STRIPE_FOOTER = { streams: 1, encodings: 2, zone: 3 } as const;
 export const STREAM = { kind: 1, column: 2, length: 3 } as const;
@@ -43,7 +62,9 @@ export class Message {
 
   /** Returns repeated integers, whether or not they are packed. */
   numbers(field: number): number[] {
-    return this.#valuesOf(field).flatMap((value) => typeof value === 'number' ? value : unpackNumbers(value));
+    return this.#valuesOf(field).flatMap((value) =>
+      typeof value === 'number' ? value : unpackNumbers(value),
+    );
   }
 
   strings(field: number): string[] {

@@ -70,7 +70,12 @@ function choosePart(type: OrcType, field: Field | undefined, path: string, colum
   return { kind: 'scalar', id, field: field?.type.kind === 'scalar' ? field : undefined, type };
 }
 
-function chooseFields(struct: OrcStruct, field: Field | undefined, path: string, column: Column): Part {
+function chooseFields(
+  struct: OrcStruct,
+  field: Field | undefined,
+  path: string,
+  column: Column,
+): Part {
   const { id } = struct;
   const found = struct.fields.map(({ name }) => name);
   const choose = (name: string, wanted?: Field): Part =>
@@ -83,7 +88,8 @@ function chooseFields(struct: OrcStruct, field: Field | undefined, path: string,
   for (const wanted of field.type.fields) {
     const { name, isNullable } = wanted;
     if (found.includes(name)) fields.set(name, choose(name, wanted));
-    else if (isNullable) fields.set(name, { kind: 'absent', read: column.declared.absentField(wanted, found) });
+    else if (isNullable)
+      fields.set(name, { kind: 'absent', read: column.declared.absentField(wanted, found) });
   }
   // A struct that lacks a required field does not fit, which each row with such a struct reports.
   const isComplete = fields.size === field.type.fields.length;

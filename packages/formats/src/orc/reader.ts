@@ -3,7 +3,12 @@ import type { FormatContext, InputFormat, RangeReader } from '@lisping/core';
 import { binaryFormat } from '../binary/binary-format.ts';
 import type { Project } from '../binary/table-input.ts';
 import { GroupReader } from '../columnar/group-reader.ts';
-import { COMPRESSION_RATIO, groupsInSplit, splitBetweenGroups, textDecoder } from '../columnar/row-groups.ts';
+import {
+  COMPRESSION_RATIO,
+  groupsInSplit,
+  splitBetweenGroups,
+  textDecoder,
+} from '../columnar/row-groups.ts';
 import { findTimeZone, type TimeZone } from '../legacy-time/time-zone.ts';
 import { StripeCursor } from './cursor.ts';
 import { readFooter, type Footer, type Stripe } from './footer.ts';
@@ -63,7 +68,10 @@ function* readStripe(stripe: Stripe, reader: GroupReader<Part>, open: OpenFile):
   });
 }
 
-function findWriterZone(recorded: string | undefined, { file, footer, dialect }: OpenFile): TimeZone {
+function findWriterZone(
+  recorded: string | undefined,
+  { file, footer, dialect }: OpenFile,
+): TimeZone {
   const name = recorded ?? dialect.defaultZone?.(file) ?? 'UTC';
   const zone = findTimeZone(name, footer.zoneRules);
   if (zone !== undefined) return zone;

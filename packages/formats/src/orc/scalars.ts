@@ -29,7 +29,11 @@ const DICTIONARY_SIZE_MAX = 50_000_000;
 type DecodeSlice = (bytes: Uint8Array, start: number, end: number) => string | Uint8Array;
 
 /** `wanted` is the column's type in the schema, if it has one. */
-export function openScalars(type: OrcScalar, wanted: ScalarType | undefined, source: StripeSource): NextValues {
+export function openScalars(
+  type: OrcScalar,
+  wanted: ScalarType | undefined,
+  source: StripeSource,
+): NextValues {
   const { isHybrid, decodeText } = source;
   const streams = source.streamsOf(type.id);
   switch (type.kind) {
@@ -80,12 +84,20 @@ function eagerly(element: SchemaElement, next: Next<DecodedArray>): NextValues {
   };
 }
 
-function openSigned(streams: ColumnStreams, element: SchemaElement, convert: (longs: Longs) => DecodedArray): NextValues {
+function openSigned(
+  streams: ColumnStreams,
+  element: SchemaElement,
+  convert: (longs: Longs) => DecodedArray,
+): NextValues {
   const next = openIntegers(streams, 'data', 'signed');
   return eagerly(element, (count) => convert(next(count)));
 }
 
-function openByteArrays(streams: ColumnStreams, element: SchemaElement, decode: DecodeSlice): NextValues {
+function openByteArrays(
+  streams: ColumnStreams,
+  element: SchemaElement,
+  decode: DecodeSlice,
+): NextValues {
   if (!streams.hasDictionary) {
     const next = openSlices(streams.open('data'), openOffsets(streams), decode);
     return (count) => {
@@ -115,7 +127,11 @@ function readDictionary(streams: ColumnStreams, decode: DecodeSlice): unknown[] 
   return entries;
 }
 
-function openSlices(data: Stream, nextOffsets: Next<Int32Array>, decode: DecodeSlice): Next<() => unknown[]> {
+function openSlices(
+  data: Stream,
+  nextOffsets: Next<Int32Array>,
+  decode: DecodeSlice,
+): Next<() => unknown[]> {
   return (count) => {
     const offsets = nextOffsets(count);
     const bytes = data.take(offsets[count]!);

@@ -53,10 +53,12 @@ export function* readStripeFooter(stripe: Stripe, codec: Codec): RangeReader<Str
   for (const stream of footer.messages(STRIPE_FOOTER.streams)) {
     const kind = STREAM_KINDS[stream.number(STREAM.kind)];
     const length = stream.number(STREAM.length);
-    if (kind !== undefined && length > 0) streams.push({ kind, column: stream.number(STREAM.column), start, length });
+    if (kind !== undefined && length > 0)
+      streams.push({ kind, column: stream.number(STREAM.column), start, length });
     start += length;
   }
-  if (start !== stripe.footer.start) throw new Error('the streams of a stripe do not add up to its length');
+  if (start !== stripe.footer.start)
+    throw new Error('the streams of a stripe do not add up to its length');
   yield* assertRoomForRows(stripe, streams, codec);
   const [zone] = footer.strings(STRIPE_FOOTER.zone).filter((name) => name !== '');
   return { streams, encodings: footer.byteArrays(STRIPE_FOOTER.encodings), zone };
@@ -66,7 +68,11 @@ export function* readStripeFooter(stripe: Stripe, codec: Codec): RangeReader<Str
  * Refuses more rows than the streams could encode. A program that only counts reads no column, and would otherwise never
  * finish with a corrupt number. Only a stripe of nearly constant values has to be decompressed for this.
  */
-function* assertRoomForRows(stripe: Stripe, streams: readonly StreamRange[], codec: Codec): RangeReader<void> {
+function* assertRoomForRows(
+  stripe: Stripe,
+  streams: readonly StreamRange[],
+  codec: Codec,
+): RangeReader<void> {
   let missingBytes = stripe.rows / ROWS_PER_BYTE_MAX - stripe.length;
   if (missingBytes <= 0) return;
   for (const stored of (yield* readChunks(streams)).values()) {
@@ -79,7 +85,11 @@ function* assertRoomForRows(stripe: Stripe, streams: readonly StreamRange[], cod
 }
 
 /** Fetches the streams of the columns `ids`, and returns a function that finds those of one column. */
-export function* fetchStreams(footer: StripeFooter, ids: ReadonlySet<number>, codec: Codec): RangeReader<(id: number) => ColumnStreams> {
+export function* fetchStreams(
+  footer: StripeFooter,
+  ids: ReadonlySet<number>,
+  codec: Codec,
+): RangeReader<(id: number) => ColumnStreams> {
   const chunks = yield* readChunks(footer.streams.filter(({ column }) => ids.has(column)));
   const stored = new Map<`${number} ${StreamKind}`, Uint8Array>();
   for (const [{ column, kind }, bytes] of chunks) stored.set(`${column} ${kind}`, bytes);

@@ -29,7 +29,11 @@ interface Times {
   readonly nanoseconds: Int32Array;
 }
 
-export function openTimestamps(streams: ColumnStreams, clock: Clock, wanted: ScalarType | undefined): NextValues {
+export function openTimestamps(
+  streams: ColumnStreams,
+  clock: Clock,
+  wanted: ScalarType | undefined,
+): NextValues {
   const nextSeconds = openIntegers(streams, 'data', 'signed');
   const nextFractions = openIntegers(streams, 'secondary', 'unsigned');
   const takesMicroseconds = wanted !== undefined && TIME_TYPES.includes(wanted.name);
@@ -83,10 +87,15 @@ function toMicroseconds({ milliseconds, nanoseconds }: Times): PhysicalValues | 
 }
 
 function toNanoseconds({ milliseconds, nanoseconds }: Times): PhysicalValues {
-  const timeAt = (at: number): bigint => BigInt(milliseconds[at]!) * 1_000_000n + BigInt(nanoseconds[at]!);
+  const timeAt = (at: number): bigint =>
+    BigInt(milliseconds[at]!) * 1_000_000n + BigInt(nanoseconds[at]!);
   return { element: elementWith('NANOS'), values: createArray(milliseconds.length, timeAt) };
 }
 
 function elementWith(unit: 'MICROS' | 'NANOS'): SchemaElement {
-  return { name: '', type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: false, unit } };
+  return {
+    name: '',
+    type: 'INT64',
+    logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: false, unit },
+  };
 }

@@ -3,8 +3,27 @@
 import { TYPE, type Message } from './message.ts';
 
 /** In the order of their numbers in the footer. `instant` is TIMESTAMP WITH LOCAL TIME ZONE. */
-const KINDS = ['boolean', 'tinyint', 'smallint', 'int', 'bigint', 'float', 'double', 'string', 'binary', 'timestamp',
-  'list', 'map', 'struct', 'union', 'decimal', 'date', 'varchar', 'char', 'instant'] as const;
+const KINDS = [
+  'boolean',
+  'tinyint',
+  'smallint',
+  'int',
+  'bigint',
+  'float',
+  'double',
+  'string',
+  'binary',
+  'timestamp',
+  'list',
+  'map',
+  'struct',
+  'union',
+  'decimal',
+  'date',
+  'varchar',
+  'char',
+  'instant',
+] as const;
 /** Bounds the recursion for a corrupt file. */
 const DEPTH_MAX = 255;
 /** Hive 0.11 and 0.12 declare no precision and no scale. Later versions of Hive assume these. */
@@ -18,11 +37,20 @@ export type OrcType =
   | OrcStruct
   | { readonly id: number; readonly kind: 'list'; readonly item: OrcType }
   | { readonly id: number; readonly kind: 'map'; readonly key: OrcType; readonly value: OrcType }
-  | { readonly id: number; readonly kind: 'unsupported'; readonly name: 'a union' | 'of an unknown type' };
+  | {
+      readonly id: number;
+      readonly kind: 'unsupported';
+      readonly name: 'a union' | 'of an unknown type';
+    };
 
 export type OrcScalar =
   | { readonly id: number; readonly kind: SimpleKind }
-  | { readonly id: number; readonly kind: 'decimal'; readonly precision: number; readonly scale: number };
+  | {
+      readonly id: number;
+      readonly kind: 'decimal';
+      readonly precision: number;
+      readonly scale: number;
+    };
 
 export interface OrcStruct {
   readonly id: number;
@@ -64,7 +92,8 @@ function createType(id: number, message: Message, children: readonly OrcType[]):
   if (kind === 'map') return { id, kind, key: childAt(0), value: childAt(1) };
   const names = message.strings(TYPE.fieldNames);
   if (names.length !== children.length) throw new Error(CORRUPT);
-  if (kind === 'struct') return { id, kind, fields: names.map((name, at) => ({ name, type: childAt(at) })) };
+  if (kind === 'struct')
+    return { id, kind, fields: names.map((name, at) => ({ name, type: childAt(at) })) };
   if (kind !== 'decimal') return { id, kind };
   const precision = message.number(TYPE.precision);
   if (precision === 0) return { id, kind, ...UNDECLARED_DECIMAL };

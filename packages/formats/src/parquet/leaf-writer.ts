@@ -6,7 +6,13 @@ import type { PhysicalValue, ScalarType } from '../types/column-type.ts';
 import type { FormatVersion } from './writer-dialect.ts';
 import { buildDictionary, type Dictionary } from './dictionary.ts';
 import type { Levels } from './nested/levels.ts';
-import { DICTIONARY_ENCODINGS, NO_BYTES, PageWriter, type Compress, type PageRange } from './page-writer.ts';
+import {
+  DICTIONARY_ENCODINGS,
+  NO_BYTES,
+  PageWriter,
+  type Compress,
+  type PageRange,
+} from './page-writer.ts';
 import { layoutOf, locateValues, writePlain, type Layout, type PlainValues } from './plain.ts';
 import { writePacked, writeRuns } from './runs.ts';
 import { boundsForFooter, findBounds, type Bounds } from './statistics.ts';
@@ -208,4 +214,3 @@ function encodeValues(
   }
   return out.bytes.subarray(0, out.length);
 }
-

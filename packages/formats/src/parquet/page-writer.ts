@@ -41,7 +41,7 @@ export class PageWriter {
   constructor(out: FileWriter, compress: Compress, version: FormatVersion) {
     this.#out = out;
     this.#compress = compress;
-this.#version = version;
+    this.#version = version;
   }
 
   writeDictionary({ count, bytes }: PlainValues): void {
@@ -57,7 +57,12 @@ this.#version = version;
   ): void {
     const entries = range.entriesEnd - range.entriesStart;
     if (this.#version === 1) {
-      const header = { num_values: entries, encoding, definition_level_encoding: 'RLE', repetition_level_encoding: 'RLE' } as const;
+      const header = {
+        num_values: entries,
+        encoding,
+        definition_level_encoding: 'RLE',
+        repetition_level_encoding: 'RLE',
+      } as const;
       const body = Buffer.concat([...[repetitions, definitions].flatMap(prefixWithLength), values]);
       this.#write({ type: 'DATA_PAGE', data_page_header: header }, NO_BYTES, body);
       return;

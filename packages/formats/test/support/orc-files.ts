@@ -5,7 +5,8 @@ import { PbfWriter } from 'pbf';
 import { FOOTER, POSTSCRIPT, STREAM, STRIPE, STRIPE_FOOTER } from '../../src/orc/message.ts';
 import { allRecords, readSplits } from './read-splits.ts';
 
-export const orcFile = (name: string): Buffer => readFileSync(new URL(`../../testdata/orc/${name}.orc`, import.meta.url));
+export const orcFile = (name: string): Buffer =>
+  readFileSync(new URL(`../../testdata/orc/${name}.orc`, import.meta.url));
 
 export function readRows<R>(format: InputFormat<R>, bytes: Uint8Array): R[] {
   return allRecords(readSplits(format, bytes, 1e9, 1)).map(([row]) => row);
@@ -43,12 +44,27 @@ export interface Forgery {
 export function forgeOrc({ types, rows = 1, streams = [], ...more }: Forgery): Buffer {
   const data = Buffer.from(streams.map(([, hex]) => hex).join(''), 'hex');
   const stripeFooter = encode({
-    [STRIPE_FOOTER.streams]: streams.map(([kind, hex]) => ({ [STREAM.kind]: STREAM_KIND[kind], [STREAM.length]: hex.length / 2 })),
+    [STRIPE_FOOTER.streams]: streams.map(([kind, hex]) => ({
+      [STREAM.kind]: STREAM_KIND[kind],
+      [STREAM.length]: hex.length / 2,
+    })),
     [STRIPE_FOOTER.encodings]: types.map(() => ({})),
     ...more.stripeFooter,
   });
-  const stripe = { [STRIPE.start]: 3, [STRIPE.dataLength]: data.length, [STRIPE.footerLength]: stripeFooter.length, [STRIPE.rows]: rows };
+  const stripe = {
+    [STRIPE.start]: 3,
+    [STRIPE.dataLength]: data.length,
+    [STRIPE.footerLength]: stripeFooter.length,
+    [STRIPE.rows]: rows,
+  };
   const footer = encode({ [FOOTER.stripes]: [stripe], [FOOTER.types]: types, ...more.footer });
   const postscript = encode({ [POSTSCRIPT.footerLength]: footer.length });
-  return Buffer.concat([Buffer.from('ORC'), data, stripeFooter, footer, postscript, Buffer.of(postscript.length)]);
+  return Buffer.concat([
+    Buffer.from('ORC'),
+    data,
+    stripeFooter,
+    footer,
+    postscript,
+    Buffer.of(postscript.length),
+  ]);
 }

@@ -27,9 +27,13 @@ export function definitionOf(layouts: readonly OutputLayout[], name: string): Ta
     });
   }
   if (layout.schema.dialect === 'hive') {
-    throw new LispingError('LISPING_E_USAGE', `The table ${name} cannot hold the output of hive()`, {
-      hint: 'Write parquet({ schema }) instead. Delta Lake and Iceberg do not store days and times as Hive does.',
-    });
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      `The table ${name} cannot hold the output of hive()`,
+      {
+        hint: 'Write parquet({ schema }) instead. Delta Lake and Iceberg do not store days and times as Hive does.',
+      },
+    );
   }
   const partitionColumns = layout.partitionBy.map(({ name: column, type }) => {
     if (type !== undefined) return toTableColumn(column, type);
