@@ -2,6 +2,7 @@
 // a local path or a URL. The contract suites in test/support state the same rules as tests.
 import { runParser, type ByteRange, type InputFile, type RangeReader } from '@lisping/core';
 import { splitOrigin } from './location.ts';
+import type { Metastore } from './metastore.ts';
 
 export interface FileStatus {
   /** `other` is neither a regular file nor a directory. */
@@ -92,6 +93,8 @@ export interface FileSystem {
   delegate?(): Promise<string | null>;
   /** Invalidates a result of `delegate`. */
   revoke?(credentials: string): Promise<void>;
+  /** Present for `table://`. Returns the Hive metastore that resolves such names, or null if an Iceberg catalog does. */
+  openMetastore?(): Promise<Metastore | null>;
   /** Closes the connections. */
   close?(): Promise<void>;
 }

@@ -12,8 +12,9 @@ import {
   type StagingArea,
 } from './file-system.ts';
 import { localFileSystem } from './local/file-system.ts';
-import { isS3, splitOrigin } from './location.ts';
+import { isS3, splitOrigin, TABLE_SCHEME } from './location.ts';
 import { MEMORY, MemoryFileSystem } from './memory.ts';
+import type { Metastore } from './metastore.ts';
 
 /**
  * Connects to the remote file system at an origin such as `hdfs://prod`. `credentials` is a result of
@@ -107,6 +108,10 @@ export class FileSystems implements Required<FileSystem> {
 
   async findWorkspaces(location: string): Promise<FoundWorkspace[]> {
     return (await (await this.#of(location)).findWorkspaces?.(location)) ?? [];
+  }
+
+  async openMetastore(): Promise<Metastore | null> {
+    return (await (await this.#of(TABLE_SCHEME)).openMetastore?.()) ?? null;
   }
 
   /** Covers the origins of `locations`, and keeps what an `earlier` result has for other origins. */
