@@ -1,0 +1,10 @@
+// The names by which a metastore knows partitions. They are spelled like directories, wherever the files really are.
+import { parsePartitionName } from '@lisping/formats/partitions';
+
+/** The value that stands for null. */
+export const DEFAULT_PARTITION = '__HIVE_DEFAULT_PARTITION__';
+
+/** Returns the values of a partition as the metastore has them: `['2026', 'a/b']` for `year=2026/shop=a%2Fb`. */
+export function parsePartitionValues(name: string): string[] {
+  return name.split('/').map((level) => parsePartitionName(level)?.value ?? DEFAULT_PARTITION);
+}
