@@ -78,6 +78,7 @@ export { summarizeSkippedRun } from './summary.ts';
 export {
   summarizeScan,
   versionsOf,
+  type TableScan,
   type TableSummary,
   type TableVersions,
 } from './table-inputs.ts';

@@ -30,6 +30,7 @@ import { assertFitsMode } from './old-rows/rules.ts';
 import { traceOldRows } from './old-rows/trace.ts';
 import { outputLayouts } from './output-layouts.ts';
 import type { RunSettings } from './settings.ts';
+import { isLakeScan } from './table-inputs.ts';
 import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } from './update.ts';
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
@@ -165,7 +166,7 @@ async function openMemberTables(
     duplicate: members.duplicates && { commits: members.duplicates },
     async plan({ tables = [], newTables = [] }) {
       const plan = await members.plan(
-        tables,
+        tables.filter(isLakeScan),
         newTables.map((table) => table.location),
       );
       return { ...plan, root: location, rewrittenInputs: [] };
@@ -175,7 +176,8 @@ async function openMemberTables(
 
 async function planLakeTable(table: TableOutput, context: PlanContext): Promise<OutputPlan> {
   const { files, location, mode, settings, program, inputs } = context;
-  const { tables = [], newTables = [] } = inputs;
+  const { newTables = [] } = inputs;
+  const tables = inputs.tables?.filter(isLakeScan) ?? [];
   const scans = tables.filter((scan) => scan.isCurrent && table.isSameAs(scan));
   const tableInputs = [...scans, ...newTables].map(({ input }) => input);
   const oldRows = traceOldRows(program.facts.rowFlow, '', tableInputs);

@@ -18,7 +18,7 @@ import type { TablePlan } from '@lisping/tables';
 import type { TaskPart } from './engine.ts';
 import type { ResolvedInputs } from './inputs.ts';
 import { ReevaluationRequest, type RunSettings } from './settings.ts';
-import type { TableScan } from './table-inputs.ts';
+import type { LakeScan } from './table-inputs.ts';
 
 /** How a run with `update` has treated the files of its table. */
 export interface UpdateSummary {
@@ -90,13 +90,13 @@ function findInputObstacle(
 export class ChangedFiles {
   readonly #files: Pick<FileSystem, 'read'>;
   /** Absent if the run creates the table. */
-  readonly #scan: TableScan | undefined;
+  readonly #scan: LakeScan | undefined;
   readonly #plan: Pick<TablePlan, 'keep'>;
   readonly #paths = new Set<unknown>();
 
   constructor(
     files: Pick<FileSystem, 'read'>,
-    scan: TableScan | undefined,
+    scan: LakeScan | undefined,
     plan: Pick<TablePlan, 'keep'>,
   ) {
     this.#files = files;

@@ -1,12 +1,13 @@
-// Reads and writes lake tables: those of Delta Lake and Iceberg. Import this package dynamically, so that a run without
-// a lake table does not spend time on importing it.
+// Reads and writes tables: those of Delta Lake, Iceberg and Hive. Import this package dynamically, so that a run without
+// a table does not spend time on importing it.
 export { catalogFileSystem } from './catalog/file-system.ts';
 export type { TableCommitter } from './write/committer.ts';
 export { TableOutput, type TablePlan, type TableOutputOptions } from './write/output.ts';
-export { openTable, type TableSource } from './read/open.ts';
-export { previewTable } from './read/preview.ts';
-export { scanTable, type FileFilter } from './read/scan.ts';
-export type { LakeTable, TableKind, TableVersion } from './lake-table.ts';
+export { assertReadsTable } from './read/check-format.ts';
+export { openInputTable, type InputTable, type ListFiles } from './read/input-table.ts';
+export type { TableSource } from './read/open.ts';
+export type { TableVersion } from './lake-table.ts';
+export type { Table, TableFiles, TableKind } from './table.ts';
 export { listVersions, openToChange } from './upkeep/open.ts';
 export { restore, type RestoreResult } from './upkeep/restore.ts';
 export { vacuum, type VacuumResult, type VacuumRules } from './upkeep/vacuum.ts';

@@ -16,8 +16,9 @@ import { deltaStore } from '../src/delta/store.ts';
 import { parseMetadata } from '../src/iceberg/metadata.ts';
 import { icebergStore } from '../src/iceberg/store.ts';
 import { SnapshotReader } from '../src/iceberg/table.ts';
-import { openTable, TableOutput, type LakeTable, type TableSource } from '../src/index.ts';
-import type { TableStore } from '../src/lake-table.ts';
+import { TableOutput, type TableSource } from '../src/index.ts';
+import type { LakeTable, TableStore } from '../src/lake-table.ts';
+import { openTable } from '../src/read/open.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
 import { readRows, stageRows, type Row } from './support/rows.ts';
 

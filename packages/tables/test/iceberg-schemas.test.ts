@@ -5,10 +5,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { previewTable } from '../src/index.ts';
 import { ManifestReader, type Manifest } from '../src/iceberg/manifests.ts';
 import { parseMetadata } from '../src/iceberg/metadata.ts';
 import { SnapshotReader } from '../src/iceberg/table.ts';
+import { previewTable } from '../src/read/preview.ts';
 
 /** Opens a table with one file, which has the rows of `query` and no field ids. `mapping` names its columns. */
 async function tableOf(query: string, fields: object[], mapping: object[], statistics = {}) {

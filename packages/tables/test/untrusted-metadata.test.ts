@@ -4,12 +4,13 @@ import { jsonLines } from '@lisping/formats';
 import { DeletedRowsEncoder } from '@lisping/formats/tables';
 import { contentOf, locateTable, MemoryFileSystem } from '@lisping/io';
 import { expect, test } from 'vitest';
-import { openTable, scanTable } from '../src/index.ts';
 import { JSON_BYTES_MAX, MetadataBudget } from '../src/metadata/budget.ts';
 import { decodeDeletionVector } from '../src/metadata/deletion-vector.ts';
 import { readRecords, resolveUrl } from '../src/metadata/files.ts';
 import { parseExactJson, stringifyExactJson } from '../src/metadata/json.ts';
 import { warnOfOutsideFiles } from '../src/metadata/outside-files.ts';
+import { openTable } from '../src/read/open.ts';
+import { scanTable } from '../src/read/scan.ts';
 
 const PROTOCOL = { protocol: { minReaderVersion: 1, minWriterVersion: 2 } };
 const FIELDS = [{ name: 'id', type: 'long', nullable: true }];

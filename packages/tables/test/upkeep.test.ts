@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { deltaStore } from '../src/delta/store.ts';
 import { icebergStore } from '../src/iceberg/store.ts';
 import { restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
-import type { TableKind, TableStore } from '../src/lake-table.ts';
+import type { LakeKind, TableStore } from '../src/lake-table.ts';
 import { listTable } from '../src/upkeep/listing.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
 import { readRows, stageRows, type Row } from './support/rows.ts';
@@ -63,7 +63,7 @@ class Lake {
   changesLeft = Infinity;
   readonly #times = new Map<string, number>();
 
-  constructor(format: TableKind) {
+  constructor(format: LakeKind) {
     const memory = new MemoryFileSystem();
     const catalog = new MemoryCatalog(ROOT);
     this.files = {
@@ -106,7 +106,7 @@ class History {
   #lastId = 0;
   #running: { committer: TableCommitter; row: Row } | null = null;
 
-  constructor(format: TableKind) {
+  constructor(format: LakeKind) {
     this.lake = new Lake(format);
   }
 

@@ -20,6 +20,7 @@ import {
   withSettings,
   type ResolvedInputs,
   type SettingOptions,
+  type TableScan,
   type WithSettings,
 } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
@@ -57,10 +58,12 @@ export async function explainJob(
   const explanation: Explanation = {
     job: outline.facts.name,
     inputs: [...(inputs?.files ?? [])].map(([name, files]) => {
-      const partitions = countPartitions(name, files, inputs?.skipped);
       const scans = inputs?.tables?.filter(({ input }) => input === name) ?? [];
+      const byPath = countPartitions(name, files, inputs?.skipped);
+      const inTables = scans.reduce((sum, scan) => sum + (scan.partitions?.read ?? 0), 0);
+      const partitions = { ...byPath, read: byPath.read + inTables };
       const unskipped = scans.find(
-        ({ table }) => table.files.length > 1 && table.files.length === files.length,
+        (scan) => couldHaveSkipped(scan) && scan.files.length === files.length,
       );
       const readsAll = unskipped !== undefined || (partitions.read > 0 && partitions.skipped === 0);
       return {
@@ -198,4 +201,10 @@ async function evaluateOutline(
   } finally {
     await planner.close();
   }
+}
+
+/** Returns true if a table has files or partitions that a filter can skip, and all of them are read. */
+function couldHaveSkipped({ table, files, skippedFiles, partitions }: TableScan): boolean {
+  if (table.kind === 'Hive') return partitions?.skipped.length === 0;
+  return files.length > 1 && skippedFiles === 0;
 }

@@ -1,4 +1,4 @@
-// Formats the line about a Delta Lake or Iceberg table that a program reads.
+// Formats the line about a table that a program reads.
 import { formatCount, plural } from '@lisping/core';
 import type { TableSummary } from '@lisping/driver';
 import type { TableCommit } from '@lisping/io';
@@ -12,11 +12,9 @@ export function tableRow(
 ): string {
   const range = since === undefined ? '' : `${since}..`;
   const name = escapeControls(version === null ? location : `${location}@${range}${version}`);
-  return row(
-    'Table',
-    [name, kind, `${plural(files, 'file')} read`, `${formatCount(skippedFiles)} skipped`],
-    output,
-  );
+  // A Hive table skips whole partitions, which another row counts.
+  const skipped = kind === 'Hive' ? [] : [`${formatCount(skippedFiles)} skipped`];
+  return row('Table', [name, kind, `${plural(files, 'file')} read`, ...skipped], output);
 }
 
 /** Returns the items of the row about a commit. */

@@ -1,4 +1,4 @@
-// What a task knows about a Delta Lake or Iceberg table that it reads or writes. It is plain data, so every engine can
+// What a task knows about a Delta Lake, Iceberg or Hive table that it reads or writes. It is plain data, so every engine can
 // ship it, and none knows a table format (ADR 86).
 
 /** A column of a table, or a part of a nested one. */
@@ -13,6 +13,8 @@ export interface TableColumn {
   readonly storedNames?: readonly string[] | undefined;
   /** The column's value, as text, in the files from before it was added. [default: null] */
   readonly initialValue?: string | undefined;
+  /** True if the table's Avro schema gives the column a default or an alias. It is then not null in a file that lacks it. */
+  readonly mustBeStored?: boolean | undefined;
   /** The fields of a struct, the item of a list, or the key and the value of a map. */
   readonly children?: readonly TableColumn[] | undefined;
 }

@@ -2,7 +2,7 @@
 import { codecName } from '../codec/wire.ts';
 import type { SplitObstacle } from '../input/format.ts';
 import { withInput, type AnyJob } from '../job/any-job.ts';
-import { isOutputFormat, type FileSchema } from '../job/output-format.ts';
+import { isOutputFormat, type DeclaredColumns, type FileSchema } from '../job/output-format.ts';
 import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
 import type { CompiledPass } from './graph.ts';
 import type { FinalShuffle } from './output-parts.ts';
@@ -73,6 +73,8 @@ export interface InputOutline {
   readonly acceptsLines?: boolean;
   /** True if the format parses text into columns, as CSV and JSON Lines do. */
   readonly parsesColumns?: boolean;
+  /** Present for `hive()`: the columns of its schema. */
+  readonly hiveColumns?: DeclaredColumns | undefined;
   /** True if the format has a `headerLength` function. */
   readonly hasHeader?: boolean;
 }
@@ -138,6 +140,7 @@ export function outlinePass(
       partitionFilter: filter && { comparedColumns: filter.comparedColumns },
       acceptsLines: input === null || input.openNumbered !== undefined, // true of the default formats
       hasHeader: input?.headerLength !== undefined,
+      hiveColumns: input?.hiveColumns,
       parsesColumns: input?.name === 'csv' || input?.name === 'jsonLines',
     };
   });

@@ -46,7 +46,7 @@ export function assertDirectoryFitsMode(
 
 /** An input has no files if the directory is new, or if the filters skip all its partitions, but it still counts. */
 function findOwnPaths(
-  { files, skipped = [], newTables = [] }: ResolvedInputs,
+  { files, skipped = [], tables = [], newTables = [] }: ResolvedInputs,
   root: string,
 ): OwnPath[] {
   const relativize = createRelativizer(root);
@@ -55,6 +55,7 @@ function findOwnPaths(
     ...skipped.flatMap(({ input, locations }) =>
       locations.map((location) => ({ input, location })),
     ),
+    ...tables.map(({ input, table }) => ({ input, location: table.root })),
     ...newTables,
   ];
   return all.flatMap(({ input, location }) => {

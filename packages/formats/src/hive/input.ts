@@ -15,9 +15,11 @@ import { COMPRESSION_RATIO } from '../columnar/row-groups.ts';
 import { orcInput } from '../orc/reader.ts';
 import { parquetInput } from '../parquet/reader.ts';
 import { sequenceFile } from '../sequence-file/sequence-file.ts';
+import { declareColumns } from '../types/declaration.ts';
 import type { HiveRead } from './hive-read.ts';
 import { createOrcDialect } from './orc-columns.ts';
 import { detectFileFormat, type FileFormat } from './file-format.ts';
+import { withStringLengths } from './string-lengths.ts';
 import { openSequenceFile, openTextStream, readTextSplit, type SplitRead } from './text/files.ts';
 import { createTimeRule } from './times.ts';
 
@@ -25,6 +27,7 @@ export function hiveInput(read: HiveRead): InputFormat<unknown> {
   return {
     name: 'hive',
     splittable: true,
+    hiveColumns: declareColumns(read.schema),
     // As for Parquet and ORC. Text is less dense, but too high an estimate only gives smaller tasks.
     compressionRatio: COMPRESSION_RATIO,
     *planSplits(file, splitBytes) {
@@ -38,7 +41,9 @@ export function hiveInput(read: HiveRead): InputFormat<unknown> {
       // Hive compresses only text as a whole, and a stream cannot be read by ranges.
       const isStream = compressionOf(split.file) !== null || split.fileSize === Infinity;
       const task = { split, emit, context: withEncodingHint(context) };
-      return isStream ? openTextStream(read, task) : createRangeParser(readSplit(read, task));
+      const columns = read.columns.map((column) => withStringLengths(column, context.place));
+      const ofFile = { ...read, columns };
+      return isStream ? openTextStream(ofFile, task) : createRangeParser(readSplit(ofFile, task));
     },
   };
 }

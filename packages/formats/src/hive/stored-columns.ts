@@ -16,7 +16,7 @@ export interface StoredColumns {
 }
 
 export const LIST_ALL_COLUMNS_HINT =
-  'These are matched by position, so the schema must list all of them, in the order of `DESCRIBE TABLE`. A column with a `column=value` directory in the path does not count.';
+  'These are matched by position, so the schema must list all of them, in the order of `DESCRIBE TABLE`. A column with a `column=value` directory in the path does not count. A table that is read as table://DATABASE.NAME needs only the columns in use.';
 
 export function listStoredColumns(
   schema: readonly Column[],

@@ -68,6 +68,12 @@ export function reportMissing(
   context: FormatContext,
 ): void {
   const { path: name, isNullable } = column;
+  if (findTableField(column, context.place)?.mustBeStored === true) {
+    const message = `${file} has no column "${name}", and Lisping does not apply the default or the alias in its table's Avro schema`;
+    const hint =
+      "Leave the column out. Or read the table's directory by its path, list the column in `optional`, and fill it in map().";
+    throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint });
+  }
   if (!isNullable) {
     const remedy =
       "Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type.";
@@ -93,15 +99,26 @@ function suggestMatch({ name }: Column, found: readonly string[]): string | unde
 
 /** Returns true if a file may lack a nullable column or field without a warning. */
 export function mayBeAbsent(column: Column, place: FilePlace | undefined): boolean {
-  return column.optional.includes(column.path) || isInTable(column, place);
+  const inTable = findTableField(column, place);
+  // If the table has the column, the file is from before that column was added.
+  return inTable === undefined
+    ? column.optional.includes(column.path)
+    : inTable.mustBeStored !== true;
 }
 
-/** Returns true if the file's table has the field at `path`. The file is then from before that field was added. */
-function isInTable({ path, ignoresCase = false }: Column, place: FilePlace | undefined): boolean {
-  const contains = ({ type, children = [] }: TableColumn, at: string): boolean =>
-    findName([at], { name: path, ignoresCase }) !== undefined ||
-    children.some((child) => contains(child, type === 'list' ? `${at}[]` : `${at}.${child.name}`));
-  return isTableFile(place) && place.columns.some((column) => contains(column, column.name));
+/** Returns the column or the nested field that the file's table has at a column's `path`. */
+export function findTableField(
+  { path, ignoresCase = false }: Column,
+  place: FilePlace | undefined,
+): TableColumn | undefined {
+  const search = (field: TableColumn, at: string): TableColumn[] => {
+    if (findName([at], { name: path, ignoresCase }) !== undefined) return [field];
+    const pathOf = ({ name }: TableColumn): string =>
+      field.type === 'list' ? `${at}[]` : `${at}.${name}`;
+    return field.children?.flatMap((child) => search(child, pathOf(child))) ?? [];
+  };
+  if (!isTableFile(place)) return undefined;
+  return place.columns.flatMap((column) => search(column, column.name))[0];
 }
 
 export function missingColumnError(

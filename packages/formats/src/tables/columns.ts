@@ -25,6 +25,8 @@ const READ_AS: ReadonlyMap<string, ScalarName> = new Map([
   ['byte', 'int32'],
   ['short', 'int32'],
   ['time', 'int'],
+  ['char', 'string'],
+  ['varchar', 'string'],
   ['uuid', 'string'],
   ['fixed', 'bytes'],
 ]);
@@ -52,7 +54,7 @@ export function toDeclaration(column: TableColumn): Declaration | null {
 function declareType({ type, children }: TableColumn): Declaration | null {
   if (children === undefined) {
     const isKnown = parseScalar(type, '') !== undefined;
-    return isKnown ? (type as ScalarName) : (READ_AS.get(type) ?? null);
+    return isKnown ? (type as ScalarName) : (READ_AS.get(type.replace(/\(\d+\)$/, '')) ?? null);
   }
   const fields = new Map<string, Declaration>();
   for (const child of children) {

@@ -1,6 +1,7 @@
 // The exports of @lisping/formats/tables: what the table formats need to know about types and Parquet files.
 export { Cursor } from '../binary/cursor.ts';
 export { timestampText } from '../binary/exact-values.ts';
+export { createLengthEnforcer } from '../hive/string-lengths.ts';
 export { DEFAULT_TEXT_LAYOUT } from '../hive/text/delimiters.ts';
 export { convertValue } from '../schema/typed-values.ts';
 export { byTypeName, parseScalar } from '../types/declaration.ts';

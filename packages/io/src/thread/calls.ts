@@ -1,11 +1,28 @@
 // The non-blocking calls of a thread to the file systems of another. Any number may be in flight.
 import type { MessagePort } from 'node:worker_threads';
-import { LispingError, toLispingError, type ByteRange, type ErrorReport } from '@lisping/core';
+import {
+  assert,
+  LispingError,
+  toLispingError,
+  type ByteRange,
+  type ErrorReport,
+} from '@lisping/core';
 import type { DirectoryEntry, FileRef, FileStatus, FileSystem } from '../file-system.ts';
+import type { Metastore, MetastorePartition, MetastoreTable, TableName } from '../metastore.ts';
 
-export type CalledFiles = Pick<FileSystem, 'status' | 'list' | 'read'>;
+export type CalledFiles = Pick<FileSystem, 'status' | 'list' | 'read' | 'openMetastore'>;
+
+type MetastoreCall =
+  | { readonly kind: 'hasMetastore' }
+  | { readonly kind: 'getTable' | 'listPartitionNames'; readonly name: TableName }
+  | {
+      readonly kind: 'getPartitions';
+      readonly name: TableName;
+      readonly partitions: readonly string[];
+    };
 
 type Call =
+  | MetastoreCall
   | { readonly kind: 'status' | 'list'; readonly location: string }
   /** Asks for the next chunk. The first call with a number `stream` starts the transfer. */
   | {
@@ -22,6 +39,10 @@ interface Results {
   /** Null follows the last chunk. */
   readonly read: Uint8Array | null;
   readonly close: null;
+  readonly hasMetastore: boolean;
+  readonly getTable: MetastoreTable | null;
+  readonly listPartitionNames: string[];
+  readonly getPartitions: MetastorePartition[];
 }
 
 interface Request {
@@ -52,7 +73,16 @@ export function callFiles(port: MessagePort): CalledFiles {
     if ('error' in response) throw LispingError.from(response.error);
     return response.result as Results[C['kind']]; // the kind of a call determines its result
   };
+  const metastore: Metastore = {
+    getTable: (name) => send({ kind: 'getTable', name }),
+    listPartitionNames: (name) => send({ kind: 'listPartitionNames', name }),
+    getPartitions: (name, partitions) => send({ kind: 'getPartitions', name, partitions }),
+    registerPartitions: readOnly,
+    dropPartitions: readOnly,
+    clearStatistics: readOnly,
+  };
   return {
+    openMetastore: async () => ((await send({ kind: 'hasMetastore' })) ? metastore : null),
     status: (location) => send({ kind: 'status', location }),
     list: (location) => send({ kind: 'list', location }),
     async *read(file, range) {
@@ -67,6 +97,22 @@ export function callFiles(port: MessagePort): CalledFiles {
   };
 }
 
+export function readOnly(): never {
+  throw new Error('The files of another thread are read-only');
+}
+
+async function callMetastore(
+  files: CalledFiles,
+  call: MetastoreCall,
+): Promise<Results[MetastoreCall['kind']]> {
+  const metastore = (await files.openMetastore?.()) ?? null;
+  if (call.kind === 'hasMetastore') return metastore !== null;
+  assert(metastore !== null, 'a thread calls only a metastore that exists');
+  if (call.kind === 'getPartitions')
+    return await metastore.getPartitions(call.name, call.partitions);
+  return await metastore[call.kind](call.name);
+}
+
 /** Returns a function that cancels the transfers and stops responding. */
 export function serveCalls(files: CalledFiles, port: MessagePort): () => void {
   const streams = new Map<number, AsyncIterator<Uint8Array, void>>();
@@ -78,7 +124,8 @@ export function serveCalls(files: CalledFiles, port: MessagePort): () => void {
   };
   const handle = async (call: Call): Promise<Results[keyof Results]> => {
     if (call.kind === 'close') return await closeStream(call.stream);
-    if (call.kind !== 'read') return await files[call.kind](call.location);
+    if ('location' in call) return await files[call.kind](call.location);
+    if (call.kind !== 'read') return await callMetastore(files, call);
     const chunks =
       streams.get(call.stream) ?? files.read(call.file, call.range)[Symbol.asyncIterator]();
     streams.set(call.stream, chunks);

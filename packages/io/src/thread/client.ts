@@ -3,16 +3,14 @@ import { receiveMessageOnPort } from 'node:worker_threads';
 import { LispingError, type ByteRange } from '@lisping/core';
 import type { FileRef, FileSystem } from '../file-system.ts';
 import { ringReader, type RingReader } from './byte-ring.ts';
-import { callFiles } from './calls.ts';
+import { callFiles, readOnly } from './calls.ts';
 import type { FileResponse, FromServer, FileRequest, FileChannel, ToServer } from './messages.ts';
 import { streamedFile, type RangeSource } from './streamed-file.ts';
 
 /** Returns a read-only file system that can have one open file at a time. */
 export function connectToThread(channel: FileChannel): FileSystem {
   const client = new FileClient(channel);
-  const readOnly = (): never => {
-    throw new Error('The files of another thread are read-only');
-  };
+
   return {
     ...callFiles(channel.calls),
     open: (file, range) => streamedFile(new RemoteFile(client, file), file.size, range),

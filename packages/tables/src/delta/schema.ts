@@ -28,34 +28,34 @@ const DELTA_NAMES = byTypeName<LakeScalarName, string>({
 });
 const SCHEMA_NAMES = new Map([...DELTA_NAMES].map(([own, delta]) => [delta, own]));
 
-type DeltaType = string | StructType | ArrayType | MapType;
+export type SparkType = string | StructType | ArrayType | MapType;
 
 interface StructType {
   readonly type: 'struct';
-  readonly fields: readonly DeltaField[];
+  readonly fields: readonly SparkField[];
 }
 
 interface ArrayType {
   readonly type: 'array';
-  readonly elementType: DeltaType;
+  readonly elementType: SparkType;
   readonly containsNull: boolean;
 }
 
 interface MapType {
   readonly type: 'map';
-  readonly keyType: DeltaType;
-  readonly valueType: DeltaType;
+  readonly keyType: SparkType;
+  readonly valueType: SparkType;
   readonly valueContainsNull: boolean;
 }
 
-interface DeltaField {
+interface SparkField {
   readonly name: string;
-  readonly type: DeltaType;
+  readonly type: SparkType;
   readonly nullable: boolean;
   readonly metadata: ReadonlyMap<string, unknown>;
 }
 
-const Type: Schema<DeltaType> = v.lazy((input) =>
+const Type: Schema<SparkType> = v.lazy((input) =>
   typeof input === 'string' ? v.string() : Nested,
 );
 const Struct = v.object({
@@ -80,6 +80,11 @@ const Nested = v.variant('type', [
   }),
 ]);
 
+/** Parses the JSON of a schema. @throws `LISPING_E_TABLE_FORMAT` that names `file`. */
+export function parseSparkFields(json: string, file: string): readonly SparkField[] {
+  return parseJsonAs(Struct, json, file).fields;
+}
+
 /** How a table finds its columns in a file: by their names, by names that never change, or by field ids. */
 type ColumnMapping = 'none' | 'name' | 'id';
 
@@ -97,7 +102,7 @@ export function parseSchema(snapshot: Snapshot): DeltaSchema {
   const file = logDirectoryOf(snapshot.root);
   const mapping = columnMappingOf(snapshot);
   const annotations = new Set<string>();
-  const convertField = ({ name, type, nullable, metadata }: DeltaField): TableColumn => {
+  const convertField = ({ name, type, nullable, metadata }: SparkField): TableColumn => {
     for (const key of metadata.keys()) annotations.add(key);
     const stored =
       mapping === 'none'
@@ -111,7 +116,7 @@ export function parseSchema(snapshot: Snapshot): DeltaSchema {
       ...(id !== undefined && { id }),
     };
   };
-  const convert = (name: string, type: DeltaType, isNullable: boolean): TableColumn => {
+  const convert = (name: string, type: SparkType, isNullable: boolean): TableColumn => {
     if (typeof type === 'string') return { name, isNullable, type: scalarTypeOf(type) };
     if (type.type === 'struct')
       return { name, isNullable, type: 'struct', children: type.fields.map(convertField) };
@@ -128,9 +133,7 @@ export function parseSchema(snapshot: Snapshot): DeltaSchema {
     ];
     return { name, isNullable, type: 'map', children };
   };
-  const columns = parseJsonAs(Struct, snapshot.metadata.schemaString, file).fields.map(
-    convertField,
-  );
+  const columns = parseSparkFields(snapshot.metadata.schemaString, file).map(convertField);
   const partitionColumns = snapshot.metadata.partitionColumns.map((wanted) => {
     const column = columns.find(({ name }) => name.toLowerCase() === wanted.toLowerCase());
     if (column === undefined)
@@ -175,9 +178,9 @@ export function extendSchema(
  * Adds to a nested type the struct fields that it lacks, at any depth. `written` are the children of the same type in
  * the program's output. Existing fields keep their comments and other metadata.
  */
-function extendType(type: DeltaType, written: readonly TableColumn[] = []): DeltaType {
+function extendType(type: SparkType, written: readonly TableColumn[] = []): SparkType {
   if (typeof type === 'string') return type;
-  const extendPart = (name: string, part: DeltaType): DeltaType =>
+  const extendPart = (name: string, part: SparkType): SparkType =>
     extendType(part, written.find((column) => column.name === name)?.children);
   if (type.type === 'array')
     return { ...type, elementType: extendPart('element', type.elementType) };
@@ -197,7 +200,7 @@ function formatStruct(columns: readonly TableColumn[]): StructType {
   return { type: 'struct', fields };
 }
 
-function formatType({ type, children }: TableColumn): DeltaType {
+function formatType({ type, children }: TableColumn): SparkType {
   if (children === undefined) return DELTA_NAMES.get(type) ?? type;
   if (type === 'struct') return formatStruct(children);
   const [first, second] = children;

@@ -8,17 +8,18 @@ import {
 } from '@lisping/io';
 import { unsupportedError } from '../errors.ts';
 import { resolveUrl } from '../metadata/files.ts';
+import type { Table } from '../table.ts';
+import { assertKnownProvider, findLocation, findSparkColumns } from './spark.ts';
 import type { Refuse } from './storage.ts';
 import { parseColumn } from './types.ts';
 
 /** A table whose rows are in the directories that the metastore names. Unlike a lake table, it has no versions. */
-export interface HiveTable {
+export interface HiveTable extends Table {
   readonly kind: 'Hive';
   /** As the user has named it, such as `table://shop.sales`. */
   readonly location: string;
   readonly name: TableName;
-  /** The location of the table's directory, without a final `/`. */
-  readonly root: string;
+
   /** The columns in the files. */
   readonly storedColumns: readonly TableColumn[];
   readonly partitionColumns: readonly TableColumn[];
@@ -50,14 +51,22 @@ export async function lookUpTable(
   const metadataUrl = properties['metadata_location'];
   if (properties['table_type']?.toUpperCase() === 'ICEBERG' && metadataUrl !== undefined)
     return { kind: 'Iceberg', metadataLocation: resolveUrl(metadataUrl) };
-  assertPlainFiles(definition, createRefuse(location, access));
+  const refuse = createRefuse(location, access);
+  assertKnownProvider(definition, refuse);
+  assertPlainFiles(definition, refuse);
+  const sparkColumns = findSparkColumns(definition, location);
+  if (sparkColumns !== null && access === 'write') refuse('columns that only Spark knows');
+  const storedColumns = (sparkColumns ?? storage.columns).map(parseColumn);
+  const partitionColumns = definition.partitionColumns.map(parseColumn);
   return {
     kind: 'Hive',
     location,
     name,
-    root: resolveUrl(storage.location),
-    storedColumns: storage.columns.map(parseColumn),
-    partitionColumns: definition.partitionColumns.map(parseColumn),
+    root: resolveUrl(findLocation(definition)),
+    version: null,
+    columns: [...storedColumns, ...partitionColumns],
+    storedColumns,
+    partitionColumns,
     definition,
   };
 }

@@ -1,14 +1,25 @@
 // The schema and the first rows of a table, for `lisping head`.
-import { compareStrings, plural, type TableColumn } from '@lisping/core';
+import {
+  compareStrings,
+  plural,
+  type InputFormat,
+  type TableColumn,
+  type Warning,
+} from '@lisping/core';
 import { parquet, type Schema } from '@lisping/formats';
 import { firstRecords } from '@lisping/formats/first-records';
 import type { Preview } from '@lisping/formats/preview';
 import { toDeclaration } from '@lisping/formats/tables';
-import { runRangeReader } from '@lisping/io';
+import { runRangeReader, type FileRef } from '@lisping/io';
 import { unsupportedError } from '../errors.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
 import type { LakeTable } from '../lake-table.ts';
+import type { Table } from '../table.ts';
 import { scanTable } from './scan.ts';
+
+export interface TablePreview extends Preview {
+  readonly warnings: readonly Warning[];
+}
 
 /** Returns the table's schema and up to `count` rows. The schema comes from the metadata, so an empty table has one. */
 export async function previewTable(
@@ -16,10 +27,7 @@ export async function previewTable(
   table: LakeTable,
   count: number,
 ): Promise<Preview> {
-  const stored = schemaOf(table.columns);
-  if (Object.keys(stored).length === 0)
-    throw unsupportedError(table.root, 'read', 'only columns of other types');
-  const found = await firstRows(files, table, stored, count);
+  const found = await firstRows(files, table, declareReadable(table), count);
   // Suggest `int`, a JavaScript number, for a 64-bit column, unless one of its known values needs a `bigint`.
   const safe = safeIntegerColumns(table, found);
   const schema = schemaOf(
@@ -35,18 +43,40 @@ export async function previewTable(
   // Read the rows again, so that they have the types of the suggested schema.
   const rows = await firstRows(files, table, schema, count);
   const version = table.version === null ? 'without a commit' : `at version ${table.version}`;
-  const notes = [`${table.kind} table ${version}, with ${plural(table.files.length, 'file')}.`];
-  const omitted = table.columns
-    .map(({ name }) => name)
-    .filter((name) => !Object.hasOwn(schema, name));
-  if (omitted.length > 0)
-    notes.push(
-      `The schema leaves out these columns, since no type holds them: ${omitted.join(', ')}.`,
-    );
+  const notes = [
+    `${table.kind} table ${version}, with ${plural(table.files.length, 'file')}.`,
+    ...noteOmitted(table, schema),
+  ];
   return { format: 'parquet', options: { schema }, columns: Object.keys(schema), rows, notes };
 }
 
-type Row = Preview['rows'][number];
+export type Row = Preview['rows'][number];
+
+/** Returns the schema of all columns that Lisping can read. @throws `LISPING_E_TABLE_FORMAT` if there are none. */
+export function declareReadable({ columns, root }: Table): Schema {
+  const schema = schemaOf(columns);
+  if (Object.keys(schema).length > 0) return schema;
+  throw unsupportedError(root, 'read', 'only columns of other types');
+}
+
+export function noteOmitted({ columns }: Table, schema: Schema): string[] {
+  const omitted = columns.map(({ name }) => name).filter((name) => !Object.hasOwn(schema, name));
+  if (omitted.length === 0) return [];
+  return [`The schema leaves out these columns, since no type holds them: ${omitted.join(', ')}.`];
+}
+
+export function readFirstRows(
+  files: ReadableFiles,
+  file: FileRef,
+  format: InputFormat<Row>,
+  count: number,
+): Promise<Row[]> {
+  return runRangeReader(
+    files,
+    file,
+    firstRecords(format, file, { min: count, max: count }, () => {}),
+  );
+}
 
 /** Returns the schema that a program would declare for these columns, without those whose type Lisping lacks. */
 function schemaOf(columns: readonly TableColumn[]): Schema {
@@ -70,8 +100,7 @@ async function firstRows(
     const wanted = count - rows.length;
     if (wanted <= 0) break;
     for (const file of await scanTable(files, { ...table, files: [dataFile] })) {
-      const reading = firstRecords(format, file, { min: wanted, max: wanted }, () => {});
-      for (const row of await runRangeReader(files, file, reading)) rows.push(row);
+      for (const row of await readFirstRows(files, file, format, wanted)) rows.push(row);
     }
   }
   return rows;

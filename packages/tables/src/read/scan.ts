@@ -4,18 +4,11 @@
 // Files that cannot pass the program's filters are left out. For example, a filter on `id > 100` skips a file whose
 // statistics give a maximum `id` of 80.
 import { compareStrings, type InputDirectory, type TableFile } from '@lisping/core';
-import { requestAll, splitOrigin, type FileRef } from '@lisping/io';
+import { requestAll, type FileRef } from '@lisping/io';
 import { MetadataBudget } from '../metadata/budget.ts';
 import { findFile, type ReadableFiles } from '../metadata/files.ts';
 import type { DataFile, LakeTable } from '../lake-table.ts';
-
-/** A program's filters on one input. */
-export interface FileFilter {
-  /** The columns that the filters compare, whose minimum and maximum in a file may therefore rule the file out. */
-  readonly comparedColumns: readonly string[];
-  /** Returns for each item, which describes a partition or a file, whether the filters drop all its rows. */
-  rejects(items: readonly InputDirectory[]): Promise<readonly boolean[]>;
-}
+import { describePartition, rootPathOf, type FileFilter } from '../table.ts';
 
 /**
  * Returns the files of a table that the filter does not reject, sorted by location. Their order in a log changes with
@@ -45,20 +38,12 @@ export async function scanTable(
   });
 }
 
-function rootPathOf({ root }: LakeTable): string {
-  return `${splitOrigin(root)[1]}/`;
-}
-
 /**
  * Returns the files that may have rows which pass the filter. It tests each partition once, by its values, and then
  * each remaining file by the ranges of its columns.
  */
 async function selectFiles(table: LakeTable, filter: FileFilter): Promise<DataFile[]> {
-  const root = rootPathOf(table);
-  const describe = ({ constants }: DataFile): InputDirectory => ({
-    path: root,
-    place: { root, columns: [], constants },
-  });
+  const describe = ({ constants }: DataFile): InputDirectory => describePartition(table, constants);
   const keyOf = ({ constants }: DataFile): string => JSON.stringify(constants);
   const examples = [...new Map(table.files.map((file) => [keyOf(file), file]))];
   const partitionVerdicts = await filter.rejects(examples.map(([, file]) => describe(file)));

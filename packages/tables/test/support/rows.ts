@@ -3,13 +3,9 @@ import { parquet } from '@lisping/formats';
 import { firstRecords } from '@lisping/formats/first-records';
 import { contentOf, runRangeReader, type FileSystem, type OutputLayout } from '@lisping/io';
 import { expect } from 'vitest';
-import {
-  scanTable,
-  type LakeTable,
-  type TableCommitter,
-  type TableOutput,
-  type TableSource,
-} from '../../src/index.ts';
+import type { TableCommitter, TableOutput, TableSource } from '../../src/index.ts';
+import type { LakeTable } from '../../src/lake-table.ts';
+import { scanTable } from '../../src/read/scan.ts';
 
 export interface Row {
   readonly day: string;

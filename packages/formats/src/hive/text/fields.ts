@@ -90,8 +90,9 @@ function createLeafParser(
   source: FieldSource,
 ): ParsePresent {
   // Hive escapes only strings.
-  const parse =
-    storedType === 'string' ? createUnescape(source.layout) : createScalarParser(storedType);
+  const parse = /^(string|char|varchar)/.test(storedType)
+    ? createUnescape(source.layout)
+    : createScalarParser(storedType);
   const needsZone = isInstant(field);
   const onRounded = (text: string): void => source.onRounded(field, text);
   return (text) => {

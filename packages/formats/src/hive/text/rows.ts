@@ -125,7 +125,7 @@ export class RowParser implements FieldSource {
   #reportAbsent({ name }: Column): void {
     this.#context.warn('LISPING_W_MISSING_COLUMN.schema', () => ({
       message: `The line at byte ${this.#offset} of ${this.file} has only ${plural(this.#fieldCount, 'field')}, so column "${name}" is null there`,
-      hint: `If the table has gained the column since, add \`optional: ['${name}']\` to the format. If its delimiter is not Ctrl-A, read it with csv().`,
+      hint: `If the table has gained the column since, add \`optional: ['${name}']\` to the format. If its delimiter is not Ctrl-A, read it as table://DATABASE.NAME, or with csv().`,
     }));
   }
 

@@ -41,20 +41,25 @@ export function identityOf(run: RunDescription): RunIdentity {
       identity[key] = digestOf([identity[key], digestOfFile(file)]);
     }
   }
-  // A lake table is one entry, and not one per file. `--resume` chooses the earlier run with the fewest differing
+  // A table is one entry, and not one per file. `--resume` chooses the earlier run with the fewest differing
   // entries, and a table's number of files must not decide that.
   for (const { input, location, table, files } of run.inputs.tables ?? []) {
-    if (table.version === null) continue; // the first run may have created it
+    // The first run may have created a lake table. A Hive table never has a version, so its files stand for one.
+    if (table.version === null && table.kind !== 'Hive') continue;
     const key = `the table ${location} of "${input}"`;
     identity[key] = digestOf([
       identity[key],
       table.version,
       table.columns,
-      files.map((file) => [file.location, file.version]),
+      files.map(describeTableFile),
     ]);
   }
   if (run.targets !== undefined) identity['the schema of the output table'] = digestOf(run.targets);
   return identity;
+}
+
+function describeTableFile({ location, version, place }: FileRef): unknown[] {
+  return [location, version, isTableFile(place) && [place.constants, place.textLayout]];
 }
 
 function digestOfFile({ location, size, version, place }: FileRef): string {

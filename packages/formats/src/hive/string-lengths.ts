@@ -1,0 +1,36 @@
+// Gives strings the lengths of Hive's CHAR(n) and VARCHAR(n), which only the metastore knows. The formats differ: for a
+// CHAR(4), ORC stores `ab` with two spaces, and Parquet without. Hive and Spark show both with the spaces.
+import type { FilePlace } from '@lisping/core';
+import { findTableField } from '../schema/read-row.ts';
+import type { Column } from '../schema/schema.ts';
+import { mapLeaves } from '../types/column-type.ts';
+import { STRING } from '../types/strings.ts';
+
+/** Returns the function that cuts or pads a value of a table's type, or undefined if that type has no length. */
+export function createLengthEnforcer(type: string): ((text: string) => string) | undefined {
+  const [, kind, digits] = /^(char|varchar)\((\d{1,9})\)$/.exec(type) ?? [];
+  if (kind === undefined) return undefined;
+  const length = Number(digits);
+  return (text) => {
+    if (kind === 'varchar' && text.length <= length) return text;
+    const codePoints = Array.from(text).slice(0, length);
+    return codePoints.join('') + (kind === 'char' ? ' '.repeat(length - codePoints.length) : '');
+  };
+}
+
+/** Returns a column whose strings are read with the lengths that they have in the file's table. */
+export function withStringLengths(column: Column, place: FilePlace | undefined): Column {
+  return mapLeaves(column, (leaf) => {
+    if (leaf.type !== STRING) return leaf.type;
+    const enforce = createLengthEnforcer(findTableField({ ...column, ...leaf }, place)?.type ?? '');
+    if (enforce === undefined) return STRING;
+    return {
+      ...STRING,
+      fromText: enforce,
+      fromValue(bytes) {
+        const text = STRING.fromValue(bytes);
+        return text === undefined ? undefined : enforce(text);
+      },
+    };
+  });
+}
