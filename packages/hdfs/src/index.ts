@@ -1,5 +1,5 @@
-// The exports of @lisping/hdfs: the file system, the client below it, and what YARN's client shares
-// with that: the configuration and Kerberos.
+// The exports of @lisping/hdfs: the file system, the client below it, and what the clients of YARN and
+// the metastore share with that: the configuration and Kerberos.
 export { hdfsConnector } from './connector.ts';
 export { hdfsFileSystem } from './file-system.ts';
 
@@ -33,8 +33,9 @@ export {
 } from './conf/addresses.ts';
 export { parseCommaList } from './conf/comma-list.ts';
 export type { Configuration } from './conf/configuration.ts';
-export { localConfiguration, missingDirectoryNote } from './conf/local-configuration.ts';
+export { localConfiguration, missingDirectoryNote, readConfiguration } from './conf/local-configuration.ts';
 export { assertNoToken, redactUrl } from './conf/redact-url.ts';
+export { hadoopUser } from './conf/user.ts';
 export {
   principalAt,
   sendAuthenticated,

@@ -1,6 +1,6 @@
 // Presents a catalog as a read-only file system, in which `table://NAME` is a file with the table's current metadata.
 // A thread that resolves inputs can then reach the catalog as it reaches S3, through the main thread, and never holds
-// its secrets.
+// its secrets. A Hive metastore has no such files, and is reached through `openMetastore`.
 import { createHash } from 'node:crypto';
 import { LispingError } from '@lisping/core';
 import { inputChangedError, type FileSystem } from '@lisping/io';
@@ -8,11 +8,6 @@ import type { Variables } from './authorization.ts';
 import { restTable } from './catalog.ts';
 import { RestClient } from './rest-client.ts';
 
-/** @throws `LISPING_E_CONFIG` if the variables name no catalog. */
-export function catalogFileSystem(environment: Variables): FileSystem {
-  const client = new RestClient(environment);
-  /** The metadata that `status` has fetched, by its hash. `read` serves these bytes without another request. */
-  const contents = new Map<string, Buffer>();
   const refuse = async (location: string): Promise<never> => {
     throw new LispingError(
       'LISPING_E_USAGE',
@@ -22,7 +17,43 @@ export function catalogFileSystem(environment: Variables): FileSystem {
       },
     );
   };
+
+const NO_DIRECTORIES = {
+list: async () => null,
+    create: refuse,
+    createExclusive: refuse,
+    move: refuse,
+    delete: refuse,
+    deleteAtMostOnce: refuse,
+    stage: refuse,
+};
+
+/**
+ * Returns the file system of `table://`, for the Hive metastore or the Iceberg REST catalog that the variables configure.
+ *
+ * @throws `LISPING_E_CONFIG` if they configure neither.
+ */
+export async function catalogFileSystem(environment: Variables): Promise<FileSystem> {
+  const { findMetastore } = await import('@lisping/metastore');
+  const metastore = findMetastore(environment);
+  if (metastore === null) return restFileSystem(environment);
   return {
+    ...NO_DIRECTORIES,
+    status: async () => null,
+    read(file) {
+      throw inputChangedError(file);
+    },
+    openMetastore: async () => metastore,
+    close: async () => metastore.close(),
+  };
+}
+
+function restFileSystem(environment: Variables): FileSystem {
+  const client = new RestClient(environment);
+  /** The metadata that `status` has fetched, by its hash. `read` serves these bytes without another request. */
+  const contents = new Map<string, Buffer>();
+  return {
+    ...NO_DIRECTORIES,
     async status(location) {
       const metadata = await restTable(client, location).load();
       if (metadata === null) return null;
@@ -31,17 +62,10 @@ export function catalogFileSystem(environment: Variables): FileSystem {
       contents.set(version, bytes);
       return { kind: 'file', size: bytes.length, version };
     },
-    list: async () => null,
     async *read(file, { start, length }) {
       const bytes = contents.get(file.version);
       if (bytes === undefined) throw inputChangedError(file);
       yield bytes.subarray(start, start + length);
     },
-    create: refuse,
-    createExclusive: refuse,
-    move: refuse,
-    delete: refuse,
-    deleteAtMostOnce: refuse,
-    stage: refuse,
   };
 }

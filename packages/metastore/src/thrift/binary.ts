@@ -1,0 +1,175 @@
+// Thrift's binary protocol (https://github.com/apache/thrift/blob/master/doc/specs/thrift-binary-protocol.md).
+// The call `f(1: "a")` is:
+//
+//   80 01 00 01     00 00 00 01 66   00 00 00 07   0b 00 01        00 00 00 01 61   00
+//   version, call   "f"              sequence      string, field 1 "a"              stop
+//
+// A message does not state its length, so it is decoded while it arrives.
+import { decodeLength, REPLY_BYTES_MAX, type ByteReader } from './byte-reader.ts';
+import { encodeInteger, MalformedReply, struct, TYPE, type Fields, type Value } from './values.ts';
+
+export const MESSAGE = { call: 1, reply: 2, exception: 3 } as const;
+
+export interface Message {
+  /** One of `MESSAGE`. */
+  readonly type: number;
+  readonly method: string;
+  /** A reply repeats the number of its call. */
+  readonly sequence: number;
+  readonly fields: Fields;
+}
+
+/** The peer speaks another protocol. */
+export class NotThrift extends MalformedReply {
+  readonly start: Buffer;
+
+  constructor(start: Buffer) {
+    super(`it starts with 0x${start.toString('hex')}, which is not Thrift`);
+    this.start = start;
+  }
+}
+
+const VERSION = Buffer.of(0x80, 1, 0);
+const STOP = 0;
+const DEPTH_MAX = 64;
+/** Limits the memory for a reply, since a value of one byte becomes an object of about 150. */
+const VALUES_MAX = 5_000_000;
+const WIDTHS = new Map<number, number>([
+  [TYPE.bool, 1],
+  [TYPE.byte, 1],
+  [TYPE.i16, 2],
+  [TYPE.i32, 4],
+  [TYPE.i64, 8],
+  [TYPE.double, 8],
+  [TYPE.uuid, 16],
+]);
+
+/** Puts the length before `bytes`. */
+export function encodeFrame(bytes: Buffer): Buffer {
+  return Buffer.concat([encodeInteger(bytes.length, 4), bytes]);
+}
+
+export function encodeMessage({ type, method, sequence, fields }: Message): Buffer {
+  const name = encodeFrame(Buffer.from(method));
+  const chunks = [VERSION, Buffer.of(type), name, encodeInteger(sequence, 4)];
+  appendValue(chunks, struct(fields));
+  return Buffer.concat(chunks);
+}
+
+function appendValue(chunks: Buffer[], value: Value): void {
+  switch (value.kind) {
+    case 'scalar':
+      chunks.push(value.type === TYPE.string ? encodeFrame(value.bytes) : value.bytes);
+      break;
+    case 'struct':
+      for (const [id, field] of Object.entries(value.fields)) {
+        chunks.push(Buffer.of(field.type), encodeInteger(Number(id), 2));
+        appendValue(chunks, field);
+      }
+      chunks.push(Buffer.of(STOP));
+      break;
+    case 'list':
+      chunks.push(Buffer.of(value.itemType), encodeInteger(value.items.length, 4));
+      for (const item of value.items) appendValue(chunks, item);
+      break;
+    case 'map':
+      chunks.push(Buffer.of(value.keyType, value.valueType), encodeInteger(value.entries.length, 4));
+      for (const item of value.entries.flat()) appendValue(chunks, item);
+  }
+}
+
+/** @throws `MalformedReply` */
+export async function readMessage(reader: ByteReader): Promise<Message> {
+  const decoding = new Decoder(reader).decodeMessage();
+  let step = decoding.next();
+  while (step.done !== true) step = decoding.next(await reader.read(step.value));
+  return step.value;
+}
+
+/** Yields a number of bytes that have not yet arrived, and is resumed with them. This avoids a promise for each value. */
+type Decoding<T> = Generator<number, T, Buffer>;
+
+class Decoder {
+  readonly #reader: ByteReader;
+  #byteCount = 0;
+  #valueCount = 0;
+
+  constructor(reader: ByteReader) {
+    this.#reader = reader;
+  }
+
+  *decodeMessage(): Decoding<Message> {
+    const version = yield* this.#take(VERSION.length);
+    if (!version.equals(VERSION)) throw new NotThrift(version);
+    const type = yield* this.#takeByte();
+    const method = (yield* this.#takeString()).toString();
+    const sequence = (yield* this.#take(4)).readInt32BE();
+    return { type, method, sequence, fields: yield* this.#decodeFields(0) };
+  }
+
+  *#decodeValue(type: number, depth: number): Decoding<Value> {
+    if (depth > DEPTH_MAX) throw new MalformedReply('it is nested too deeply');
+    this.#valueCount++;
+    if (this.#valueCount > VALUES_MAX) throw new MalformedReply('it has too many values');
+    switch (type) {
+      case TYPE.string:
+        return { kind: 'scalar', type, bytes: yield* this.#takeString() };
+      case TYPE.struct:
+        return struct(yield* this.#decodeFields(depth + 1));
+      case TYPE.list:
+      case TYPE.set:
+        return yield* this.#decodeList(type, depth + 1);
+      case TYPE.map:
+        return yield* this.#decodeMap(depth + 1);
+      default: {
+        const width = WIDTHS.get(type);
+        if (width === undefined) throw new MalformedReply(`it has the unknown type ${type}`);
+        return { kind: 'scalar', type, bytes: yield* this.#take(width) };
+      }
+    }
+  }
+
+  *#decodeFields(depth: number): Decoding<Fields> {
+    const fields: Record<number, Value> = {};
+    for (;;) {
+      const type = yield* this.#takeByte();
+      if (type === STOP) return fields;
+      const id = (yield* this.#take(2)).readInt16BE();
+      fields[id] = yield* this.#decodeValue(type, depth);
+    }
+  }
+
+  *#decodeList(type: number, depth: number): Decoding<Value> {
+    const itemType = yield* this.#takeByte();
+    const length = decodeLength(yield* this.#take(4), VALUES_MAX);
+    const items: Value[] = [];
+    while (items.length < length) items.push(yield* this.#decodeValue(itemType, depth));
+    return { kind: 'list', type, itemType, items };
+  }
+
+  *#decodeMap(depth: number): Decoding<Value> {
+    const keyType = yield* this.#takeByte();
+    const valueType = yield* this.#takeByte();
+    const length = decodeLength(yield* this.#take(4), VALUES_MAX);
+    const entries: [Value, Value][] = [];
+    while (entries.length < length) {
+      const key = yield* this.#decodeValue(keyType, depth);
+      entries.push([key, yield* this.#decodeValue(valueType, depth)]);
+    }
+    return { kind: 'map', type: TYPE.map, keyType, valueType, entries };
+  }
+
+  *#takeString(): Decoding<Buffer> {
+    return yield* this.#take(decodeLength(yield* this.#take(4)));
+  }
+
+  *#takeByte(): Decoding<number> {
+    return (yield* this.#take(1)).readUInt8();
+  }
+
+  *#take(length: number): Decoding<Buffer> {
+    this.#byteCount += length;
+    if (this.#byteCount > REPLY_BYTES_MAX) throw new MalformedReply('it is too large');
+    return this.#reader.tryRead(length) ?? (yield length);
+  }
+}
