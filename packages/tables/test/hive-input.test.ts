@@ -106,7 +106,7 @@ test('one day of 20,000 takes three calls and one listing, whatever the others h
   );
 });
 
-test('each partition has its own format, delimiters and columns', async () => {
+test('each partition has its own format and delimiters, and the columns of its table', async () => {
   const columns = { id: 'int', city: 'char(5)', tags: 'array<varchar(2)>' };
   const { metastore, read } = createTable(
     { ...DAILY, columns, properties: { 'serialization.null.format': '' } },
@@ -125,7 +125,7 @@ test('each partition has its own format, delimiters and columns', async () => {
   expect(rows).toEqual([
     [null, 'Oslo '],
     [['ab', null], 'Rom  '],
-    [null, null],
+    [null, 'Lima '],
   ]);
 });
 

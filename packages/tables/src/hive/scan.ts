@@ -95,7 +95,7 @@ function toConstants({ partitionColumns }: HiveTable, values: readonly string[])
 }
 
 function describeFiles(table: HiveTable, partition: MetastorePartition): TableFile {
-  const { definition, location, columns, storedColumns, partitionColumns } = table;
+  const { definition, location, columns, partitionColumns } = table;
   const { storage, values } = partition;
   const name = partitionColumns.map((column, at) => `${column.name}=${values[at]}`).join('/');
   const refuse = createRefuse(name === '' ? location : `${location} (partition ${name})`, 'read');
@@ -110,14 +110,7 @@ function describeFiles(table: HiveTable, partition: MetastorePartition): TableFi
   const format = identifyFormat(storage, properties, refuse);
   const place = { root: rootPathOf(table), columns, constants: toConstants(table, values) };
   if (format !== 'text' && format !== 'SequenceFile') return place;
-  // A partition keeps the columns that it was created with. A later column is null, even if its lines have more fields.
-  const later = storage.columns.length === 0 ? [] : storedColumns.slice(storage.columns.length);
-  const nulls = Object.fromEntries(later.map((column) => [column.name, null]));
-  return {
-    ...place,
-    constants: { ...nulls, ...place.constants },
-    textLayout: parseTextLayout(properties, refuse),
-  };
+  return { ...place, textLayout: parseTextLayout(properties, refuse) };
 }
 
 /** Lists the selected directories, with their subdirectories, and without hidden and empty files. */
