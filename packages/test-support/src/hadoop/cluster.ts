@@ -72,7 +72,7 @@ export function stopCluster(secure = false): Promise<boolean> {
 }
 
 /** Serializes starts and stops across processes. */
-function exclusively<T>(secure: boolean, action: () => Promise<T>): Promise<T> {
+export function exclusively<T>(secure: boolean, action: () => Promise<T>): Promise<T> {
   return withLock(`lisping-hadoop ${stateDirectory(secure)}`, action);
 }
 
@@ -125,7 +125,7 @@ async function start(options: ClusterOptions): Promise<HadoopCluster> {
 }
 
 /** Builds the library that keeps a process on the loopback interface, and returns its path. */
-async function compileBindLoopback(directory: string): Promise<string> {
+export async function compileBindLoopback(directory: string): Promise<string> {
   const library = join(directory, 'bind-loopback.so');
   await promisify(execFile)('cc', ['-shared', '-fPIC', '-o', library, bindLoopbackSource]);
   return library;
@@ -228,20 +228,31 @@ function describe(installation: Installation): HadoopCluster {
 }
 
 function untilReady(cluster: HadoopCluster, admin: Admin): Promise<void> {
-  const deadline = performance.now() + READY_WITHIN_MS;
-  return bringUp(cluster, admin, async ({ what, url, pattern }) => {
-    for (;;) {
-      for (const [name, daemon] of Object.entries(cluster.daemons)) {
-        if (isAlive(daemon)) continue;
-        const lines = readFileSync(logOf(cluster.logs, name), 'utf8').split('\n');
-        throw new Error(`The ${name} exited:\n${lines.slice(-30).join('\n')}`);
-      }
+  return bringUp(cluster, admin, ({ what, url, pattern }) =>
+    waitFor(cluster, what, async () => {
       const text = await admin.request(url).catch(() => null);
-      if (text !== null && pattern.test(text)) return;
-      if (performance.now() > deadline) throw new Error(`Timed out waiting for ${what}`);
-      await sleep(POLL_MS);
+      return text !== null && pattern.test(text);
+    }),
+  );
+}
+
+/** Polls until `isReady`. Throws with the end of a daemon's log if that daemon exits. */
+export async function waitFor(
+  cluster: HadoopCluster,
+  what: string,
+  isReady: () => Promise<boolean>,
+): Promise<void> {
+  const deadline = performance.now() + READY_WITHIN_MS;
+  for (;;) {
+    for (const [name, daemon] of Object.entries(cluster.daemons)) {
+      if (isAlive(daemon)) continue;
+      const lines = readFileSync(logOf(cluster.logs, name), 'utf8').split('\n');
+      throw new Error(`The ${name} exited:\n${lines.slice(-30).join('\n')}`);
     }
-  });
+    if (await isReady()) return;
+    if (performance.now() > deadline) throw new Error(`Timed out waiting for ${what}`);
+    await sleep(POLL_MS);
+  }
 }
 
 /** Creates the usual directories: a shared /tmp, the staging root and the home directories. */
@@ -261,6 +272,6 @@ async function makeDirectories(cluster: HadoopCluster, admin: Admin): Promise<vo
   }
 }
 
-function logOf(logs: string, name: string): string {
+export function logOf(logs: string, name: string): string {
   return join(logs, `${name}.log`);
 }

@@ -102,7 +102,7 @@ export function fileSystemOf({ host, ports, options }: Installation): string {
   return `hdfs://${options.ha ? NAMESERVICE : `${host}:${ports.masters[0]?.nameNode}`}`;
 }
 
-type Properties = Readonly<Record<string, string | number | boolean>>;
+export type Properties = Readonly<Record<string, string | number | boolean>>;
 
 /** Properties to add or replace, by file name. */
 type Overlay = Readonly<Record<string, Properties>>;
@@ -281,7 +281,10 @@ function security({ keytab, directory }: Realm): Overlay {
         'RULE:[2:$1](nn|dn)s/.*/hdfs/ RULE:[2:$1](rm|nm)s/.*/yarn/ RULE:[2:$1](jhs)s/.*/mapred/ DEFAULT',
       // The users need no accounts on this machine.
       'hadoop.user.group.static.mapping.overrides':
-        'dr.who=;ann=;bob=;hdfs=supergroup;yarn=supergroup;mapred=supergroup',
+        'dr.who=;ann=;bob=;hive=;hdfs=supergroup;yarn=supergroup;mapred=supergroup',
+      // The metastore creates directories as the user who calls it.
+      'hadoop.proxyuser.hive.hosts': '*',
+      'hadoop.proxyuser.hive.users': '*',
       'hadoop.http.authentication.type': 'kerberos',
       'hadoop.http.authentication.simple.anonymous.allowed': false,
       'hadoop.http.authentication.kerberos.principal': principal('HTTP'),
@@ -389,7 +392,7 @@ log4j.appender.console.layout=org.apache.log4j.PatternLayout
 log4j.appender.console.layout.ConversionPattern=%d{ISO8601} %p %c{2}: %m%n
 `;
 
-function xml(properties: Properties): string {
+export function xml(properties: Properties): string {
   const lines = Object.entries(properties).map(
     ([name, value]) =>
       `  <property><name>${name}</name><value>${String(value).replaceAll('&', '&amp;').replaceAll('<', '&lt;')}</value></property>\n`,

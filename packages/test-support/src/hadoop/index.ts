@@ -12,15 +12,16 @@
 // All test files of a run share one cluster, which starts on first use. test-run.ts stops it at the
 // end, unless it was already running. Start it with `npm run hadoop -- up` to iterate faster.
 // `skipReason({ secure: true })` and `hadoopCluster({ secure: true })` do the same for a second
-// cluster with Kerberos.
+// cluster with Kerberos. `skipReason({ metastore: true })` and `hiveMetastore()` add Hive's metastore to either.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runningCluster, startCluster } from './cluster.ts';
 import { logIn, type Login, type Realm, type User } from './kerberos.ts';
 import { missingPrerequisite } from './library.ts';
+import { startMetastore, type MetastoreOptions } from './metastore.ts';
 import { testRunDirectory } from './paths.ts';
 import { IS_CI, RUNS_LONG } from './runs-long.ts';
-import type { HadoopCluster } from './state.ts';
+import type { HadoopCluster, HiveMetastore } from './state.ts';
 
 export { adminOf, failOver, killNodeManager, killWorker } from './admin.ts';
 export { clear, installSoftware, startCluster, stopCluster } from './cluster.ts';
@@ -31,7 +32,7 @@ export { hadoopLibrary } from './library.ts';
 export { installLocalRunner } from './local-runner.ts';
 export type { ClusterOptions } from './options.ts';
 export { freePorts } from './ports.ts';
-export type { HadoopCluster } from './state.ts';
+export type { HadoopCluster, HiveMetastore } from './state.ts';
 
 /** A cluster with Kerberos. Its `user` is `ann`, who is logged in with `env`. */
 export interface SecureCluster extends HadoopCluster {
@@ -49,8 +50,8 @@ export const STARTING_MS = 300_000;
  * Returns the reason to skip tests on a real Hadoop, or null if they should run. With `CI=true`
  * they are never skipped: a missing prerequisite throws.
  */
-export function skipReason({ secure = false }: { readonly secure?: boolean } = {}): string | null {
-  const missing = missingPrerequisite({ secure });
+export function skipReason({ secure = false, metastore = false } = {}): string | null {
+  const missing = missingPrerequisite({ secure, metastore });
   if (missing !== null && IS_CI) throw new Error(`The tests require a real Hadoop: ${missing}`);
   const isRequested = RUNS_LONG || runningCluster(secure) !== null;
   if (!isRequested) return 'only the long tests start a cluster';
@@ -68,6 +69,16 @@ export async function hadoopCluster({ secure = false } = {}): Promise<
   const { kerberos } = cluster;
   if (kerberos === undefined) return cluster;
   return { ...cluster, kerberos: { ...kerberos, logIn: logIn.bind(null, kerberos) } };
+}
+
+/**
+ * Returns the shared metastore of a shared cluster, starting both if necessary. The cluster's configuration does not
+ * name it, so other tests are not affected. Give each test file a database of its own.
+ */
+export async function hiveMetastore(options: MetastoreOptions = {}): Promise<HiveMetastore> {
+  const { secure = false } = options;
+  if (runningCluster(secure) === null) await startShared(secure);
+  return await startMetastore(options);
 }
 
 async function startShared(secure: boolean): Promise<HadoopCluster> {

@@ -15,7 +15,7 @@ export const SYSTEM_PATH = '/usr/sbin';
 export const USERS = ['ann', 'bob', 'hdfs'] as const;
 export type User = (typeof USERS)[number];
 
-const SERVICES = ['nn', 'dn', 'rm', 'nm', 'jhs', 'HTTP'];
+const SERVICES = ['nn', 'dn', 'rm', 'nm', 'jhs', 'hive', 'HTTP'];
 
 export interface Realm {
   readonly realm: string;

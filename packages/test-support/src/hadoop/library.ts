@@ -1,4 +1,4 @@
-// Downloads Hadoop's jars with Maven, once, into a cache outside the checkout.
+// Downloads the jars of Hadoop and of Hive's metastore with Maven, once, into a cache outside the checkout.
 import { execFile } from 'node:child_process';
 import {
   accessSync,
@@ -14,7 +14,7 @@ import { promisify } from 'node:util';
 import { SYSTEM_PATH } from './kerberos.ts';
 import { withLock } from './lock.ts';
 import { DEFAULT_OPTIONS, type ClusterOptions } from './options.ts';
-import { cacheDirectory, pomFile } from './paths.ts';
+import { cacheDirectory, metastoreCacheDirectory, metastorePomFile, pomFile } from './paths.ts';
 
 /** What a secure cluster needs, with the Debian packages. */
 const SECURE_PROGRAMS = {
@@ -31,23 +31,30 @@ const SECURE_PROGRAMS = {
  * @example
  * spawnSync('java', ['-cp', `${await hadoopLibrary()}/*`, 'org.apache.hadoop.util.VersionInfo']);
  */
-export async function hadoopLibrary(version: string = DEFAULT_OPTIONS.version): Promise<string> {
-  const library = cacheDirectory(version);
-  if (existsSync(library)) return library;
-  await withLock(`lisping-hadoop-library ${library}`, async () => {
-    if (!existsSync(library)) await resolveInto(library, version);
-  });
-  return library;
+export function hadoopLibrary(version: string = DEFAULT_OPTIONS.version): Promise<string> {
+  return fillOnce(cacheDirectory(version), (directory) => downloadHadoop(directory, version));
+}
+
+/** Returns the directory with the jars that Hive's metastore needs beside Hadoop's. They have about 29 MB. */
+export function metastoreLibrary(): Promise<string> {
+  return fillOnce(metastoreCacheDirectory(), (directory) =>
+    copyDependencies(metastorePomFile, directory).catch((error: MavenError) => {
+      throw unresolvedError("Hive's metastore", error);
+    }),
+  );
 }
 
 /** Describes what this machine lacks to run Hadoop, or returns null if it has everything. */
-export function missingPrerequisite(options: Partial<ClusterOptions> = {}): string | null {
-  const { secure, version } = { ...DEFAULT_OPTIONS, ...options };
+export function missingPrerequisite(
+  options: Partial<ClusterOptions> & { readonly metastore?: boolean } = {},
+): string | null {
+  const { secure, version, metastore = false } = { ...DEFAULT_OPTIONS, ...options };
   if (process.platform !== 'linux') return 'the test cluster requires Linux';
   const missing: string[] = [];
   if (javaHome() === null) missing.push('java (a JDK, 17)');
   if (onPath('cc') === null) missing.push('cc (gcc and libc6-dev)');
-  if (!existsSync(cacheDirectory(version)) && onPath('mvn') === null) missing.push('mvn (Maven)');
+  const caches = [cacheDirectory(version), ...(metastore ? [metastoreCacheDirectory()] : [])];
+  if (!caches.every(existsSync) && onPath('mvn') === null) missing.push('mvn (Maven)');
   for (const [program, debian] of Object.entries(secure ? SECURE_PROGRAMS : {})) {
     if (onPath(program, SYSTEM_PATH) === null) missing.push(`${program} (${debian})`);
   }
@@ -65,23 +72,51 @@ export function javaHome(): string | null {
 type MavenError = Error & { readonly stdout?: string };
 
 /** Downloads into a sibling directory and renames it, so that the cache is never partial. */
-async function resolveInto(library: string, version: string): Promise<void> {
-  const partial = `${library}.partial`;
-  rmSync(partial, { recursive: true, force: true });
-  mkdirSync(dirname(library), { recursive: true });
-  const resolve = (streaming: string): Promise<unknown> =>
-    promisify(execFile)('mvn', [
-      '--batch-mode',
-      '--quiet',
-      '--file',
-      pomFile,
-      'dependency:copy-dependencies',
+async function fillOnce(
+  library: string,
+  download: (directory: string) => Promise<void>,
+): Promise<string> {
+  if (existsSync(library)) return library;
+  await withLock(`lisping-hadoop-library ${library}`, async () => {
+    if (existsSync(library)) return;
+    const partial = `${library}.partial`;
+    rmSync(partial, { recursive: true, force: true });
+    mkdirSync(dirname(library), { recursive: true });
+    await download(partial);
+    renameSync(partial, library);
+  });
+  return library;
+}
+
+async function copyDependencies(
+  pom: string,
+  directory: string,
+  flags: readonly string[] = [],
+): Promise<void> {
+  await promisify(execFile)('mvn', [
+    '--batch-mode',
+    '--quiet',
+    '--file',
+    pom,
+    'dependency:copy-dependencies',
+    ...flags,
+    `-DoutputDirectory=${directory}`,
+    '-DincludeScope=runtime',
+  ]);
+}
+
+function unresolvedError(what: string, error: MavenError): Error {
+  const why = error.stdout?.split('\n')[0] || error.message;
+  return new Error(`Maven could not resolve ${what}: ${why}`, { cause: error });
+}
+
+async function downloadHadoop(directory: string, version: string): Promise<void> {
+  const resolve = (streaming: string): Promise<void> =>
+    copyDependencies(pomFile, directory, [
       `-Dhadoop.version=${version}`,
       `-Dstreaming.version=${streaming}`,
       // Not every version's HttpFS is a jar in Maven Central, and only the tests need it.
       ...(version === DEFAULT_OPTIONS.version ? ['-Pgateway'] : []),
-      `-DoutputDirectory=${partial}`,
-      '-DincludeScope=runtime',
     ]);
   await resolve(version)
     .catch((error: MavenError) => {
@@ -92,12 +127,10 @@ async function resolveInto(library: string, version: string): Promise<void> {
       return resolve(DEFAULT_OPTIONS.version);
     })
     .catch((error: MavenError) => {
-      const why = error.stdout?.split('\n')[0] || error.message;
-      throw new Error(`Maven could not resolve Hadoop ${version}: ${why}`, { cause: error });
+      throw unresolvedError(`Hadoop ${version}`, error);
     });
   // In 2.10 this hides the older ASM that Jersey needs, and WebHDFS answers 500.
-  if (version.startsWith('2.')) rmSync(join(partial, 'asm-5.0.4.jar'), { force: true });
-  renameSync(partial, library);
+  if (version.startsWith('2.')) rmSync(join(directory, 'asm-5.0.4.jar'), { force: true });
 }
 
 function onPath(program: string, ...more: readonly string[]): string | null {

@@ -1,10 +1,12 @@
 // `npm run hadoop -- up|down|status` manages this checkout's local Hadoop clusters.
 import { parseArgs } from 'node:util';
 import { clear, installSoftware, runningCluster, startCluster, stopCluster } from './cluster.ts';
+import { metastoreLibrary } from './library.ts';
+import { publishMetastore, startMetastore } from './metastore.ts';
 import { DEFAULT_OPTIONS, type ClusterOptions } from './options.ts';
 import type { HadoopCluster } from './state.ts';
 
-const USAGE = `Usage: npm run -s hadoop -- up [--secure] [--ha] [--nodes N] [--version V]
+const USAGE = `Usage: npm run -s hadoop -- up [--secure] [--metastore] [--ha] [--nodes N] [--version V]
        npm run -s hadoop -- status [--secure] [--json]
        npm run -s hadoop -- down
        npm run -s hadoop -- install`;
@@ -16,14 +18,15 @@ async function main([command = '', ...args]: readonly string[]): Promise<number>
     case 'up': {
       const options = {
         secure: FLAG,
+        metastore: FLAG,
         ha: FLAG,
         nodes: { type: 'string', default: String(DEFAULT_OPTIONS.nodes) },
         version: { type: 'string', default: DEFAULT_OPTIONS.version },
       } as const;
-      const { values } = parseArgs({ args, options });
+      const { metastore, ...values } = parseArgs({ args, options }).values;
       if (!/^[1-9]$/.test(values.nodes)) return fail('--nodes must be from 1 to 9', 2);
       if (!/^\d+(\.\d+){2}$/.test(values.version)) return fail('--version must be like 3.5.0', 2);
-      return await up({ ...DEFAULT_OPTIONS, ...values, nodes: Number(values.nodes) });
+      return await up({ ...DEFAULT_OPTIONS, ...values, nodes: Number(values.nodes) }, metastore);
     }
     case 'down': {
       parseArgs({ args });
@@ -34,6 +37,7 @@ async function main([command = '', ...args]: readonly string[]): Promise<number>
     case 'install':
       parseArgs({ args });
       await installSoftware();
+      await metastoreLibrary();
       return 0;
     case 'status': {
       const { secure, json } = parseArgs({ args, options: { secure: FLAG, json: FLAG } }).values;
@@ -44,7 +48,7 @@ async function main([command = '', ...args]: readonly string[]): Promise<number>
   }
 }
 
-async function up(options: ClusterOptions): Promise<number> {
+async function up(options: ClusterOptions, withMetastore: boolean): Promise<number> {
   let isOurs = false;
   const giveUp = async (): Promise<void> => {
     if (isOurs) await clear(options.secure);
@@ -54,8 +58,8 @@ async function up(options: ClusterOptions): Promise<number> {
   }
   const { cluster, started } = await startCluster(options, () => void (isOurs = true));
   if (!started) print('Already running');
-  print(lines(cluster));
-  return 0;
+  if (withMetastore) publishMetastore(await startMetastore(options), cluster);
+  return status(runningCluster(options.secure), false);
 }
 
 function status(cluster: HadoopCluster | null, json: boolean): number {
@@ -82,6 +86,8 @@ function lines(cluster: HadoopCluster): string {
     ...Object.entries(env ?? {}).map(
       ([name, value]) => `${name}=${value}  to run as ${cluster.user}`,
     ),
+    ...Object.entries(cluster.metastores ?? {}).map(([name, { uri }]) => `${uri}  ${name}`),
+    `HADOOP_CONF_DIR=${cluster.conf}  configuration`,
   ].join('\n');
 }
 

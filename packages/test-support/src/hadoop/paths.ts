@@ -14,6 +14,11 @@ export const checkout: string = realpathSync(
 /** The Maven project that lists the jars. */
 export const pomFile: string = fileURLToPath(new URL('../../hadoop/pom.xml', import.meta.url));
 
+/** The Maven project that lists the further jars of Hive's metastore. */
+export const metastorePomFile: string = fileURLToPath(
+  new URL('../../hadoop/metastore-pom.xml', import.meta.url),
+);
+
 /** The class that a secure cluster needs in place of Hadoop's. */
 export const secureIoSource: string = fileURLToPath(
   new URL('../../hadoop/SecureIOUtils.java', import.meta.url),
@@ -40,8 +45,17 @@ export function stateDirectory(secure = false): string {
 
 /** The jar cache of a Hadoop version, shared by all checkouts with the same pom.xml. */
 export function cacheDirectory(version: string): string {
+  return jarDirectory(`hadoop-${version}`, pomFile);
+}
+
+/** The jar cache of Hive's metastore. */
+export function metastoreCacheDirectory(): string {
+  return jarDirectory('metastore', metastorePomFile);
+}
+
+function jarDirectory(name: string, pom: string): string {
   const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
-  return join(cache, 'lisping', `hadoop-${version}-${hashOf(readFileSync(pomFile, 'utf8'))}`);
+  return join(cache, 'lisping', `${name}-${hashOf(readFileSync(pom, 'utf8'))}`);
 }
 
 /** The names of the classes that Hadoop's JVMs load. */

@@ -36,6 +36,20 @@ export interface HadoopCluster {
   /** On a secure cluster, the variables with which a command runs as `user`. */
   readonly env?: Login;
   readonly kerberos?: Realm;
+  /** Those that have been started, by their names in `daemons`. */
+  readonly metastores?: Readonly<Record<string, HiveMetastore>>;
+}
+
+/** A running Hive metastore. */
+export interface HiveMetastore {
+  /** `thrift://host:port`, for LISPING_CATALOG. */
+  readonly uri: string;
+  /** A directory with a hive-site.xml that names this metastore, for HIVE_CONF_DIR. */
+  readonly conf: string;
+  /** The URL of the directory that holds the databases by default. */
+  readonly warehouse: string;
+  /** On a secure cluster, the value for LISPING_CATALOG_PRINCIPAL. */
+  readonly principal?: string;
 }
 
 interface ClusterState {
