@@ -33,7 +33,11 @@ export {
 } from './conf/addresses.ts';
 export { parseCommaList } from './conf/comma-list.ts';
 export type { Configuration } from './conf/configuration.ts';
-export { localConfiguration, missingDirectoryNote, readConfiguration } from './conf/local-configuration.ts';
+export {
+  localConfiguration,
+  missingDirectoryNote,
+  readConfiguration,
+} from './conf/local-configuration.ts';
 export { assertNoToken, redactUrl } from './conf/redact-url.ts';
 export { hadoopUser } from './conf/user.ts';
 export {
@@ -43,5 +47,12 @@ export {
   withKerberosSession,
 } from './security/authenticate.ts';
 export { cancelToken, getToken } from './security/delegation-token.ts';
-export { isKerberosError } from './security/kerberos-error.ts';
+export { GssapiContext } from './security/gssapi.ts';
+export type { GssapiRequest } from './security/gssapi-process.ts';
+export {
+  isKerberosError,
+  kerberosError,
+  noTokenError,
+  rejectedError,
+} from './security/kerberos-error.ts';
 export { resolveUser } from './security/resolve-user.ts';

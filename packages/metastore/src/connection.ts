@@ -3,21 +3,26 @@
 import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { GssapiContext } from '@lisping/hdfs';
 import type { MetastoreSettings } from './settings.ts';
 import { encodeMessage, MESSAGE, readMessage, type Message } from './thrift/binary.ts';
+import { logInWithKerberos } from './thrift/sasl.ts';
 import { framedTransport, socketTransport, type Transport } from './thrift/transport.ts';
 import { MalformedReply, text, textList, type Fields } from './thrift/values.ts';
 
 /** The time limit to connect, and again to log in. It is short, so that a server that hangs delays failover little. */
 const CONNECT_TIMEOUT_MS = 20_000;
 
+type Phase = 'connecting' | 'logging-in' | 'open';
+
 export class Connection {
   readonly server: URL;
   readonly #settings: MetastoreSettings;
   readonly #socket: Socket;
   #transport: Transport;
+  #kerberos: GssapiContext | undefined;
   #sequence = 0;
-  #phase: 'connecting' | 'logging-in' | 'open' = 'connecting';
+  #phase: Phase = 'connecting';
 
   constructor(server: URL, settings: MetastoreSettings) {
     const host = server.hostname.replaceAll(/[[\]]/g, ''); // a URL has an IPv6 address in brackets
@@ -32,7 +37,7 @@ export class Connection {
   }
 
   /** How far the connection has come. */
-  get phase(): 'connecting' | 'logging-in' | 'open' {
+  get phase(): Phase {
     return this.#phase;
   }
 
@@ -45,6 +50,7 @@ export class Connection {
   /** Fails a pending call. */
   close(): void {
     this.#socket.destroy(new Error('the client was closed'));
+    this.#kerberos?.close();
   }
 
   async #open(): Promise<void> {
@@ -58,7 +64,11 @@ export class Connection {
 
   async #logIn(): Promise<void> {
     const { login, isFramed } = this.#settings;
-    if (login.kind === 'kerberos') throw new Error('Kerberos is not supported');
+    if (login.kind === 'kerberos') {
+      this.#kerberos = new GssapiContext(this.server, login.environment);
+      this.#transport = await logInWithKerberos(this.#transport, this.#kerberos, login.principal);
+      return;
+    }
     if (isFramed) this.#transport = framedTransport(this.#transport);
     // The server then accesses files as this user. Like Hive's client, go on if the server declines.
     await this.#exchange('set_ugi', { 1: text(login.user), 2: textList([]) });

@@ -2,19 +2,30 @@
 import { errorMessage, isLispingError, LispingError } from '@lisping/core';
 import type { Connection } from './connection.ts';
 import type { MetastoreSettings } from './settings.ts';
+import { isLoginDemand } from './thrift/sasl.ts';
 import { MalformedReply } from './thrift/values.ts';
 
 export interface Failure extends Pick<Connection, 'server' | 'phase'> {
   readonly error: unknown;
 }
 
-/** Returns one error for the failures of all servers. The connection that came furthest decides its code. */
+/** Returns one error for the failures of all servers. Unless Kerberos has failed, the connection that came furthest decides. */
 export function explainFailures(failures: readonly Failure[], settings: MetastoreSettings): Error {
   const reasons = [...new Set(failures.map(describeFailure))].join(', ');
   const loginError = failures.map(({ error }) => error).find(isLispingError);
   if (loginError !== undefined) return loginError;
   if (failures.some(({ phase }) => phase === 'open'))
     return new LispingError('LISPING_E_METASTORE', `A call to the metastore failed: ${reasons}`);
+  const demand = failures.find(({ error }) => isLoginDemand(error));
+  if (demand !== undefined) {
+    return new LispingError(
+      'LISPING_E_CONFIG',
+      `${demand.server.href} requires a SASL login, but Kerberos is not configured for it`,
+      {
+        hint: "Set HIVE_CONF_DIR to the directory of the cluster's hive-site.xml, or LISPING_CATALOG_PRINCIPAL to the metastore's principal, such as hive/_HOST@REALM. If the cluster has no Kerberos, this port is probably HiveServer2's: the metastore's is usually 9083.",
+      },
+    );
+  }
   if (failures.some(({ phase }) => phase === 'logging-in')) {
     return new LispingError('LISPING_E_METASTORE', `Cannot log in to the metastore: ${reasons}`, {
       hint: loginHint(settings),

@@ -1,15 +1,15 @@
-// Gets a SPNEGO token from the user's ticket cache, and verifies the server's reply. GSSAPI blocks
+// Authenticates to a server with the user's ticket cache, and verifies the server's reply. GSSAPI blocks
 // while it waits for the KDC. It runs in a child process, because Node cannot exit while one of its
 // threads is in a native call (docs/internals/adr/0041-spnego.md).
-import { fork } from 'node:child_process';
-import type { GssapiResult } from './gssapi-process.ts';
+import { fork, type ChildProcess } from 'node:child_process';
+import type { GssapiRequest, GssapiResult } from './gssapi-process.ts';
 import { KDC_TIMED_OUT, KDC_TIMEOUT_MS, kerberosError, noTokenError } from './kerberos-error.ts';
 
 /** Whether the server's reply token proves that the server has the key of its principal. */
 type Verify = (reply: string) => Promise<boolean>;
 
 /**
- * Calls `use` with a token, which is valid for one request to the server at `url`. Returns null if
+ * Calls `use` with a SPNEGO token, which is valid for one request to the server at `url`. Returns null if
  * GSSAPI is not available.
  *
  * @throws LISPING_E_KERBEROS if there is no token, or the child process crashes.
@@ -19,35 +19,77 @@ export async function withToken<T>(
   environment: NodeJS.ProcessEnv,
   use: (token: string, verify: Verify) => Promise<T>,
 ): Promise<T | null> {
-  const child = fork(new URL('./gssapi-process.js', import.meta.url), [url.hostname], {
-    env: environment,
-    execArgv: [],
-    stdio: ['ignore', 'ignore', 'inherit', 'ipc'], // for KRB5_TRACE=/dev/stderr
-  });
-  const kill = (): void => void child.kill('SIGKILL');
-  process.once('exit', kill);
-  // Unlike 'exit', 'close' follows the child's last message.
-  const ended = new Promise<string>((resolve) => {
-    child.on('error', ({ message }) => resolve(message));
-    child.on('close', (code, signal) => resolve(signal ?? `exit code ${code}`));
-  });
-  const nextResult = (): Promise<GssapiResult> =>
-    new Promise((resolve, reject) => {
-      setTimeout(resolve, KDC_TIMEOUT_MS, { kind: 'failed', reason: KDC_TIMED_OUT }).unref();
-      child.once('message', resolve);
-      void ended.then((reason) => reject(crashError(url, reason)));
-    });
+  const context = new GssapiContext(url, environment);
   try {
-    const first = await nextResult();
+    const server = { type: 'service', text: `HTTP@${url.hostname}` } as const;
+    const first = await context.request({ kind: 'start', mechanism: 'spnego', server });
     if (first.kind === 'unavailable') return null;
     if (first.kind === 'failed') throw noTokenError(url, first.reason);
-    return await use(first.token, async (reply) => {
-      child.send(reply);
-      return (await nextResult()).kind === 'ok';
+    return await use(first.bytes.toString('base64'), async (reply) => {
+      const result = await context.request({ kind: 'verify', bytes: Buffer.from(reply, 'base64') });
+      return result.kind === 'ok';
     });
   } finally {
-    process.off('exit', kill);
-    kill();
+    context.close();
+  }
+}
+
+/** A security context with the server at `url`. It keeps the process alive only during a request. */
+export class GssapiContext {
+  readonly url: URL;
+  readonly #child: ChildProcess;
+  #rejectPending: ((error: Error) => void) | undefined;
+  /** Set once the child process can no longer answer. */
+  #failure: Error | undefined;
+
+  constructor(url: URL, environment: NodeJS.ProcessEnv) {
+    this.url = url;
+    this.#child = fork(new URL('./gssapi-process.js', import.meta.url), {
+      env: environment,
+      execArgv: [],
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'], // for KRB5_TRACE=/dev/stderr
+    });
+    this.#child.unref();
+    this.#child.channel?.unref();
+    this.#child.on('error', ({ message }) => this.#fail(crashError(url, message)));
+    // Unlike 'exit', 'close' follows the child's last message.
+    this.#child.on('close', (code, signal) =>
+      this.#fail(crashError(url, signal ?? `exit code ${code}`)),
+    );
+    process.once('exit', this.close);
+  }
+
+  /**
+   * Performs one step. Requests must not overlap.
+   *
+   * @throws LISPING_E_KERBEROS if the KDC does not answer, or the child process crashes.
+   */
+  async request(request: GssapiRequest): Promise<GssapiResult> {
+    if (this.#failure !== undefined) throw this.#failure;
+    const timer = setTimeout(
+      () => this.#fail(noTokenError(this.url, KDC_TIMED_OUT)),
+      KDC_TIMEOUT_MS,
+    );
+    try {
+      return await new Promise((resolve, reject) => {
+        this.#rejectPending = reject;
+        this.#child.once('message', resolve);
+        this.#child.send(request, () => {}); // if the child has ended, 'close' tells why
+      });
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  readonly close = (): void => {
+    process.off('exit', this.close);
+    this.#child.kill('SIGKILL');
+  };
+
+  #fail(error: Error): void {
+    this.#failure ??= error;
+    this.#rejectPending?.(error);
   }
 }
 

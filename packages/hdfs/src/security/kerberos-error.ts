@@ -13,15 +13,28 @@ export function isKerberosError(error: unknown): boolean {
 }
 
 /** An error about the server at `url`. `problem` is the end of a sentence. */
-export function kerberosError({ origin }: URL, problem: string, hint?: string): LispingError {
-  return new LispingError('LISPING_E_KERBEROS', `${origin} requires Kerberos, but ${problem}`, {
-    hint,
-  });
+export function kerberosError(
+  { protocol, host }: URL,
+  problem: string,
+  hint?: string,
+): LispingError {
+  return new LispingError(
+    'LISPING_E_KERBEROS',
+    `${protocol}//${host} requires Kerberos, but ${problem}`,
+    {
+      hint,
+    },
+  );
 }
 
-/** Explains why there is no token for the server. `reason` is the message of GSSAPI. */
-export function noTokenError(url: URL, reason: string): LispingError {
-  const principal = /Server (\S+) not found/.exec(reason)?.[1] ?? `HTTP/${url.hostname}`;
+/** Explains why there is no token for the server. `reason` is the message of GSSAPI for the `requested` principal. */
+export function noTokenError(
+  url: URL,
+  reason: string,
+  requested: string = `HTTP/${url.hostname}`,
+): LispingError {
+  const [service] = requested.split('/');
+  const principal = /Server (\S+) not found/.exec(reason)?.[1] ?? requested;
   if (/expired/i.test(reason)) {
     return kerberosError(url, 'your ticket has expired', 'Run `kinit` to get a new one.');
   }
@@ -36,7 +49,7 @@ export function noTokenError(url: URL, reason: string): LispingError {
     return kerberosError(
       url,
       `the KDC does not know the service principal ${principal}`,
-      "Use the server's full host name, not an IP address or alias. Check a name with `kvno HTTP/HOST`.",
+      `Use the server's full host name, not an IP address or alias. Check a name with \`kvno ${service}/HOST\`.`,
     );
   }
   if (reason === KDC_TIMED_OUT || /Cannot (contact any|find) KDC|Cannot resolve/.test(reason)) {
