@@ -30,6 +30,7 @@ export { startGateway, type HadoopGateway } from './gateway.ts';
 export { onMaster } from './hosts.ts';
 export { hadoopLibrary } from './library.ts';
 export { installLocalRunner } from './local-runner.ts';
+export { publishMetastore, startMetastore } from './metastore.ts';
 export type { ClusterOptions } from './options.ts';
 export { freePorts } from './ports.ts';
 export type { HadoopCluster, HiveMetastore } from './state.ts';

@@ -1,5 +1,7 @@
 // `npm run hadoop -- up|down|status` manages this checkout's local Hadoop clusters.
 import { parseArgs } from 'node:util';
+import { clientVariables, createShop } from '../shop.ts';
+import { listDatabases } from '../warehouse.ts';
 import { clear, installSoftware, runningCluster, startCluster, stopCluster } from './cluster.ts';
 import { metastoreLibrary } from './library.ts';
 import { publishMetastore, startMetastore } from './metastore.ts';
@@ -58,8 +60,16 @@ async function up(options: ClusterOptions, withMetastore: boolean): Promise<numb
   }
   const { cluster, started } = await startCluster(options, () => void (isOurs = true));
   if (!started) print('Already running');
-  if (withMetastore) publishMetastore(await startMetastore(options), cluster);
+  if (withMetastore) await addWarehouse(cluster);
   return status(runningCluster(options.secure), false);
+}
+
+/** Adds a metastore with the guide's example tables, unless the cluster has them. */
+async function addWarehouse(cluster: HadoopCluster): Promise<void> {
+  const metastore = await startMetastore(cluster.options);
+  publishMetastore(metastore, cluster);
+  const databases = await listDatabases(clientVariables(cluster, metastore));
+  if (!databases.includes('shop')) await createShop(cluster, metastore);
 }
 
 function status(cluster: HadoopCluster | null, json: boolean): number {
