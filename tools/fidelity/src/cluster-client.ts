@@ -22,17 +22,33 @@ export interface Printed {
 export const scratch: string = mkdtempSync(join(tmpdir(), 'lisping-clusters-'));
 process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
 
+interface Client extends HadoopCluster {
+  /** Further environment variables. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** Kills the command with SIGKILL. */
+  readonly signal?: AbortSignal;
+}
+
 /** Runs a command as the cluster's user, with the cluster's configuration directory. */
-export function lisping({ env, user, conf }: HadoopCluster, ...args: string[]): Promise<Printed> {
+export function lisping(
+  { env, user, conf, variables, signal }: Client,
+  ...args: string[]
+): Promise<Printed> {
   const options = {
     cwd: scratch,
-    env: { ...process.env, ...(env ?? { HADOOP_USER_NAME: user }), HADOOP_CONF_DIR: conf },
+    env: {
+      ...process.env,
+      ...(env ?? { HADOOP_USER_NAME: user }),
+      HADOOP_CONF_DIR: conf,
+      ...variables,
+    },
     timeout: JOB_WITHIN_MS,
   };
   return new Promise<string>((resolve, reject) => {
-    execFile(process.execPath, [BIN, ...args, '--json'], options, (error, stdout) =>
+    const child = execFile(process.execPath, [BIN, ...args, '--json'], options, (error, stdout) =>
       stdout === '' && error !== null ? reject(error) : resolve(stdout),
     );
+    signal?.addEventListener('abort', () => child.kill('SIGKILL'));
   }).then((stdout) => JSON.parse(stdout) as Printed); // the documented --json output
 }
 

@@ -2,6 +2,7 @@
 // docs/deploy/hadoop.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run starts a cluster of its
 // own, and compares the bytes and counters of a word count with those of `lisping run`.
 // The NAME `three-workers` loads and updates a table instead: see on-three-workers.ts.
+// The NAME `warehouse` loads a table of Hive by name: see on-warehouse.ts.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -24,8 +25,10 @@ import {
 } from '@lisping/test-support/hadoop';
 import { partsIn } from './case-runner.ts';
 import { lisping, scratch, writeInput, type Printed } from './cluster-client.ts';
+import { loadWarehouse } from './on-warehouse.ts';
 
 const THREE_WORKERS = 'three-workers';
+const WAREHOUSE = 'warehouse';
 const POLL_MS = 500;
 
 interface Scenario {
@@ -60,7 +63,7 @@ function onVersion(version: string): Scenario {
   assert.match(
     version,
     /^\d+(\.\d+){2}$/,
-    `NAME is a version or one of ${[...Object.keys(SCENARIOS), THREE_WORKERS].join(', ')}`,
+    `NAME is a version or one of ${[...Object.keys(SCENARIOS), THREE_WORKERS, WAREHOUSE].join(', ')}`,
   );
   return { cluster: { version }, maps: 2, check: failureIsExplained };
 }
@@ -186,10 +189,17 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 }
 writeFileSync(join(scratch, 'job.ts'), JOB);
 
-const defaults = [...Object.keys(SCENARIOS), '3.5.0', ...(secure ? [] : [THREE_WORKERS])];
+const defaults = [
+  ...Object.keys(SCENARIOS),
+  '3.5.0',
+  WAREHOUSE,
+  ...(secure ? [] : [THREE_WORKERS]),
+];
 for (const name of positionals.length > 0 ? positionals : defaults) {
   try {
-    await (name === THREE_WORKERS ? runOnThreeWorkers() : runScenario(name));
+    if (name === THREE_WORKERS) await runOnThreeWorkers();
+    else if (name === WAREHOUSE) await loadWarehouse(secure);
+    else await runScenario(name);
     process.stdout.write(`${name}: equal\n`);
   } catch (error) {
     process.stdout.write(`${name}: FAILED: ${String(error)}\n`);
