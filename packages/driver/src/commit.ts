@@ -60,13 +60,14 @@ export async function commitJob<P extends { readonly name: string }>(
   parts: readonly P[],
 ): Promise<CommitResult<P>> {
   const partitions = await committer.commitJob();
-  const { commit, commits, warnings = [] } = committer;
+  const { commit, commits, metastore, warnings = [] } = committer;
   const skipped = Object.entries(commits ?? { '': commit }).filter(([, each]) => each?.isDuplicate);
   return {
     parts: parts.filter(({ name }) => !skipped.some(([member]) => isWithin(name, member))),
     ...(partitions && { partitions }),
     ...(commit && { commit }),
     ...(commits && { commits }),
+    ...(metastore && { metastore }),
     warnings,
   };
 }

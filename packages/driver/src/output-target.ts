@@ -1,5 +1,6 @@
-// Opens the output of a run, for every host. An output is a plain directory, a lake table (Delta Lake or Iceberg), or a
-// lake table for each member of `outputs()`. They commit differently, and this is the only place that tells them apart.
+// Opens the output of a run, for every host. An output is a plain directory, a Hive table, a lake table (Delta Lake or
+// Iceberg), or a lake table for each member of `outputs()`. They commit differently, and this is the only place that
+// tells them apart.
 import {
   LispingError,
   shellQuote,
@@ -18,6 +19,8 @@ import {
   type FileRef,
   type FileSystem,
   type Location,
+  type Metastore,
+  type OutputLayout,
   type OverwriteOptions,
   type TableCommits,
   type WriteMode,
@@ -25,10 +28,11 @@ import {
 import type { TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from './input-request.ts';
 import type { ResolvedInputs } from './inputs.ts';
-import { assertDirectoryFitsMode } from './old-rows/directory.ts';
+import { assertDirectoryFitsMode, readsDirectory } from './old-rows/directory.ts';
 import { assertFitsMode } from './old-rows/rules.ts';
 import { traceOldRows } from './old-rows/trace.ts';
 import { outputLayouts } from './output-layouts.ts';
+import { digestRun } from './run-digest.ts';
 import type { RunSettings } from './settings.ts';
 import { isLakeScan } from './table-inputs.ts';
 import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } from './update.ts';
@@ -49,9 +53,9 @@ export interface OutputTarget extends OutputKind {
 export interface OutputPlan {
   /** The location of the output's directory. */
   readonly root: string;
-  /** For lake tables: what the writing tasks need to know, by the name of the member, or by '' for a single table. */
+  /** For tables: what the writing tasks need to know, by the name of the member, or by '' for a single table. */
   readonly targets?: Readonly<Record<string, TableTarget>>;
-  /** The locations of the lake tables' directories. */
+  /** The locations of the tables' directories. */
   readonly tableRoots?: readonly string[];
   readonly warnings: readonly Warning[];
   /** The names of the inputs with a file that the commit may replace. */
@@ -59,6 +63,8 @@ export interface OutputPlan {
   readonly update?: UpdateSummary;
   /** Present if an update rewrites only these files, and keeps the table's others. */
   readonly changedFiles?: ChangedFiles;
+  /** Present if the same command has committed to a Hive table, and then failed. Call it instead of running a pass. */
+  readonly completeEarlierRun?: (() => Promise<TableCommits>) | undefined;
   /** Creates the committer that publishes the output. A resumed run passes the `runId` of the run that it continues. */
   createCommitter(runId?: string): Committer;
 }
@@ -69,6 +75,8 @@ interface OpenOptions
     Omit<CommitterOptions, 'mode'>,
     Pick<TableOutputOptions, 'mode' | 'addColumns' | 'environment'> {
   readonly settings: RunSettings;
+  /** The hash of the job file's code, if the program has a file. */
+  readonly programHash?: string | undefined;
   /** Called if a plain directory cannot be opened, so that the caller can throw its own error instead. */
   readonly onDirectoryError?: ((error: unknown) => never) | undefined;
 }
@@ -91,6 +99,8 @@ export async function openOutput(
   if (mode.kind === 'update' && hasMembers) throw updateOfMembersError();
   await assertNoVersion(files, location);
   const context = { files, location, mode, settings: options.settings, program };
+  const metastore = isTableName(location) ? await files.openMetastore?.() : null;
+  if (metastore) return await openHiveTable(context, metastore, options);
   const tableOptions = { ...options, program: program.facts.name };
   if (await hasMemberTables(context, options)) return await openMemberTables(context, tableOptions);
   if (options.delta === true || isTableName(location) || (await isDeltaTable(files, location))) {
@@ -121,7 +131,7 @@ export async function openOutput(
     newLakeTables: [],
     mode,
     duplicate: null,
-    plan: async (inputs) => planDirectory(committer, { mode, program, inputs }),
+    plan: async (inputs) => planDirectory(committer, outputLayouts(program.passes), { ...context, inputs }),
   };
 }
 
@@ -174,6 +184,32 @@ async function openMemberTables(
   };
 }
 
+async function openHiveTable(
+  context: OutputContext,
+  metastore: Metastore,
+  options: OpenOptions,
+): Promise<OutputTarget> {
+  const { files, location, mode, program } = context;
+  const { HiveOutput } = await import('@lisping/tables');
+  const layouts = outputLayouts(program.passes);
+  const table = await HiveOutput.open(files, location, { ...options, metastore, layouts });
+  return {
+    kind: 'Hive table',
+    newLakeTables: [],
+    mode,
+    duplicate: null,
+    async plan(inputs) {
+      const run = { ...context, inputs, programHash: options.programHash };
+      const { committer, layout, target, completeEarlierRun } = await table.plan({
+        readsTable: readsDirectory(inputs, table.root),
+        digest: digestRun(run, table.root),
+      });
+      const plan = planDirectory(committer, [layout], run);
+      return { ...plan, targets: { '': target }, tableRoots: [table.root], completeEarlierRun };
+    },
+  };
+}
+
 async function planLakeTable(table: TableOutput, context: PlanContext): Promise<OutputPlan> {
   const { files, location, mode, settings, program, inputs } = context;
   const { newTables = [] } = inputs;
@@ -203,15 +239,16 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
 
 function planDirectory(
   committer: Committer,
-  { mode, program, inputs }: Pick<PlanContext, 'mode' | 'program' | 'inputs'>,
+  layouts: readonly OutputLayout[],
+  { location, mode, program, inputs }: PlanContext,
 ): OutputPlan {
   const root = committer.location;
   const rewrittenInputs = inputsWith(
     inputs,
-    createReplacementTest(root, mode, outputLayouts(program.passes)),
+    createReplacementTest(root, mode, layouts),
   );
   const plan = { root, warnings: [], rewrittenInputs, createCommitter: () => committer };
-  assertDirectoryFitsMode(program, inputs, mode, root);
+  assertDirectoryFitsMode(program, inputs, mode, root, location);
   if (mode.kind !== 'update') return plan;
   return { ...plan, update: { rewritesAll: true, reason: 'the table is a plain directory' } };
 }

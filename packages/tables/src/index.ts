@@ -11,4 +11,6 @@ export type { Table, TableFiles, TableKind } from './table.ts';
 export { listVersions, openToChange } from './upkeep/open.ts';
 export { restore, type RestoreResult } from './upkeep/restore.ts';
 export { vacuum, type VacuumResult, type VacuumRules } from './upkeep/vacuum.ts';
+export { HiveOutput } from './hive/output/output.ts';
+export { repairHiveTable } from './hive/output/repair.ts';
 export { MemberTables } from './write/members.ts';

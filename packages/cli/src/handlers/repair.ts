@@ -1,5 +1,5 @@
 // Implements `lisping repair`.
-import { FileSystems, repairTable, toLocation, type RepairOptions } from '@lisping/io';
+import { FileSystems, isTableName, repairTable, toLocation, type Location, type RepairOptions, type RepairResult } from '@lisping/io';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -12,10 +12,17 @@ export async function repair(path: string, flags: RepairOptions, io: CommandIO):
   const files = new FileSystems(connector(fileSystemSettings(options), onNotice));
   try {
     const result = await inSession(options, () =>
-      repairTable(files, location, { ...flags, onNotice }),
+      repairAt(files, location, { ...flags, onNotice }),
     );
     return success({ ...result }, formatRepair(result));
   } finally {
     await files.close();
   }
+}
+
+async function repairAt(files: FileSystems, location: Location, options: RepairOptions): Promise<RepairResult> {
+  const metastore = isTableName(location) ? await files.openMetastore() : null;
+  if (metastore === null) return await repairTable(files, location, options);
+  const { repairHiveTable } = await import('@lisping/tables');
+  return await repairHiveTable(files, metastore, location, options);
 }

@@ -77,6 +77,8 @@ export interface TableTarget {
   /** The columns that the files may have. */
   readonly columns: readonly TableColumn[];
   readonly partitions: readonly PartitionField[];
+  /** The characters that the names of directories have without an escape. [default: `ascii`] */
+  readonly alphabet?: 'ascii' | 'unicode';
 }
 
 export function isTableFile(place: FilePlace | undefined): place is TableFile {

@@ -20,17 +20,18 @@ interface OwnPath {
   readonly path: string;
 }
 
-/** @throws `LISPING_E_USAGE` if the mode could lose or repeat old rows of the directory `root`. */
+/** @throws `LISPING_E_USAGE` if the mode could lose or repeat old rows of the directory `root`, which errors call `name`. */
 export function assertDirectoryFitsMode(
   program: ProgramOutline,
   inputs: ResolvedInputs,
   mode: WriteMode,
   root: string,
+  name: string,
 ): void {
   if (!isLoad(mode)) return;
   if (mode.kind === 'update' && program.kind !== 'dataset')
     throw refusalError({
-      message: `Cannot use --update: a job() may drop rows of ${root}, which would be deleted`,
+      message: `Cannot use --update: a job() may drop rows of ${name}, which would be deleted`,
       remedy: 'Write a dataset program, with updateWhere(), merge() or filter().',
     });
   const own = findOwnPaths(inputs, root);
@@ -39,9 +40,14 @@ export function assertDirectoryFitsMode(
       own.filter(({ path }) => isWithin(path, directory)).map(({ input }) => input),
     );
     const rows = traceOldRows(program.facts.rowFlow, directory, [...tableInputs]);
-    assertFitsMode(rows, mode, childOf(root, directory));
-    if (mode.kind === 'update') assertNoneOnlyConsulted(own, rows.inputs, root);
+    assertFitsMode(rows, mode, childOf(name, directory));
+    if (mode.kind === 'update') assertNoneOnlyConsulted(own, rows.inputs, name);
   }
+}
+
+/** Returns true if one of the inputs is the directory `root`, or a part of it. */
+export function readsDirectory(inputs: ResolvedInputs, root: string): boolean {
+  return findOwnPaths(inputs, root).length > 0;
 }
 
 /** An input has no files if the directory is new, or if the filters skip all its partitions, but it still counts. */

@@ -12,6 +12,7 @@ import { outputOf, type Column } from '../schema/schema.ts';
 import { childrenOf, isScalar, type Field, type ScalarType } from '../types/column-type.ts';
 import { PORTABLE_PRECISION } from '../types/decimal.ts';
 import { createHiveStorage } from './output-values.ts';
+import { fitToHiveTable } from './target.ts';
 
 /**
  * Returns the output half of `hive()`. `timeZone` must be valid. A schema that can be read but not written is refused
@@ -19,7 +20,7 @@ import { createHiveStorage } from './output-values.ts';
  */
 export function hiveOutput(columns: readonly Column[], timeZone: string | undefined): OutputFormat {
   const dialect = createDialect(timeZone);
-  return outputOf('hive', columns, (output) => {
+  const inDirectory = outputOf('hive', columns, (output) => {
     const format = parquetOutput(output, dialect);
     return {
       ...format,
@@ -29,6 +30,8 @@ export function hiveOutput(columns: readonly Column[], timeZone: string | undefi
       },
     };
   });
+  return {
+...inDirectory, into: (target) => fitToHiveTable(columns, target, (output) => parquetOutput(output, dialect)) };
 }
 
 function createDialect(timeZone: string | undefined): WriterDialect {

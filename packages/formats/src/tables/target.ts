@@ -18,25 +18,36 @@ const DATE_IN_MICROSECONDS: ScalarType<Date> = {
   parquet: { ...TIMESTAMP.parquet, store: (value) => BigInt(value.getTime()) * 1000n },
 };
 
+/** How a kind of table matches and stores the fields of a program. */
+interface FitRules {
+  readonly findColumn: (columns: readonly TableColumn[], name: string) => TableColumn | undefined;
+  readonly fitScalar: (type: ScalarType, column: TableColumn) => ScalarType;
+}
+
+const LAKE_RULES: FitRules = {
+  findColumn: (columns, name) => columns.find((column) => column.name === name),
+  fitScalar: (type) => (type === DATE ? DATE_IN_MICROSECONDS : type),
+};
+
 /** Returns the columns that a table's files hold, with its field ids. The committer has checked their types. */
 export function fitToTable(fields: readonly Field[], { columns }: TableTarget): OutputColumns {
   const isStored = ({ name }: Field): boolean => columns.some((column) => column.name === name);
   return {
-    columns: fields.filter(isStored).map((field) => fitField(field, columns)),
+    columns: fields.filter(isStored).map((field) => fitField(field, columns, LAKE_RULES)),
     inPath: fields.filter((field) => !isStored(field)).map(({ name }) => name),
   };
 }
 
-/** The parts of a list or a map have the same names in a schema and in a table. */
-function fitField(field: Field, columns: readonly TableColumn[]): Field {
-  const column = columns.find(({ name }) => name === field.name);
+/** Fits a field to its column. The parts of a list or a map have the same names in a schema and in a table. */
+export function fitField(field: Field, columns: readonly TableColumn[], rules: FitRules): Field {
+  const column = rules.findColumn(columns, field.name);
   assert(column !== undefined, 'the table has every field that is written');
-  const fit = (part: Field): Field => fitField(part, column.children ?? []);
+  const fit = (part: Field): Field => fitField(part, column.children ?? [], rules);
   const withType = (type: Field['type']): Field => ({ ...field, type, id: column.id });
   const { type } = field;
   switch (type.kind) {
     case 'scalar':
-      return withType(type === DATE ? DATE_IN_MICROSECONDS : type);
+      return withType(rules.fitScalar(type, column));
     case 'list':
       return withType({ ...type, item: fit(type.item) });
     case 'map':
@@ -63,21 +74,22 @@ interface Partitioner {
 }
 
 /**
- * `type` is that of the field's column in the program's schema. The names of the directories are ASCII, since Spark's
+ * `type` is that of the field's column in the program's schema. A lake table's directories are ASCII, since Spark's
  * VACUUM takes a live file for an orphan, and deletes it, if its path in a Delta Lake log has escaped UTF-8.
  */
 export function partitionerOf(
   { name, transform }: PartitionField,
   type: string | undefined,
+  alphabet: TableTarget['alphabet'] = 'ascii',
 ): Partitioner {
   if (transform === 'identity')
-    return { valueOf: (value) => value, nameOf: createPartitionNamer({ name, type }, 'ascii') };
+    return { valueOf: (value) => value, nameOf: createPartitionNamer({ name, type }, alphabet) };
   return {
     valueOf(value) {
       const text = isDate(value) ? TIMESTAMP.fromValue(value) : value;
       // The writer of the file refuses any value that is not a time.
       return typeof text === 'string' && text !== '' ? periodOf(text, transform) : null;
     },
-    nameOf: createPartitionNamer({ name, type: 'string?' }, 'ascii'),
+    nameOf: createPartitionNamer({ name, type: 'string?' }, alphabet),
   };
 }

@@ -12,6 +12,7 @@ import {
   type ResolvedInputs,
   type RunRequest,
 } from '@lisping/driver';
+import type { TableCommits } from '@lisping/io';
 import { createContext, type Caller, type Context } from './context.ts';
 import { createEngines, type Engines } from './create-engines.ts';
 import { CLUSTER } from './engine.ts';
@@ -170,17 +171,15 @@ export class Submission {
 
     const target = await openOutputOf(context);
     const result = { output: options.output, via: route.via };
+    const skip = (commits: TableCommits): SubmitResult => ({
+...withPlaces(summarizeSkippedRun(options.outline), []), ...result, parts: [], ...commits });
     // A table that already has an append of this name must not get it twice, so the result is that earlier commit.
     if (target.duplicate)
-      return {
-        ...withPlaces(summarizeSkippedRun(options.outline), []),
-        ...result,
-        parts: [],
-        ...target.duplicate,
-      };
+return skip(target.duplicate);
     const memory = taskMemory(route.configuration, context.launcher.memoryMax);
     const planned = await prepare(context, target, memory);
-    const { inputs } = planned;
+    const { inputs, plan } = planned;
+    if (plan.completeEarlierRun) return skip(await plan.completeEarlierRun());
     for (const { message } of inputs.warnings ?? []) onNote(message);
     const node = options.shipNode ? await shipNode(context.hdfs, route.user, stop) : null;
     const destination = await setUpOutput(context, planned, memory);

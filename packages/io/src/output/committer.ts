@@ -38,12 +38,24 @@ export interface TableCommit {
   readonly isDuplicate: boolean;
 }
 
-/** What a run has committed, if its output consists of Delta Lake or Iceberg tables. */
+/** What a run has changed in a Hive metastore. */
+export interface MetastoreChanges {
+  /** The number of partitions that the run has written, and added to the metastore or updated there. */
+  readonly registered: number;
+  /** The number of replaced partitions that have got no rows, and so were dropped. */
+  readonly dropped: number;
+  /** True if the same command had already committed the files, so that this run has only registered them. */
+  readonly isOfEarlierRun: boolean;
+}
+
+/** What a run has committed, if its output consists of tables. */
 export interface TableCommits {
-  /** Present if the output is one such table. */
+  /** Present if the output is one Delta Lake or Iceberg table. */
   readonly commit?: TableCommit | undefined;
   /** Present if the members of `outputs()` are such tables: the commit to each, by its name. */
   readonly commits?: Readonly<Record<string, TableCommit>> | undefined;
+  /** Present if the output is a Hive table, by its name. */
+  readonly metastore?: MetastoreChanges | undefined;
 }
 
 /** What an engine needs in order to commit an output, be it a directory or a table. See `OutputCommitter`. */

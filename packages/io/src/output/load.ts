@@ -60,6 +60,8 @@ export class Load {
   readonly layouts: readonly OutputLayout[];
   /** The partitions that the user has named, or null unless the mode is `replace-named`. */
   readonly named: NamedPartitions | null;
+  /** Whether the options have a `tableName`. */
+  readonly isInMetastore: boolean;
   readonly #files: FileSystem;
   readonly #location: string;
   readonly #target: TableOutput;
@@ -98,6 +100,7 @@ export class Load {
     this.#target = tableOf(location);
     this.#options = options;
     this.layouts = layouts;
+    this.isInMetastore = options.tableName !== undefined;
     this.named = namedPartitionsOf(options.mode, layouts);
   }
 
@@ -159,11 +162,12 @@ export class Load {
     for (const directory of isLoad(mode) ? whole : []) {
       const isRewritten = this.rewrites(directory);
       const below = keepsPartitions(mode) ? 'refuse' : 'skip';
-      await listReplaceable(files, location, directory, { partitions: below, isRewritten });
+      await listReplaceable(files, location, directory, { partitions: below, isRewritten, isInMetastore: this.isInMetastore });
     }
     for (const layout of this.layouts) {
       if (mode.kind === 'update') assertKeepsPartitioning(location, layout, own?.existing ?? []);
-      if (layout.schema !== undefined)
+      if (this.isInMetastore) this.#planNaming(layout, partitions, '');
+      else if (layout.schema !== undefined)
         await this.#planOutput({ ...layout, schema: layout.schema }, partitions);
     }
     this.#assertNoOutputDropped();
@@ -188,7 +192,7 @@ export class Load {
     const { named } = this;
     const replaceable = named ? partitions.flatMap((path) => named.find(path) ?? []) : partitions;
     await own.takeSnapshot([...whole, ...new Set(replaceable)]);
-    for (const directory of whole) if (own.reaches(directory)) await own.assertCovers(directory);
+    for (const directory of whole) if (own.reaches(directory)) await own.assertCovers(directory, this.#options.tableName);
     this.#own = own;
   }
 
@@ -212,18 +216,24 @@ export class Load {
     if (!overwriteSchema) sample ??= await fit.checkOneOf(existing);
     if (sample !== null) fit.checkCompression(sample);
     if (overwriteSchema) sample ??= await fit.findSameFormat(existing);
-    const known = isWhole
-      ? existing.flatMap(({ path }) => partitionOfFile(path) ?? [])
-      : partitions;
     const isText = layout.schema.format !== 'parquet';
+    const suffix = sample !== null && isText ? suffixesOf(sample.path).format : '';
+    this.#planNaming(layout, partitions, suffix);
+    this.#outputs.push({ layout, fit, replacesTable });
+  }
+
+  /** Spells an output's directories like the table's `partitions`, or like those that the run rewrites. */
+  #planNaming(layout: OutputLayout, partitions: readonly string[], suffix: string): void {
+    const known = keepsPartitions(this.#options.mode)
+      ? partitions
+      : (this.#own?.existing ?? []).flatMap(({ path }) => partitionOfFile(path) ?? []);
     this.#namings.set(layout.directory, {
-      suffix: sample !== null && isText ? suffixesOf(sample.path).format : '',
+      suffix,
       spellings: findSpellings(
         layout,
         known.filter((path) => isWithin(path, layout.directory)),
       ),
     });
-    this.#outputs.push({ layout, fit, replacesTable });
   }
 
   /**

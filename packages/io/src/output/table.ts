@@ -17,6 +17,8 @@ export const LOCK = '_lisping.lock';
 export const SOCKET_PREFIX = '_lisping.socket-';
 export const INTENT = '_lisping.intent';
 export const COMMIT_PREFIX = '_lisping.commit-';
+/** Starts the name of a file that a run commits with its data, and deletes once a Hive metastore knows that data. */
+export const UNREGISTERED_PREFIX = '_lisping-unregistered-';
 
 /** An output directory, as a part of a table. An output without partitions is a table of its own. */
 export interface TableOutput {

@@ -9,7 +9,7 @@ import {
   type Counters,
 } from '@lisping/core';
 import type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
-import type { PartitionChanges, ReplacedDirectory, TableCommit } from '@lisping/io';
+import type { MetastoreChanges, PartitionChanges, ReplacedDirectory, TableCommit } from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
 import type { JoinSummary, PassOperator } from '@lisping/driver';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
@@ -40,6 +40,11 @@ export function formatJobSummary(
     const text = `${result.output} already has a change with this name, so nothing was written. If another tool has rolled that change back, choose a new name`;
     return `${title}${successBadge('DONE', warnings, output)} ${text}\n`;
   }
+  if (result.metastore?.isOfEarlierRun === true) {
+    const text = `An earlier run of this command has committed its files to ${result.output}, so this run has only registered them`;
+    const rows = metastoreRows(result.metastore, output);
+    return title + [...rows, `${successBadge('DONE', warnings, output)} ${text}`, ''].join('\n');
+  }
   const lines = [
     ...partLines(parts, output),
     '',
@@ -51,6 +56,7 @@ export function formatJobSummary(
       : []),
     ...commitRows(commits, output),
     ...(result.partitions === undefined ? [] : partitionRows(result.partitions, output)),
+    ...(result.metastore === undefined ? [] : metastoreRows(result.metastore, output)),
   ];
   if (passes.length > 1 || joins.length > 0) {
     const indexes = new Set([
@@ -103,6 +109,12 @@ function commitRows(commits: readonly [string, TableCommit][], output: Output): 
       row('History', ['Older versions still hold the removed rows, until a vacuum'], output),
     );
   return rows;
+}
+
+function metastoreRows({ registered, dropped }: MetastoreChanges, output: Output): string[] {
+  if (registered + dropped === 0) return [];
+  const counts = [`${plural(registered, 'partition')} registered`, `${formatCount(dropped)} dropped`];
+  return [row('Metastore', counts, output)];
 }
 
 function partitionRows(changes: PartitionChanges, output: Output): string[] {

@@ -1,0 +1,251 @@
+// Loads Hive tables by name, with a metastore in memory and files on the disk.
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { LispingError } from '@lisping/core';
+import { outputs, read } from '@lisping/dataset';
+import { withSettings } from '@lisping/driver';
+import { hive, jsonLines, parquet, type Schema } from '@lisping/formats';
+import { localFileSystem, parseWriteMode, toLocation } from '@lisping/io';
+import { run, type RunOptions } from '@lisping/runtime';
+import { listVersions, repairHiveTable } from '@lisping/tables';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import {
+  MemoryMetastore,
+  STORED_AS,
+  type TableDefinition,
+} from '../../../tables/test/support/memory-metastore.ts';
+import { RUNNING_COPY } from '../../src/running-copy.ts';
+
+const NAME = 'table://shop.sales';
+const DAILY = { columns: { id: 'int' }, partitionBy: { dt: 'string' } };
+const SCHEMA = { id: 'int32', dt: 'string?' } as const;
+const WRITTEN = { overwritePartitions: 'written' } as const;
+const ALL = { overwritePartitions: 'all' } as const;
+const UPDATE = { input: NAME, output: NAME, update: true };
+
+const DOUBLE = read('sales', hive({ schema: SCHEMA }))
+  .map(({ id, dt }) => ({ id: id * 2, dt: `${dt}2` }))
+  .write(hive({ schema: SCHEMA }), { partitionBy: ['dt'] });
+
+const days = (ids: Record<string, number>) => Object.entries(ids).map(([dt, id]) => ({ id, dt }));
+
+const failure = (code: string, message: RegExp): object => ({
+  code: `LISPING_E_${code}`,
+  message: expect.stringMatching(message),
+});
+
+function createTable(
+  definition: TableDefinition = DAILY,
+  schema: Schema = SCHEMA,
+  partitionBy = Object.keys(definition.partitionBy ?? {}),
+) {
+  const warehouse = mkdtempSync(join(tmpdir(), 'lisping-hive-'));
+  onTestFinished(() => rmSync(warehouse, { recursive: true }));
+  const root = toLocation(join(warehouse, 'sales'));
+  const metastore = new MemoryMetastore(root, definition);
+  const files = { ...localFileSystem, openMetastore: async () => metastore };
+  const execute = (program: object | string, options: RunOptions) =>
+    run(
+      program,
+      { ...withSettings(options), mode: parseWriteMode(options, options.output ?? '-') },
+      { running: RUNNING_COPY, connector: () => async () => files },
+    );
+  const put = (path: string, text: string): string => {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text);
+    return join(root, path);
+  };
+  const load = (rows: readonly object[], flags: RunOptions = {}) => {
+    const input = put('../rows.jsonl', rows.map((row) => `${JSON.stringify(row)}\n`).join(''));
+    const options = partitionBy.length > 0 ? { partitionBy } : {};
+    const program = read('rows', jsonLines({ schema })).write(hive({ schema }), options);
+    return execute(program, { input, output: NAME, ...flags });
+  };
+  const query = async (dataset: object = read('sales', hive({ schema })), input = NAME) => {
+    const results = await execute(dataset, { input });
+    const rows: unknown[] = [];
+    if (Symbol.asyncIterator in results) for await (const row of results) rows.push(row);
+    return rows;
+  };
+  const loseRegistration = (): void => {
+    const error = new LispingError('LISPING_E_METASTORE', 'The connection has broken');
+    vi.spyOn(metastore, 'registerPartitions').mockRejectedValueOnce(error);
+  };
+  const names = () => [...metastore.partitions.keys()].sort();
+  return { root, files, metastore, execute, put, load, query, names, loseRegistration };
+}
+
+test('a run without a flag fills only an empty table', async () => {
+  const { put, load, query, names } = createTable();
+  put('_SUCCESS', '');
+  const rows = [{ id: 1, dt: null }, ...days({ 'é/x': 2 })];
+  expect((await load(rows)).metastore).toMatchObject({ registered: 2, dropped: 0 });
+  expect(names()).toEqual(['dt=__HIVE_DEFAULT_PARTITION__', 'dt=é%2Fx']);
+  for (const flags of [{}, { overwrite: true }])
+    await expect(load([], flags)).rejects.toMatchObject(failure('OUTPUT_EXISTS', /shop.sales/));
+  expect(await query()).toEqual(rows);
+});
+
+test('a load replaces a partition of text, and registers no directory that it has not written', async () => {
+  const { metastore, put, load, query } = createTable();
+  for (const day of ['a', 'b', 'dropped']) put(`dt=${day}/000000_0`, '1\n');
+  for (const day of ['a', 'b']) metastore.addPartition([day], STORED_AS.text);
+  await load(days({ b: 2, c: 3 }), WRITTEN);
+  expect(await query()).toEqual(days({ a: 1, b: 2, c: 3 }));
+  expect((await load(days({ c: 4 }), ALL)).metastore).toMatchObject({ registered: 1, dropped: 2 });
+  expect(await query()).toEqual(days({ c: 4 }));
+});
+
+test('a named year keeps the spelling of its months, and drops those without rows', async () => {
+  const { root, metastore, put, load, names } = createTable(
+    { ...DAILY, partitionBy: { y: 'int', m: 'tinyint' } },
+    { id: 'int32', Y: 'int32', m: 'int32' },
+    ['Y', 'm'],
+  );
+  for (const path of ['y=1/m=01', 'y=2/m=01', 'y=2/m=02', 'y=2/m=03']) put(`${path}/000000_0`, '1');
+  metastore.addPartition(['1', '01']);
+  metastore.addPartition(['2', '01']);
+  metastore.addPartition(['2', '02']);
+  metastore.addPartition(['2', '3'], { location: `file://${root}/y=2/m=03` });
+  await load([2, 3, 4].map((m) => ({ id: 1, Y: 2, m })), { overwritePartitions: ['y=2'] });
+  expect(names()).toEqual(['y=1/m=01', 'y=2/m=02', 'y=2/m=3', 'y=2/m=4']);
+  expect(readdirSync(`${root}/y=2`)).toEqual(['m=02', 'm=03', 'm=4']);
+  await expect(load([{ id: 1, Y: 2, m: 128 }], WRITTEN)).rejects.toMatchObject(failure('VALUE', /TINYINT/));
+});
+
+test("the directories of Spark's own table keep their case", async () => {
+  const properties = {
+    'spark.sql.sources.provider': 'parquet',
+    'spark.sql.partitionProvider': 'catalog',
+    'spark.sql.sources.schema.partCol.0': 'Dt',
+  };
+  const { root, load, query } = createTable({ ...DAILY, properties });
+  for (const id of [1, 2]) await load(days({ a: id }), WRITTEN);
+  expect(readdirSync(root)).toContain('Dt=a');
+  expect(await query()).toEqual(days({ a: 2 }));
+});
+
+test('--overwrite replaces the files of any writer, but no foreign directory', async () => {
+  const { root, metastore, put, load, query } = createTable({ columns: { id: 'int' } }, { id: 'int32' });
+  for (const path of ['4f_data.0.parq', 'HIVE_UNION_SUBDIR_1/000000_0', 'other/000000_0']) put(path, '1');
+  await expect(load([])).rejects.toMatchObject(failure('OUTPUT_EXISTS', /shop.sales/));
+  await expect(load([], { overwrite: true })).rejects.toMatchObject(failure('OUTPUT_EXISTS', /other/));
+  rmSync(`${root}/other`, { recursive: true });
+  await load([{ id: 2 }], { overwrite: true });
+  expect(await query()).toEqual([{ id: 2 }]);
+  expect(metastore.calls).toContain('clearStatistics');
+  await load([], { overwrite: true });
+  expect(await query()).toEqual([]);
+});
+
+test("the files have the table's columns in its order, and only values that its types hold", async () => {
+  const { root, load, query } = createTable(
+    { columns: { code: 'varchar(2)', seen: 'timestamp', sizes: 'array<smallint>' } },
+    { Sizes: ['int32'], code: 'string' },
+  );
+  await expect(load([{ Sizes: [32_768], code: '' }])).rejects.toMatchObject(failure('VALUE', /SMALLINT/));
+  await expect(load([{ Sizes: [], code: 'abc' }])).rejects.toMatchObject(failure('VALUE', /VARCHAR/));
+  await load([{ Sizes: [-32_768], code: '😀😀' }]);
+  const stored = read('sales', parquet()).map((row) => JSON.stringify(row));
+  expect(await query(stored, root)).toEqual(['{"code":"😀😀","seen":null,"Sizes":[-32768]}']);
+});
+
+test.each<[Partial<TableDefinition>, string, RegExp]>([
+  [{ storage: STORED_AS.orc }, 'FORMAT', /ORC/],
+  [{ storage: { buckets: 4 } }, 'FORMAT', /buckets/],
+  [{ storage: { hasSkewDirectories: true } }, 'FORMAT', /skewed/],
+  [{ properties: { 'spark.sql.sources.schema.numBuckets': '4' } }, 'FORMAT', /buckets/],
+  [{ properties: { table_type: 'ICEBERG', metadata_location: '/a.json' } }, 'FORMAT', /Iceberg/],
+  [{ columns: { id: 'bigint' } }, 'MISMATCH', /bigint in the column "id"/],
+  [{ columns: { key: 'int' } }, 'MISMATCH', /no column "id"/],
+  [{ partitionBy: { dt: 'date' } }, 'MISMATCH', /day in the column "dt"/],
+  [{ partitionBy: { dt: 'string', shop: 'string' } }, 'MISMATCH', /partitioned by dt, shop/],
+])('a table with %j is refused', async (change, code, message) => {
+  const { load } = createTable({ ...DAILY, ...change }, SCHEMA, ['dt']);
+  await expect(load([], WRITTEN)).rejects.toMatchObject(failure(`TABLE_${code}`, message));
+});
+
+test('what only a lake table can do is refused', async () => {
+  const { files, load, execute } = createTable();
+  await expect(load([], { append: 'a' })).rejects.toMatchObject(failure('USAGE', /--append/));
+  await expect(load([], { output: `${NAME}@1` })).rejects.toMatchObject(failure('USAGE', /@/));
+  await expect(load([], { output: `${NAME}2` })).rejects.toMatchObject(failure('INPUT_MISSING', /sales2/));
+  await expect(execute(outputs({ a: DOUBLE }), { input: NAME, output: NAME })).rejects.toMatchObject(failure('USAGE', /outputs/));
+  await expect(listVersions(files, toLocation(NAME))).rejects.toMatchObject(failure('TABLE_FORMAT', /no versions/));
+});
+
+test('a relocated partition is not replaced', async () => {
+  const { root, metastore, load, query } = createTable();
+  await load(days({ a: 1 }));
+  renameSync(`${root}/dt=a`, `${root}-moved`);
+  metastore.addPartition(['a'], { location: `file:${root}-moved` });
+  const refusal = failure('TABLE_FORMAT', /dt=a has the location/);
+  // A task would fail at this row.
+  for (const flags of [ALL, { overwritePartitions: ['dt=a'] }])
+    await expect(load([{ id: 'x' }], flags)).rejects.toMatchObject(refusal);
+  await expect(load(days({ a: 2 }), WRITTEN)).rejects.toMatchObject(refusal);
+  expect(readdirSync(root)).toEqual(['_SUCCESS']);
+  await load(days({ b: 2 }), WRITTEN);
+  expect(new Set(await query())).toEqual(new Set(days({ a: 1, b: 2 })));
+});
+
+test('a load fetches few partitions, but finds a renamed one in its directory', async () => {
+  const { root, metastore, put, load } = createTable();
+  for (let day = 0; day < 400; day++) metastore.addPartition([`x${day}`]);
+  metastore.addPartition(['a'], { location: `file:${root}/dt=b` });
+  put('dt=b/000000_0', '1');
+  const fetch = vi.spyOn(metastore, 'getPartitions');
+  await load(days({ c: 1 }), WRITTEN);
+  expect(fetch.mock.calls.flatMap(([, names]) => names)).toHaveLength(200);
+  await expect(load(days({ b: 1 }), WRITTEN)).rejects.toMatchObject(failure('TABLE_FORMAT', /dt=a .* would replace/));
+});
+
+test('an update loses no column and no unregistered directory', async () => {
+  const wide = createTable({ ...DAILY, columns: { id: 'int', note: 'string' } });
+  await expect(wide.execute(DOUBLE, UPDATE)).rejects.toMatchObject(failure('TABLE_MISMATCH', /"note"/));
+  const { put, execute } = createTable();
+  put('dt=dropped/000000_0', '1');
+  await expect(execute(DOUBLE, UPDATE)).rejects.toMatchObject(failure('USAGE', /would delete/));
+});
+
+test('a repeated load registers and drops what the first has not', async () => {
+  const { load, names, loseRegistration } = createTable();
+  await load(days({ a: 1 }));
+  loseRegistration();
+  await expect(load(days({ b: 2 }), ALL)).rejects.toMatchObject(failure('OUTPUT_WRITE', /not registered/));
+  await load(days({ b: 2 }), ALL);
+  expect(names()).toEqual(['dt=b']);
+});
+
+test('an unregistered update blocks other updates until a repair', async () => {
+  const { files, metastore, load, execute, query, loseRegistration } = createTable();
+  await load(days({ a: 1 }));
+  loseRegistration();
+  await expect(execute(DOUBLE, UPDATE)).rejects.toMatchObject(failure('OUTPUT_WRITE', /committed/));
+  await expect(execute(DOUBLE, UPDATE)).rejects.toMatchObject(failure('TABLE_INCOMPLETE', /earlier/));
+  await repairHiveTable(files, metastore, NAME, {});
+  await execute(DOUBLE, UPDATE);
+  expect(await query()).toEqual(days({ a22: 4 }));
+});
+
+test('the same command completes a first load and an update', { tags: ['long'] }, async () => {
+  const { root, put, execute, query, loseRegistration } = createTable();
+  const job = put(
+    '../double.ts',
+    `import { hive, read } from 'lisping';
+    const format = hive({ schema: ${JSON.stringify(SCHEMA)} });
+    export default read('sales', format)
+      .map(({ id, dt }) => ({ id: id * 2, dt: dt + '2' }))
+      .write(format, { partitionBy: ['dt'] });`,
+  );
+  const first = { input: put('../rows.txt', '1\u0001a\n'), output: NAME };
+  for (const options of [first, UPDATE]) {
+    loseRegistration();
+    await expect(execute(job, options)).rejects.toMatchObject(failure('OUTPUT_WRITE', /committed/));
+    await expect(execute(job, { ...options, env: { A: 'b' } })).rejects.toMatchObject(failure('TABLE_INCOMPLETE', /earlier/));
+    expect(await execute(job, options)).toMatchObject({ metastore: { isOfEarlierRun: true } });
+  }
+  expect(await query()).toEqual(days({ a22: 4 }));
+  expect(readdirSync(root)).toEqual(['_SUCCESS', 'dt=a22']);
+});

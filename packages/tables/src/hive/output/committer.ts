@@ -1,0 +1,71 @@
+// Commits a load to a Hive table in two steps: the files as in any directory, and then the partitions in the metastore.
+import { assert, compareStrings } from '@lisping/core';
+import {
+  partitionOfFile,
+  type Committer,
+  type JobSetup,
+  type MetastoreChanges,
+  type OutputFile,
+  type OutputLayout,
+  type PartitionChanges,
+  type PartNaming,
+  type StagingArea,
+} from '@lisping/io';
+import type { OpenTable } from './open.ts';
+import type { LoadedPartitions } from './partitions.ts';
+import { createPendingRecord, deletePendingRecord } from './pending.ts';
+import { register } from './registration.ts';
+
+interface HiveLoad {
+  readonly open: OpenTable;
+  readonly layout: OutputLayout;
+  readonly partitions: LoadedPartitions;
+  /** Names the run's pending record. Null if it needs none, since doing it twice has the same result. */
+  readonly digest: string | null;
+}
+
+export class HiveCommitter implements Committer {
+  readonly location: string;
+  metastore: MetastoreChanges | undefined;
+  readonly #directory: Committer;
+  readonly #load: HiveLoad;
+  #staging: StagingArea | null = null;
+
+  /** `directory` commits to the table's directory. */
+  constructor(directory: Committer, load: HiveLoad) {
+    this.location = directory.location;
+    this.#directory = directory;
+    this.#load = load;
+  }
+
+  async setupJob(setup?: JobSetup, area?: StagingArea): Promise<StagingArea> {
+    this.#staging = await this.#directory.setupJob({ ...setup, layouts: [this.#load.layout] }, area);
+    return this.#staging;
+  }
+
+  namingOf(directory: string): PartNaming {
+    return this.#directory.namingOf(directory);
+  }
+
+  commitTask(files: readonly OutputFile[]): Promise<void> {
+    return this.#directory.commitTask(files);
+  }
+
+  /** @throws `LISPING_E_OUTPUT_WRITE` if the files are committed, but not registered. */
+  async commitJob(): Promise<PartitionChanges | null> {
+    assert(this.#staging !== null, 'the job is set up');
+    const { open, partitions, digest } = this.#load;
+    const staged = await this.#staging.list();
+    const written = new Set(staged.flatMap(({ path }) => partitionOfFile(path) ?? []));
+    const registration = await partitions.planRegistration([...written].sort(compareStrings));
+    if (digest !== null) await this.commitTask([createPendingRecord(digest, registration)]);
+    const changes = await this.#directory.commitJob();
+    this.metastore = await register(open, registration);
+    if (digest !== null) await deletePendingRecord(open, digest);
+    return changes;
+  }
+
+  abortJob(): Promise<void> {
+    return this.#directory.abortJob();
+  }
+}
