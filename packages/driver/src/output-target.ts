@@ -131,7 +131,8 @@ export async function openOutput(
     newLakeTables: [],
     mode,
     duplicate: null,
-    plan: async (inputs) => planDirectory(committer, outputLayouts(program.passes), { ...context, inputs }),
+    plan: async (inputs) =>
+      planDirectory(committer, outputLayouts(program.passes), { ...context, inputs }),
   };
 }
 
@@ -243,10 +244,7 @@ function planDirectory(
   { location, mode, program, inputs }: PlanContext,
 ): OutputPlan {
   const root = committer.location;
-  const rewrittenInputs = inputsWith(
-    inputs,
-    createReplacementTest(root, mode, layouts),
-  );
+  const rewrittenInputs = inputsWith(inputs, createReplacementTest(root, mode, layouts));
   const plan = { root, warnings: [], rewrittenInputs, createCommitter: () => committer };
   assertDirectoryFitsMode(program, inputs, mode, root, location);
   if (mode.kind !== 'update') return plan;

@@ -1,5 +1,13 @@
 // Implements `lisping repair`.
-import { FileSystems, isTableName, repairTable, toLocation, type Location, type RepairOptions, type RepairResult } from '@lisping/io';
+import {
+  FileSystems,
+  isTableName,
+  repairTable,
+  toLocation,
+  type Location,
+  type RepairOptions,
+  type RepairResult,
+} from '@lisping/io';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -20,7 +28,11 @@ export async function repair(path: string, flags: RepairOptions, io: CommandIO):
   }
 }
 
-async function repairAt(files: FileSystems, location: Location, options: RepairOptions): Promise<RepairResult> {
+async function repairAt(
+  files: FileSystems,
+  location: Location,
+  options: RepairOptions,
+): Promise<RepairResult> {
   const metastore = isTableName(location) ? await files.openMetastore() : null;
   if (metastore === null) return await repairTable(files, location, options);
   const { repairHiveTable } = await import('@lisping/tables');

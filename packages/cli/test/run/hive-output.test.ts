@@ -108,10 +108,15 @@ test('a named year keeps the spelling of its months, and drops those without row
   metastore.addPartition(['2', '01']);
   metastore.addPartition(['2', '02']);
   metastore.addPartition(['2', '3'], { location: `file://${root}/y=2/m=03` });
-  await load([2, 3, 4].map((m) => ({ id: 1, Y: 2, m })), { overwritePartitions: ['y=2'] });
+  await load(
+    [2, 3, 4].map((m) => ({ id: 1, Y: 2, m })),
+    { overwritePartitions: ['y=2'] },
+  );
   expect(names()).toEqual(['y=1/m=01', 'y=2/m=02', 'y=2/m=3', 'y=2/m=4']);
   expect(readdirSync(`${root}/y=2`)).toEqual(['m=02', 'm=03', 'm=4']);
-  await expect(load([{ id: 1, Y: 2, m: 128 }], WRITTEN)).rejects.toMatchObject(failure('VALUE', /TINYINT/));
+  await expect(load([{ id: 1, Y: 2, m: 128 }], WRITTEN)).rejects.toMatchObject(
+    failure('VALUE', /TINYINT/),
+  );
 });
 
 test("the directories of Spark's own table keep their case", async () => {
@@ -126,11 +131,25 @@ test("the directories of Spark's own table keep their case", async () => {
   expect(await query()).toEqual(days({ a: 2 }));
 });
 
+test('a partition of a CHAR does not appear again with other padding', async () => {
+  const { load } = createTable({ ...DAILY, partitionBy: { dt: 'char(2)' } });
+  await load(days({ a: 1 }));
+  await expect(load(days({ 'a ': 2 }), WRITTEN)).rejects.toMatchObject(
+    failure('TABLE_MISMATCH', /padding/),
+  );
+});
+
 test('--overwrite replaces the files of any writer, but no foreign directory', async () => {
-  const { root, metastore, put, load, query } = createTable({ columns: { id: 'int' } }, { id: 'int32' });
-  for (const path of ['4f_data.0.parq', 'HIVE_UNION_SUBDIR_1/000000_0', 'other/000000_0']) put(path, '1');
+  const { root, metastore, put, load, query } = createTable(
+    { columns: { id: 'int' } },
+    { id: 'int32' },
+  );
+  for (const path of ['4f_data.0.parq', 'HIVE_UNION_SUBDIR_1/000000_0', 'other/000000_0'])
+    put(path, '1');
   await expect(load([])).rejects.toMatchObject(failure('OUTPUT_EXISTS', /shop.sales/));
-  await expect(load([], { overwrite: true })).rejects.toMatchObject(failure('OUTPUT_EXISTS', /other/));
+  await expect(load([], { overwrite: true })).rejects.toMatchObject(
+    failure('OUTPUT_EXISTS', /other/),
+  );
   rmSync(`${root}/other`, { recursive: true });
   await load([{ id: 2 }], { overwrite: true });
   expect(await query()).toEqual([{ id: 2 }]);
@@ -141,14 +160,20 @@ test('--overwrite replaces the files of any writer, but no foreign directory', a
 
 test("the files have the table's columns in its order, and only values that its types hold", async () => {
   const { root, load, query } = createTable(
-    { columns: { code: 'varchar(2)', seen: 'timestamp', sizes: 'array<smallint>' } },
-    { Sizes: ['int32'], code: 'string' },
+    { columns: { code: 'varchar(2)', seen: 'timestamp', size: 'struct<w:smallint,h:int>' } },
+    { Size: { h: 'int32', w: 'int32' }, code: 'string' },
   );
-  await expect(load([{ Sizes: [32_768], code: '' }])).rejects.toMatchObject(failure('VALUE', /SMALLINT/));
-  await expect(load([{ Sizes: [], code: 'abc' }])).rejects.toMatchObject(failure('VALUE', /VARCHAR/));
-  await load([{ Sizes: [-32_768], code: '😀😀' }]);
+  await expect(load([{ Size: { h: 1, w: 32_768 }, code: '' }])).rejects.toMatchObject(
+    failure('ROW', /SMALLINT/),
+  );
+  await expect(load([{ Size: { h: 1, w: 1 }, code: 'abc' }])).rejects.toMatchObject(
+    failure('ROW', /VARCHAR/),
+  );
+  await load([{ Size: { h: 1, w: -32_768 }, code: '😀😀' }]);
   const stored = read('sales', parquet()).map((row) => JSON.stringify(row));
-  expect(await query(stored, root)).toEqual(['{"code":"😀😀","seen":null,"Sizes":[-32768]}']);
+  expect(await query(stored, root)).toEqual([
+    '{"code":"😀😀","seen":null,"Size":{"w":-32768,"h":1}}',
+  ]);
 });
 
 test.each<[Partial<TableDefinition>, string, RegExp]>([
@@ -170,9 +195,15 @@ test('what only a lake table can do is refused', async () => {
   const { files, load, execute } = createTable();
   await expect(load([], { append: 'a' })).rejects.toMatchObject(failure('USAGE', /--append/));
   await expect(load([], { output: `${NAME}@1` })).rejects.toMatchObject(failure('USAGE', /@/));
-  await expect(load([], { output: `${NAME}2` })).rejects.toMatchObject(failure('INPUT_MISSING', /sales2/));
-  await expect(execute(outputs({ a: DOUBLE }), { input: NAME, output: NAME })).rejects.toMatchObject(failure('USAGE', /outputs/));
-  await expect(listVersions(files, toLocation(NAME))).rejects.toMatchObject(failure('TABLE_FORMAT', /no versions/));
+  await expect(load([], { output: `${NAME}2` })).rejects.toMatchObject(
+    failure('INPUT_MISSING', /sales2/),
+  );
+  await expect(
+    execute(outputs({ a: DOUBLE }), { input: NAME, output: NAME }),
+  ).rejects.toMatchObject(failure('USAGE', /outputs/));
+  await expect(listVersions(files, toLocation(NAME))).rejects.toMatchObject(
+    failure('TABLE_FORMAT', /no versions/),
+  );
 });
 
 test('a relocated partition is not replaced', async () => {
@@ -198,12 +229,16 @@ test('a load fetches few partitions, but finds a renamed one in its directory', 
   const fetch = vi.spyOn(metastore, 'getPartitions');
   await load(days({ c: 1 }), WRITTEN);
   expect(fetch.mock.calls.flatMap(([, names]) => names)).toHaveLength(200);
-  await expect(load(days({ b: 1 }), WRITTEN)).rejects.toMatchObject(failure('TABLE_FORMAT', /dt=a .* would replace/));
+  await expect(load(days({ b: 1 }), WRITTEN)).rejects.toMatchObject(
+    failure('TABLE_FORMAT', /dt=a .* would replace/),
+  );
 });
 
 test('an update loses no column and no unregistered directory', async () => {
   const wide = createTable({ ...DAILY, columns: { id: 'int', note: 'string' } });
-  await expect(wide.execute(DOUBLE, UPDATE)).rejects.toMatchObject(failure('TABLE_MISMATCH', /"note"/));
+  await expect(wide.execute(DOUBLE, UPDATE)).rejects.toMatchObject(
+    failure('TABLE_MISMATCH', /"note"/),
+  );
   const { put, execute } = createTable();
   put('dt=dropped/000000_0', '1');
   await expect(execute(DOUBLE, UPDATE)).rejects.toMatchObject(failure('USAGE', /would delete/));
@@ -213,7 +248,9 @@ test('a repeated load registers and drops what the first has not', async () => {
   const { load, names, loseRegistration } = createTable();
   await load(days({ a: 1 }));
   loseRegistration();
-  await expect(load(days({ b: 2 }), ALL)).rejects.toMatchObject(failure('OUTPUT_WRITE', /not registered/));
+  await expect(load(days({ b: 2 }), ALL)).rejects.toMatchObject(
+    failure('OUTPUT_WRITE', /not registered/),
+  );
   await load(days({ b: 2 }), ALL);
   expect(names()).toEqual(['dt=b']);
 });
@@ -223,7 +260,9 @@ test('an unregistered update blocks other updates until a repair', async () => {
   await load(days({ a: 1 }));
   loseRegistration();
   await expect(execute(DOUBLE, UPDATE)).rejects.toMatchObject(failure('OUTPUT_WRITE', /committed/));
-  await expect(execute(DOUBLE, UPDATE)).rejects.toMatchObject(failure('TABLE_INCOMPLETE', /earlier/));
+  await expect(execute(DOUBLE, UPDATE)).rejects.toMatchObject(
+    failure('TABLE_INCOMPLETE', /earlier/),
+  );
   await repairHiveTable(files, metastore, NAME, {});
   await execute(DOUBLE, UPDATE);
   expect(await query()).toEqual(days({ a22: 4 }));
@@ -243,7 +282,9 @@ test('the same command completes a first load and an update', { tags: ['long'] }
   for (const options of [first, UPDATE]) {
     loseRegistration();
     await expect(execute(job, options)).rejects.toMatchObject(failure('OUTPUT_WRITE', /committed/));
-    await expect(execute(job, { ...options, env: { A: 'b' } })).rejects.toMatchObject(failure('TABLE_INCOMPLETE', /earlier/));
+    await expect(execute(job, { ...options, env: { A: 'b' } })).rejects.toMatchObject(
+      failure('TABLE_INCOMPLETE', /earlier/),
+    );
     expect(await execute(job, options)).toMatchObject({ metastore: { isOfEarlierRun: true } });
   }
   expect(await query()).toEqual(days({ a22: 4 }));

@@ -31,7 +31,9 @@ export function hiveOutput(columns: readonly Column[], timeZone: string | undefi
     };
   });
   return {
-...inDirectory, into: (target) => fitToHiveTable(columns, target, (output) => parquetOutput(output, dialect)) };
+    ...inDirectory,
+    into: (target) => fitToHiveTable(columns, target, (output) => parquetOutput(output, dialect)),
+  };
 }
 
 function createDialect(timeZone: string | undefined): WriterDialect {

@@ -6,15 +6,21 @@ import type { Column } from '../schema/schema.ts';
 import { mapLeaves } from '../types/column-type.ts';
 import { STRING } from '../types/strings.ts';
 
+/** Returns undefined unless a table's type is a CHAR or a VARCHAR. */
+export function parseStringLength(type: string): { length: number; isPadded: boolean } | undefined {
+  const [, kind, digits] = /^(char|varchar)\((\d{1,9})\)$/.exec(type) ?? [];
+  return kind === undefined ? undefined : { length: Number(digits), isPadded: kind === 'char' };
+}
+
 /** Returns the function that cuts or pads a value of a table's type, or undefined if that type has no length. */
 export function createLengthEnforcer(type: string): ((text: string) => string) | undefined {
-  const [, kind, digits] = /^(char|varchar)\((\d{1,9})\)$/.exec(type) ?? [];
-  if (kind === undefined) return undefined;
-  const length = Number(digits);
+  const parsed = parseStringLength(type);
+  if (parsed === undefined) return undefined;
+  const { length, isPadded } = parsed;
   return (text) => {
-    if (kind === 'varchar' && text.length <= length) return text;
+    if (!isPadded && text.length <= length) return text;
     const codePoints = Array.from(text).slice(0, length);
-    return codePoints.join('') + (kind === 'char' ? ' '.repeat(length - codePoints.length) : '');
+    return codePoints.join('') + (isPadded ? ' '.repeat(length - codePoints.length) : '');
   };
 }
 

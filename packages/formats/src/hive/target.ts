@@ -16,6 +16,7 @@ import { fitField } from '../tables/target.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { parseColumn } from '../types/declaration.ts';
+import { parseStringLength } from './string-lengths.ts';
 
 /** A type of Hive that holds only some values of the type `writtenAs`. */
 interface Limit {
@@ -28,8 +29,8 @@ interface Limit {
 export function findLimit(type: string): Limit | undefined {
   if (type === 'byte') return createRangeLimit('TINYINT', 127);
   if (type === 'short') return createRangeLimit('SMALLINT', 32_767);
-  const [, length] = /^(?:var)?char\((\d+)\)$/.exec(type) ?? [];
-  return length === undefined ? undefined : createLengthLimit(type.toUpperCase(), Number(length));
+  const length = parseStringLength(type)?.length;
+  return length === undefined ? undefined : createLengthLimit(type.toUpperCase(), length);
 }
 
 function createRangeLimit(type: string, max: number): Limit {
@@ -81,7 +82,11 @@ export function fitToHiveTable(
   const columns = target.columns.flatMap((column) => {
     const field = findByName(stored, column.name);
     if (field === undefined) return declareOmitted(column);
-    return fitField(field, [column], { findColumn: findByName, fitScalar: applyLimit });
+    return fitField(field, [column], {
+      findColumn: findByName,
+      fitScalar: applyLimit,
+      orderFields,
+    });
   });
   const format = createFormat({ columns, inPath });
   if (columns.every(({ name }, at) => name === stored[at]?.name)) return format;
@@ -93,7 +98,15 @@ export function fitToHiveTable(
 function declareOmitted(column: TableColumn): Field[] {
   const declaration = toDeclaration(column);
   if (declaration === null) return [];
-  return [parseColumn(column.name, declaration, (problem) => { throw new Error(problem); })];
+  return [
+    parseColumn(column.name, declaration, (problem) => {
+      throw new Error(problem);
+    }),
+  ];
+}
+
+function orderFields(fields: Field[], { children = [] }: TableColumn): Field[] {
+  return children.flatMap(({ name }) => findByName(fields, name) ?? []);
 }
 
 function applyLimit(type: ScalarType, column: TableColumn): ScalarType {

@@ -22,11 +22,14 @@ const DATE_IN_MICROSECONDS: ScalarType<Date> = {
 interface FitRules {
   readonly findColumn: (columns: readonly TableColumn[], name: string) => TableColumn | undefined;
   readonly fitScalar: (type: ScalarType, column: TableColumn) => ScalarType;
+  /** Returns the fields of a struct in the order in which they are stored. */
+  readonly orderFields: (fields: Field[], struct: TableColumn) => Field[];
 }
 
 const LAKE_RULES: FitRules = {
   findColumn: (columns, name) => columns.find((column) => column.name === name),
   fitScalar: (type) => (type === DATE ? DATE_IN_MICROSECONDS : type),
+  orderFields: (fields) => fields,
 };
 
 /** Returns the columns that a table's files hold, with its field ids. The committer has checked their types. */
@@ -53,7 +56,7 @@ export function fitField(field: Field, columns: readonly TableColumn[], rules: F
     case 'map':
       return withType({ ...type, key: fit(type.key), value: fit(type.value) });
     case 'struct':
-      return withType({ ...type, fields: type.fields.map(fit) });
+      return withType({ ...type, fields: rules.orderFields(type.fields.map(fit), column) });
   }
 }
 

@@ -172,10 +172,13 @@ export class Submission {
     const target = await openOutputOf(context);
     const result = { output: options.output, via: route.via };
     const skip = (commits: TableCommits): SubmitResult => ({
-...withPlaces(summarizeSkippedRun(options.outline), []), ...result, parts: [], ...commits });
+      ...withPlaces(summarizeSkippedRun(options.outline), []),
+      ...result,
+      parts: [],
+      ...commits,
+    });
     // A table that already has an append of this name must not get it twice, so the result is that earlier commit.
-    if (target.duplicate)
-return skip(target.duplicate);
+    if (target.duplicate) return skip(target.duplicate);
     const memory = taskMemory(route.configuration, context.launcher.memoryMax);
     const planned = await prepare(context, target, memory);
     const { inputs, plan } = planned;

@@ -162,7 +162,11 @@ export class Load {
     for (const directory of isLoad(mode) ? whole : []) {
       const isRewritten = this.rewrites(directory);
       const below = keepsPartitions(mode) ? 'refuse' : 'skip';
-      await listReplaceable(files, location, directory, { partitions: below, isRewritten, isInMetastore: this.isInMetastore });
+      await listReplaceable(files, location, directory, {
+        partitions: below,
+        isRewritten,
+        isInMetastore: this.isInMetastore,
+      });
     }
     for (const layout of this.layouts) {
       if (mode.kind === 'update') assertKeepsPartitioning(location, layout, own?.existing ?? []);
@@ -192,7 +196,8 @@ export class Load {
     const { named } = this;
     const replaceable = named ? partitions.flatMap((path) => named.find(path) ?? []) : partitions;
     await own.takeSnapshot([...whole, ...new Set(replaceable)]);
-    for (const directory of whole) if (own.reaches(directory)) await own.assertCovers(directory, this.#options.tableName);
+    for (const directory of whole)
+      if (own.reaches(directory)) await own.assertCovers(directory, this.#options.tableName);
     this.#own = own;
   }
 

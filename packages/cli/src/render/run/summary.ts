@@ -9,7 +9,12 @@ import {
   type Counters,
 } from '@lisping/core';
 import type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
-import type { MetastoreChanges, PartitionChanges, ReplacedDirectory, TableCommit } from '@lisping/io';
+import type {
+  MetastoreChanges,
+  PartitionChanges,
+  ReplacedDirectory,
+  TableCommit,
+} from '@lisping/io';
 import type { RunResult } from '@lisping/runtime';
 import type { JoinSummary, PassOperator } from '@lisping/driver';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
@@ -113,7 +118,10 @@ function commitRows(commits: readonly [string, TableCommit][], output: Output): 
 
 function metastoreRows({ registered, dropped }: MetastoreChanges, output: Output): string[] {
   if (registered + dropped === 0) return [];
-  const counts = [`${plural(registered, 'partition')} registered`, `${formatCount(dropped)} dropped`];
+  const counts = [
+    `${plural(registered, 'partition')} registered`,
+    `${formatCount(dropped)} dropped`,
+  ];
   return [row('Metastore', counts, output)];
 }
 

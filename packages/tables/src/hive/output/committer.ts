@@ -39,7 +39,10 @@ export class HiveCommitter implements Committer {
   }
 
   async setupJob(setup?: JobSetup, area?: StagingArea): Promise<StagingArea> {
-    this.#staging = await this.#directory.setupJob({ ...setup, layouts: [this.#load.layout] }, area);
+    this.#staging = await this.#directory.setupJob(
+      { ...setup, layouts: [this.#load.layout] },
+      area,
+    );
     return this.#staging;
   }
 

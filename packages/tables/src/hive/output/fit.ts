@@ -24,7 +24,11 @@ export interface FittedOutput {
  *
  * @throws `LISPING_E_TABLE_FORMAT` unless the program writes `hive()`, or `LISPING_E_TABLE_MISMATCH`.
  */
-export function fitOutput(table: HiveTable, layout: OutputLayout, isRewrite: boolean): FittedOutput {
+export function fitOutput(
+  table: HiveTable,
+  layout: OutputLayout,
+  isRewrite: boolean,
+): FittedOutput {
   const { schema } = layout;
   if (schema?.format !== 'parquet' || schema.dialect !== 'hive' || layout.isOfJob === true) {
     const message = `The Hive table ${table.location} can only hold a dataset that is written with hive()`;
@@ -86,11 +90,17 @@ function assertColumnsFit(
     const { children = [] } = column;
     assertColumnsFit(table, children, old.children ?? [], `${path}.`);
     const omitted = findOmitted(children, old.children ?? []);
-    if (omitted !== undefined) throw mismatchError(table, `needs the field "${path}.${omitted.name}"`);
+    if (omitted !== undefined)
+      throw mismatchError(table, `needs the field "${path}.${omitted.name}"`);
   }
 }
 
-function assertTypeFits(table: HiveTable, { type }: TableColumn, old: TableColumn, path: string): void {
+function assertTypeFits(
+  table: HiveTable,
+  { type }: TableColumn,
+  old: TableColumn,
+  path: string,
+): void {
   const needed = findLimit(old.type)?.writtenAs ?? old.type;
   if (type !== needed)
     throw mismatchError(table, `needs the type ${needed} in the column "${path}", and not ${type}`);
@@ -103,7 +113,10 @@ function findOmitted(
   return existing.find(({ name }) => findByName(written, name) === undefined);
 }
 
-function partitioningError(table: HiveTable, partitionBy: readonly PartitionColumn[]): LispingError {
+function partitioningError(
+  table: HiveTable,
+  partitionBy: readonly PartitionColumn[],
+): LispingError {
   const given = partitionBy.map(({ name }) => name).join(', ');
   const written = given === '' ? 'the output has no partitionBy' : `partitionBy has ${given}`;
   const names = table.partitionColumns.map(({ name }) => name);
@@ -118,11 +131,15 @@ function partitioningError(table: HiveTable, partitionBy: readonly PartitionColu
 }
 
 function mismatchError(table: HiveTable, problem: string, hint?: string): LispingError {
-  return new LispingError('LISPING_E_TABLE_MISMATCH', `The Hive table ${table.location} ${problem}`, {
-    hint:
-      hint ??
-      `Write the schema that \`${headCommand(table)}\` prints. No flag changes the columns of a Hive table: use \`ALTER TABLE\` for that.`,
-  });
+  return new LispingError(
+    'LISPING_E_TABLE_MISMATCH',
+    `The Hive table ${table.location} ${problem}`,
+    {
+      hint:
+        hint ??
+        `Write the schema that \`${headCommand(table)}\` prints. No flag changes the columns of a Hive table: use \`ALTER TABLE\` for that.`,
+    },
+  );
 }
 
 function headCommand({ location }: HiveTable): string {

@@ -56,7 +56,10 @@ function assertLoadable({ location, definition }: HiveTable): void {
 }
 
 /** The metastore has names in lower case, but Spark names the directories of its own tables as their creator did. */
-function spellPartitionColumns({ definition: { properties }, partitionColumns }: HiveTable): readonly TableColumn[] {
+function spellPartitionColumns({
+  definition: { properties },
+  partitionColumns,
+}: HiveTable): readonly TableColumn[] {
   const provider = properties['spark.sql.sources.provider']?.toLowerCase() ?? 'hive';
   if (provider === 'hive') return partitionColumns;
   return partitionColumns.map((column, at) => {

@@ -51,7 +51,11 @@ export class HiveOutput {
   readonly #mode: DirectoryMode;
 
   /** @throws `LISPING_E_USAGE`, or the errors of `openToLoad` and `OutputCommitter.open`. */
-  static async open(files: FileSystem, location: string, options: HiveOutputOptions): Promise<HiveOutput> {
+  static async open(
+    files: FileSystem,
+    location: string,
+    options: HiveOutputOptions,
+  ): Promise<HiveOutput> {
     const [layout] = options.layouts;
     if (layout?.directory !== '') {
       const message = `Cannot write outputs() to ${location}: a run loads only one table of a Hive metastore`;
@@ -69,7 +73,12 @@ export class HiveOutput {
     return new HiveOutput(open, directory, layout, mode);
   }
 
-  private constructor(open: OpenTable, directory: Committer, layout: OutputLayout, mode: DirectoryMode) {
+  private constructor(
+    open: OpenTable,
+    directory: Committer,
+    layout: OutputLayout,
+    mode: DirectoryMode,
+  ) {
     this.root = directory.location;
     this.#open = open;
     this.#directory = directory;
@@ -111,7 +120,8 @@ function toDirectoryMode(mode: WriteMode, { table }: OpenTable): DirectoryMode {
     });
   }
   // `--overwrite` deletes no partitions, so it can only fill an empty table that has partition columns.
-  const needsEmptyTable = mode.kind === 'replace-unpartitioned' && table.partitionColumns.length > 0;
+  const needsEmptyTable =
+    mode.kind === 'replace-unpartitioned' && table.partitionColumns.length > 0;
   return needsEmptyTable ? { kind: 'create' } : mode;
 }
 

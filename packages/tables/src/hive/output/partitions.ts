@@ -5,7 +5,7 @@
 // year=2026` writes the months 2 and 3. It registers `month=02` again, adds `month=3`, and drops `month=01`.
 import { compareStrings, InvalidValueError, isLispingError, LispingError } from '@lisping/core';
 import { parsePartitionName } from '@lisping/formats/partitions';
-import { findLimit } from '@lisping/formats/tables';
+import { createLengthEnforcer, findLimit } from '@lisping/formats/tables';
 import {
   childOf,
   createRelativizer,
@@ -82,6 +82,7 @@ export class LoadedPartitions {
     const names = await metastore.listPartitionNames(table.name);
     const replaced = new Set(names.filter((name) => isReplaced(this.#keyOfName(name))));
     const kept = names.filter((name) => !replaced.has(name)).sort(compareStrings);
+    this.#assertSamePadding(written, kept);
     const checksAll =
       kept.length <= KEPT_CHECKED_MAX || (await this.#hasUnregistered(directories, [...replaced]));
     const checked = [...replaced, ...(checksAll ? kept : kept.slice(-KEPT_CHECKED_MAX))];
@@ -99,7 +100,10 @@ export class LoadedPartitions {
    * Returns true if one of `directories` exists, although no partition has its name. Renaming a partition of an
    * external table leaves such a directory, which is still in use.
    */
-  async #hasUnregistered(directories: readonly string[], names: readonly string[]): Promise<boolean> {
+  async #hasUnregistered(
+    directories: readonly string[],
+    names: readonly string[],
+  ): Promise<boolean> {
     const { files, table } = this.#open;
     const registered = new Set(names.flatMap((name) => prefixesOf(this.#keyOfName(name))));
     const others = directories.filter((path) => !registered.has(this.#keyOf(path)));
@@ -148,6 +152,24 @@ export class LoadedPartitions {
       }
       if (value !== null) findLimit(type)?.check(value, name);
     }
+  }
+
+  /** `code=a` and `code=a ` are one value of a CHAR(2), but a commit of one would keep the old rows of the other. */
+  #assertSamePadding(written: readonly string[], kept: readonly string[]): void {
+    const { location, partitionColumns } = this.#open.table;
+    const enforcers = partitionColumns.map(({ type }) => createLengthEnforcer(type));
+    if (enforcers.every((enforce) => enforce === undefined)) return;
+    const pad = (name: string): string => {
+      const values = parsePartitionValues(this.#keyOfName(name));
+      return JSON.stringify(values.map((value, at) => enforcers[at]?.(value) ?? value));
+    };
+    const padded = new Set(written.map(pad));
+    const twin = kept.find((name) => padded.has(pad(name)));
+    if (twin === undefined) return;
+    const message = `The Hive table ${location} has the partition "${twin}", which the run writes with other padding`;
+    throw new LispingError('LISPING_E_TABLE_MISMATCH', message, {
+      hint: 'The table is unchanged. To replace the rows of that partition, spell its value alike, with trimEnd() or padEnd().',
+    });
   }
 
   #keyOf(directory: string): string {

@@ -82,7 +82,9 @@ function isPartitionList(value: unknown): value is PartitionDirectory[] {
   const isPath = (path: unknown): boolean => typeof path === 'string' && PARTITION_PATH.test(path);
   return (
     Array.isArray(value) &&
-    value.every((each: Partial<PartitionDirectory> | null) => isPath(each?.name) && isPath(each?.directory))
+    value.every(
+      (each: Partial<PartitionDirectory> | null) => isPath(each?.name) && isPath(each?.directory),
+    )
   );
 }
 

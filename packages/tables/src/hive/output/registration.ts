@@ -22,7 +22,10 @@ export interface Registration {
 const STATISTIC = /^(numRows$|COLUMN_STATS_ACCURATE$|spark\.sql\.statistics\.)/;
 
 /** @throws `LISPING_E_OUTPUT_WRITE` */
-export async function register(open: OpenTable, registration: Registration): Promise<MetastoreChanges> {
+export async function register(
+  open: OpenTable,
+  registration: Registration,
+): Promise<MetastoreChanges> {
   try {
     return await changeMetastore(open, registration);
   } catch (cause) {
