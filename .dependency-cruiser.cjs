@@ -157,7 +157,15 @@ module.exports = {
       builtin,
       npm('aws4fetch', 'fast-xml-parser', 'valibot'),
     ),
-    only('metastore', 'The client of the metastore knows nothing of formats, jobs or engines.', core, io, built('hdfs'), builtin),
+    only(
+      'metastore',
+      'The client of the metastore knows nothing of jobs or engines.',
+      core,
+      formats,
+      io,
+      built('hdfs'),
+      builtin,
+    ),
     only(
       'tables',
       'Table formats are metadata above the file systems, and know nothing of jobs or engines.',

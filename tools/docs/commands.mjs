@@ -10,6 +10,11 @@ const ENVIRONMENT = {
   LISPING_NAMENODE: 'The default of --namenode',
   LISPING_HDFS_HOSTS: 'NAME=ADDRESS,... for DataNodes whose host names do not resolve',
   LISPING_HDFS_TOKEN: 'A delegation token for WebHDFS',
+  LISPING_CATALOG:
+    'What resolves table://: the URL of an Iceberg REST catalog, or thrift://HOST:PORT,... for a Hive metastore',
+  LISPING_CATALOG_PRINCIPAL:
+    'The Kerberos principal of the Hive metastore, such as hive/_HOST@REALM',
+  HIVE_CONF_DIR: 'The directory of hive-site.xml, which is otherwise HADOOP_CONF_DIR',
   HADOOP_CONF_DIR: "The directory of Hadoop's configuration files, which name the cluster",
   HADOOP_USER_NAME: 'The user on a Hadoop cluster without Kerberos',
   AWS_ACCESS_KEY_ID: 'With AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, the credentials for S3',

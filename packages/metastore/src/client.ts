@@ -1,6 +1,13 @@
 // Implements the interface `Metastore` by calls to a Hive metastore.
 import { LispingError } from '@lisping/core';
-import type { LoadedPartition, Metastore, MetastorePartition, MetastoreTable, TableName } from '@lisping/io';
+import { escapePathName } from '@lisping/formats/partitions';
+import type {
+  LoadedPartition,
+  Metastore,
+  MetastorePartition,
+  MetastoreTable,
+  TableName,
+} from '@lisping/io';
 import * as methods from './methods.ts';
 import { RpcClient } from './rpc.ts';
 import { findSettings, type Environment, type MetastoreSettings } from './settings.ts';
@@ -20,16 +27,10 @@ export function findMetastore(environment: Environment): MetastoreClient | null 
 }
 
 export class MetastoreClient implements Metastore {
-  readonly settings: MetastoreSettings;
   readonly #rpc: RpcClient;
 
   constructor(settings: MetastoreSettings) {
-    this.settings = settings;
     this.#rpc = new RpcClient(settings);
-  }
-
-  async listDatabases(): Promise<string[]> {
-    return await this.#rpc.call(methods.listDatabases());
   }
 
   async getTable(name: TableName): Promise<MetastoreTable | null> {
@@ -40,7 +41,10 @@ export class MetastoreClient implements Metastore {
     return await this.#rpc.call(methods.listPartitionNames(name));
   }
 
-  async getPartitions(name: TableName, partitionNames: readonly string[]): Promise<MetastorePartition[]> {
+  async getPartitions(
+    name: TableName,
+    partitionNames: readonly string[],
+  ): Promise<MetastorePartition[]> {
     const partitions: MetastorePartition[] = [];
     for (const batch of splitIntoBatches(partitionNames)) {
       const fetched = await this.#rpc.call(methods.getPartitions(name, batch));
@@ -70,8 +74,14 @@ export class MetastoreClient implements Metastore {
     this.#rpc.close();
   }
 
-  async #registerBatch(name: TableName, table: Fetched<MetastoreTable>, batch: readonly LoadedPartition[]): Promise<void> {
-    const loaded = new Map(batch.map((each) => [formatPartitionName(table.value, each.values), each]));
+  async #registerBatch(
+    name: TableName,
+    table: Fetched<MetastoreTable>,
+    batch: readonly LoadedPartition[],
+  ): Promise<void> {
+    const loaded = new Map(
+      batch.map((each) => [formatPartitionName(table.value, each.values), each]),
+    );
     const fetched = await this.#rpc.call(methods.getPartitions(name, [...loaded.keys()]));
     const existing = new Map(
       fetched.map(({ value, fields }) => [formatPartitionName(table.value, value.values), fields]),
@@ -90,22 +100,24 @@ export class MetastoreClient implements Metastore {
   async #requireTable(name: TableName): Promise<Fetched<MetastoreTable>> {
     const table = await this.#rpc.call(methods.getTable(name));
     if (table !== null) return table;
-    throw new LispingError('LISPING_E_METASTORE', `The metastore no longer has the table ${name.database}.${name.table}`, {
-      hint: 'Check whether the table was dropped or renamed during the run.',
-    });
+    throw new LispingError(
+      'LISPING_E_METASTORE',
+      `The metastore no longer has the table ${name.database}.${name.table}`,
+      {
+        hint: 'Check whether the table was dropped or renamed during the run.',
+      },
+    );
   }
 }
 
 /** Returns the name under which the metastore keeps a partition, such as `dt=2026-03-01/shop=a%2Fb`. */
 function formatPartitionName(table: MetastoreTable, values: readonly string[]): string {
   return table.partitionColumns
-    .map(({ name }, index) => `${escapeName(name.toLowerCase())}=${escapeName(values[index] ?? '')}`)
+    .map(
+      ({ name }, index) =>
+        `${escapePathName(name.toLowerCase())}=${escapePathName(values[index] ?? '')}`,
+    )
     .join('/');
-}
-
-/** Escapes the same characters as Hive's `FileUtils.escapePathName`. */
-function escapeName(text: string): string {
-  return text.replaceAll(/[^ -~\u0080-\uFFFF]|["#%'*/:=?\\{[\]^]/g, (character) => `%${Buffer.from(character).toString('hex').toUpperCase()}`);
 }
 
 function* splitIntoBatches<T>(items: readonly T[]): Generator<readonly T[]> {

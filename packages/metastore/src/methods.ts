@@ -3,7 +3,24 @@
 import type { MetastorePartition, MetastoreTable, TableName } from '@lisping/io';
 import { RESULT, type Alternatives, type Call } from './rpc.ts';
 import { readPartition, readTable, type Fetched } from './structs.ts';
-import { bool, i16, i32, list, readList, readStruct, readText, requireField, struct, structList, text, textList, textMap, TYPE, type Fields, type Value } from './thrift/values.ts';
+import {
+  bool,
+  i16,
+  i32,
+  list,
+  readList,
+  readStruct,
+  readText,
+  requireField,
+  struct,
+  structList,
+  text,
+  textList,
+  textMap,
+  TYPE,
+  type Fields,
+  type Value,
+} from './thrift/values.ts';
 
 /** Without this capability, Hive 3 throws for an insert-only transactional table, instead of describing it. */
 const INSERT_ONLY_TABLES = 2;
@@ -37,15 +54,30 @@ export function getTable(name: TableName): Alternatives<Fetched<MetastoreTable> 
 export function listPartitionNames(name: TableName): Alternatives<string[]> {
   return [
     { method: 'get_partition_names', fields: { ...nameAt(1, name), 3: NO_LIMIT }, read: readNames },
-    { method: 'fetch_partition_names_req', fields: request({ ...nameAt(2, name), 4: NO_LIMIT }), read: readNames },
+    {
+      method: 'fetch_partition_names_req',
+      fields: request({ ...nameAt(2, name), 4: NO_LIMIT }),
+      read: readNames,
+    },
   ];
 }
 
-export function getPartitions(name: TableName, partitionNames: readonly string[]): Alternatives<Fetched<MetastorePartition>[]> {
+export function getPartitions(
+  name: TableName,
+  partitionNames: readonly string[],
+): Alternatives<Fetched<MetastorePartition>[]> {
   const fields = { ...nameAt(1, name), 3: textList(partitionNames) };
   return [
-    { method: 'get_partitions_by_names', fields, read: (reply) => readList(readResult(reply)).map(readPartition) },
-    { method: 'get_partitions_by_names_req', fields: request(fields), read: (reply) => readList(readResponse(reply)).map(readPartition) },
+    {
+      method: 'get_partitions_by_names',
+      fields,
+      read: (reply) => readList(readResult(reply)).map(readPartition),
+    },
+    {
+      method: 'get_partitions_by_names_req',
+      fields: request(fields),
+      read: (reply) => readList(readResponse(reply)).map(readPartition),
+    },
   ];
 }
 
@@ -56,7 +88,10 @@ export function addPartitions(name: TableName, partitions: readonly Fields[]): A
   return [change('add_partitions_req', request(fields))];
 }
 
-export function alterPartitions(name: TableName, partitions: readonly Fields[]): Alternatives<void> {
+export function alterPartitions(
+  name: TableName,
+  partitions: readonly Fields[],
+): Alternatives<void> {
   return alter('alter_partitions', name, structList(partitions));
 }
 
@@ -65,7 +100,10 @@ export function alterTable(name: TableName, table: Fields): Alternatives<void> {
   return alter('alter_table', name, struct(table));
 }
 
-export function dropPartitions(name: TableName, partitionNames: readonly string[]): Alternatives<void> {
+export function dropPartitions(
+  name: TableName,
+  partitionNames: readonly string[],
+): Alternatives<void> {
   const names = struct({ 1: textList(partitionNames) });
   const deleteData = bool(false);
   const ifExists = bool(true);
@@ -76,7 +114,11 @@ export function dropPartitions(name: TableName, partitionNames: readonly string[
 
 function alter(method: string, name: TableName, changed: Value): Alternatives<void> {
   return [
-    change(`${method}_with_environment_context`, { ...nameAt(1, name), 3: changed, 4: NO_STATISTICS }),
+    change(`${method}_with_environment_context`, {
+      ...nameAt(1, name),
+      3: changed,
+      4: NO_STATISTICS,
+    }),
     change(`${method}_req`, request({ ...nameAt(2, name), 4: changed, 5: NO_STATISTICS })),
   ];
 }

@@ -39,6 +39,11 @@ export class RpcClient {
     this.#settings = settings;
   }
 
+  /** The server of the open connection, if there is one. */
+  get server(): URL | undefined {
+    return this.#connection?.server;
+  }
+
   /** Makes the first of the calls whose method the server has. */
   async call<T>(alternatives: Alternatives<T>): Promise<T> {
     for (const call of alternatives) {
@@ -68,7 +73,7 @@ export class RpcClient {
 
   async #sendWithFailover({ method, fields }: Call<unknown>): Promise<Message> {
     clearTimeout(this.#idleTimer);
-    const current = this.#connection === null ? [] : [this.#connection.server];
+    const current = this.server === undefined ? [] : [this.server];
     const failures: Failure[] = [];
     for (const server of [...current, ...this.#settings.servers]) {
       if (this.#isClosed)
@@ -118,6 +123,8 @@ function rejectedError(method: string, exception: Fields): LispingError {
   return new LispingError(
     'LISPING_E_METASTORE',
     `The metastore rejected ${method}: ${reason || 'it gave no reason'}`,
-    { hint: "Check your permissions on the table and its directory. The metastore's log has the details." },
+    {
+      hint: "Check your permissions on the table and its directory. The metastore's log has the details.",
+    },
   );
 }

@@ -117,7 +117,8 @@ function chooseLogin(site: HiveSite, environment: Environment): Login {
   const named = environment['LISPING_CATALOG_PRINCIPAL']?.trim();
   if (!named && !isEnabled(site, 'sasl.enabled'))
     return { kind: 'simple', user: hadoopUser(environment) };
-  const principal = named || site.get('client.kerberos.principal') || site.get('kerberos.principal');
+  const principal =
+    named || site.get('client.kerberos.principal') || site.get('kerberos.principal');
   if (principal === undefined) {
     throw configError(
       `${site.file} enables Kerberos, but lacks hive.metastore.kerberos.principal`,

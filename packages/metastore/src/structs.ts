@@ -1,11 +1,46 @@
 // Reads and changes the structs that describe tables and partitions. The numbers of their fields are those of
 // hive_metastore.thrift, which are the same in every version of Hive.
-import type { LoadedPartition, MetastoreColumn, MetastorePartition, MetastoreTable, StorageDescriptor } from '@lisping/io';
-import { readBool, readI32, readList, readStruct, readText, readTextMap, requireField, struct, text, textList, textMap, type Fields, type Value } from './thrift/values.ts';
+import type {
+  LoadedPartition,
+  MetastoreColumn,
+  MetastorePartition,
+  MetastoreTable,
+  StorageDescriptor,
+} from '@lisping/io';
+import {
+  readBool,
+  readI32,
+  readList,
+  readStruct,
+  readText,
+  readTextMap,
+  requireField,
+  struct,
+  text,
+  textList,
+  textMap,
+  type Fields,
+  type Value,
+} from './thrift/values.ts';
 
-export const TABLE = { name: 1, database: 2, storage: 7, partitionColumns: 8, properties: 9, type: 12 } as const;
+export const TABLE = {
+  name: 1,
+  database: 2,
+  storage: 7,
+  partitionColumns: 8,
+  properties: 9,
+  type: 12,
+} as const;
 export const PARTITION = { values: 1, database: 2, table: 3, storage: 6, properties: 7 } as const;
-export const STORAGE = { columns: 1, location: 2, inputFormat: 3, outputFormat: 4, buckets: 6, serde: 7, hasSkewDirectories: 12 } as const;
+export const STORAGE = {
+  columns: 1,
+  location: 2,
+  inputFormat: 3,
+  outputFormat: 4,
+  buckets: 6,
+  serde: 7,
+  hasSkewDirectories: 12,
+} as const;
 export const SERDE = { className: 2, properties: 3 } as const;
 export const COLUMN = { name: 1, type: 2 } as const;
 

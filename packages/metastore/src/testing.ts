@@ -13,7 +13,11 @@ export * from './thrift/values.ts';
  * @example
  * await call({ LISPING_CATALOG: url }, 'create_database', struct({ 1: text('shop') }));
  */
-export async function call(environment: Environment, method: string, ...values: Value[]): Promise<Value | undefined> {
+export async function call(
+  environment: Environment,
+  method: string,
+  ...values: Value[]
+): Promise<Value | undefined> {
   const settings = findSettings(environment);
   assert(settings !== null, 'the variables name a metastore');
   const rpc = new RpcClient(settings);

@@ -10,7 +10,7 @@ import type { Outcome } from '../outcome.ts';
 export class DoctorCommand extends BaseCommand {
   static override summary = "Check a Hadoop cluster's prerequisites";
   static override usage = 'doctor [JOB] [FLAGS]';
-  static override description = `Checks this machine, the job file, HDFS and YARN, and suggests a fix for each problem.
+  static override description = `Checks this machine, the job file, HDFS, YARN and any configured Hive metastore, and suggests a fix for each problem.
 
 The last check submits a trial job with one map task, to verify that the nodes have Node.js and the Hadoop Streaming jar. It takes about 30 seconds. Its files in HDFS are deleted afterward.
 

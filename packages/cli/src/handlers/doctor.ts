@@ -1,8 +1,9 @@
-// Implements `lisping doctor`: runs the local checks, then the bridge's cluster checks, and prints
-// each result as it arrives.
+// Implements `lisping doctor`: runs the local checks and that of the metastore, then the bridge's cluster checks,
+// and prints each result as it arrives.
 import { isLispingError, LispingError, plural } from '@lisping/core';
 import { resolveSettings, type SettingOptions } from '@lisping/driver';
 import { checkCluster, type Check, type DoctorOptions } from '@lisping/hadoop-bridge';
+import { probeMetastore } from '@lisping/metastore';
 import { Planner, type PlannerOptions } from '@lisping/runtime';
 import { prepareJob, reportSubmitEvents } from '../api/submit/prepare.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -30,6 +31,8 @@ export async function runDoctor(
   onCheck(
     await checkJob(jobPath, { settings: resolveSettings(settings), jobOutput: io.jobOutput }),
   );
+  const metastore = await checkMetastore();
+  if (metastore !== null) onCheck(metastore);
   const report = reportSubmitEvents(showSubmission(io.progress));
   const doctor = checkCluster({
     ...options,
@@ -74,11 +77,26 @@ async function checkJob(path: string | undefined, options: PlannerOptions): Prom
     const names = outline.passes.map((pass) => pass.name).join(' + ');
     return { name, state: 'ok', message: `${names} (${formatBytes(bundle.code.length)} bundled)` };
   } catch (error) {
-    if (!isLispingError(error)) throw error;
-    return { name, state: 'failed', message: error.message, error };
+    return toFailedCheck(name, error);
   } finally {
     await planner.close();
   }
+}
+
+/** Returns null if no Hive metastore is configured. */
+async function checkMetastore(): Promise<Check | null> {
+  const name = 'metastore';
+  try {
+    const message = await probeMetastore(process.env);
+    return message === null ? null : { name, state: 'ok', message };
+  } catch (error) {
+    return toFailedCheck(name, error);
+  }
+}
+
+function toFailedCheck(name: string, error: unknown): Check {
+  if (!isLispingError(error)) throw error;
+  return { name, state: 'failed', message: error.message, error };
 }
 
 /** `ok` is null for a skipped check. */

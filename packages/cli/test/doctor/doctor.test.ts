@@ -37,6 +37,15 @@ describe('without a cluster', () => {
     });
   });
 
+  test('checks a configured metastore, and goes on', { tags: 'long' }, async () => {
+    const env = { ...nowhere, LISPING_CATALOG: 'thrift://127.0.0.1:1' };
+    const result = await sandbox.lispingWithEnv(env, 'doctor', '--json');
+    expect(states(result)).toMatchObject({ metastore: 'failed', route: 'failed' });
+    expect(parseJson(result)).toMatchObject({
+      error: { code: 'LISPING_E_CONFIG', message: expect.stringContaining('thrift://127.0.0.1:1') },
+    });
+  });
+
   test('reports a compile error in the job with its location', { tags: 'long' }, async () => {
     const result = await sandbox.lispingWithEnv(nowhere, 'doctor', 'broken.ts');
     expect(result.code).toBe(2);

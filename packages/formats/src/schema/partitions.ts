@@ -197,8 +197,8 @@ function fieldOf(column: PartitionColumn | undefined): Field<ScalarType> | undef
 }
 
 function nameOf(column: string, text: string | null): string {
-  if (text === NULL) return `${escape(column)}=%5F${NULL.slice(1)}`;
-  const name = `${escape(column)}=${text === null ? NULL : escape(text)}`;
+  if (text === NULL) return `${escapePathName(column)}=%5F${NULL.slice(1)}`;
+  const name = `${escapePathName(column)}=${text === null ? NULL : escapePathName(text)}`;
   return name.replace(/\._COPYING_$/, '._COPYING%5F'); // readers would skip an unfinished upload
 }
 
@@ -234,7 +234,8 @@ function hiveTime(iso: string): string {
   return iso.replace('T', ' ').replace(/\.?0*Z?$/, '');
 }
 
-function escape(text: string): string {
+/** Escapes a column or a value in the name of a partition, as Hive does. */
+export function escapePathName(text: string): string {
   return text.replace(SPECIAL, (char) => `%${Buffer.from(char).toString('hex').toUpperCase()}`);
 }
 

@@ -28,11 +28,17 @@ const DEPRECATED_NAMES = new Map([
 export function localConfiguration(environment: Environment): Configuration | null {
   const directory = environment['HADOOP_CONF_DIR'];
   if (directory === undefined || directory === '') return null;
-  return readConfiguration(FILES.map((name) => join(directory, name)), environment);
+  return readConfiguration(
+    FILES.map((name) => join(directory, name)),
+    environment,
+  );
 }
 
 /** Like {@link localConfiguration}, for any files in Hadoop's format. */
-export function readConfiguration(files: readonly string[], environment: Environment): Configuration {
+export function readConfiguration(
+  files: readonly string[],
+  environment: Environment,
+): Configuration {
   const raw = new Map<string, string>();
   const isFinal = new Set<string>();
   for (const property of files.flatMap((file) => readSiteXml(file) ?? [])) {

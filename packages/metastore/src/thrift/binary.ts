@@ -73,7 +73,10 @@ function appendValue(chunks: Buffer[], value: Value): void {
       for (const item of value.items) appendValue(chunks, item);
       break;
     case 'map':
-      chunks.push(Buffer.of(value.keyType, value.valueType), encodeInteger(value.entries.length, 4));
+      chunks.push(
+        Buffer.of(value.keyType, value.valueType),
+        encodeInteger(value.entries.length, 4),
+      );
       for (const item of value.entries.flat()) appendValue(chunks, item);
   }
 }

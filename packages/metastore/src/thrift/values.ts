@@ -19,19 +19,20 @@ export const TYPE = {
 
 export type Fields = Readonly<Record<number, Value>>;
 
-export type Value = { readonly type: number } & (
+export type Value = { readonly type: number } &
   /** A number, a boolean or a string, as it is encoded. A string need not be UTF-8. */
-  | { readonly kind: 'scalar'; readonly bytes: Buffer }
-  | { readonly kind: 'struct'; readonly fields: Fields }
-  /** A list or a set. */
-  | { readonly kind: 'list'; readonly itemType: number; readonly items: readonly Value[] }
-  | {
-      readonly kind: 'map';
-      readonly keyType: number;
-      readonly valueType: number;
-      readonly entries: readonly (readonly [Value, Value])[];
-    }
-);
+  (
+    | { readonly kind: 'scalar'; readonly bytes: Buffer }
+    | { readonly kind: 'struct'; readonly fields: Fields }
+    /** A list or a set. */
+    | { readonly kind: 'list'; readonly itemType: number; readonly items: readonly Value[] }
+    | {
+        readonly kind: 'map';
+        readonly keyType: number;
+        readonly valueType: number;
+        readonly entries: readonly (readonly [Value, Value])[];
+      }
+  );
 
 /** A reply is not Thrift, or does not have the shape that its method declares. */
 export class MalformedReply extends Error {}

@@ -8,24 +8,24 @@ import type { Variables } from './authorization.ts';
 import { restTable } from './catalog.ts';
 import { RestClient } from './rest-client.ts';
 
-  const refuse = async (location: string): Promise<never> => {
-    throw new LispingError(
-      'LISPING_E_USAGE',
-      `Cannot use ${location} as a directory: it is a table in a catalog`,
-      {
-        hint: 'Only `lisping run` and `lisping submit` write to tables.',
-      },
-    );
-  };
+const refuse = async (location: string): Promise<never> => {
+  throw new LispingError(
+    'LISPING_E_USAGE',
+    `Cannot use ${location} as a directory: it is a table in a catalog`,
+    {
+      hint: 'Only `lisping run` and `lisping submit` write to tables.',
+    },
+  );
+};
 
 const NO_DIRECTORIES = {
-list: async () => null,
-    create: refuse,
-    createExclusive: refuse,
-    move: refuse,
-    delete: refuse,
-    deleteAtMostOnce: refuse,
-    stage: refuse,
+  list: async () => null,
+  create: refuse,
+  createExclusive: refuse,
+  move: refuse,
+  delete: refuse,
+  deleteAtMostOnce: refuse,
+  stage: refuse,
 };
 
 /**

@@ -33,6 +33,9 @@ export interface Reply {
   readonly text: string;
 }
 
+const CATALOG_HINT =
+  "That catalog must speak Iceberg's REST protocol. For a Hive metastore, set it to thrift://HOST:PORT, or unset it and set HIVE_CONF_DIR to a directory whose hive-site.xml has hive.metastore.uris.";
+
 export class RestClient {
   readonly #url: string;
   readonly #environment: Variables;
@@ -42,7 +45,7 @@ export class RestClient {
 
   /** @throws `LISPING_E_CONFIG` if a variable is missing or invalid. */
   constructor(environment: Variables, send: typeof fetch = fetch) {
-    const url = parseUrl(environment, 'LISPING_CATALOG');
+    const url = parseUrl(environment, 'LISPING_CATALOG', CATALOG_HINT);
     this.#url = url.href.replace(/\/+$/, '');
     this.#environment = environment;
     this.#fetch = send;
@@ -164,13 +167,13 @@ export class RestClient {
 }
 
 /** Parses the URL in an environment variable. Its error does not quote the value, which may hold a password. */
-function parseUrl(environment: Variables, variable: string): URL {
+function parseUrl(environment: Variables, variable: string, furtherHint = ''): URL {
   const text = environment[variable]?.trim() ?? '';
   if (/^https?:\/\/[^@?#]+$/i.test(text) && URL.canParse(text)) return new URL(text);
   const message =
     text === '' ? `table:// needs a catalog, but ${variable} is not set` : `${variable} is invalid`;
   throw new LispingError('LISPING_E_CONFIG', message, {
-    hint: `Set ${variable} to a URL such as https://HOST:PORT/PATH, without a user or a password. The catalog must speak Iceberg's REST protocol.`,
+    hint: `Set ${variable} to a URL such as https://HOST:PORT/PATH, without a user or a password. ${furtherHint}`.trim(),
   });
 }
 
