@@ -27,6 +27,7 @@ const INSERT_ONLY_TABLES = 2;
 const CAPABILITIES = struct({ 1: list(TYPE.i32, [i32(INSERT_ONLY_TABLES)]) });
 /** An `EnvironmentContext` that keeps the server from listing the files to gather new statistics. */
 const NO_STATISTICS = struct({ 1: textMap({ DO_NOT_UPDATE_STATS: 'true' }) });
+const DEFAULT_CATALOG = 'hive';
 const NO_LIMIT = i16(-1);
 const NO_SUCH_TABLE = 2;
 
@@ -38,13 +39,13 @@ export function getTable(name: TableName): Alternatives<Fetched<MetastoreTable> 
   return [
     {
       method: 'get_table_req',
-      fields: request({ ...nameAt(1, name), 3: CAPABILITIES }),
+      fields: request({ ...encodeName(name), 3: CAPABILITIES }),
       expectedException: NO_SUCH_TABLE,
       read: (reply) => (NO_SUCH_TABLE in reply ? null : readTable(readResponse(reply))),
     },
     {
       method: 'get_table',
-      fields: nameAt(1, name),
+      fields: encodeName(name),
       expectedException: NO_SUCH_TABLE,
       read: (reply) => (NO_SUCH_TABLE in reply ? null : readTable(readResult(reply))),
     },
@@ -53,10 +54,14 @@ export function getTable(name: TableName): Alternatives<Fetched<MetastoreTable> 
 
 export function listPartitionNames(name: TableName): Alternatives<string[]> {
   return [
-    { method: 'get_partition_names', fields: { ...nameAt(1, name), 3: NO_LIMIT }, read: readNames },
+    {
+      method: 'get_partition_names',
+      fields: { ...encodeName(name), 3: NO_LIMIT },
+      read: readNames,
+    },
     {
       method: 'fetch_partition_names_req',
-      fields: request({ ...nameAt(2, name), 4: NO_LIMIT }),
+      fields: request({ ...encodeFullName(name), 4: NO_LIMIT }),
       read: readNames,
     },
   ];
@@ -66,7 +71,7 @@ export function getPartitions(
   name: TableName,
   partitionNames: readonly string[],
 ): Alternatives<Fetched<MetastorePartition>[]> {
-  const fields = { ...nameAt(1, name), 3: textList(partitionNames) };
+  const fields = { ...encodeName(name), 3: textList(partitionNames) };
   return [
     {
       method: 'get_partitions_by_names',
@@ -84,7 +89,7 @@ export function getPartitions(
 export function addPartitions(name: TableName, partitions: readonly Fields[]): Alternatives<void> {
   const ifNotExists = bool(true);
   const needResult = bool(false);
-  const fields = { ...nameAt(1, name), 3: structList(partitions), 4: ifNotExists, 5: needResult };
+  const fields = { ...encodeName(name), 3: structList(partitions), 4: ifNotExists, 5: needResult };
   return [change('add_partitions_req', request(fields))];
 }
 
@@ -108,18 +113,18 @@ export function dropPartitions(
   const deleteData = bool(false);
   const ifExists = bool(true);
   const needResult = bool(false);
-  const fields = { ...nameAt(1, name), 3: names, 4: deleteData, 5: ifExists, 8: needResult };
+  const fields = { ...encodeName(name), 3: names, 4: deleteData, 5: ifExists, 8: needResult };
   return [change('drop_partitions_req', request(fields))];
 }
 
 function alter(method: string, name: TableName, changed: Value): Alternatives<void> {
   return [
     change(`${method}_with_environment_context`, {
-      ...nameAt(1, name),
+      ...encodeName(name),
       3: changed,
       4: NO_STATISTICS,
     }),
-    change(`${method}_req`, request({ ...nameAt(2, name), 4: changed, 5: NO_STATISTICS })),
+    change(`${method}_req`, request({ ...encodeFullName(name), 4: changed, 5: NO_STATISTICS })),
   ];
 }
 
@@ -128,9 +133,14 @@ function change(method: string, fields: Fields): Call<void> {
   return { method, fields, read() {} };
 }
 
-/** Puts the database in the field `id`, and the table in the next. */
-function nameAt(id: number, { database, table }: TableName): Fields {
-  return { [id]: text(database), [id + 1]: text(table) };
+/** The first two fields of most calls. */
+function encodeName({ database, table }: TableName): Fields {
+  return { 1: text(database), 2: text(table) };
+}
+
+/** The first three fields of the newer requests. Hive 4 fails without the catalog, although it is optional. */
+function encodeFullName({ database, table }: TableName): Fields {
+  return { 1: text(DEFAULT_CATALOG), 2: text(database), 3: text(table) };
 }
 
 /** The arguments of a `_req` method. */
