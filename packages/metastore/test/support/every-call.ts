@@ -31,7 +31,8 @@ const STATISTICS = {
   'spark.sql.statistics.numRows': '7',
   impala_intermediate_stats_chunk0: 'x',
 };
-const MODIFIED = { transient_lastDdlTime: expect.any(String) };
+const ANY_TEXT: unknown = expect.any(String);
+const MODIFIED = { transient_lastDdlTime: ANY_TEXT };
 const OLD = { values: ['a/b: é%'], name: 'dt=a%2Fb%3A é%25' };
 
 export async function testEveryCall(environment: Environment): Promise<void> {
