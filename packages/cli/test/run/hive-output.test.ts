@@ -10,6 +10,7 @@ import { localFileSystem, parseWriteMode, toLocation } from '@lisping/io';
 import { run, type RunOptions } from '@lisping/runtime';
 import { listVersions, repairHiveTable } from '@lisping/tables';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { forEachRecord } from '../../../tables/src/metadata/files.ts';
 import {
   MemoryMetastore,
   STORED_AS,
@@ -62,8 +63,8 @@ function createTable(
     const program = read('rows', jsonLines({ schema })).write(hive({ schema }), options);
     return execute(program, { input, output: NAME, ...flags });
   };
-  const query = async (dataset: object = read('sales', hive({ schema })), input = NAME) => {
-    const results = await execute(dataset, { input });
+  const query = async () => {
+    const results = await execute(read('sales', hive({ schema })), { input: NAME });
     const rows: unknown[] = [];
     if (Symbol.asyncIterator in results) for await (const row of results) rows.push(row);
     return rows;
@@ -159,7 +160,7 @@ test('--overwrite replaces the files of any writer, but no foreign directory', a
 });
 
 test("the files have the table's columns in its order, and only values that its types hold", async () => {
-  const { root, load, query } = createTable(
+  const { root, files, load } = createTable(
     { columns: { code: 'varchar(2)', seen: 'timestamp', size: 'struct<w:smallint,h:int>' } },
     { Size: { h: 'int32', w: 'int32' }, code: 'string' },
   );
@@ -170,10 +171,11 @@ test("the files have the table's columns in its order, and only values that its 
     failure('ROW', /VARCHAR/),
   );
   await load([{ Size: { h: 1, w: -32_768 }, code: '😀😀' }]);
-  const stored = read('sales', parquet()).map((row) => JSON.stringify(row));
-  expect(await query(stored, root)).toEqual([
-    '{"code":"😀😀","seen":null,"Size":{"w":-32768,"h":1}}',
-  ]);
+  const stored: string[] = [];
+  await forEachRecord(files, `${root}/part-00000.parquet`, parquet(), (row) =>
+    stored.push(JSON.stringify(row)),
+  );
+  expect(stored).toEqual(['{"code":"😀😀","seen":null,"Size":{"w":-32768,"h":1}}']);
 });
 
 test.each<[Partial<TableDefinition>, string, RegExp]>([
