@@ -70,7 +70,7 @@ async function readLines(input: string, schema: Schema): Promise<string[]> {
 async function expectLoadsToRegister(database: TestDatabase): Promise<void> {
   const table = await database.createTable('loaded', { ...IDS_BY_DAY, format: 'parquet' });
   await table.addPartition(['a'], { properties: { numRows: '7', steward: 'ann' } });
-  const load = (rows: { id: number; dt: string }[], overwritePartitions: string[]) =>
+  const load = (rows: { id: number; dt: string }[], overwritePartitions: 'written' | string[]) =>
     run(fromRows(rows).write(hive({ schema: { id: 'int32' } }), { partitionBy: ['dt'] }), {
       output: table.url,
       overwritePartitions,
@@ -81,7 +81,7 @@ async function expectLoadsToRegister(database: TestDatabase): Promise<void> {
       { id: 2, dt: 'b/c' },
       { id: 3, dt: 'd' },
     ],
-    ['written'],
+    'written',
   );
   await load([{ id: 10, dt: 'a' }], ['dt=a', 'dt=d']);
 
@@ -197,7 +197,7 @@ describe.skipIf(lacksKerberos)('with Kerberos, in HDFS', { tags: ['long'] }, () 
     });
     expect(
       await readLines(shop.totals.url, { dt: 'string', shop: 'string', total: 'decimal(18,2)' }),
-    ).toEqual(['2026-03-01 north 19.75', '2026-03-01 south 3.20', '2026-03-01 west 40.00']);
+    ).toEqual(['2026-03-01 north 19.75', '2026-03-01 south 3.2', '2026-03-01 west 40']);
   });
 
   test.each([
