@@ -6,7 +6,7 @@ import { hadoopUser, parseCommaList, readConfiguration, redactUrl } from '@lispi
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export type Login =
+type Login =
   | { readonly kind: 'simple'; readonly user: string }
   /** `principal` is the server's, such as `hive/_HOST@REALM`. `environment` locates the user's ticket. */
   | { readonly kind: 'kerberos'; readonly principal: string; readonly environment: Environment };

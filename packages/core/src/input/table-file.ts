@@ -19,6 +19,9 @@ export interface TableColumn {
   readonly children?: readonly TableColumn[] | undefined;
 }
 
+/** The name of each column, in order, with its type as a schema declares it. */
+export type DeclaredColumns = readonly (readonly [name: string, declaration: unknown])[];
+
 /** Values as text, by the name of their column. */
 export type ColumnTexts = Readonly<Record<string, string | null>>;
 

@@ -1,7 +1,7 @@
 // The interface between the engine and output formats. The built-in ones are in @lisping/formats.
 import { describeValue } from '../errors/describe.ts';
 import type { InputFormat, RangeReader } from '../input/format.ts';
-import type { TableTarget } from '../input/table-file.ts';
+import type { DeclaredColumns, TableTarget } from '../input/table-file.ts';
 
 /** Formats the pairs of one part. */
 export interface PartFormatter {
@@ -26,9 +26,6 @@ export interface PartFormatter {
   /** @internal Returns what follows the last record. It is not called for a part without records. */
   footer?(): string | Uint8Array;
 }
-
-/** The name of each column, in order, with its type as a schema declares it. */
-export type DeclaredColumns = readonly (readonly [name: string, declaration: unknown])[];
 
 /**
  * What the files of an output hold, as plain data, so that a load can be compared with its table. `columns`

@@ -1,8 +1,9 @@
 // A compiled program as plain data, which the driver can receive from another thread.
 import { codecName } from '../codec/wire.ts';
 import type { SplitObstacle } from '../input/format.ts';
+import type { DeclaredColumns } from '../input/table-file.ts';
 import { withInput, type AnyJob } from '../job/any-job.ts';
-import { isOutputFormat, type DeclaredColumns, type FileSchema } from '../job/output-format.ts';
+import { isOutputFormat, type FileSchema } from '../job/output-format.ts';
 import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
 import type { CompiledPass } from './graph.ts';
 import type { FinalShuffle } from './output-parts.ts';
