@@ -88,6 +88,7 @@ export async function fetchDirectories(
 function toConstants({ partitionColumns }: HiveTable, values: readonly string[]): ColumnTexts {
   const entries = partitionColumns.map(({ name, type }, at) => {
     const value = values[at] ?? DEFAULT_PARTITION;
+    // Hive makes no partition for an empty string, but puts such rows in that of null.
     if (value === DEFAULT_PARTITION || value === '') return [name, null] as const;
     return [name, createLengthEnforcer(type)?.(value) ?? value] as const;
   });
