@@ -72,7 +72,8 @@ export function withRowFiles(format: InputFormat<unknown>): InputFormat<unknown>
   return withOverrides(format, {
     open: (split, emit, context) =>
       (isRowFile(split.file) ? rows : format).open(split, emit, context),
-    ...(table && select && { table: { ...table, select: (names) => withRowFiles(select(names)) } }),
+    ...(table &&
+      select && { table: { ...table, select: (...wanted) => withRowFiles(select(...wanted)) } }),
     ...(planSplits && {
       *planSplits(file, splitBytes) {
         if (isRowFile(file.path)) return [{ start: 0, length: file.size }];

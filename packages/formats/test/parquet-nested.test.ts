@@ -121,6 +121,17 @@ test('leaves that disagree about their lists are an error, not mixed rows', () =
   ]);
 });
 
+test('the fields that a schema leaves out are not decoded', () => {
+  const bytes = write({ items: [{ unused: 'int', id: 'int' }] }, [
+    { items: [{ unused: 1, id: 2 }] },
+  ]);
+  bytes.fill(0xff, 4, 12); // the header of the first page
+  expect(read(parquet({ schema: { items: [{ id: 'int' }] } }), bytes)).toEqual([
+    { items: [{ id: 2 }] },
+  ]);
+  expect(read(parquet(), bytes)).toEqual([expect.stringContaining('not a valid Parquet file')]);
+});
+
 test('a column may be nested 100 times, but no more', () => {
   let deep: Schema[string] = 'int?';
   let value: unknown = 7;

@@ -9,6 +9,9 @@ import { readBeneathFilters } from '../logical/sampled-part.ts';
 import { transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
+/** These store each field of a struct apart. The others must parse past an unused field anyway. */
+const COLUMNAR_FORMATS = ['parquet', 'orc', 'hive'];
+
 export function pruneColumns(plan: Plan, { analysis }: RuleContext): Plan {
   if (analysis === undefined) return plan;
   const observed = new Projections(plan, (f, result) => analysis.projectionOf(f, result));
@@ -51,5 +54,16 @@ function onlyColumns(read: ReadNode, projection: Projection): ReadNode {
   if (used.length === 0 && projection.size > 0) return read;
   // Read at least one column, even for a count, so that a file with the wrong schema is still an error.
   const columns = used.length > 0 ? used : prunable.slice(0, 1);
-  return columns.length === prunable.length ? read : { ...read, format: select(columns), columns };
+  const fields = hasUnusedFields(read, projection) ? projection : WHOLE;
+  if (columns.length < prunable.length)
+    return { ...read, format: select(columns, fields), columns };
+  return fields === WHOLE ? read : { ...read, format: select(columns, fields) };
+}
+
+/** Returns true if the program uses a struct only in part, and the format can leave out its other fields. */
+function hasUnusedFields({ format }: ReadNode, projection: NonNullable<Projection>): boolean {
+  if (!COLUMNAR_FORMATS.includes(format.name)) return false;
+  return [...projection].some(
+    ([name, inner]) => inner !== WHOLE && format.table?.typeNameOf?.(name) === 'struct',
+  );
 }

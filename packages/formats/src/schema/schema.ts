@@ -1,10 +1,11 @@
 // Schemas: the names and types of a table's columns, for any format.
 import {
   assert,
+  LispingError,
+  WHOLE,
+  withOverrides,
   type ColumnsOfSchema,
   type FormatContext,
-  LispingError,
-  withOverrides,
   type InputFormat,
   type OutputFormat,
   type TableInput,
@@ -24,6 +25,7 @@ import { withoutRounding } from '../types/exact.ts';
 import { createRowChecker } from './check-row.ts';
 import type { ColumnName } from './names.ts';
 import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
+import { pruneFields } from './prune-fields.ts';
 import type { OutputColumns } from './write-row.ts';
 
 /**
@@ -129,7 +131,10 @@ export function inputOf(
   const table: TableInput = {
     forDataset: (input) =>
       readsAlike(input, own) ? input : withOverrides(input, { table: OPAQUE_TABLE }),
-    select: (names) => inputOf(format, names.map(find), reader, options, schema),
+    select(names, observed = WHOLE) {
+      const selected = names.map((name) => pruneFields(find(name), observed));
+      return inputOf(format, selected, reader, options, schema);
+    },
     // With `malformed: 'skip'`, a bad value in any column that is read removes its record. Reading fewer columns could
     // then change the rows, so none may be pruned.
     prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),

@@ -88,7 +88,7 @@ function fitsDefault(read: () => unknown, { type, isNullable }: Field): boolean 
   }
 }
 
-/** Looks for a time outside the range of a Date, which is an error even in a field that the schema leaves out. */
+/** Looks for a time outside the range of a Date, which is an error in any field that is decoded. */
 function hasInvalidTime(part: Part): boolean {
   switch (part.kind) {
     case 'scalar':

@@ -1,5 +1,6 @@
-// Prepares a column of a Parquet file for a dialect, by walking the stored column and the declared one side by side.
-// Each field of a struct gets the schema's spelling, and each leaf of days or times gets the adjustment that it needs.
+// Prepares a column of a Parquet file for reading, by walking the stored column and the declared one side by side.
+// A struct keeps only the fields that the schema declares, with the schema's spelling, so the others are not even
+// fetched. Each leaf of days or times gets the adjustment that it needs.
 import { declaredParts, matchFields, type Dialect } from '../binary/dialect.ts';
 import type { Field } from '../types/column-type.ts';
 import type { WriterNotes } from './footer.ts';
@@ -12,18 +13,18 @@ export interface FileDialect extends Dialect {
 }
 
 /** `declared` is undefined for a column or a part that the schema leaves out. */
-export function applyDialect(
+export function prepareColumn(
   node: ColumnNode,
   declared: Field | undefined,
   dialect: FileDialect,
 ): ColumnNode {
   const isRepeated = node.element.repetition_type === 'REPEATED';
   const field = isRepeated ? declaredParts(declared, 'list')[0] : declared;
-  if (node.children.length === 0) return applyToLeaf(node, field, dialect);
-  return { ...node, children: applyToChildren(node, field, dialect) };
+  if (node.children.length === 0) return prepareLeaf(node, field, dialect);
+  return { ...node, children: prepareChildren(node, field, dialect) };
 }
 
-function applyToLeaf(
+function prepareLeaf(
   node: ColumnNode,
   declared: Field | undefined,
   { file, writer, timeRule }: FileDialect,
@@ -33,7 +34,7 @@ function applyToLeaf(
   return adjustTime === undefined ? node : { ...node, element: { ...node.element, adjustTime } };
 }
 
-function applyToChildren(
+function prepareChildren(
   node: ColumnNode,
   declared: Field | undefined,
   dialect: FileDialect,
@@ -42,24 +43,36 @@ function applyToChildren(
   switch (shape.kind) {
     case 'old list': {
       // An old list may be recognized by its item's name, which is derived from the list's, and that may change.
-      return [rename(applyDialect(shape.repeated, declared, dialect), 'array')];
+      return [rename(prepareColumn(shape.repeated, declared, dialect), 'array')];
     }
     case 'list':
     case 'map': {
       const parts = declaredParts(declared, shape.kind);
       return node.children.map((entry) => ({
         ...entry,
-        children: entry.children.map((part, at) => applyDialect(part, parts[at], dialect)),
+        children: entry.children.map((part, at) => prepareColumn(part, parts[at], dialect)),
       }));
     }
-    case 'struct': {
-      const names = node.children.map(({ element }) => element.name);
-      const fields = matchFields(names, declaredParts(declared, 'struct'), dialect);
-      return node.children.map((child, at) =>
-        rename(applyDialect(child, fields[at], dialect), fields[at]?.name ?? child.element.name),
-      );
-    }
+    case 'struct':
+      return prepareFields(node.children, declaredParts(declared, 'struct'), dialect);
   }
+}
+
+function prepareFields(
+  stored: readonly ColumnNode[],
+  declared: readonly Field[],
+  dialect: FileDialect,
+): ColumnNode[] {
+  const names = stored.map(({ element }) => element.name);
+  const matches = matchFields(names, declared, dialect);
+  const prepared = stored.map((child, at) =>
+    rename(prepareColumn(child, matches[at], dialect), matches[at]?.name ?? child.element.name),
+  );
+  const used = prepared.filter(
+    (child, at) => matches[at] !== undefined && child.isDropped !== true,
+  );
+  // A struct that lacks a declared field stays whole, since the warning about that lists its fields.
+  return declared.length > 0 && used.length === declared.length ? used : prepared;
 }
 
 function rename(node: ColumnNode, name: string): ColumnNode {
