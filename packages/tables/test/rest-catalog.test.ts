@@ -105,3 +105,17 @@ test('a commit is sent once, and only a definite answer counts as a refusal', as
     expect(requests.filter(({ method }) => method === 'POST')).toHaveLength(1);
   }
 });
+
+test('a request for a token is repeated after an outage', async () => {
+  const replies = [new Response('', { status: 503 }), Response.json({ access_token: 'token' })];
+  const environment = { LISPING_CATALOG_CREDENTIAL: 'me:secret' };
+  const { table } = tableWith(environment, (request) => replies.shift() ?? serve(request));
+  expect(await table.load()).toEqual({ n: 1 });
+});
+
+test('an outage is a failure of the network, which a scheduler may retry', async () => {
+  const environment = { LISPING_CATALOG: 'https://catalog.test' };
+  const client = new RestClient(environment, () => Promise.reject(new Error('reset')));
+  await expect(client.request('tables', {})).rejects.toMatchObject({ code: 'LISPING_E_NETWORK' });
+  expect(client.errorOf({ status: 503, isOk: false, text: '' }).code).toBe('LISPING_E_NETWORK');
+});

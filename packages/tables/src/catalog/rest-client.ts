@@ -1,6 +1,7 @@
 // Sends requests to the REST catalog that the variable LISPING_CATALOG names.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, LispingError, shorten } from '@lisping/core';
+import { ATTEMPTS_MAX, drawBackoffMs } from '@lisping/s3';
 import * as v from 'valibot';
 import { parseExactJson, stringifyExactJson, type Schema } from '../metadata/json.ts';
 import {
@@ -11,8 +12,6 @@ import {
 } from './authorization.ts';
 
 const TIMEOUT_MS = 60_000;
-/** The pauses between the attempts of a request that only reads. */
-const RETRY_DELAYS_MS = [200, 1000, 3000];
 const TRANSIENT = [429, 500, 502, 503, 504];
 /** 419 is the protocol's status for an expired token. */
 const UNAUTHENTICATED = [401, 419];
@@ -66,7 +65,7 @@ export class RestClient {
   /**
    * Gets a path below `/v1/`, or posts `body` to it. A POST is repeated only if the catalog has rejected its token.
    *
-   * @throws `LISPING_E_CONFIG` if there is no reply.
+   * @throws `LISPING_E_NETWORK` if there is no reply.
    */
   async request(path: string, body?: object): Promise<Reply> {
     const request: CatalogRequest = {
@@ -75,18 +74,17 @@ export class RestClient {
       headers: { accept: 'application/json', ...(body && { 'content-type': 'application/json' }) },
       body: body && stringifyExactJson(body),
     };
-    const attempt = async (): Promise<Reply> =>
-      await this.#sendWithRetries({
-        ...request,
-        headers: await this.#authorization.headersFor(request),
-      });
+    const attempt = async (): Promise<Reply> => {
+      const authorized = { ...request, headers: await this.#authorization.headersFor(request) };
+      return await (body ? this.#send(authorized) : this.#sendWithRetries(authorized));
+    };
     const reply = await attempt();
     return UNAUTHENTICATED.includes(reply.status) && this.#authorization.renew()
       ? await attempt()
       : reply;
   }
 
-  /** Returns the content of a successful reply. @throws `LISPING_E_CONFIG` for any other. */
+  /** Returns the content of a successful reply. @throws the result of `errorOf` for any other. */
   parse<T>(schema: Schema<T>, reply: Reply): T {
     if (!reply.isOk) throw this.errorOf(reply);
     const result = v.safeParse(schema, jsonOf(reply));
@@ -104,6 +102,8 @@ export class RestClient {
       this.#withoutSecrets(v.is(ErrorReply, json) ? json.error.message : reply.text),
       MESSAGE_LENGTH_MAX,
     );
+    if (TRANSIENT.includes(reply.status))
+      return this.#outageError(`answered ${reply.status}: ${message}`);
     if (reply.status === FORBIDDEN || UNAUTHENTICATED.includes(reply.status))
       return this.#error(
         `denied access with ${reply.status}: ${message}`,
@@ -121,16 +121,17 @@ export class RestClient {
       ? parseUrl(this.#environment, 'LISPING_CATALOG_TOKEN_URL').href
       : `${this.#url}/v1/oauth/tokens`;
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
-    const reply = await this.#send({ url, method: 'POST', headers, body: form });
+    const reply = await this.#sendWithRetries({ url, method: 'POST', headers, body: form });
     // OAuth answers wrong credentials or a wrong scope with 400.
     return this.parse(Token, reply.status === 400 ? { ...reply, status: 401 } : reply).access_token;
   }
 
+  /** Sends a request that is safe to repeat. */
   async #sendWithRetries(request: CatalogRequest): Promise<Reply> {
-    for (const delay of request.method === 'GET' ? RETRY_DELAYS_MS : []) {
+    for (let attempt = 1; attempt < ATTEMPTS_MAX; attempt++) {
       const reply = await this.#send(request).catch(() => null);
       if (reply !== null && !TRANSIENT.includes(reply.status)) return reply;
-      await sleep(delay);
+      await sleep(drawBackoffMs(attempt));
     }
     return await this.#send(request);
   }
@@ -148,7 +149,7 @@ export class RestClient {
       return { status: response.status, isOk: response.ok, text: await response.text() };
     } catch (error) {
       const reason = errorMessage(error instanceof Error ? (error.cause ?? error) : error);
-      throw this.#error(`did not answer: ${this.#withoutSecrets(reason)}`, 'LISPING_CATALOG');
+      throw this.#outageError(`did not answer: ${this.#withoutSecrets(reason)}`);
     }
   }
 
@@ -157,6 +158,12 @@ export class RestClient {
       (rest, secret) => rest.replaceAll(secret, '***'),
       text,
     );
+  }
+
+  #outageError(problem: string): LispingError {
+    return new LispingError('LISPING_E_NETWORK', `The catalog ${this.#url} ${problem}`, {
+      hint: 'Check LISPING_CATALOG, and that the catalog is running.',
+    });
   }
 
   #error(problem: string, variables: string): LispingError {
