@@ -8,6 +8,7 @@ import {
   hashText,
   assert,
   LispingError,
+  type ComparedColumn,
   type FunctionAnalyzer,
   type ProgramHost,
   type Projection,
@@ -37,6 +38,8 @@ interface Recording {
   readonly usesContext: readonly boolean[];
   /** The results of `assignsOutside`, in the order of the calls. */
   readonly assignments: readonly boolean[];
+  /** The results of `comparedColumnsOf`, in the order of the calls. */
+  readonly compared: readonly (readonly ComparedColumn[])[];
 }
 
 /**
@@ -55,6 +58,7 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
   const answers: Entries[] = [];
   const usesContext: boolean[] = [];
   const assignments: boolean[] = [];
+  const compared: (readonly ComparedColumn[])[] = [];
   const recording: Recording = {
     shape,
     sourceHash: hashText(functions.join()),
@@ -62,6 +66,7 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
     answers,
     usesContext,
     assignments,
+compared,
   };
   return {
     projectionOf(f, result) {
@@ -79,6 +84,11 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
       assignments.push(answer);
       return answer;
     },
+comparedColumnsOf(f) {
+const answer = analyzer.comparedColumnsOf(f);
+compared.push(answer);
+return answer;
+},
     toText: () => JSON.stringify(recording),
   };
 }
@@ -101,6 +111,7 @@ function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost):
     projectionOf: () => toProjection(nextProjection()),
     mayUseContext: answerInOrder(recording.usesContext),
     assignsOutside: answerInOrder(recording.assignments),
+comparedColumnsOf: answerInOrder(recording.compared),
     toText: () => json,
   };
 }

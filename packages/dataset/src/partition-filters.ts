@@ -8,7 +8,6 @@
 import {
   assert,
   WHOLE,
-  type ColumnRange,
   type InputDirectory,
   type PartitionFilter,
   type PartitionVerdict,
@@ -16,8 +15,8 @@ import {
 } from '@lisping/core';
 import type { RowFunction } from './logical/expressions.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
-import { Choices } from './operators/choices.ts';
 import { Probe, type Outcome, type ProbeHost, type Unknown } from './operators/probe.ts';
+import { listRangedColumns, narrowKnown, probeRanges, type KnownValues } from './operators/range-probe.ts';
 import { branchesOf, type Pass } from './planner/pass.ts';
 
 /**
@@ -50,9 +49,7 @@ export function createPartitionFilters(
     const steps = ofInput.flatMap(({ uses = [] }) => uses.flat());
     filters.set(name, {
       judge: (directory) => firstObstacle(ofInput, (read) => judge.judge(read, directory)),
-      comparedColumns: [
-        ...new Set(steps.flatMap((step) => (step.kind === 'filter' ? step.compares : []))),
-      ],
+      comparedColumns: listRangedColumns(steps.flatMap((step) => (step.kind === 'filter' ? step.compares : []))),
     });
   }
   return filters;
@@ -108,10 +105,7 @@ class DirectoryJudge {
     const obstacles: SkipObstacle[] = [];
     for (const step of steps) {
       if (step.kind === 'select') {
-        known = {
-          constants: only(known.constants, step.columns),
-          ranges: only(known.ranges, step.columns),
-        };
+known = narrowKnown(known, (column) => step.columns.includes(column));
         continue;
       }
       const probe = new Probe(this.#host);
@@ -140,28 +134,18 @@ class DirectoryJudge {
   }
 
   /**
-   * Asks a filter again after it has accessed a column without a known value, as `found` says. A lake table may give
-   * that column's range in the file. A comparison that the range does not decide is tried both ways, and the result is
-   * null only if the filter rejects the row every time.
+   * Asks a filter again after it has accessed a column without a known value, as `found` says. This time, such
+   * columns get stand-ins. The result is null only if the filter rejects every row.
    */
-  #askForRanges(
-    { f, compares }: LeadingFilter,
-    known: KnownValues,
-    found: Unknown,
-  ): Unknown | null {
-    const ranges = only(known.ranges, compares);
-    if (found.cause !== 'column' || ranges.size === 0) return found;
-    const choices = new Choices();
-    do {
-      const probe = new Probe(this.#host);
-      const standIns = [...ranges].map(
-        ([column, range]) => [column, probe.valueWithin(column, range, choices)] as const,
-      );
-      const outcome = probe.call(f, probe.rowWith(new Map([...standIns, ...known.constants])));
-      if (outcome !== 'rejects' || !probe.hasReadColumn) return this.#explain(f, probe, outcome);
-      if (choices.areTooMany) return found;
-    } while (choices.advance());
-    return null;
+  #askForRanges(filter: LeadingFilter, known: KnownValues, found: Unknown): Unknown | null {
+    const { f, compares } = filter;
+    if (found.cause !== 'column' || compares.length === 0) return found;
+    const probe = new Probe(this.#host);
+    const outcome = probeRanges(probe, filter, known);
+    if (outcome === 'rejects') return null;
+    const obstacle = this.#explain(f, probe, outcome);
+    // Without a range, the obstacle is still the column that the filter has needed.
+    return compares.some(({ column }) => known.ranges.has(column)) ? obstacle : found;
   }
 
   /** Says why a call does not allow skipping, and disqualifies the filter if necessary. */
@@ -170,16 +154,6 @@ class DirectoryJudge {
     if (DISQUALIFYING.includes(found.cause)) this.#disqualified.set(f, found);
     return found;
   }
-}
-
-/** What is known about all rows of a directory or a file, by column. */
-interface KnownValues {
-  readonly constants: ReadonlyMap<string, unknown>;
-  readonly ranges: ReadonlyMap<string, ColumnRange<unknown>>;
-}
-
-function only<T>(values: ReadonlyMap<string, T>, columns: readonly string[]): Map<string, T> {
-  return new Map([...values].filter(([column]) => columns.includes(column)));
 }
 
 /** Examples of records that are not objects: a truthy and a falsy value, where possible, of each other JSON type. */

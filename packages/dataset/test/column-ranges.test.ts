@@ -12,10 +12,20 @@ type Filter = (row: Row) => boolean;
 const rows = read('t', parquet({ schema: { n: 'int?', m: 'int', day: 'day' } }));
 const DAYS = ['2026-02-28', '2026-03-01', '2026-03-02', '2026-03-10', '2026-04-01'];
 const isLate = ({ m }: Row): boolean => m > 9;
+const FIXED = 3;
+const computed = Number('9');
+const limits = { m: 9 };
+let reassigned = 8;
+reassigned++;
 
 const COMPARING: Filter[] = [
   (r) => r.n !== null && r.n > 1 && r.n < 3,
   (r) => r.n === null,
+  (r) => r.m === 2,
+  (r) => r.m !== 2,
+  (r) => r.m === FIXED,
+  (r) => !r.n,
+  ({ day, m }) => day === '2026-03-02' && m % 2 === 0,
   ({ n, m }) => n !== null && n < m,
   ({ m }) => m < 1 || m > 3,
   (r) => !(r.m >= 2),
@@ -25,7 +35,9 @@ const COMPARING: Filter[] = [
   (r) => r.day.slice(0, 7) === '2026-03',
 ];
 const OTHERS: Filter[] = [
-  (r) => r.m === 9,
+  (r) => r.m === computed,
+  (r) => r.m === reassigned,
+  (r) => r.m === limits.m,
   (r) => r.m % 10 > 8,
   (r) => typeof r.m === 'number' && r.m > 9,
   (r) => r.day.length > 10,

@@ -54,6 +54,11 @@ export interface RunSummary {
   readonly update?: UpdateSummary;
   /** The number of records that were read from the input. An input that is read twice counts once. */
   readonly inputRecords: number;
+  /**
+   * How many of `inputRecords` were not decoded, since a filter or a join rejects their whole row group or file. Absent
+   * if there are none.
+   */
+  readonly skippedRecords?: number;
   /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
   readonly passes: readonly PassSummary[];
   /** How each join of a dataset has run. */
@@ -99,6 +104,7 @@ export function summarize(
   const { finished } = history;
   const { files, skipped = [], tables = [] } = request.inputs;
   const passes = finished.map(summarizePass);
+  const skippedRecords = finished.reduce((sum, { counters }) => sum + (statisticsOf(counters).skippedRecords ?? 0), 0);
   const forcedJoins = program.facts.joins.flatMap(({ strategy, ...join }) =>
     strategy === 'auto' ? [] : [{ ...join, strategy }],
   );
@@ -109,6 +115,7 @@ export function summarize(
     ...(tables.length > 0 && { tables: tables.map(summarizeScan) }),
     ...(request.output?.update && { update: request.output.update }),
     inputRecords: finished.reduce((sum, pass) => sum + countInputRecords(pass), 0),
+...(skippedRecords > 0 && { skippedRecords }),
     passes,
     joins: [...forcedJoins, ...history.joins].sort((a, b) => a.pass - b.pass),
     operators: summarizeOperators(program.facts.operators, finished),

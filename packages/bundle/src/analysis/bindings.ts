@@ -4,7 +4,7 @@
 // For example, after `let net = (row) => row.price`, a call of `net` certainly reaches that function, unless the
 // variable's scope contains another assignment to `net`, an `eval` or a `with`.
 import type { Scope, Variable } from 'eslint-scope';
-import type { Function as FunctionNode } from 'estree';
+import type { Function as FunctionNode, Node } from 'estree';
 import { isFunction, someScope, type SourceFunction } from './script.ts';
 
 /** Returns true if a function may reach its parameters without naming them, through `arguments`, `eval` or `with`. */
@@ -26,20 +26,26 @@ export function isDeclaredIn(variable: Variable, node: FunctionNode): boolean {
  * `const f = choose()`, does not count, because a task on another machine may compute another function.
  */
 export function fixedFunctionOf(variable: Variable): FunctionNode | undefined {
-  const node = declaredFunctionOf(variable);
+  const node = fixedValueOf(variable);
+  return node && isFunction(node) ? node : undefined;
+}
+
+/** Returns the function or the expression that a variable is declared with, if nothing can assign another value. */
+export function fixedValueOf(variable: Variable): Node | undefined {
+  const node = declaredValueOf(variable);
   if (node === undefined) return undefined;
   const isAssigned = variable.references.some((each) => each.isWrite() && each.writeExpr !== node);
   const mayBeReplaced = (scope: Scope): boolean => isDynamic(scope) || hoists(scope, variable.name);
   return isAssigned || someScope(variable.scope, mayBeReplaced) ? undefined : node;
 }
 
-/** Returns the function of a variable whose only declaration has the form `function f() {}` or `const f = () => {}`. */
-function declaredFunctionOf({ defs: [definition, ...others] }: Variable): FunctionNode | undefined {
+/** Returns the value of a variable whose only declaration has the form `function f() {}` or `const x = …`. */
+function declaredValueOf({ defs: [definition, ...others] }: Variable): Node | undefined {
   if (others.length > 0) return undefined;
   if (definition?.type === 'FunctionName') return definition.node;
   if (definition?.type !== 'Variable') return undefined;
   const { id, init } = definition.node;
-  return id.type === 'Identifier' && init && isFunction(init) ? init : undefined;
+  return id.type === 'Identifier' && init ? init : undefined;
 }
 
 /**

@@ -1,16 +1,30 @@
-// Finds the columns that a filter only compares by order, tests for null, or reads a property of. For
-// `(row) => row.day >= '2026-03-01' && row.shop === 'a'`, the result is `['day']`.
+// Finds the columns for which a filter may be given a stand-in: an object that stands for many values (ADR 102).
 //
-// A lake table records the minimum and maximum of a column in each file. To decide whether a file can be skipped,
-// Lisping calls the filter with an object that stands for that whole range. An object can intercept `>=`, which
-// converts it to a primitive, but not `===` or `typeof`. So this is safe only for the columns found here.
-import type { Node } from 'estree';
+// An object notices `>=`, which converts it to a primitive, and the reading of a property. It does not notice
+// `=== 'a'`, but behaves there like every value except 'a', so the filter is also tried with that constant. For
+// `(row) => row.day >= from && row.shop === 'a' && isLate(row.at)`, the result has `day`, and `shop` with 'a'.
+import type { ComparedColumn, Constant } from '@lisping/core';
+import type { BinaryExpression, Node } from 'estree';
 import { isOpaque } from './bindings.ts';
 import { nameOf } from './comparisons.ts';
-import { childrenOf, parseFunction, type Script } from './script.ts';
+import { findConstant, toConstant } from './constants.ts';
+import type { Locator } from './locator.ts';
+import { childrenOf, parseFunction, type Script, type SourceFunction } from './script.ts';
 
 const ORDERINGS = ['<', '<=', '>', '>='];
-const EQUALITIES = ['===', '!==', '==', '!='];
+const ARITHMETIC = ['+', '-', '*', '/', '%', '**'];
+const STRICT_EQUALITIES = ['===', '!=='];
+const LOOSE_EQUALITIES = ['==', '!='];
+const FALSY = [null, false, 0, 0n, Number.NaN, ''].flatMap((value) => toConstant(value) ?? []);
+
+/** What a filter does with a value. An `outer variable` is tested with `===`, and declared outside the parsed text. */
+type Effect =
+  | { readonly kind: 'comparison'; readonly constants: readonly Constant[] }
+  | { readonly kind: 'arithmetic' | 'outer variable' | 'other' };
+
+interface Filter extends SourceFunction {
+  readonly parents: ReadonlyMap<Node, Node>;
+}
 
 /** An expression whose value is a column of the row. */
 interface Use {
@@ -18,11 +32,28 @@ interface Use {
   readonly value: Node;
 }
 
-/** Returns the columns of its first argument that `f` only compares. Implements `SourceAnalyzer.comparedColumnsOf`. */
-export function comparedColumnsOf(f: object): string[] {
+/** Implements `FunctionAnalyzer.comparedColumnsOf`. */
+export function comparedColumnsOf(f: object, locator: Locator): ComparedColumn[] {
   const parsed = parseFunction(f);
-  const row = parsed?.node.params[0];
-  if (parsed === undefined || row === undefined || isOpaque(parsed)) return [];
+  if (parsed === undefined || isOpaque(parsed)) return [];
+  const alone = findEffects(parsed);
+  // Parsing the whole script takes milliseconds, so it is done only if it can help.
+  const needsScript = [...alone.values()].flat().some(({ kind }) => kind === 'outer variable');
+  const located = needsScript ? locator.locate(f) : undefined;
+  return [...(located === undefined ? alone : findEffects(located))]
+    .filter(([, effects]) => effects.every(({ kind }) => kind === 'comparison' || kind === 'arithmetic'))
+    .map(([column, effects]) => ({
+      column,
+      constants: effects.flatMap((effect) => (effect.kind === 'comparison' ? effect.constants : [])),
+      isInArithmetic: effects.some(({ kind }) => kind === 'arithmetic'),
+    }));
+}
+
+/** Returns what a filter does with each column. The result is empty if it may use its row in any other way. */
+function findEffects(parsed: SourceFunction): Map<string, Effect[]> {
+  const effects = new Map<string, Effect[]>();
+  const [row] = parsed.node.params;
+  if (row === undefined) return effects;
   const parents = new Map<Node, Node>();
   const link = (node: Node): void => {
     for (const child of childrenOf(node)) {
@@ -31,10 +62,9 @@ export function comparedColumnsOf(f: object): string[] {
     }
   };
   link(parsed.node);
-  const uses = findUses(row, parsed.script, parents) ?? [];
-  const others = uses.filter(({ value }) => !isCompared(value, parents.get(value)));
-  const columns = new Set(uses.map(({ column }) => column));
-  return [...columns].filter((name) => others.every(({ column }) => column !== name));
+  for (const { column, value } of findUses(row, parsed.script, parents) ?? [])
+    effects.set(column, [...(effects.get(column) ?? []), classifyUse(value, { ...parsed, parents })]);
+  return effects;
 }
 
 /** Returns all uses of the parameter `row`, or null if one of them does not name a column. */
@@ -61,11 +91,31 @@ function findUses(row: Node, script: Script, parents: ReadonlyMap<Node, Node>): 
   return uses;
 }
 
-/** Returns true if `parent` compares `value` by order, tests it for null, or reads one of its properties. */
-function isCompared(value: Node, parent: Node | undefined): boolean {
-  if (parent?.type === 'MemberExpression') return parent.object === value;
-  if (parent?.type !== 'BinaryExpression') return false;
-  const other = parent.left === value ? parent.right : parent.left;
-  const isNull = other.type === 'Literal' && other.raw === 'null';
-  return ORDERINGS.includes(parent.operator) || (isNull && EQUALITIES.includes(parent.operator));
+function classifyUse(value: Node, filter: Filter): Effect {
+  const parent = filter.parents.get(value);
+  if (parent?.type === 'MemberExpression' && parent.object === value)
+    return { kind: 'comparison', constants: parent.optional ? [{ type: 'nullish' }] : [] };
+  if (parent?.type === 'BinaryExpression') return classifyOperand(value, parent, filter.script);
+  return isCondition(value, filter) ? { kind: 'comparison', constants: FALSY } : { kind: 'other' };
+}
+
+function classifyOperand(value: Node, { operator, left, right }: BinaryExpression, script: Script): Effect {
+  if (ORDERINGS.includes(operator)) return { kind: 'comparison', constants: [] };
+  if (ARITHMETIC.includes(operator)) return { kind: 'arithmetic' };
+  const other = left === value ? right : left;
+  const constant = findConstant(other, script);
+  const isNullTest = LOOSE_EQUALITIES.includes(operator) && constant?.type === 'nullish';
+  if (!STRICT_EQUALITIES.includes(operator) && !isNullTest) return { kind: 'other' };
+  if (constant !== undefined) return { kind: 'comparison', constants: [constant] };
+  const isOuter = other.type === 'Identifier' && !script.variables.has(other);
+  return { kind: isOuter ? 'outer variable' : 'other' };
+}
+
+/** Returns true if all that matters about an expression is whether it is truthy. */
+function isCondition(node: Node, filter: Filter): boolean {
+  const parent = filter.parents.get(node);
+  if (parent?.type === 'UnaryExpression') return parent.operator === '!';
+  if (parent?.type === 'IfStatement' || parent?.type === 'ConditionalExpression') return parent.test === node;
+  if (parent?.type === 'LogicalExpression') return isCondition(parent, filter);
+  return node === filter.node.body;
 }

@@ -23,7 +23,7 @@ export function createAnalyzer(): SourceAnalyzer {
     assignsOutside: (f) => orElse(true, () => assignsOutside(f)),
     testsDecimalIdentity: (f) => orElse(false, () => testsDecimalIdentity(f)),
     comparisonsIn: (f, isWanted) => orElse([], () => comparisonsIn(f, isWanted)),
-    comparedColumnsOf: (f) => orElse([], () => comparedColumnsOf(f)),
+    comparedColumnsOf: (f) => orElse([], () => comparedColumnsOf(f, locator)),
   };
 }
 

@@ -49,11 +49,8 @@ export class Locator {
   }
 
   #resolve(variable: Variable, script: Script): SourceFunction | undefined {
-    if (isLoaded(script) && variable.scope.block.type === 'Program') {
-      // A top-level variable that is not in `topLevel` may be global, and any other script could then assign it.
-      if (!script.topLevel.has(variable.name)) return undefined;
-      if (variable.defs[0]?.type === 'ImportBinding') return this.#imported(variable, script);
-    }
+    if (mayBeGlobal(variable, script)) return undefined;
+    if (isLoaded(script) && variable.defs[0]?.type === 'ImportBinding') return this.#imported(variable, script);
     const node = fixedFunctionOf(variable);
     return node && { node, script };
   }
@@ -77,6 +74,11 @@ export class Locator {
     if (!this.#scriptsById.has(scriptId)) this.#scriptsById.set(scriptId, loadScript(f));
     return this.#scriptsById.get(scriptId);
   }
+}
+
+/** Returns true if a variable may be global, so that any other script could assign it. */
+export function mayBeGlobal({ name, scope }: Variable, script: Script): boolean {
+  return isLoaded(script) && scope.block.type === 'Program' && !script.topLevel.has(name);
 }
 
 function isLoaded(script: Script): script is LoadedScript {

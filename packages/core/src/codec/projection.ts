@@ -62,7 +62,23 @@ export interface FunctionAnalyzer {
   mayUseContext(f: object): boolean;
   /** Returns true if the text of `f` assigns to a variable of an outer scope, or to a property of one. */
   assignsOutside(f: object): boolean;
+  /** Returns the columns of its first argument for which the filter `f` may be given a stand-in. */
+  comparedColumnsOf(f: object): readonly ComparedColumn[];
 }
+
+/** A column whose every use in a filter is either noticed by a proxy, or a test against one of `constants` (ADR 102). */
+export interface ComparedColumn {
+  readonly column: string;
+  /** The values that the filter can tell from an object without touching it, as with `===`. */
+  readonly constants: readonly Constant[];
+  /** True if the filter does arithmetic on the value. The ends of a range then say nothing about the values between. */
+  readonly isInArithmetic: boolean;
+}
+
+/** A primitive value, in a form that JSON can hold. */
+export type Constant =
+  | { readonly type: 'nullish' }
+  | { readonly type: 'string' | 'number' | 'bigint' | 'boolean'; readonly text: string };
 
 /** An analyzer that has the source of the functions, and not only recorded answers. */
 export interface SourceAnalyzer extends FunctionAnalyzer {
@@ -70,9 +86,4 @@ export interface SourceAnalyzer extends FunctionAnalyzer {
   comparisonsIn(f: object, isWanted: (path: readonly string[]) => boolean): Comparison[];
   /** Returns true if `f` or one of its helpers tests data against a Decimal with `===` or `!==`. */
   testsDecimalIdentity(f: object): boolean;
-  /**
-   * Returns the columns of its first argument that `f` uses only as an operand of `<`, `<=`, `>` or `>=`, in a test for
-   * null, or to read a property of the value. It is empty if `f` may use the argument in any other way.
-   */
-  comparedColumnsOf(f: object): readonly string[];
 }

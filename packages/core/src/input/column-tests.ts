@@ -2,6 +2,7 @@
 // task would do: every filter still runs, so keeping a row is always correct.
 //
 // For example, with `filter((row) => row.country === 'DE')`, the test of `country` rejects the value 'FR'.
+import type { ColumnRange } from './table-file.ts';
 
 /**
  * What a test says about the rows that have one value. `unknown` keeps them, as `accepts` does, but has cost an
@@ -15,6 +16,16 @@ export interface ColumnTest {
   readonly judge: (value: unknown) => ColumnVerdict;
 }
 
+/** Judges many rows of one file at once, by the file's partition and by the ranges of their columns (ADR 102). */
+export interface RangeTest {
+  /** The columns whose ranges can matter. */
+  readonly columns: readonly string[];
+  /** Returns true only if the task would drop every row of the file whose values lie within `ranges`. */
+  readonly rejectsAll: (ranges: ReadonlyMap<string, ColumnRange<unknown>>) => boolean;
+  /** Counts rows that the reader has skipped, in place of `onDropped`. */
+  readonly onSkipped: (rows: number) => void;
+}
+
 export interface ColumnTests {
   /**
    * The receiver of the rows that the tests are about. A reader must ignore the tests if it emits to any other
@@ -25,4 +36,5 @@ export interface ColumnTests {
   readonly list: () => readonly ColumnTest[];
   /** Counts rows that the reader has dropped, since they are still input. */
   readonly onDropped: (rows: number) => void;
+  readonly rangeTest?: RangeTest;
 }

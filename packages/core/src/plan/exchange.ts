@@ -137,6 +137,8 @@ const PUBLIC_COUNTERS = {
 const PRIVATE_COUNTERS = {
   /** The records that a dataset has read from the run's input. An input that is read several times counts once. */
   inputRecords: 'lisping.input_records',
+  /** Those of `inputRecords` that were only counted, because of their partition or the statistics of their row group. */
+  skippedRecords: 'lisping.skipped_records',
   /** The memory that the output rows of the pass would take in a broadcast table. */
   tableBytes: 'lisping.table_bytes',
   /** The tasks of a trial that have stopped at their quota. */

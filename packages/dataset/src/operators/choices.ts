@@ -25,6 +25,13 @@ export class Choices {
     return this.#path[this.#made++] === true;
   }
 
+  /** Chooses one of several items, by halving their list. */
+  pick(items: readonly unknown[]): unknown {
+    if (items.length <= 1) return items[0];
+    const half = items.length >> 1;
+    return this.pick(this.next() ? items.slice(half) : items.slice(0, half));
+  }
+
   /** Prepares the next run, by turning the last false choice to true. Returns false if there is none left. */
   advance(): boolean {
     const last = this.#path.lastIndexOf(false);

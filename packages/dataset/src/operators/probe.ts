@@ -38,7 +38,7 @@ export class Probe {
   }
 
   /** Returns a proxy row that has the `known` columns. Any other access aborts the filter. */
-  rowWith(known: ReadonlyMap<string, unknown>): object {
+  rowWith(known: Pick<ReadonlyMap<string, unknown>, 'has' | 'get'>): object {
     const refuse = this.#refuseRow;
     const modify = (): never => {
       this.hasModifiedRow = true;
@@ -68,8 +68,8 @@ export class Probe {
   }
 
   /**
-   * Returns a stand-in for an unknown value between `min` and `max`, or null if `choices` selects that case. The caller
-   * repeats the probe for every combination of choices.
+   * Returns a stand-in for an unknown value between `min` and `max`. The caller repeats the probe for every
+   * combination of choices.
    *
    * If a comparison such as `value > 25` has some outcome within the range, it also has that outcome at one end. So
    * each comparison gets the end that `choices` selects: for 10 to 20, both give false, and no value can pass. The text
@@ -77,10 +77,9 @@ export class Probe {
    */
   valueWithin(
     column: string,
-    { min, max, mayBeNull }: ColumnRange<unknown>,
+    { min, max }: ColumnRange<unknown>,
     choices: Choices,
-  ): object | null {
-    if (mayBeNull && choices.next()) return null;
+  ): object {
     const refuse = (): never => this.#refuse({ cause: 'column', column });
     const toPrimitive = (): unknown => {
       const end = choices.next() ? max : min;
@@ -104,9 +103,15 @@ export class Probe {
         return !isOutside && (choices.next() || (min.startsWith(prefix) && max.startsWith(prefix)));
       });
     }
+    return this.standIn(column, methods);
+  }
+
+  /** Returns a stand-in for any value of a column. Every access, except to one of `methods`, aborts the filter. */
+  standIn(column: string, methods?: ReadonlyMap<PropertyKey, unknown>): object {
+    const refuse = (): never => this.#refuse({ cause: 'column', column });
     return new Proxy(
       {},
-      { get: (_, name) => methods.get(name) ?? refuse(), set: refuse, deleteProperty: refuse },
+      { get: (_, name) => methods?.get(name) ?? refuse(), set: refuse, deleteProperty: refuse },
     );
   }
 

@@ -13,6 +13,7 @@ import {
   type ColumnTest,
   type ColumnVerdict,
   type InputFormat,
+  type RangeTest,
   type Statistic,
 } from '@lisping/core';
 import { callError } from '../logical/call.ts';
@@ -21,12 +22,12 @@ import { isSemiOrAntiJoin } from '../logical/properties.ts';
 import type { FusedStep } from '../planner/pass.ts';
 import { keyColumnsOf, buildSideOf } from './joins/matching.ts';
 import { Probe, type ProbeHost } from './probe.ts';
+import { listRangedColumns, type KnownValues } from './range-probe.ts';
+import { dropsAllRows, type DroppingStep, type TestableFilter } from './range-test.ts';
 import type { Task } from './task.ts';
 
 /** The number of values of each column that are judged twice, to catch a filter that keeps state. */
 const REPEATED_VALUES = 16;
-
-type TestableFilter = FilterNode & { readonly observedColumns: readonly string[] };
 
 /** A step that drops rows by the values that the reader gave them. */
 type TestableStep = TestableFilter | BroadcastJoinNode | RuntimeFilterNode;
@@ -41,6 +42,7 @@ export class ReaderTests {
   readonly #offered = new Map<Node, readonly ColumnTest[]>();
   /** The tests of the current task, or null until its reader asks. A reader outside a task gets none. */
   #tests: readonly ColumnTest[] | null = [];
+  #isInTask = false;
 
   /** `steps` are all steps of the branch. */
   constructor(steps: readonly FusedStep[], { takeImpureSource }: ProbeHost) {
@@ -55,12 +57,14 @@ export class ReaderTests {
   /** Must be called before the steps of a task are opened. */
   beginTask(): void {
     this.#tests = null;
+this.#isInTask = true;
   }
 
   /** Forgets the tests, since the broadcast tables of the next task may hold other keys. */
   endTask(): void {
     this.#offered.clear();
     this.#tests = [];
+this.#isInTask = false;
   }
 
   /** Returns `Task.offerTests` for one of the steps. */
@@ -84,13 +88,30 @@ export class ReaderTests {
   ): InputFormat<unknown> {
     if (this.#steps.length === 0) return format;
     const list = (): readonly ColumnTest[] => (this.#tests ??= this.#createTests());
-    return adaptParsers(format, ({ emit, context }) => {
+const columns = listRangedColumns(this.#steps.flatMap((step) => (step.kind === 'filter' ? step.compares : [])));
+    return adaptParsers(format, ({ emit, context }, path) => {
       const onDropped = (rows: number): void => {
         for (const statistic of counted) context.count(counterOf(statistic), rows);
         countDropped(rows);
       };
-      return { emit, context: { ...context, columnTests: { emit, list, onDropped } } };
+      const rangeTest: RangeTest = {
+        columns,
+        rejectsAll: (ranges) => {
+          const constants = format.table?.constantsBelow({ path, place: context.place }) ?? new Map();
+          return this.#dropsAllRows({ constants, ranges });
+        },
+        onSkipped(rows) {
+          onDropped(rows);
+          if (counted.includes('inputRecords')) context.count(counterOf('skippedRecords'), rows);
+        },
+      };
+      return { emit, context: { ...context, columnTests: { emit, list, onDropped, rangeTest } } };
     });
+  }
+
+  #dropsAllRows(known: KnownValues): boolean {
+    const steps = this.#steps.map((step): DroppingStep => step.kind === 'filter' ? step : { kind: 'join', tests: this.#offered.get(step) ?? [] });
+    return this.#isInTask && dropsAllRows(steps, known, this.#host);
   }
 
   /** Creates one test for each column by which some step can decide alone. */

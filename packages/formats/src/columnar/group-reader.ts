@@ -7,12 +7,16 @@ import {
   assert,
   isLispingError,
   LispingError,
+  type ColumnRange,
   type FormatContext,
   type OnRecord,
   type RangeReader,
+  type RangeTest,
 } from '@lisping/core';
 import { offsetInBlock } from '../binary/binary-format.ts';
 import type { FileColumns } from '../binary/table-input.ts';
+import type { Field } from '../types/column-type.ts';
+import { convertBounds, type StoredBounds } from './bounds.ts';
 import type { ColumnCursor, Rows } from './column-cursor.ts';
 import type { RowGroup } from './row-groups.ts';
 import { RowSelector, type Batch } from './row-selector.ts';
@@ -37,6 +41,9 @@ type BuildRow = (row: number, offset: number) => object | undefined;
 export class GroupReader<Column> {
   readonly #scan: FileScan<Column>;
   readonly #selector: RowSelector;
+  readonly #rangeTest: RangeTest | undefined;
+  /** The columns whose statistics can rule out a group. */
+  readonly #ranged: readonly { readonly column: Column; readonly field: Field }[];
   /** The cursors of the current group's columns that have been fetched, by their position in `columns`. */
   readonly #cursors = new Map<number, ColumnCursor>();
 
@@ -47,6 +54,52 @@ export class GroupReader<Column> {
     const takesTests = projection.mayDropRows === true && columnTests?.emit === emit;
     this.#scan = scan;
     this.#selector = new RowSelector(takesTests ? columnTests : undefined, projection.columns);
+    this.#rangeTest = takesTests ? columnTests.rangeTest : undefined;
+    this.#ranged = scan.columns.flatMap((column, at) => {
+      const field = projection.columns[at]?.declared?.field;
+      return field && this.#rangeTest?.columns.includes(field.name) ? { column, field } : [];
+    });
+  }
+
+  /** False if `selectGroups` will ask for no bounds. */
+  get usesStatistics(): boolean {
+    return this.#ranged.length > 0;
+  }
+
+  /** Returns the groups in which a row may pass, and counts the rows of the others that are not deleted. */
+  selectGroups<Group extends RowGroup>(
+    groups: readonly Group[],
+    findBounds: (group: Group, column: Column) => StoredBounds | null,
+    findDeleted?: (group: Group) => Uint8Array | null,
+  ): readonly Group[] {
+    const test = this.#rangeTest;
+    if (test === undefined) return groups;
+    const selected: Group[] = [];
+    for (const group of groups) {
+      if (test.rejectsAll(this.#findRanges((column) => findBounds(group, column)))) {
+        const omitted = this.#maskOmitted(group, findDeleted?.(group) ?? null);
+        test.onSkipped(group.rows - (omitted?.reduce((sum, bit) => sum + bit, 0) ?? 0));
+      } else {
+        selected.push(group);
+      }
+    }
+    return selected;
+  }
+
+  #findRanges(findBounds: (column: Column) => StoredBounds | null): Map<string, ColumnRange<unknown>> {
+    const ranges = new Map<string, ColumnRange<unknown>>();
+    for (const { column, field } of this.#ranged) {
+      const bounds = findBounds(column);
+      const range = bounds && convertBounds(bounds, field);
+      if (range !== null) ranges.set(field.name, range);
+    }
+    return ranges;
+  }
+
+  /** Returns a mask with 1 for each row that is no input, because it is deleted or not in the sample. */
+  #maskOmitted(group: RowGroup, deleted: Uint8Array | null): Uint8Array | null {
+    const { sampledShare } = this.#scan.context;
+    return sampledShare === undefined ? deleted : thinRows(group, sampledShare, deleted);
   }
 
   /** Emits the rows of a group. `deleted` is 1 for each row that the file's table has deleted. */
@@ -55,9 +108,8 @@ export class GroupReader<Column> {
     open: OpenColumns<Column>,
     deleted: Uint8Array | null = null,
   ): RangeReader<void> {
-    const { columns, context } = this.#scan;
-    const { sampledShare } = context;
-    const skipped = sampledShare === undefined ? deleted : thinRows(group, sampledShare, deleted);
+    const { columns } = this.#scan;
+    const skipped = this.#maskOmitted(group, deleted);
     const tested = this.#selector.beginGroup(group.rows, skipped);
     yield* this.#fetch(tested, open);
     for (let first = 0; first < group.rows;) {

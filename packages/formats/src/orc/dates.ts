@@ -7,7 +7,7 @@ import { narrow } from './longs.ts';
 import type { NextValues, PhysicalValues } from './physical.ts';
 import type { ColumnStreams } from './stripe.ts';
 
-const DATE: SchemaElement = { name: '', type: 'INT32', converted_type: 'DATE' };
+export const DATE: SchemaElement = { name: '', type: 'INT32', converted_type: 'DATE' };
 /** The range grows in steps of so many days, since it is converted again each time. A shorter page does not use it. */
 const RANGE_STEP = 1024;
 /** The range stays within so many days of 1970. Both calendars agree there. */

@@ -24,22 +24,31 @@ export interface Footer {
   /** True if days before 1582-10-15 are counted in the Julian calendar. */
   readonly isHybrid: boolean;
   readonly zoneRules: ZoneRules;
+  /** The number of the program that wrote the file, and a version that says which of its bugs were fixed. */
+  readonly writer: { readonly id: number; readonly version: number };
+  /** The section with the statistics of the stripes. */
+  readonly metadata: ByteRange;
+  /** The number of stripes, including those without rows. */
+  readonly stripeCount: number;
 }
 
 /** Its range covers its streams, and then its own footer. */
 export interface Stripe extends RowGroup {
   readonly footer: ByteRange;
+  /** Its position among all stripes of the file. */
+  readonly index: number;
 }
 
 interface Tail {
   readonly postscript: Message;
   readonly footer: Message;
+  readonly footerStart: number;
   readonly codec: Codec;
 }
 
 /** @throws `LISPING_E_INPUT_READ` for a feature that is not supported, and a plain `Error` for a corrupt file. */
 export function* readFooter(file: string, size: number): RangeReader<Footer> {
-  const { footer, codec } = yield* readTail(file, size);
+  const { postscript, footer, footerStart, codec } = yield* readTail(file, size);
   const root = parseTypes(footer.messages(FOOTER.types));
   // Without its key, an encrypted column would read as its mask, such as null.
   if (footer.has(FOOTER.encryption))
@@ -54,12 +63,16 @@ export function* readFooter(file: string, size: number): RangeReader<Footer> {
   }
   const isFromJava = footer.number(FOOTER.writer) === JAVA_WRITER;
   const calendar = footer.number(FOOTER.calendar);
+const metadataLength = postscript.number(POSTSCRIPT.metadataLength);
   return {
     root,
     stripes: parseStripes(footer, size),
     codec,
     isHybrid: calendar === CALENDAR.unknown ? isFromJava : calendar === CALENDAR.hybrid,
     zoneRules: isFromJava ? 'java.util' : 'java.time',
+writer: { id: footer.number(FOOTER.writer), version: postscript.number(POSTSCRIPT.writerVersion) },
+metadata: { start: footerStart - metadataLength, length: metadataLength },
+stripeCount: footer.byteArrays(FOOTER.stripes).length,
   };
 }
 
@@ -82,7 +95,7 @@ export function* readTail(file: string, size: number): RangeReader<Tail> {
   const length = postscript.number(POSTSCRIPT.footerLength) + postscriptBytes;
   const tail = length > end.length ? yield last(length) : end;
   const footer = new Message(decompressMetadata(tail.subarray(-length, -postscriptBytes), codec));
-  return { postscript, footer, codec };
+  return { postscript, footer, footerStart: size - length, codec };
 }
 
 function isMagic(bytes: Uint8Array): boolean {
@@ -117,9 +130,9 @@ function parseStripes(footer: Message, size: number): Stripe[] {
   return stripes;
 }
 
-function parseStripe(message: Message): Stripe {
+function parseStripe(message: Message, index: number): Stripe {
   const start = message.number(STRIPE.start);
   const streamBytes = message.number(STRIPE.indexLength) + message.number(STRIPE.dataLength);
   const footer = { start: start + streamBytes, length: message.number(STRIPE.footerLength) };
-  return { start, length: streamBytes + footer.length, rows: message.number(STRIPE.rows), footer };
+  return { start, length: streamBytes + footer.length, rows: message.number(STRIPE.rows), footer, index };
 }

@@ -7,6 +7,8 @@ export const POSTSCRIPT = {
   compression: 2,
   chunkBytes: 3,
   version: 4,
+  metadataLength: 5,
+  writerVersion: 6,
   magic: 8000,
 } as const;
 export const FOOTER = {
@@ -28,6 +30,11 @@ export const TYPE = { kind: 1, children: 2, fieldNames: 3, precision: 5, scale: 
 export const STRIPE_FOOTER = { streams: 1, encodings: 2, zone: 3 } as const;
 export const STREAM = { kind: 1, column: 2, length: 3 } as const;
 export const ENCODING = { kind: 1, dictionarySize: 2 } as const;
+export const METADATA = { stripes: 1 } as const;
+export const STRIPE_STATISTICS = { columns: 1 } as const;
+export const STATISTICS = { values: 1, integers: 2, dates: 7, times: 9, hasNull: 10 } as const;
+export const BOUNDS = { min: 1, max: 2 } as const;
+export const UTC_BOUNDS = { min: 3, max: 4 } as const;
 
 const WIRE_TYPE = { varint: 0, bytes: 2 } as const;
 /** Bounds the memory for a corrupt message. A valid one has a few values for each column or stripe. */

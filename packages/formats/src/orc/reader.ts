@@ -14,6 +14,7 @@ import { StripeCursor } from './cursor.ts';
 import { readFooter, type Footer, type Stripe } from './footer.ts';
 import { openPages } from './pages.ts';
 import { chooseParts, idsOf, type Part } from './parts.ts';
+import { NO_BOUNDS, readStripeBounds } from './stripe-bounds.ts';
 import { fetchStreams, readStripeFooter } from './stripe.ts';
 import type { OrcStruct } from './types.ts';
 import { unsupportedError } from './unsupported.ts';
@@ -50,7 +51,10 @@ export function orcInput(project: Project, dialect: OrcDialect = {}): InputForma
       const projection = project(file, names, context);
       const columns = projection.columns.map((column) => chooseParts(root, { ...column, file }));
       const reader = new GroupReader({ file, projection, columns, emit, context });
-      for (const stripe of groupsInSplit(footer.stripes, { start, length }))
+const findBounds = reader.usesStatistics ? yield* readStripeBounds(footer) : NO_BOUNDS;
+const inSplit = groupsInSplit(footer.stripes, { start, length });
+const stripes = reader.selectGroups(inSplit, findBounds);
+for (const stripe of stripes)
         yield* readStripe(stripe, reader, { file, footer, dialect, context });
     },
   });

@@ -16,7 +16,7 @@ import type { OrcScalar } from './types.ts';
 
 const BOOLEAN: SchemaElement = { name: '', type: 'BOOLEAN' };
 const INT32: SchemaElement = { name: '', type: 'INT32' };
-const INT64: SchemaElement = { name: '', type: 'INT64' };
+export const INT64: SchemaElement = { name: '', type: 'INT64' };
 const FLOAT: SchemaElement = { name: '', type: 'FLOAT' };
 const DOUBLE: SchemaElement = { name: '', type: 'DOUBLE' };
 const BINARY: SchemaElement = { name: '', type: 'BYTE_ARRAY' };

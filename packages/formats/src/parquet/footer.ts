@@ -7,6 +7,13 @@ import { hyparquet } from '../libraries.ts';
 const TAIL_BYTES = 32 * 1024;
 /** The footer's length and the magic number. */
 const TRAILER_BYTES = 8;
+/** Keeps the bounds of days and times as they are stored. The library would round them to Dates. */
+const EXACT_TIMES = {
+  dateFromDays: BigInt,
+  timestampFromMilliseconds: BigInt,
+  timestampFromMicroseconds: BigInt,
+  timestampFromNanoseconds: BigInt,
+};
 
 export interface Footer {
   readonly columns: readonly SchemaTree[];
@@ -52,7 +59,7 @@ export function* readFooterBytes(size: number): RangeReader<Uint8Array> {
 export function* readFooter(size: number): RangeReader<Footer> {
   const tail = yield* readFooterBytes(size);
   const { length } = tail;
-  const metadata = hyparquet().parquetMetadata(tail, { geoparquet: false });
+  const metadata = hyparquet().parquetMetadata(tail, { geoparquet: false, parsers: EXACT_TIMES });
   const columns = hyparquet().parquetSchema(metadata).children;
   const groups: Omit<Group, 'length'>[] = [];
   let firstRow = 0;

@@ -7,7 +7,9 @@ import {
   type ColumnsOfSchema,
   type FormatContext,
   type InputFormat,
+  type OnRecord,
   type OutputFormat,
+  type RecordParser,
   type TableInput,
 } from '@lisping/core';
 import { skipsMalformed, type MalformedOption } from '../malformed.ts';
@@ -26,6 +28,7 @@ import { createRowChecker } from './check-row.ts';
 import type { ColumnName } from './names.ts';
 import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
 import { pruneFields } from './prune-fields.ts';
+import { openIfSkipped } from './skipped-files.ts';
 import type { OutputColumns } from './write-row.ts';
 
 /**
@@ -143,31 +146,50 @@ export function inputOf(
     rangesBelow: (directory) => typedRangesBelow(columns, directory),
     createRowChecker: () => createRowChecker(schema, columns),
   };
-  const own: InputFormat<unknown> = { ...exactInRewrites(columns, reader), table };
+  const own: InputFormat<unknown> = {
+    ...createInput(columns, reader, skipsMalformed(format, options)),
+    table,
+  };
   return own;
 }
 
-/** Returns the format that reads these columns. In a file that the run replaces, it refuses to round a value. */
-function exactInRewrites(
+/**
+ * Returns the format that reads these columns. In a file that the run replaces, it refuses to round a value. It skips
+ * a file that the task rejects, unless it has to count the malformed records.
+ */
+function createInput(
   columns: readonly Column[],
   reader: (columns: readonly Column[]) => InputFormat<unknown>,
+  countsMalformed: boolean,
 ): InputFormat<unknown> {
   const usual = reader(columns);
   const formatFor = (file: string, { isRewrite }: FormatContext): InputFormat<unknown> =>
     isRewrite === true ? reader(columns.map((column) => withoutRounding(column, file))) : usual;
+  const trySkipping: typeof openIfSkipped = countsMalformed ? () => null : openIfSkipped;
   const format: InputFormat<unknown> = {
     ...usual,
-    open: (split, emit, context) => formatFor(split.file, context).open(split, emit, context),
+    open: (split, emit, context) =>
+      trySkipping((...rest) => reader([]).open(split, ...rest), emit, context) ??
+      formatFor(split.file, context).open(split, emit, context),
   };
   if (usual.openNumbered === undefined) return format;
   return {
     ...format,
-    openNumbered(file, emit, context) {
-      const parser = formatFor(file, context).openNumbered?.(file, emit, context);
-      assert(parser !== undefined, 'the types of the columns do not change how a format is split');
-      return parser;
-    },
+    openNumbered: (file, emit, context) =>
+      trySkipping((...rest) => openNumbered(reader([]), file, ...rest), emit, context) ??
+      openNumbered(formatFor(file, context), file, emit, context),
   };
+}
+
+function openNumbered(
+  format: InputFormat<unknown>,
+  file: string,
+  emit: OnRecord<unknown>,
+  context: FormatContext,
+): RecordParser {
+  const parser = format.openNumbered?.(file, emit, context);
+  assert(parser !== undefined, 'the columns do not change how a format is split');
+  return parser;
 }
 
 /** For a user's copy of a format with another parser, whose rows may have any columns and values. */
