@@ -31,6 +31,7 @@ const PROGRAMS = {
       ...benchmark('scale/benchmarks/scale', YOUNG_SPACE, '--max-old-space-size=600'),
       project: 'benchmarks/tsconfig.scale.json',
     },
+    selective: benchmark('selective'),
     sim: benchmark('simulator'),
     streaming: benchmark('streaming'),
     types: benchmark('types', YOUNG_SPACE),

@@ -104,7 +104,10 @@ export function summarize(
   const { finished } = history;
   const { files, skipped = [], tables = [] } = request.inputs;
   const passes = finished.map(summarizePass);
-  const skippedRecords = finished.reduce((sum, { counters }) => sum + (statisticsOf(counters).skippedRecords ?? 0), 0);
+  const skippedRecords = finished.reduce(
+    (sum, { result }) => sum + (statisticsOf(result.counters).skippedRecords ?? 0),
+    0,
+  );
   const forcedJoins = program.facts.joins.flatMap(({ strategy, ...join }) =>
     strategy === 'auto' ? [] : [{ ...join, strategy }],
   );
@@ -115,7 +118,7 @@ export function summarize(
     ...(tables.length > 0 && { tables: tables.map(summarizeScan) }),
     ...(request.output?.update && { update: request.output.update }),
     inputRecords: finished.reduce((sum, pass) => sum + countInputRecords(pass), 0),
-...(skippedRecords > 0 && { skippedRecords }),
+    ...(skippedRecords > 0 && { skippedRecords }),
     passes,
     joins: [...forcedJoins, ...history.joins].sort((a, b) => a.pass - b.pass),
     operators: summarizeOperators(program.facts.operators, finished),

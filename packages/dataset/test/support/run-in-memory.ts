@@ -10,6 +10,7 @@ import {
   runBoundedReduceTask,
   sumCounters,
   withInput,
+  withInstructions,
   type ByteRange,
   type InputBytes,
   type ProgramHost,
@@ -84,6 +85,8 @@ export async function runInMemory(
   inputs: Readonly<Record<string, readonly (string | InputBytes)[]>> = {},
   options: EngineOptions & {
     readonly reduces?: number | undefined;
+    /** Reads the first input of each pass as `--update` does. */
+    readonly isRewrite?: boolean;
     readonly parts?: number | undefined;
     /** As in `RunRequest`. */
     readonly fixedTableBytes?: number | undefined;
@@ -136,7 +139,7 @@ export async function runInMemory(
   const tasks: number[] = [];
 
   const runPass = async (plan: PassPlan): Promise<PassResult> => {
-    const { parameters } = plan;
+    const parameters = withInstructions(plan.parameters, { rewrittenInputs: options.isRewrite ? [0] : [] });
     tasks.push(plan.splits.length);
     loaded ??= compileProgram(exported, {
       ...loader,

@@ -3,7 +3,7 @@ import {
   compressionOf,
   planSplits,
   type ByteRange,
-  type FormatContext,
+  type FilePlace, type FormatContext,
   type InputFormat,
   type RangeReader,
   type RecordParser,
@@ -14,6 +14,7 @@ import { projectSchema } from '../binary/table-input.ts';
 import { COMPRESSION_RATIO } from '../columnar/row-groups.ts';
 import { orcInput } from '../orc/reader.ts';
 import { parquetInput } from '../parquet/reader.ts';
+import type { Column, ColumnsInput } from '../schema/schema.ts';
 import { sequenceFile } from '../sequence-file/sequence-file.ts';
 import { declareColumns } from '../types/declaration.ts';
 import type { HiveRead } from './hive-read.ts';
@@ -23,10 +24,12 @@ import { withStringLengths } from './string-lengths.ts';
 import { openSequenceFile, openTextStream, readTextSplit, type SplitRead } from './text/files.ts';
 import { createTimeRule } from './times.ts';
 
-export function hiveInput(read: HiveRead): InputFormat<unknown> {
+export function hiveInput(read: HiveRead): ColumnsInput {
+const columnsAt = (place: FilePlace | undefined): Column[] => read.columns.map((column) => withStringLengths(column, place));
   return {
     name: 'hive',
     splittable: true,
+columnsAt,
     hiveColumns: declareColumns(read.schema),
     // As for Parquet and ORC. Text is less dense, but too high an estimate only gives smaller tasks.
     compressionRatio: COMPRESSION_RATIO,
@@ -41,8 +44,7 @@ export function hiveInput(read: HiveRead): InputFormat<unknown> {
       // Hive compresses only text as a whole, and a stream cannot be read by ranges.
       const isStream = compressionOf(split.file) !== null || split.fileSize === Infinity;
       const task = { split, emit, context: withEncodingHint(context) };
-      const columns = read.columns.map((column) => withStringLengths(column, context.place));
-      const ofFile = { ...read, columns };
+const ofFile = { ...read, columns: columnsAt(context.place) };
       return isStream ? openTextStream(ofFile, task) : createRangeParser(readSplit(ofFile, task));
     },
   };

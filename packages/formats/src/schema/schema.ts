@@ -1,17 +1,5 @@
 // Schemas: the names and types of a table's columns, for any format.
-import {
-  assert,
-  LispingError,
-  WHOLE,
-  withOverrides,
-  type ColumnsOfSchema,
-  type FormatContext,
-  type InputFormat,
-  type OnRecord,
-  type OutputFormat,
-  type RecordParser,
-  type TableInput,
-} from '@lisping/core';
+import { LispingError, WHOLE, withOverrides, type ColumnsOfSchema, type FilePlace, type FormatContext, type InputFormat, type OnRecord, type OutputFormat, type RecordParser, type TableInput } from '@lisping/core';
 import { skipsMalformed, type MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
 import {
@@ -109,18 +97,24 @@ function nullablePaths(field: Field): string[] {
 export function tableOf(
   format: string,
   columns: readonly Column[],
-  reader: (columns: readonly Column[]) => InputFormat<unknown>,
+  reader: (columns: readonly Column[]) => ColumnsInput,
   writer: (output: OutputColumns) => OutputFormat,
   options: MalformedOption,
 ): InputFormat<unknown> & OutputFormat {
   return { ...inputOf(format, columns, reader, options), ...outputOf(format, columns, writer) };
 }
 
+/** A format that reads some columns of a schema. */
+export interface ColumnsInput extends InputFormat<unknown> {
+  /** Returns the columns as they are read from one file, if that depends on its table. */
+  readonly columnsAt?: (place: FilePlace | undefined) => readonly Column[];
+}
+
 /** The input half of `tableOf`. `schema` has the columns before any `select`. */
 export function inputOf(
   format: string,
   columns: readonly Column[],
-  reader: (columns: readonly Column[]) => InputFormat<unknown>,
+  reader: (columns: readonly Column[]) => ColumnsInput,
   options: MalformedOption,
   schema: readonly Column[] = columns,
 ): InputFormat<unknown> {
@@ -142,14 +136,11 @@ export function inputOf(
     // then change the rows, so none may be pruned.
     prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
     typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
-    constantsBelow: (directory) => typedConstantsBelow(columns, directory),
+    constantsBelow: (directory) => typedConstantsBelow(own.columnsAt?.(directory.place) ?? columns, directory),
     rangesBelow: (directory) => typedRangesBelow(columns, directory),
     createRowChecker: () => createRowChecker(schema, columns),
   };
-  const own: InputFormat<unknown> = {
-    ...createInput(columns, reader, skipsMalformed(format, options)),
-    table,
-  };
+  const own: ColumnsInput = { ...createInput(columns, reader, skipsMalformed(format, options)), table };
   return own;
 }
 
@@ -159,14 +150,14 @@ export function inputOf(
  */
 function createInput(
   columns: readonly Column[],
-  reader: (columns: readonly Column[]) => InputFormat<unknown>,
+  reader: (columns: readonly Column[]) => ColumnsInput,
   countsMalformed: boolean,
-): InputFormat<unknown> {
+): ColumnsInput {
   const usual = reader(columns);
   const formatFor = (file: string, { isRewrite }: FormatContext): InputFormat<unknown> =>
     isRewrite === true ? reader(columns.map((column) => withoutRounding(column, file))) : usual;
   const trySkipping: typeof openIfSkipped = countsMalformed ? () => null : openIfSkipped;
-  const format: InputFormat<unknown> = {
+  const format: ColumnsInput = {
     ...usual,
     open: (split, emit, context) =>
       trySkipping((...rest) => reader([]).open(split, ...rest), emit, context) ??
