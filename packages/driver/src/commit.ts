@@ -11,7 +11,7 @@ import {
   assert,
   compareStrings,
   listArchive,
-  partName,
+  partName, totalLength,
   type ByteRange,
   type Warning,
 } from '@lisping/core';
@@ -34,6 +34,8 @@ import type { PassOutput } from './run-passes.ts';
 
 /** The number of files to commit at once. It is the default size of Node's thread pool, in which zlib runs. */
 const CONCURRENCY = 4;
+/** More files are committed at once if all are small and need no gzip, since they mostly wait for their requests. */
+const SMALL_FILES = { concurrency: 32, bytesMax: 256 * 1024 };
 const CHUNK_BYTES = 1024 * 1024;
 
 export interface CommitOptions {
@@ -111,8 +113,8 @@ export async function commitPart(
       .join('/');
   if (writesArchives) {
     const archived = await runRangeReader(files, file, listArchive(file.size));
-    return await inParallel(
-      CONCURRENCY,
+const areSmall = archived.every(({ ranges }) => totalLength(ranges) <= SMALL_FILES.bytesMax);
+return await inParallel(areSmall && compress === undefined ? SMALL_FILES.concurrency : CONCURRENCY,
       archived,
       ({ directory: inner, suffix, records, ranges }) => {
         // Only text files, which have no suffix in the archive, get gzip. A binary format compresses its own blocks.

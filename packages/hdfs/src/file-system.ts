@@ -36,10 +36,11 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
       }));
     },
 
-    async *read(file, { start: offset, length }) {
+    async *read(file, { start: offset, length }, speculation) {
       const path = pathOf(file.location);
       try {
-        yield* hdfs.open(path, { offset, length, status: parseVersion(path, file.version) });
+const status = parseVersion(path, file.version);
+yield* hdfs.open(path, { offset, length, status, speculation });
       } catch (error) {
         const isChanged = ['LISPING_E_INPUT_CHANGED', 'LISPING_E_HDFS_MISSING'].includes(
           errorCode(error),

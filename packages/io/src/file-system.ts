@@ -1,6 +1,6 @@
 // The interface to every place that holds input or output, after Hadoop's FileSystem. A location is
 // a local path or a URL. The contract suites in test/support state the same rules as tests.
-import { runParser, type ByteRange, type InputFile, type RangeReader } from '@lisping/core';
+import { runParser, type ByteRange, type FileSlice, type InputFile, type RangeReader } from '@lisping/core';
 import { splitOrigin } from './location.ts';
 import type { Metastore } from './metastore.ts';
 
@@ -34,12 +34,23 @@ export interface FileRef extends InputFile {
 /** The bytes to write. A retry calls the function again, so it must start from the beginning. */
 export type Content = () => AsyncIterable<Uint8Array, void, undefined>;
 
+/** Starts to fetch ranges of any files for later reads. It cancels or frees those of the previous call that it omits. */
+export type Prefetch = (slices: readonly FileSlice<FileRef>[]) => void;
+
+/** Marks a read whose bytes may never be needed. Its transfer is not retried, so a failure gives the user no notice. */
+export interface Speculation {
+  /** Cancels the read. */
+  readonly signal: AbortSignal;
+}
+
 /** An open file with blocking reads, which the synchronous tasks need. */
 export interface RandomAccessFile {
   /** The size in bytes when it was opened. */
   readonly size: number;
   /** Reads into `buffer` from `position`. Returns the number of bytes read, or 0 at the end. */
   read(buffer: Uint8Array, position: number): number;
+  /** Present if the file is remote. It remains valid after `close`. */
+  readonly prefetch?: Prefetch;
   close(): void;
 }
 
@@ -53,12 +64,17 @@ export interface FileSystem {
   /** Lists a directory in any order. Returns null if there is no such directory. */
   list(location: string): Promise<DirectoryEntry[] | null>;
   /**
+   * Lists the directories at any depth below `location`, by their relative paths. It may omit empty ones. Returns null
+   * if it is faster to list them one by one.
+   */
+  listSubdirectories?(location: string): Promise<Map<string, DirectoryEntry[]> | null>;
+  /**
    * Yields exactly the bytes of `range`. Ending the iteration early cancels the transfer.
    *
    * @throws `LISPING_E_INPUT_CHANGED`, at the latest after the last byte, if the file no longer has
    * the given version.
    */
-  read(file: FileRef, range: ByteRange): AsyncIterable<Uint8Array, void, undefined>;
+  read(file: FileRef, range: ByteRange, speculation?: Speculation): AsyncIterable<Uint8Array, void, undefined>;
   /** Present if the file system can be read without the event loop. It does not check the version. */
   readonly open?: OpenFile;
   /** Creates or replaces a file, and creates its parents. The file appears whole or not at all. */
@@ -100,7 +116,7 @@ export interface FileSystem {
 }
 
 /** The part of a file system that finds files. */
-export type Listing = Pick<FileSystem, 'status' | 'list'>;
+export type Listing = Pick<FileSystem, 'status' | 'list' | 'listSubdirectories'>;
 
 /** Refers to the version of a file that `status` describes. */
 export function fileAt(location: string, { size, version, blockSize }: FileStatus): FileRef {
@@ -113,10 +129,12 @@ export async function readAll(
   files: Pick<FileSystem, 'read'>,
   file: FileRef,
   { start, length }: ByteRange = { start: 0, length: file.size },
+  speculation?: Speculation,
 ): Promise<Uint8Array> {
   const bytes = new Uint8Array(Math.max(0, Math.min(length, file.size - start)));
   let at = 0;
-  for await (const chunk of files.read(file, { start, length: bytes.length })) {
+  for await (const chunk of files.read(file, { start, length: bytes.length }, speculation)) {
+ speculation?.signal.throwIfAborted();
     bytes.set(chunk, at);
     at += chunk.length;
   }

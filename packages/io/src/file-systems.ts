@@ -5,10 +5,12 @@
 import { assert, parseJson, type ByteRange } from '@lisping/core';
 import {
   type Content,
+  type DirectoryEntry,
   type FileRef,
   type FileSystem,
   type FoundWorkspace,
   type RandomAccessFile,
+  type Speculation,
   type StagingArea,
 } from './file-system.ts';
 import { localFileSystem } from './local/file-system.ts';
@@ -63,8 +65,12 @@ export class FileSystems implements Required<FileSystem> {
     return await (await this.#of(location)).list(location);
   }
 
-  async *read(file: FileRef, range: ByteRange): AsyncGenerator<Uint8Array, void, undefined> {
-    yield* (await this.#of(file.location)).read(file, range);
+  async listSubdirectories(location: string): Promise<Map<string, DirectoryEntry[]> | null> {
+    return (await (await this.#of(location)).listSubdirectories?.(location)) ?? null;
+  }
+
+  async *read(file: FileRef, range: ByteRange, speculation?: Speculation): AsyncGenerator<Uint8Array, void, undefined> {
+    yield* (await this.#of(file.location)).read(file, range, speculation);
   }
 
   /** Whether `open` works for a file. Any other must be copied to the local disk first. */

@@ -30,7 +30,7 @@ export async function inParallel<T, R>(
 }
 
 /** The most requests that the planning of a run has in flight. */
-const REQUESTS_MAX = 16;
+export const REQUESTS_MAX = 16;
 
 /**
  * Maps `items` with at most `REQUESTS_MAX` calls in flight. The result is that of a sequential loop:

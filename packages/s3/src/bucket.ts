@@ -1,7 +1,7 @@
 // The operations on a bucket's objects and multipart uploads.
 import { randomUUID } from 'node:crypto';
 import { LispingError, type ByteRange } from '@lisping/core';
-import { inParallel, inputChangedError, type Content } from '@lisping/io';
+import { inParallel, inputChangedError, type Content, type Speculation } from '@lisping/io';
 import * as v from 'valibot';
 import { parseXml, type Client, type Request } from './client.ts';
 
@@ -13,6 +13,14 @@ export interface StoredObject {
   /** In milliseconds since 1970, or NaN if the server does not say. */
   readonly modifiedMs: number;
 }
+
+export interface KeyListing {
+readonly objects: StoredObject[];
+/** The subdirectories, each with a slash at its end. */
+readonly prefixes: string[];
+}
+
+type ListDepth = 'deep' | 'shallow' | 'first';
 
 export interface UploadId {
   readonly key: string;
@@ -42,6 +50,8 @@ const TOKEN_HEADER = 'x-amz-meta-lisping-upload';
 /** The size of a part doubles at intervals, because an upload may have only 10,000 parts. */
 const FIRST_PART_BYTES = 8 * 1024 * 1024;
 const PARTS_PER_SIZE = 2000;
+/** The buffer of an upload starts at this size, since many small files are uploaded at once. */
+const SMALL_UPLOAD_BYTES = 256 * 1024;
 /** The limit of CopyObject. */
 const COPY_BYTES_MAX = 5 * 1024 ** 3;
 
@@ -86,27 +96,28 @@ export class Bucket {
    * Lists the objects whose keys start with `prefix`. With `shallow`, a subdirectory stands for its
    * objects. With `first`, the listing ends once it has found something.
    */
-  async list(
-    prefix: string,
-    depth: 'deep' | 'shallow' | 'first',
-  ): Promise<{ objects: StoredObject[]; prefixes: string[] }> {
-    const objects = [] as StoredObject[];
-    const prefixes = [] as string[];
+  async list(prefix: string, depth: ListDepth): Promise<KeyListing> {
+    const all: KeyListing = { objects: [], prefixes: [] };
+    for await (const { objects, prefixes } of this.listPages(prefix, depth)) {
+      all.objects.push(...objects);
+      all.prefixes.push(...prefixes);
+      if (depth === 'first' && objects.length > 0) break;
+    }
+    return all;
+  }
+
+  /** Yields the response to each request of a listing. */
+  async *listPages(prefix: string, depth: ListDepth): AsyncGenerator<KeyListing & { readonly isLast: boolean }, void> {
     const options = { deep: {}, shallow: { delimiter: '/' }, first: { 'max-keys': '1' } }[depth];
     for (let next = {}; ;) {
       const query = { 'list-type': '2', prefix, ...options, ...next };
       const request = { method: 'GET', key: '', query } as const;
       const page = await this.#parse(request, 'ListBucketResult', ObjectPage);
-      for (const { Key, Size, ETag, LastModified } of page.Contents)
-        objects.push({
-          key: Key,
-          size: Number(Size),
-          etag: unquote(ETag),
-          modifiedMs: Date.parse(LastModified),
-        });
-      prefixes.push(...page.CommonPrefixes.map(({ Prefix }) => Prefix));
-      if (page.IsTruncated !== 'true' || (depth === 'first' && objects.length > 0))
-        return { objects, prefixes };
+const objects = page.Contents.map(({ Key, Size, ETag, LastModified }) => ({
+key: Key, size: Number(Size), etag: unquote(ETag), modifiedMs: Date.parse(LastModified) }));
+const isLast = page.IsTruncated !== 'true';
+yield { objects, prefixes: page.CommonPrefixes.map(({ Prefix }) => Prefix), isLast };
+if (isLast) return;
       if (page.NextContinuationToken === '') throw this.client.unexpected(request);
       next = { 'continuation-token': page.NextContinuationToken };
     }
@@ -117,13 +128,14 @@ export class Bucket {
    *
    * @throws `LISPING_E_INPUT_CHANGED` if the object has another ETag.
    */
-  async *read(key: string, etag: string, range: ByteRange): AsyncGenerator<Uint8Array, void> {
+  async *read(key: string, etag: string, range: ByteRange, speculation?: Speculation): AsyncGenerator<Uint8Array, void> {
     const changed = (): LispingError => inputChangedError({ path: this.client.locationOf(key) });
     if (range.length === 0 && (await this.head(key))?.etag !== etag) throw changed();
     const end = range.start + range.length;
+const signal = speculation?.signal;
     for (let at = range.start, attempt = 1; at < end; attempt++) {
       const headers = { range: `bytes=${at}-${end - 1}`, 'if-match': `"${etag}"` };
-      const request = { method: 'GET', key, headers, accept: [404, 412, 416] } as const;
+      const request = { method: 'GET', key, headers, signal, accept: [404, 412, 416] } as const;
       try {
         const response = await this.client.open(request);
         try {
@@ -148,6 +160,7 @@ export class Bucket {
           else response.destroy();
         }
       } catch (error) {
+if (speculation !== undefined) throw error;
         if (at !== end) await this.client.awaitRetry(request, error, attempt);
       }
     }
@@ -313,11 +326,12 @@ export function pathError(message: string): LispingError {
 
 /** Yields at least one part. Each is valid until the next is requested. */
 async function* partsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
-  let part = Buffer.allocUnsafe(FIRST_PART_BYTES);
+  let part = Buffer.allocUnsafe(SMALL_UPLOAD_BYTES);
   let filled = 0;
   let count = 0;
   for await (const chunk of chunks) {
     for (let at = 0; at < chunk.length;) {
+if (filled === part.length && filled < FIRST_PART_BYTES) part = Buffer.concat([part], FIRST_PART_BYTES);
       if (filled === part.length) {
         yield part;
         filled = 0;

@@ -5,12 +5,12 @@ import {
   inParallel,
   splitOrigin,
   type Content,
-  type FileStatus,
   type FileSystem,
 } from '@lisping/io';
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
 import { Bucket, CONCURRENCY, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
 import { Client } from './client.ts';
+import { DIRECTORY, listDirectory, listSubdirectories, statusOf } from './directories.ts';
 import { findPendingUploads, s3Staging, type S3Staging } from './staging.ts';
 
 export interface S3FileSystem extends FileSystem {
@@ -24,8 +24,6 @@ interface ConnectorOptions {
   /** Receives a message for the user before each wait for a retry. */
   readonly onWait: (message: string) => void;
 }
-
-const DIRECTORY: FileStatus = { kind: 'directory', size: 0, version: '' };
 
 /**
  * Returns the function that connects one run to its buckets. Credentials are the user's own keys with
@@ -83,23 +81,9 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
       return object && statusOf(object);
     },
 
-    async list(location) {
-      const prefix = prefixOf(keyOf(location));
-      const { objects, prefixes } = await bucket.list(prefix, 'shallow');
-      if (objects.length + prefixes.length === 0 && prefix !== '') return null;
-      const entries = new Map(objects.map((each) => [each.key, statusOf(each)]));
-      entries.delete(prefix);
-      for (const key of prefixes.map((each) => each.slice(0, -1))) {
-        const path = bucket.client.locationOf(key);
-        if (key === prefix)
-          throw pathError(`The keys that start with ${path}/ have an empty segment`);
-        if (entries.get(key)?.size) throw pathError(`${path} is both an object and a directory`);
-        entries.set(key, DIRECTORY);
-      }
-      return [...entries].map(([key, status]) => ({ name: key.slice(prefix.length), status }));
-    },
-
-    read: (file, range) => bucket.read(keyOf(file.location), file.version, range),
+list: async (location) => await listDirectory(bucket, prefixOf(keyOf(location))),
+listSubdirectories: async (location) => await listSubdirectories(bucket, prefixOf(keyOf(location))),
+    read: (file, range, speculation) => bucket.read(keyOf(file.location), file.version, range, speculation),
     upload: (location, content) => bucket.upload(keyOf(location), content),
     create: async (location, content) => await bucket.create(keyOf(location), content),
     createExclusive: async (location, bytes) =>
@@ -146,6 +130,3 @@ function prefixOf(key: string): string {
   return key === '' ? '' : `${key}/`;
 }
 
-function statusOf({ size, etag, modifiedMs }: StoredObject): FileStatus {
-  return { kind: 'file', size, version: etag, ...(!Number.isNaN(modifiedMs) && { modifiedMs }) };
-}

@@ -37,9 +37,9 @@ import { formatNodeId } from '../transport/address.ts';
 import type { Logger } from '../transport/log.ts';
 import type { Digest, PrimaryApi, Upload } from '../transport/primary-api.ts';
 import type { JobFiles } from './job-files.ts';
-import { MapInputFiles } from './map-input.ts';
 import type { ProcessPool } from './process-pool.ts';
 import { FetchedSegments, type SegmentSources } from './shuffle.ts';
+import type { TaskInput } from './task-input.ts';
 import { Printed, type TaskLogs } from './task-logs.ts';
 import {
   INVALID_RESULT,
@@ -168,15 +168,15 @@ export class Attempt {
     for (const [name, text] of modulesOf(await files.bundles.get(code)))
       await writeFile(join(directory, name), text);
     for (const [index, file] of sideFiles.entries()) {
-      const input = await files.open(file, { job: this.#id.job, fileSystems }, signal);
+      const input = await files.open([file], { job: this.#id.job, fileSystems }, signal);
       try {
         await writeFile(
           sideFilePath(directory, file, index),
-          input.read({ start: 0, length: file.size }),
+          input.read(0, { start: 0, length: file.size }),
           { signal },
         );
       } finally {
-        await input.close?.();
+        await input.close();
       }
     }
   }
@@ -191,7 +191,7 @@ export class Attempt {
     const { job, task } = this.#id;
     const fetchedPath = join(process.directory, 'fetched');
     let request: TaskOrder['request'];
-    let input: MapInputFiles | null = null;
+    let input: TaskInput | null = null;
     if (effect.kind === 'run-reduce') {
       const { path, segments } = this.#fetched.select(effect.sources);
       if (segments.length > 0) await renameWithRetry(path, fetchedPath);
@@ -210,12 +210,8 @@ export class Attempt {
         task,
         slices: [forProcess(first, 0), ...rest.map((slice, at) => forProcess(slice, at + 1))],
       };
-      input = new MapInputFiles((at) => {
-        const file = slices[at]?.file;
-        assert(file !== undefined, "a process reads only its task's files");
-        return files.open(file, { job, fileSystems: manifest.fileSystems }, signal);
-      });
-      await input.select(0);
+const inputFiles = slices.map(({ file }) => file);
+input = await files.open(inputFiles, { job, fileSystems: manifest.fileSystems }, signal);
     }
     const order = this.#orderOf(process, effect, manifest, request);
     const total =
@@ -227,6 +223,7 @@ export class Attempt {
       const outcome = await process.run({
         order,
         read: input?.read.bind(input),
+onPrefetch: (ranges) => input?.prefetch(ranges),
         timeoutSeconds,
         signal,
         onProgress: (bytes) => total > 0 && onProgress(this.#id, Math.min(1, bytes / total)),

@@ -1,9 +1,8 @@
 // Gets what a task needs to start: its code and manifest from the primary, and its input from the
 // primary or from a remote file system.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LispingError, type ByteRange } from '@lisping/core';
+import { assert, LispingError, type ByteRange } from '@lisping/core';
 import {
-  assertUnchanged,
   credentialsFor,
   FileSystems,
   isS3,
@@ -13,6 +12,7 @@ import {
 import { decodeManifest, type Manifest, type ManifestFile } from '../manifest.ts';
 import { isTransient } from '../transport/errors.ts';
 import type { PrimaryApi } from '../transport/primary-api.ts';
+import { TaskInput } from './task-input.ts';
 
 /** The limit of each of the two caches. */
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;
@@ -26,14 +26,6 @@ const RETRY_DELAY_MS = 500;
 
 /** Returns a function that connects to remote file systems such as HDFS, given the settings of a job's client. */
 export type ConnectRemote = (settings: FileSystemSettings) => Connect;
-
-/** An input file that a map task reads. */
-export interface TaskInput {
-  readonly read: (range: ByteRange) => AsyncIterable<Uint8Array>;
-  /** Call after the last read. Throws `LISPING_E_INPUT_CHANGED` if the file has changed. */
-  readonly verify?: () => Promise<void>;
-  readonly close?: () => Promise<void>;
-}
 
 export class JobFiles {
   readonly bundles: BlobCache<Buffer>;
@@ -51,37 +43,43 @@ export class JobFiles {
     this.manifests = new BlobCache(download, (data) => decodeManifest(data, version));
   }
 
-  /** Opens an input file wherever it is stored. Reads are streams, so the network reads ahead while the task maps. */
+  /** Opens files wherever they are stored. Reads are streams, so the network reads ahead while the task maps. */
   async open(
-    { path, size, source }: ManifestFile,
+    files: readonly ManifestFile[],
     { job, fileSystems }: { readonly job: string; readonly fileSystems: FileSystemSettings },
     signal: AbortSignal,
   ): Promise<TaskInput> {
-    if (source.kind === 'none') return { async *read() {} };
-    const primary = this.#primary;
-    if (source.kind === 'url') {
-      const credentials = await withRetries(async () => {
-        const found = await primary.getCredentials(job, signal);
-        if (!isS3(source.url) || credentialsFor(found, source.url) !== null) return found;
+    const urls = files.flatMap(({ source }) => (source.kind === 'url' ? source.url : []));
+    const credentials = await withRetries(() => this.#getCredentials(job, urls, signal), signal);
+    const connect: Connect = (origin, secret) => this.#connect(fileSystems)(origin, secret);
+    const input = new TaskInput(files, new FileSystems(connect, credentials), (file, range) => this.#readUploaded(file, range, signal));
+    try {
+      await input.verify();
+      return input;
+    } catch (error) {
+      await input.close();
+      throw error;
+    }
+  }
+
+  async #getCredentials(job: string, urls: readonly string[], signal: AbortSignal): Promise<string | null> {
+    if (urls.length === 0) return null;
+    const found = await this.#primary.getCredentials(job, signal);
+    if (urls.every((url) => !isS3(url) || credentialsFor(found, url) !== null)) return found;
         const message =
           'The primary has restarted, and no client has sent it the S3 credentials again';
         throw new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message, {
           hint: 'Run the job again, and keep the client running. The primary never stores these credentials on disk.',
         });
-      }, signal);
-      const files = new FileSystems(this.#connect(fileSystems), credentials);
-      const file = { path, size, location: source.url, version: source.version };
-      const verify = (): Promise<void> => assertUnchanged(files, [file]);
-      const close = (): Promise<void> => files.close();
-      await verify().catch((error: unknown) => close().then(() => Promise.reject(error as Error)));
-      return { read: (range) => files.read(file, range), verify, close };
-    }
-    return {
-      async *read({ start, length }) {
+}
+
+  async *#readUploaded({ source }: ManifestFile, { start, length }: ByteRange, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    if (source.kind === 'none') return;
+    assert(source.kind !== 'url', 'the primary has the file');
         const end = start + length;
         for (let offset = start, tries = 1; offset < end; tries++) {
           try {
-            for await (const chunk of primary.read(source, {
+            for await (const chunk of this.#primary.read(source, {
               offset,
               length: end - offset,
               signal,
@@ -99,8 +97,6 @@ export class JobFiles {
             await awaitRetry(error, tries, signal);
           }
         }
-      },
-    };
   }
 }
 

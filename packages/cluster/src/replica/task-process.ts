@@ -28,6 +28,8 @@ interface RunOptions {
   readonly order: TaskOrder;
   /** Yields a range of the file at a position in a map's slices. */
   readonly read: ((file: number, range: ByteRange) => AsyncIterable<Uint8Array>) | undefined;
+  /** Receives the ranges that a map will probably read next. */
+  readonly onPrefetch: (ranges: readonly FileRange[]) => void;
   /** The process is killed after this long without progress. */
   readonly timeoutSeconds: number;
   /** Kills the process. */
@@ -41,7 +43,7 @@ interface RunOptions {
 }
 
 /** How an attempt ended. */
-export type TaskOutcome = Exclude<TaskMessage, { kind: 'progress' | 'read' }>;
+export type TaskOutcome = Exclude<TaskMessage, { kind: 'progress' | 'prefetch' | 'read' }>;
 
 type Verdict = TaskOutcome | { kind: 'timeout' } | { kind: 'thrown'; error: unknown };
 
@@ -49,10 +51,12 @@ export const segmentsSchema: v.GenericSchema<unknown, readonly SegmentInfo[]> = 
   v.object({ runs: v.array(v.object({ offset: natural, length: natural })), checksum: natural }),
 );
 
+const fileRange = { file: natural, start: natural, length: natural };
 const success = { counters: countersSchema, isReusable: v.boolean() };
 const messageSchema: v.GenericSchema<unknown, TaskMessage> = v.variant('kind', [
   v.object({ kind: v.literal('progress'), bytes: natural }),
-  v.object({ kind: v.literal('read'), file: natural, start: natural, length: natural }),
+  v.object({ kind: v.literal('read'), ...fileRange }),
+v.object({ kind: v.literal('prefetch'), ranges: v.array(v.object(fileRange)) }),
   v.object({ kind: v.literal('mapped'), segments: segmentsSchema, ...success }),
   v.object({ kind: v.literal('part'), records: natural, ...success }),
   v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
@@ -215,6 +219,7 @@ export class TaskProcess {
         if (!parsed.success) throw new InvalidResultError();
         const message = parsed.output;
         if (message.kind === 'progress') options.onProgress(message.bytes);
+else if (message.kind === 'prefetch') options.onPrefetch(message.ranges);
         else if (message.kind === 'read') input.enqueue(message);
         else return (verdict = message);
       }

@@ -3,7 +3,7 @@
 import { readSync, writeSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import type { ByteRange } from '@lisping/core';
-import { streamedFile, type OpenFile } from '@lisping/io';
+import { streamedFile, type OpenFile, type Prefetch } from '@lisping/io';
 import {
   decodeHeader,
   encodeFrame,
@@ -67,7 +67,12 @@ export const openInput: OpenFile = ({ size, location }, opened) => {
     requested = range.length;
     send({ kind: 'read', ...range, file: Number(location) });
   };
-  return streamedFile({ request, take: readInput, close() {} }, size, opened);
+  return {...streamedFile({ request, take: readInput, close() {} }, size, opened), prefetch};
+};
+
+const prefetch: Prefetch = (slices) => {
+  const ranges = slices.map(({ file, range }) => ({ ...range, file: Number(file.location) }));
+  send({ kind: 'prefetch', ranges });
 };
 
 function readInput(buffer: Uint8Array): number {

@@ -65,8 +65,10 @@ interface Success {
   readonly isReusable: boolean;
 }
 
-/** For each order, a process sends any number of `progress` and `read`, then one of the others. */
+/** For each order, a process sends any number of `progress`, `prefetch` and `read`, then one of the others. */
 export type TaskMessage =
+  /** The ranges that a map will probably read next, in place of those of its previous such message. */
+  | { readonly kind: 'prefetch'; readonly ranges: readonly FileRange[] }
   /** The task is advancing, and has read this many bytes of its split or segments. */
   | { readonly kind: 'progress'; readonly bytes: number }
   /** The map needs a range of the file at this position in its slices. It has received all of the previous range. */

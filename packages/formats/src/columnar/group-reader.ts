@@ -18,6 +18,7 @@ import type { FileColumns } from '../binary/table-input.ts';
 import type { Field } from '../types/column-type.ts';
 import { convertBounds, type StoredBounds } from './bounds.ts';
 import type { ColumnCursor, Rows } from './column-cursor.ts';
+import { GroupAnnouncer, type ExpectedGroup } from './group-announcer.ts';
 import type { RowGroup } from './row-groups.ts';
 import { RowSelector, type Batch } from './row-selector.ts';
 import { thinRows } from './thinning.ts';
@@ -46,6 +47,8 @@ export class GroupReader<Column> {
   readonly #ranged: readonly { readonly column: Column; readonly field: Field }[];
   /** The cursors of the current group's columns that have been fetched, by their position in `columns`. */
   readonly #cursors = new Map<number, ColumnCursor>();
+  /** Absent unless the host reads ahead. */
+  #announcer: GroupAnnouncer<Column> | undefined;
 
   constructor(scan: FileScan<Column>) {
     const { projection, emit, context } = scan;
@@ -102,6 +105,12 @@ export class GroupReader<Column> {
     return sampledShare === undefined ? deleted : thinRows(group, sampledShare, deleted);
   }
 
+  /** Takes the groups that will be read, in order, so that the host can fetch their chunks early. */
+  expect(groups: readonly ExpectedGroup<Column>[]): void {
+    const { columns, context } = this.#scan;
+    this.#announcer = context.willRead && new GroupAnnouncer(groups, columns, context.willRead);
+  }
+
   /** Emits the rows of a group. `deleted` is 1 for each row that the file's table has deleted. */
   *read(
     group: RowGroup,
@@ -111,11 +120,13 @@ export class GroupReader<Column> {
     const { columns } = this.#scan;
     const skipped = this.#maskOmitted(group, deleted);
     const tested = this.#selector.beginGroup(group.rows, skipped);
+this.#announcer?.beginGroup(group, tested);
     yield* this.#fetch(tested, open);
     for (let first = 0; first < group.rows;) {
       const batch = this.#selector.select((at) => this.#cursorAt(at), first, group.rows);
       first = batch.end;
       if (batch.selected?.length === 0) continue;
+this.#announcer?.onRows();
       yield* this.#fetch([...columns.keys()], open);
       this.#emitRows(group, batch);
     }

@@ -30,22 +30,36 @@ export function groupsInSplit<G extends RowGroup>(
   return groups.filter((group) => group.start >= start && group.start < start + length);
 }
 
+/** A range that consists of adjacent chunks. */
+interface ChunkRun<Chunk> {
+  readonly start: number;
+  length: number;
+  readonly members: Chunk[];
+}
+
+const endOf = ({ start, length }: ByteRange): number => start + length;
+
+/** Returns the ranges that `readChunks` requests, in order. */
+export function joinAdjacent<Chunk extends ByteRange>(chunks: readonly Chunk[]): ChunkRun<Chunk>[] {
+  const runs: ChunkRun<Chunk>[] = [];
+  for (const chunk of chunks.toSorted((a, b) => a.start - b.start)) {
+    const run = runs.at(-1);
+    if (run !== undefined && endOf(run) === chunk.start) {
+      run.length += chunk.length;
+      run.members.push(chunk);
+    } else runs.push({ start: chunk.start, length: chunk.length, members: [chunk] });
+  }
+  return runs;
+}
+
 /** Reads adjacent chunks with one request. */
 export function* readChunks<Chunk extends ByteRange>(
   chunks: readonly Chunk[],
 ): RangeReader<Map<Chunk, Uint8Array>> {
-  const runs: Chunk[][] = [];
-  const endOf = ({ start, length }: ByteRange): number => start + length;
-  for (const chunk of chunks.toSorted((a, b) => a.start - b.start)) {
-    const run = runs.at(-1);
-    if (run !== undefined && endOf(run.at(-1)!) === chunk.start) run.push(chunk);
-    else runs.push([chunk]);
-  }
   const fetched = new Map<Chunk, Uint8Array>();
-  for (const run of runs) {
-    const { start } = run[0]!;
-    const bytes = yield { start, length: endOf(run.at(-1)!) - start };
-    for (const chunk of run)
+  for (const { start, length, members } of joinAdjacent(chunks)) {
+    const bytes = yield { start, length };
+    for (const chunk of members)
       fetched.set(chunk, bytes.subarray(chunk.start - start, endOf(chunk) - start));
   }
   return fetched;

@@ -15,9 +15,12 @@ import { readFooter, type Footer, type Stripe } from './footer.ts';
 import { openPages } from './pages.ts';
 import { chooseParts, idsOf, type Part } from './parts.ts';
 import { NO_BOUNDS, readStripeBounds } from './stripe-bounds.ts';
-import { fetchStreams, readStripeFooter } from './stripe.ts';
+import { fetchStreams, findStreams, readStripeFooter, type StripeFooter } from './stripe.ts';
 import type { OrcStruct } from './types.ts';
 import { unsupportedError } from './unsupported.ts';
+
+/** The number of stripes whose footers are read together, if the host reads ahead. */
+const FOOTERS_AHEAD = 32;
 
 /** How another format that reads ORC files differs from `orc()`. */
 export interface OrcDialect {
@@ -54,19 +57,32 @@ export function orcInput(project: Project, dialect: OrcDialect = {}): InputForma
 const findBounds = reader.usesStatistics ? yield* readStripeBounds(footer) : NO_BOUNDS;
 const inSplit = groupsInSplit(footer.stripes, { start, length });
 const stripes = reader.selectGroups(inSplit, findBounds);
-for (const stripe of stripes)
-        yield* readStripe(stripe, reader, { file, footer, dialect, context });
+const count = context.willRead === undefined ? 1 : FOOTERS_AHEAD;
+for (let at = 0; at < stripes.length; at += count)
+yield* readStripes(stripes.slice(at, at + count), reader, { file, footer, dialect, context });
     },
   });
 }
 
-function* readStripe(stripe: Stripe, reader: GroupReader<Part>, open: OpenFile): RangeReader<void> {
+/** Reads the footers of the stripes first, since only they say where the streams are. */
+function* readStripes(stripes: readonly Stripe[], reader: GroupReader<Part>, open: OpenFile): RangeReader<void> {
+  open.context.willRead?.(stripes.map(({ footer }) => footer));
+  const footers = new Map<Stripe, StripeFooter>();
+  for (const stripe of stripes) footers.set(stripe, yield* readStripeFooter(stripe, open.footer.codec));
+  reader.expect([...footers].map(([group, footer]) => ({ group, chunksOf: (parts) => findStreams(footer, collectIds(parts)) })));
+  for (const [stripe, footer] of footers) yield* readStripe(stripe, footer, reader, open);
+}
+
+function collectIds(parts: readonly Part[]): Set<number> {
+  return new Set(parts.flatMap(idsOf));
+}
+
+function* readStripe(stripe: Stripe, stripeFooter: StripeFooter, reader: GroupReader<Part>, open: OpenFile): RangeReader<void> {
   const { codec, isHybrid } = open.footer;
-  const stripeFooter = yield* readStripeFooter(stripe, codec);
   const decodeText = textDecoder(open.file, stripe, open.context);
   const findZone = (): TimeZone => findWriterZone(stripeFooter.zone, open);
   yield* reader.read(stripe, function* (parts) {
-    const streamsOf = yield* fetchStreams(stripeFooter, new Set(parts.flatMap(idsOf)), codec);
+    const streamsOf = yield* fetchStreams(stripeFooter, collectIds(parts), codec);
     const source = { streamsOf, decodeText, isHybrid, findZone };
     return parts.map((part) => new StripeCursor(stripe, openPages(part, source)));
   });

@@ -84,13 +84,18 @@ function* assertRoomForRows(
   throw new Error('a stripe is too short for its number of rows');
 }
 
+/** Returns the streams of the columns `ids`. */
+export function findStreams(footer: StripeFooter, ids: ReadonlySet<number>): StreamRange[] {
+return footer.streams.filter(({ column }) => ids.has(column));
+}
+
 /** Fetches the streams of the columns `ids`, and returns a function that finds those of one column. */
 export function* fetchStreams(
   footer: StripeFooter,
   ids: ReadonlySet<number>,
   codec: Codec,
 ): RangeReader<(id: number) => ColumnStreams> {
-  const chunks = yield* readChunks(footer.streams.filter(({ column }) => ids.has(column)));
+  const chunks = yield* readChunks(findStreams(footer, ids));
   const stored = new Map<`${number} ${StreamKind}`, Uint8Array>();
   for (const [{ column, kind }, bytes] of chunks) stored.set(`${column} ${kind}`, bytes);
   return (id) => {

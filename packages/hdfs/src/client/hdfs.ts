@@ -1,6 +1,7 @@
 // The interface through which Lisping uses HDFS. It has two implementations: the built-in client
 // (webhdfs.ts) and an adapter for the npm package `webhdfs` (npm-webhdfs.ts). The conformance suite
 // in test/support/conformance tests both against the guarantees documented here.
+import type { Speculation } from '@lisping/io';
 
 /** Metadata of a file or directory. */
 export interface FileStatus {
@@ -38,6 +39,7 @@ export interface ByteRange {
 export interface OpenOptions extends ByteRange {
   /** An earlier result of `status`. It saves a request; the read fails if the file has changed. */
   readonly status?: FileVersion;
+  readonly speculation?: Speculation | undefined;
 }
 
 /**

@@ -1,6 +1,7 @@
 // Requests each listing and status at most once, and reports the progress of a long search.
 import { plural } from '@lisping/core';
 import type { DirectoryEntry, FileStatus, Listing } from '../file-system.ts';
+import { childOf } from '../location.ts';
 
 const NOTICE_INTERVAL_MS = 5000;
 /** One directory can take minutes to list, so the progress is also checked during a request. */
@@ -18,6 +19,8 @@ export class ListingCache implements Listing {
   readonly #activity: string;
   readonly #statuses = new Map<string, Promise<FileStatus | null>>();
   readonly #listings = new Map<string, Promise<DirectoryEntry[] | null>>();
+  /** The directories whose subdirectories have been requested together. */
+  readonly #prefetched = new Set<string>();
   #directoryCount = 0;
   #fileCount = 0;
   /** The clock starts after the first response, since connecting has its own notices. */
@@ -42,6 +45,20 @@ export class ListingCache implements Listing {
     return listing;
   }
 
+  /** Lists all directories below `location` together, if the file system can. Only `list` reports errors. */
+  async prefetchBelow(location: string): Promise<void> {
+    if (this.#files.listSubdirectories === undefined || this.#prefetched.has(location)) return;
+    this.#prefetched.add(location);
+    const request = this.#files.listSubdirectories(location).catch(() => null);
+    for (const [path, entries] of (await this.#reportDuring(request)) ?? []) {
+      const directory = childOf(location, path);
+      this.#prefetched.add(directory);
+      if (this.#listings.has(directory)) continue;
+      this.#listings.set(directory, Promise.resolve(entries));
+      this.#count(entries);
+    }
+  }
+
   async #requestStatus(location: string): Promise<FileStatus | null> {
     const status = await this.#files.status(location);
     if (status?.kind === 'file') this.#fileCount++;
@@ -50,13 +67,20 @@ export class ListingCache implements Listing {
   }
 
   async #requestListing(location: string): Promise<DirectoryEntry[] | null> {
-    const listing = this.#files.list(location);
-    while (!(await settlesWithin(listing, POLL_MS))) this.#reportIfDue();
-    const entries = await listing;
-    if (entries !== null) this.#directoryCount++;
-    for (const { status } of entries ?? []) if (status?.kind === 'file') this.#fileCount++;
+    const entries = await this.#reportDuring(this.#files.list(location));
+    if (entries !== null) this.#count(entries);
     this.#reportIfDue();
     return entries;
+  }
+
+  async #reportDuring<T>(request: Promise<T>): Promise<T> {
+    while (!(await settlesWithin(request, POLL_MS))) this.#reportIfDue();
+    return await request;
+  }
+
+  #count(entries: readonly DirectoryEntry[]): void {
+    this.#directoryCount++;
+    for (const { status } of entries) if (status?.kind === 'file') this.#fileCount++;
   }
 
   #reportIfDue(): void {

@@ -18,6 +18,7 @@ import {
 import { createDecompressingParser } from '@lisping/formats/decompress';
 import { inputChangedError } from '../errors.ts';
 import type { FileRef, OpenFile } from '../file-system.ts';
+import { ReadAhead } from '../read-ahead/read-ahead.ts';
 
 /**
  * The size of one read. It is small enough that its text stays in the CPU's cache, and out of V8's space for large
@@ -33,23 +34,29 @@ interface ReadSplitOptions {
   readonly split: ByteRange;
   /** Called before each read and at the end, with the number of the split's bytes mapped so far. */
   readonly onRead?: (bytes: number) => void;
+  /** The read-ahead of the task, and the position of this split among its slices. */
+  readonly task?: { readonly readAhead: ReadAhead; readonly position: number };
 }
 
-export interface SplitFilesOptions extends Omit<ReadSplitOptions, 'file' | 'split'> {
+export interface SplitFilesOptions extends Omit<ReadSplitOptions, 'file' | 'split' | 'task'> {
   readonly slices: readonly FileSlice<FileRef>[];
+  /** [default: one with the largest budget] */
+  readonly readAhead?: ReadAhead;
   /** Called before each file is opened. */
   readonly onFile?: ((path: string) => void) | undefined;
 }
 
 /** Returns the input of a map task. `onRead` counts the bytes of all its files. */
-export function splitFiles({ format, open, slices, onRead, onFile }: SplitFilesOptions): MapFile[] {
+export function splitFiles(options: SplitFilesOptions): MapFile[] {
+const { format, open, slices, onRead, onFile, readAhead = new ReadAhead(slices) } = options;
   let done = 0;
   const onFileRead = (bytes: number): void => onRead?.(done + bytes);
-  return slices.map(({ file, range }) => ({
+  return slices.map(({ file, range }, position) => ({
     path: file.path,
     read(feed) {
       onFile?.(file.path);
-      readSplit({ format, open, file, split: range, onRead: onFileRead }, feed);
+const task = { readAhead, position };
+      readSplit({ format, open, file, split: range, onRead: onFileRead, task }, feed);
       done += range.length;
     },
   }));
@@ -57,7 +64,7 @@ export function splitFiles({ format, open, slices, onRead, onFile }: SplitFilesO
 
 /** Opens the split, and passes it to `map`. */
 export function readSplit<T>(
-  { format, open, file, split, onRead }: ReadSplitOptions,
+  { format, open, file, split, onRead, task }: ReadSplitOptions,
   map: (input: MapInput) => T,
 ): T {
   const { start, length } = split;
@@ -68,11 +75,14 @@ export function readSplit<T>(
     const buffer = new Uint8Array(
       Math.min(CHUNK_BYTES, length + READ_AHEAD_BYTES, file.size - start),
     );
+    if (input.prefetch) task?.readAhead.beginSlice(task.position, input.prefetch);
+    const readAhead = input.prefetch && task?.readAhead;
+    const willRead = readAhead?.willRead.bind(readAhead);
     let at = start;
     const result = map({
       start,
       place: file.place,
-      open: (record, context) => openParser(format, file, split, record, { ...context, header }),
+      open: (record, context) => openParser(format, file, split, record, { ...context, header, willRead }),
       next() {
         onRead?.(Math.min(at - start, length));
         if (at >= file.size) return null;
@@ -83,6 +93,7 @@ export function readSplit<T>(
       },
       read(range) {
         if (range.start >= start) onRead?.(Math.min(range.start - start, length));
+readAhead?.beforeRead(range);
         return readRange(open, file, range);
       },
     });

@@ -1,7 +1,7 @@
 // A client for the file systems of another thread. Only the reads of an open file block.
 import { receiveMessageOnPort } from 'node:worker_threads';
-import { LispingError, type ByteRange } from '@lisping/core';
-import type { FileRef, FileSystem } from '../file-system.ts';
+import { isUrl, LispingError, type ByteRange } from '@lisping/core';
+import type { FileRef, FileSystem, Prefetch } from '../file-system.ts';
 import { ringReader, type RingReader } from './byte-ring.ts';
 import { callFiles, readOnly } from './calls.ts';
 import type { FileResponse, FromServer, FileRequest, FileChannel, ToServer } from './messages.ts';
@@ -13,7 +13,7 @@ export function connectToThread(channel: FileChannel): FileSystem {
 
   return {
     ...callFiles(channel.calls),
-    open: (file, range) => streamedFile(new RemoteFile(client, file), file.size, range),
+    open: (file, range) => ({...streamedFile(new RemoteFile(client, file), file.size, range), prefetch: client.prefetch}),
     create: readOnly,
     createExclusive: readOnly,
     move: readOnly,
@@ -39,6 +39,14 @@ class FileClient {
     this.#send({ kind: 'request', id, request });
     return id;
   }
+
+  /** Omits the local files, which a task reads itself, and each file's `place`, which can be large. */
+  readonly prefetch: Prefetch = (all) => {
+    const slices = all
+      .filter(({ file }) => isUrl(file.location))
+      .map(({ file: { place: _place, ...file }, range }) => ({ file, range }));
+    this.#send({ kind: 'prefetch', slices });
+  };
 
   wakeWriter(): void {
     if (this.ring.shouldWakeWriter()) this.#send({ kind: 'resume' });

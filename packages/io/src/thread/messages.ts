@@ -1,6 +1,6 @@
 // The messages between a thread that serves remote file systems and a thread that blocks on them.
 import type { MessagePort } from 'node:worker_threads';
-import type { ByteRange, ErrorReport } from '@lisping/core';
+import type { ByteRange, ErrorReport, FileSlice } from '@lisping/core';
 import type { FileRef } from '../file-system.ts';
 import type { RingMemory } from './byte-ring.ts';
 
@@ -25,6 +25,7 @@ export type FileRequest =
 /** `resume` tells a blocked writer that the ring has room again. */
 export type ToServer =
   | { readonly kind: 'resume' }
+  | { readonly kind: 'prefetch'; readonly slices: readonly FileSlice<FileRef>[] }
   | { readonly kind: 'request'; readonly id: number; readonly request: FileRequest };
 
 /** A response to request `id`. A read gets `started`, then its bytes in the ring, then `done`. */

@@ -1,6 +1,7 @@
 // Serves a file system to a thread that blocks on its reads. The server needs a free event loop.
 import { toLispingError } from '@lisping/core';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { Prefetcher } from '../read-ahead/prefetcher.ts';
 import { createRingMemory, ringWriter, type RingWriter } from './byte-ring.ts';
 import { serveCalls, type CalledFiles } from './calls.ts';
 import type { FileResponse, FileRequest, FileChannel, ToServer } from './messages.ts';
@@ -28,7 +29,7 @@ export function serveFiles(files: CalledFiles, { port, calls, memory }: FileChan
 }
 
 class FileServer {
-  readonly #files: CalledFiles;
+  readonly #files: Prefetcher;
   readonly #port: MessagePort;
   readonly #ring: RingWriter;
   /** The id of the latest request. Earlier requests must stop writing to the ring. */
@@ -36,12 +37,13 @@ class FileServer {
   #resumeWriter: () => void = () => undefined;
 
   constructor(files: CalledFiles, port: MessagePort, ring: RingWriter) {
-    this.#files = files;
+    this.#files = new Prefetcher(files);
     this.#port = port;
     this.#ring = ring;
   }
 
   onMessage(message: ToServer): void {
+if (message.kind === 'prefetch') this.#files.prefetch(message.slices);
     if (message.kind === 'request') {
       this.#current = message.id;
       void this.#reply(message.id, message.request);
@@ -51,6 +53,7 @@ class FileServer {
 
   close(): void {
     this.#current = -1;
+this.#files.close();
     this.#port.close();
     this.#resumeWriter();
   }

@@ -2,6 +2,7 @@
 import {
   describeValue,
   LispingError,
+  type ByteRange,
   type FormatContext,
   type OnRecord,
   type OpenSplit,
@@ -37,7 +38,7 @@ export function* readTextSplit(read: HiveRead, task: SplitRead): RangeReader<voi
   const onOwnLine: OnLine = (line, offset) => {
     if (offset >= split.start) onLine(line, offset);
   };
-  yield* feed(createTextLines(shifted, onOwnLine, context), shifted);
+  yield* feed(createTextLines(shifted, onOwnLine, context), shifted, context.willRead);
 }
 
 /** Opens a parser for text that the host decompresses as a stream. */
@@ -95,11 +96,17 @@ function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<numbe
 }
 
 /** Writes a file to a parser from the start of a split, until the parser is done. */
-function* feed(parser: RecordParser, { start, length, fileSize }: OpenSplit): RangeReader<void> {
+function* feed(parser: RecordParser, { start, length, fileSize }: OpenSplit, willRead?: FormatContext['willRead']): RangeReader<void> {
+  const pieceAt = (at: number): ByteRange => {
+    const needed = Math.max(0, start + length - at) + CHUNK_BYTES;
+    return { start: at, length: Math.min(needed, PIECE_BYTES, fileSize - at) };
+  };
   let wantsMore = true;
   for (let at = start; wantsMore && at < fileSize;) {
-    const needed = Math.max(0, start + length - at) + CHUNK_BYTES;
-    const piece = yield { start: at, length: Math.min(needed, PIECE_BYTES, fileSize - at) };
+    const range = pieceAt(at);
+    const next = at + range.length;
+    if (next < start + length) willRead?.([range, pieceAt(next)]);
+    const piece = yield range;
     for (let from = 0; wantsMore && from < piece.length; from += CHUNK_BYTES)
       wantsMore = parser.write(piece.subarray(from, from + CHUNK_BYTES));
     at += piece.length;

@@ -17,6 +17,8 @@ export interface Call {
   readonly target: string;
   /** The headers that authenticate the request. */
   readonly credentials?: Readonly<Record<string, string>>;
+  /** Cancels the request and its response. */
+  readonly signal?: AbortSignal;
 }
 
 export interface Transport {
@@ -38,7 +40,7 @@ export function openTransport(retry: RetryConfig, tls: TlsOptions): Transport {
     'https:': new https.Agent({ ...SOCKETS, ...tls }),
   };
   const begin = (
-    { method, server, target, credentials }: Call,
+    { method, server, target, credentials, signal }: Call,
     more: Record<string, string>,
   ): ClientRequest =>
     (server.protocol === 'https:' ? https : http).request({
@@ -48,6 +50,7 @@ export function openTransport(retry: RetryConfig, tls: TlsOptions): Transport {
       port: server.port,
       ...(server.ownName === undefined ? {} : acceptEitherName(server.ownName, server.host)),
       path: target,
+signal,
       // Clusters with CSRF protection require this header. Its value does not matter.
       headers: { 'X-XSRF-HEADER': 'lisping', ...credentials, ...more },
     });

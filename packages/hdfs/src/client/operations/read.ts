@@ -1,6 +1,7 @@
 // Reads a byte range. An HTTP body can end early without an error, so the file length from the
 // NameNode decides whether a read is complete. An interrupted read resumes at the same offset,
 // provided that the file has not changed.
+import type { Speculation } from '@lisping/io';
 import { readChunks } from '../http/body.ts';
 import { readFailure, type Client, type Operation } from '../http/client.ts';
 import { fetchFrom, withDataNode } from '../http/data-node.ts';
@@ -12,10 +13,11 @@ import { isSameFile } from '../http/schemas.ts';
 import { createRetryPolicy, backOff } from '../http/retry.ts';
 
 export async function* readRange(
-  client: Client,
+  shared: Client,
   path: string,
-  { offset = 0, length, status }: OpenOptions,
+  { offset = 0, length, status, speculation }: OpenOptions,
 ): AsyncGenerator<Buffer, void, undefined> {
+const client = speculation === undefined ? shared : forSpeculation(shared, speculation);
   const file = status ?? (await statusOf(client, path));
   if (file.kind === 'directory') {
     const hint = `Name a file instead. To list the directory, run \`lisping hdfs ls ${path}\`.`;
@@ -45,6 +47,16 @@ export async function* readRange(
   }
   // If the file was replaced by a longer one, the bytes above are only a prefix of the new file.
   await assertUnchanged(client, file);
+}
+
+/** Returns a client whose requests to DataNodes can be cancelled, and are not retried. */
+function forSpeculation(client: Client, { signal }: Speculation): Client {
+  const { retry, transport } = client;
+  return {
+    ...client,
+    retry: { ...retry, maxAttempts: 1, unavailableTimeoutMs: 0 },
+    transport: { ...transport, call: (call) => transport.call({ ...call, signal }) },
+  };
 }
 
 async function openAt(
