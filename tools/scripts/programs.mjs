@@ -32,6 +32,7 @@ const PROGRAMS = {
       project: 'benchmarks/tsconfig.scale.json',
     },
     selective: benchmark('selective'),
+    'round-trips': benchmark('round-trips'),
     sim: benchmark('simulator'),
     streaming: benchmark('streaming'),
     types: benchmark('types', YOUNG_SPACE),

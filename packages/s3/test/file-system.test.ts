@@ -1,6 +1,7 @@
 // The file system and its committer on a real SeaweedFS.
 // @module-tag long
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import {
@@ -21,6 +22,7 @@ import {
   startSeaweedFs,
   type S3Server,
 } from '@lisping/test-support/seaweedfs';
+import { INTENT } from '../../io/src/output/table.ts';
 import { testCommitter } from '../../io/test/support/committer-contract.ts';
 import {
   contentOf,
@@ -73,6 +75,38 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     const found = await findFiles(files, toLocation(`${root}/*.csv`));
     expect(found.map(({ path }) => path)).toEqual(names.map((name) => `/${key}/${name}`));
     expect(await readAll(files, found[0]!)).toEqual(Uint8Array.of(97));
+  });
+
+  test('lists many partitions together, and still sees an unfinished commit in one', async () => {
+    const names = Array.from({ length: 20 }, (_, n) => `day=${10 + n}/hour=0/part`);
+    await inParallel(8, [...names, 'day=10/_hidden/part'], (name) => put(name, 'a'));
+    const lines: string[] = [];
+    const { env } = await startProxy(server, ({ line }, forward) => {
+      lines.push(line);
+      return forward();
+    });
+    const through = await connect(env);
+    const find = () => findFiles(through, toLocation(root), { recursive: true });
+    expect(await find()).toMatchObject(await Promise.all(names.map(fileOf)));
+    expect(lines.filter((line) => line.includes('day'))).toEqual([]);
+
+    await put(`day=11/${INTENT}`, '{}');
+    await expect(find()).rejects.toMatchObject({ code: 'LISPING_E_TABLE_INCOMPLETE' });
+  });
+
+  test.each(['fails', 'is cancelled'])('does not repeat a speculative read that %s', async (how) => {
+    await put('a', 'text');
+    const controller = new AbortController();
+    const closings: Promise<unknown>[] = [];
+    const { env } = await startProxy(server, async ({ response }) => {
+      closings.push(once(response, 'close'));
+      if (how === 'fails') response.writeHead(503).end();
+      else controller.abort();
+      return null;
+    });
+    const reading = readAll(await connect(env), await fileOf('a'), undefined, controller);
+    await expect(reading).rejects.toThrow(how === 'fails' ? /503/ : /abort/i);
+    expect(await Promise.all(closings)).toHaveLength(1);
   });
 
   test('skips a directory whose objects another client has deleted', async () => {

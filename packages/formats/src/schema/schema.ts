@@ -1,5 +1,5 @@
 // Schemas: the names and types of a table's columns, for any format.
-import { LispingError, WHOLE, withOverrides, type ColumnsOfSchema, type FilePlace, type FormatContext, type InputFormat, type OnRecord, type OutputFormat, type RecordParser, type TableInput } from '@lisping/core';
+import { assert, LispingError, WHOLE, withOverrides, type ColumnsOfSchema, type FilePlace, type FormatContext, type InputFormat, type OnRecord, type OutputFormat, type RecordParser, type TableInput } from '@lisping/core';
 import { skipsMalformed, type MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
 import {
