@@ -12,9 +12,11 @@ function tableWith(environment: Variables, answer: Answer) {
   const requests: Request[] = [];
   const client = new RestClient(
     { LISPING_CATALOG: 'https://catalog.test/api', ...environment },
-    async (url, init) => {
+    async ({ url, method, headers, body }) => {
+      const init = { method, headers, body: body ?? null };
       requests.push(new Request(url, init));
-      return await answer(new Request(url, init));
+      const response = await answer(new Request(url, init));
+      return { status: response.status, isOk: response.ok, text: await response.text() };
     },
   );
   return { table: restTable(client, 'table://shop.north.sales'), requests };

@@ -1,7 +1,8 @@
 // Sends requests to the REST catalog that the variable LISPING_CATALOG names.
+import { text as readText } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage, LispingError, shorten } from '@lisping/core';
-import { ATTEMPTS_MAX, drawBackoffMs } from '@lisping/s3';
+import { errorMessage, isLispingError, LispingError, shorten } from '@lisping/core';
+import { ATTEMPTS_MAX, drawBackoffMs, Transport } from '@lisping/s3';
 import * as v from 'valibot';
 import { parseExactJson, stringifyExactJson, type Schema } from '../metadata/json.ts';
 import {
@@ -32,22 +33,24 @@ export interface Reply {
   readonly text: string;
 }
 
+type Exchange = (request: CatalogRequest) => Promise<Reply>;
+
 const CATALOG_HINT =
   "That catalog must speak Iceberg's REST protocol. For a Hive metastore, set it to thrift://HOST:PORT, or unset it and set HIVE_CONF_DIR to a directory whose hive-site.xml has hive.metastore.uris.";
 
 export class RestClient {
   readonly #url: string;
   readonly #environment: Variables;
-  readonly #fetch: typeof fetch;
+  readonly #exchange: Exchange;
   readonly #authorization: Authorization;
   #config: v.InferOutput<typeof Config> | undefined;
 
   /** @throws `LISPING_E_CONFIG` if a variable is missing or invalid. */
-  constructor(environment: Variables, send: typeof fetch = fetch) {
+  constructor(environment: Variables, exchange: Exchange = createExchange()) {
     const url = parseUrl(environment, 'LISPING_CATALOG', CATALOG_HINT);
     this.#url = url.href.replace(/\/+$/, '');
     this.#environment = environment;
-    this.#fetch = send;
+    this.#exchange = exchange;
     this.#authorization = authorizationFor(url, environment, (form) => this.#fetchToken(form));
   }
 
@@ -136,19 +139,12 @@ export class RestClient {
     return await this.#send(request);
   }
 
-  async #send({ url, method, headers, body }: CatalogRequest): Promise<Reply> {
+  async #send(request: CatalogRequest): Promise<Reply> {
     try {
-      // Redirects are refused, since following one could send the credentials to another host.
-      const options = {
-        method,
-        headers,
-        redirect: 'error',
-        signal: AbortSignal.timeout(TIMEOUT_MS),
-      } as const;
-      const response = await this.#fetch(url, { ...options, body: body ?? null });
-      return { status: response.status, isOk: response.ok, text: await response.text() };
+      return await this.#exchange(request);
     } catch (error) {
-      const reason = errorMessage(error instanceof Error ? (error.cause ?? error) : error);
+      if (isLispingError(error)) throw error;
+      const reason = errorMessage(error instanceof AggregateError ? error.errors[0] : error);
       throw this.#outageError(`did not answer: ${this.#withoutSecrets(reason)}`);
     }
   }
@@ -162,7 +158,7 @@ export class RestClient {
 
   #outageError(problem: string): LispingError {
     return new LispingError('LISPING_E_NETWORK', `The catalog ${this.#url} ${problem}`, {
-      hint: 'Check LISPING_CATALOG, and that the catalog is running.',
+      hint: 'Check LISPING_CATALOG and any proxy, and that the catalog is running.',
     });
   }
 
@@ -171,6 +167,17 @@ export class RestClient {
       hint: `Check ${variables}.`,
     });
   }
+}
+
+function createExchange(): Exchange {
+  const transport = new Transport(TIMEOUT_MS);
+  return async (request) => {
+    // Some gateways refuse a request without a user agent.
+    const headers = { 'user-agent': 'lisping', ...request.headers };
+    const response = await transport.send(new URL(request.url), { ...request, headers });
+    const status = response.statusCode ?? 0;
+    return { status, isOk: status < 300, text: await readText(response) };
+  };
 }
 
 /** Parses the URL in an environment variable. Its error does not quote the value, which may hold a password. */
