@@ -1,7 +1,8 @@
 // Checks what a task asks to have fetched, against what the real formats then read.
+import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { feedParser, totalLength, type FileSlice, type InputFormat } from '@lisping/core';
-import { hive, lines, orc } from '@lisping/formats';
+import { hive, lines, orc, parquet } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import type { FileRef, OpenFile } from '../file-system.ts';
 import { splitFiles } from '../input/read-split.ts';
@@ -9,9 +10,12 @@ import { streamedFile } from '../thread/streamed-file.ts';
 import { contains } from './prefetcher.ts';
 import { ReadAhead } from './read-ahead.ts';
 
-const ORC = readFileSync(new URL('../../../formats/testdata/orc/hive-sales-none.orc', import.meta.url));
+const ORC = readFileSync(
+  new URL('../../../formats/testdata/orc/hive-sales-none.orc', import.meta.url),
+);
 const CONTEXT = {
-  decode: (bytes: Uint8Array, start: number, end: number) => Buffer.from(bytes.subarray(start, end)).toString(),
+  decode: (bytes: Uint8Array, start: number, end: number) =>
+    Buffer.from(bytes.subarray(start, end)).toString(),
   count() {},
   warn() {},
 };
@@ -36,7 +40,10 @@ function readCopies(format: InputFormat<unknown>, content: Buffer, budgetBytes: 
       rest = rest.subarray(count);
       return count;
     };
-    return { ...streamedFile({ request, take, close() {} }, size, opened), prefetch: (wanted) => windows.push(wanted) };
+    return {
+      ...streamedFile({ request, take, close() {} }, size, opened),
+      prefetch: (wanted) => windows.push(wanted),
+    };
   };
   const readAhead = new ReadAhead(slices, budgetBytes);
   for (const file of splitFiles({ format, open, slices, readAhead }))
@@ -52,9 +59,29 @@ test.each([
   ['orc', orc(), ORC],
   ['hive', hive({ schema: { id: 'bigint?' } }), ORC],
 ])('%s() fetches small files whole, as many as fit the budget', (_, format, content) => {
-  expect(readCopies(format, content, 4 * content.length)).toEqual({ misses: [], windows: ['ab', 'bc', 'c', ''] });
+  expect(readCopies(format, content, 4 * content.length)).toEqual({
+    misses: [],
+    windows: ['ab', 'bc', 'c', ''],
+  });
 });
 
-test('predicts the footer and the stripes of files that are too large to fetch whole', () => {
-  expect(readCopies(orc(), ORC, 2 * ORC.length - 2).misses).toEqual([]);
+test('predicts the stripes of ORC files that are too large to fetch whole', () => {
+  // The first read of so short a file covers all of it, and so exceeds the budget.
+  expect(readCopies(orc(), ORC, 2 * ORC.length - 2).misses).toEqual(['a', 'b', 'c']);
+});
+
+test.each([
+  ['parquet', parquet({ schema: { id: 'int' } })],
+  ['hive', hive({ schema: { id: 'int' } })],
+])('%s() fetches the next footers and row groups of large files early', (_, format) => {
+  const part = parquet({ schema: { id: 'int', padding: 'string' } }).openOutput();
+  const groups = [1, 2, 3].map((id) => {
+    part.format({ id, padding: randomBytes(30_000).toString('base64') }, undefined);
+    return Buffer.from(part.buffer?.flush() ?? '');
+  });
+  const content = Buffer.concat([...groups, Buffer.from(part.footer?.() ?? '')]);
+  const { misses, windows } = readCopies(format, content, 200_000);
+  expect(misses).toEqual([]);
+  // Three groups of the first file, and the footers of all files. hive() also reads their headers.
+  expect(windows).toContain(format.name === 'hive' ? 'aaaaabbcc' : 'aaaabc');
 });
