@@ -1,13 +1,102 @@
-// The pauses between the attempts of a request to S3 or to a REST catalog: none, and then about 0.4, 0.8, 1.6 and 3.2 s.
-// Each client decides which requests are safe to repeat.
+// Decides how long to pause between the attempts of a request to S3 or to a REST catalog, and when to give up. Each
+// client decides which requests are safe to repeat.
+//
+// The pauses are none, and then about 0.4, 0.8, 1.6, 3.2, 6.4 and 8 s each. A server that has been reached gets enough
+// attempts to outlast a minute's outage. An address that has never accepted a connection is more likely a mistake, and
+// fails within seconds.
+import { setMaxListeners } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 
-export const ATTEMPTS_MAX = 6;
-const BACKOFF_MS = 200;
+const FIRST_PAUSE_MS = 400;
+const PAUSE_MAX_MS = 8000;
+const RETRY_AFTER_MAX_MS = 60_000;
+/** No pause starts once a request has been failing for this long. */
+const PATIENCE_MS = { untried: 2000, reached: 65_000, down: 2000 } as const;
 
-/** Returns the pause after a failed attempt, counted from 1. It varies, so that parallel tasks do not retry together. */
-export function drawBackoffMs(attempt: number): number {
+export interface Clock {
+  /** In milliseconds since 1970. */
+  now(): number;
+  /** Returns early, and without an error, if `signal` aborts. */
+  sleep(milliseconds: number, signal: AbortSignal): Promise<void>;
+}
+
+const SYSTEM_CLOCK: Clock = {
+  now: () => Date.now(),
+  sleep: (milliseconds, signal) => sleep(milliseconds, undefined, { signal }).catch(() => {}),
+};
+
+export interface FailedAttempt {
+  /** The header `Retry-After` of the response: a number of seconds, or a date. */
+  readonly retryAfter?: string | undefined;
+  /** Receives the length of the pause, unless there is none. */
+  readonly onPause?: (milliseconds: number) => void;
+}
+
+/** Pauses after a failed attempt of one request. Returns false if there is to be no other attempt. */
+export type Pause = (failed: FailedAttempt) => Promise<boolean>;
+
+/** The retries of all requests to one server. */
+export class Backoff {
+  readonly #clock: Clock;
+  readonly #closing = new AbortController();
+  /** `down` follows a request that has given up. The clean-up after that must not wait a minute for each of its own. */
+  #server: keyof typeof PATIENCE_MS = 'untried';
+
+  constructor(clock: Clock = SYSTEM_CLOCK) {
+    this.#clock = clock;
+    setMaxListeners(0, this.#closing.signal); // any number of requests may pause at once
+  }
+
+  get isUntried(): boolean {
+    return this.#server === 'untried';
+  }
+
+  recordConnection(): void {
+    if (this.isUntried) this.#server = 'reached';
+  }
+
+  recordSuccess(): void {
+    this.#server = 'reached';
+  }
+
+  /** Starts the retries of one request. */
+  begin(): Pause {
+    let failures = 0;
+    let failingSince: number | undefined;
+    return async ({ retryAfter, onPause }) => {
+      const now = this.#clock.now();
+      const { signal } = this.#closing;
+      failingSince ??= now;
+      if (now - failingSince >= PATIENCE_MS[this.#server]) {
+        if (!this.isUntried) this.#server = 'down';
+        return false;
+      }
+      const pauseMs = Math.max(drawPauseMs(++failures), parseRetryAfter(retryAfter, now));
+      if (pauseMs > 0 && !signal.aborted) {
+        onPause?.(pauseMs);
+        await this.#clock.sleep(pauseMs, signal);
+      }
+      return !signal.aborted;
+    };
+  }
+
+  /** Ends all pauses, and allows no further retries. */
+  close(): void {
+    this.#closing.abort();
+  }
+}
+
+/** A pause varies, so that parallel tasks do not retry together. */
+function drawPauseMs(failures: number): number {
   // The first retry is immediate, because a server may close an idle connection at any time.
-  if (attempt === 1) return 0;
+  if (failures === 1) return 0;
   const jitter = 0.75 + Math.random() / 2;
-  return Math.round(BACKOFF_MS * 2 ** (attempt - 1) * jitter);
+  return Math.round(Math.min(FIRST_PAUSE_MS * 2 ** (failures - 2), PAUSE_MAX_MS) * jitter);
+}
+
+/** Returns the milliseconds that a server asks for, or 0. */
+function parseRetryAfter(header: string | undefined, now: number): number {
+  if (header === undefined) return 0;
+  const wanted = /^\d+$/.test(header) ? 1000 * Number(header) : Date.parse(header) - now;
+  return wanted > 0 ? Math.min(wanted, RETRY_AFTER_MAX_MS) : 0;
 }

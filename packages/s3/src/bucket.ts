@@ -133,7 +133,8 @@ if (isLast) return;
     if (range.length === 0 && (await this.head(key))?.etag !== etag) throw changed();
     const end = range.start + range.length;
 const signal = speculation?.signal;
-    for (let at = range.start, attempt = 1; at < end; attempt++) {
+    let pause = this.client.beginRetries();
+for (let at = range.start; at < end; ) {
       const headers = { range: `bytes=${at}-${end - 1}`, 'if-match': `"${etag}"` };
       const request = { method: 'GET', key, headers, signal, accept: [404, 412, 416] } as const;
       try {
@@ -149,7 +150,7 @@ const signal = speculation?.signal;
           const body = response.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
           for await (const chunk of body) {
             at = at + chunk.length;
-            attempt = 1;
+            pause = this.client.beginRetries(); // progress ends an outage
             yield chunk;
           }
           if (at !== end) throw this.client.unexpected(request);
@@ -161,7 +162,7 @@ const signal = speculation?.signal;
         }
       } catch (error) {
 if (speculation !== undefined) throw error;
-        if (at !== end) await this.client.awaitRetry(request, error, attempt);
+        if (at !== end) await this.client.awaitRetry(request, error, pause);
       }
     }
   }

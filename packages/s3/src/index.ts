@@ -3,5 +3,5 @@ export type { PendingUpload } from './bucket.ts';
 export { s3Connector, type S3FileSystem } from './file-system.ts';
 export type { S3Staging } from './staging.ts';
 export { accessFrom } from './access.ts';
-export { ATTEMPTS_MAX, drawBackoffMs } from './backoff.ts';
+export { Backoff } from './backoff.ts';
 export { Transport } from './transport.ts';

@@ -2,11 +2,15 @@
 // It uses node:http instead of fetch, which would decompress an object that is stored with a Content-Encoding.
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import { LispingError } from '@lisping/core';
 import { getProxyForUrl } from 'proxy-from-env';
+import type { Backoff } from './backoff.ts';
 
 /** The default high-water mark is less than one socket read, so every chunk would pause. */
 const SOCKETS = { keepAlive: true, highWaterMark: 256 * 1024 };
+const FIRST_CONNECT_TIMEOUT_MS = 5000;
 
 interface Message {
   readonly method: string;
@@ -18,8 +22,11 @@ interface Message {
 export class Transport {
   readonly #agentsByOrigin = new Map<string, http.Agent>();
   readonly #idleTimeoutMs: number;
+  readonly #backoff: Backoff;
 
-  constructor(idleTimeoutMs: number) {
+/** `backoff` learns whether the server has been reached. */
+constructor(idleTimeoutMs: number, backoff: Backoff) {
+this.#backoff = backoff;
     this.#idleTimeoutMs = idleTimeoutMs;
   }
 
@@ -35,14 +42,25 @@ export class Transport {
         sent.destroy(error);
         reject(error);
       };
-      // The request has no socket that could time out until a proxy has opened its tunnel.
-      const tunnelTimer = setTimeout(giveUp, this.#idleTimeoutMs).unref();
-      sent.on('socket', () => clearTimeout(tunnelTimer)).on('timeout', giveUp);
+      // The idle timeout does not cover the wait for a proxy's tunnel, and is too long for an address that may be wrong.
+      const connectMs = this.#backoff.isUntried ? FIRST_CONNECT_TIMEOUT_MS : this.#idleTimeoutMs;
+      const connectTimer = setTimeout(giveUp, connectMs).unref();
+      const onConnected = (): void => {
+        clearTimeout(connectTimer);
+        this.#backoff.recordConnection();
+      };
+      sent.on('socket', (socket) => whenConnected(socket, onConnected));
+      sent.on('response', ({ statusCode = 0 }) => {
+        clearTimeout(connectTimer);
+        if (statusCode < 500 && statusCode !== 429) this.#backoff.recordSuccess();
+      });
+      sent.on('timeout', giveUp).on('close', () => clearTimeout(connectTimer));
       sent.end(body);
     });
   }
 
   close(): void {
+this.#backoff.close();
     for (const agent of this.#agentsByOrigin.values()) agent.destroy();
   }
 
@@ -53,6 +71,13 @@ export class Transport {
     this.#agentsByOrigin.set(url.origin, agent);
     return agent;
   }
+}
+
+/** With TLS, a connection counts only after the handshake, since waiting does not mend a certificate. */
+function whenConnected(socket: Socket, callback: () => void): void {
+  if (socket instanceof TLSSocket && !socket.getPeerFinished()) socket.once('secureConnect', callback);
+  else if (socket.connecting) socket.once('connect', callback);
+  else callback();
 }
 
 async function createAgent({ origin, protocol }: URL): Promise<http.Agent> {

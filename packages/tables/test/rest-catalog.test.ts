@@ -1,5 +1,9 @@
 // The three ways to authorize a request to a REST catalog. None of them lets a secret into an error.
-import { expect, test } from 'vitest';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { Backoff } from '@lisping/s3';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Variables } from '../src/catalog/authorization.ts';
 import { restTable } from '../src/catalog/catalog.ts';
 import { RestClient } from '../src/catalog/rest-client.ts';
@@ -120,4 +124,26 @@ test('an outage is a failure of the network, which a scheduler may retry', async
   const client = new RestClient(environment, () => Promise.reject(new Error('reset')));
   await expect(client.request('tables', {})).rejects.toMatchObject({ code: 'LISPING_E_NETWORK' });
   expect(client.errorOf({ status: 503, isOk: false, text: '' }).code).toBe('LISPING_E_NETWORK');
+});
+
+test("a request through a proxy outlasts a minute's outage", async () => {
+  let time = 0;
+  const clock = {
+    now: () => time,
+    async sleep(milliseconds: number) {
+      time += milliseconds;
+    },
+  };
+  const proxy = createServer(({ url }, response) => response.writeHead(time < 60_000 ? 503 : 200, { 'retry-after': '30' }).end(url));
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  vi.stubEnv('http_proxy', `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+  vi.stubEnv('no_proxy', '127.0.0.1');
+  const client = new RestClient({ LISPING_CATALOG: 'http://catalog.invalid' }, undefined, new Backoff(clock));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    client.close();
+    proxy.close();
+  });
+  expect(await client.request('config')).toMatchObject({ isOk: true, text: 'http://catalog.invalid/v1/config' });
+  expect(time).toBe(60_000);
 });

@@ -54,6 +54,7 @@ function restFileSystem(environment: Variables): FileSystem {
   const contents = new Map<string, Buffer>();
   return {
     ...NO_DIRECTORIES,
+    close: async () => client.close(),
     async status(location) {
       const metadata = await restTable(client, location).load();
       if (metadata === null) return null;

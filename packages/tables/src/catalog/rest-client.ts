@@ -1,8 +1,7 @@
 // Sends requests to the REST catalog that the variable LISPING_CATALOG names.
 import { text as readText } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage, isLispingError, LispingError, shorten } from '@lisping/core';
-import { ATTEMPTS_MAX, drawBackoffMs, Transport } from '@lisping/s3';
+import { errorCode, errorMessage, isLispingError, LispingError, shorten } from '@lisping/core';
+import { Backoff, Transport } from '@lisping/s3';
 import * as v from 'valibot';
 import { parseExactJson, stringifyExactJson, type Schema } from '../metadata/json.ts';
 import {
@@ -31,6 +30,7 @@ export interface Reply {
   readonly status: number;
   readonly isOk: boolean;
   readonly text: string;
+readonly retryAfter?: string | undefined;
 }
 
 type Exchange = (request: CatalogRequest) => Promise<Reply>;
@@ -41,16 +41,20 @@ const CATALOG_HINT =
 export class RestClient {
   readonly #url: string;
   readonly #environment: Variables;
+readonly #backoff: Backoff;
+readonly #transport: Transport;
   readonly #exchange: Exchange;
   readonly #authorization: Authorization;
   #config: v.InferOutput<typeof Config> | undefined;
 
   /** @throws `LISPING_E_CONFIG` if a variable is missing or invalid. */
-  constructor(environment: Variables, exchange: Exchange = createExchange()) {
+  constructor(environment: Variables, exchange?: Exchange, backoff: Backoff = new Backoff()) {
     const url = parseUrl(environment, 'LISPING_CATALOG', CATALOG_HINT);
     this.#url = url.href.replace(/\/+$/, '');
     this.#environment = environment;
-    this.#exchange = exchange;
+    this.#backoff = backoff;
+this.#transport = new Transport(TIMEOUT_MS, backoff);
+this.#exchange = exchange ?? createExchange(this.#transport);
     this.#authorization = authorizationFor(url, environment, (form) => this.#fetchToken(form));
   }
 
@@ -118,6 +122,11 @@ export class RestClient {
     );
   }
 
+/** Closes the connections, and ends any retries. */
+close(): void {
+this.#transport.close();
+}
+
   async #fetchToken(form: string): Promise<string> {
     const isElsewhere = Boolean(this.#environment['LISPING_CATALOG_TOKEN_URL']);
     const url = isElsewhere
@@ -131,12 +140,15 @@ export class RestClient {
 
   /** Sends a request that is safe to repeat. */
   async #sendWithRetries(request: CatalogRequest): Promise<Reply> {
-    for (let attempt = 1; attempt < ATTEMPTS_MAX; attempt++) {
-      const reply = await this.#send(request).catch(() => null);
-      if (reply !== null && !TRANSIENT.includes(reply.status)) return reply;
-      await sleep(drawBackoffMs(attempt));
+    const pause = this.#backoff.begin();
+    for (;;) {
+      try {
+        const reply = await this.#send(request);
+        if (!TRANSIENT.includes(reply.status) || !(await pause(reply))) return reply;
+      } catch (error) {
+        if (errorCode(error) !== 'LISPING_E_NETWORK' || !(await pause({}))) throw error;
+      }
     }
-    return await this.#send(request);
   }
 
   async #send(request: CatalogRequest): Promise<Reply> {
@@ -169,14 +181,13 @@ export class RestClient {
   }
 }
 
-function createExchange(): Exchange {
-  const transport = new Transport(TIMEOUT_MS);
+function createExchange(transport: Transport): Exchange {
   return async (request) => {
     // Some gateways refuse a request without a user agent.
     const headers = { 'user-agent': 'lisping', ...request.headers };
     const response = await transport.send(new URL(request.url), { ...request, headers });
     const status = response.statusCode ?? 0;
-    return { status, isOk: status < 300, text: await readText(response) };
+    return { status, isOk: status < 300, text: await readText(response), retryAfter: response.headers['retry-after'] };
   };
 }
 
