@@ -156,8 +156,8 @@ module.exports = {
       io,
       builtin,
       npm('aws4fetch', 'fast-xml-parser', 'valibot'),
-npm('@aws-sdk/credential-provider-node', '@smithy/core'),
-npm('http-proxy-agent', 'https-proxy-agent', 'proxy-from-env'),
+      npm('@aws-sdk/credential-provider-node', '@smithy/core'),
+      npm('http-proxy-agent', 'https-proxy-agent', 'proxy-from-env'),
     ),
     only(
       'metastore',

@@ -22,10 +22,18 @@ const WORKLOADS = [
 
 const directory = mkdtempSync(join(tmpdir(), 'lisping-round-trips-'));
 
-async function runProgram(program: string, input: string, output: string, variables = {}): Promise<void> {
+async function runProgram(
+  program: string,
+  input: string,
+  output: string,
+  variables = {},
+): Promise<void> {
   writeFileSync(join(directory, 'job.ts'), PREAMBLE + program);
   const args = [LISPING, 'run', 'job.ts', '--input', input, '--output', output, '--workers=2'];
-  await promisify(execFile)(process.execPath, args, { cwd: directory, env: { ...process.env, ...variables } });
+  await promisify(execFile)(process.execPath, args, {
+    cwd: directory,
+    env: { ...process.env, ...variables },
+  });
 }
 
 /** The padding does not compress, and separates the two columns that are read. */
@@ -44,7 +52,9 @@ try {
 
     const bucket = await serveBucket(directory);
     const query = `read('t', ${format}({ schema })).aggregate((a) => ({ id: a.max('id'), amount: a.sum('amount') }));`;
-    await runProgram(query, `s3://lake/${name}`, `${name}-result`, bucket.variables).finally(bucket.close);
+    await runProgram(query, `s3://lake/${name}`, `${name}-result`, bucket.variables).finally(
+      bucket.close,
+    );
     const result = readFileSync(join(directory, `${name}-result`, 'part-00000'), 'utf8');
     assert.deepEqual(JSON.parse(result), { id: rows - 1, amount: 2 * rows });
     const { roundTrips, requests } = bucket.counts;

@@ -7,7 +7,10 @@ import { parquet, run } from 'lisping';
 
 const ROWS = Number(process.argv[2] ?? 5_000_000);
 const schema = { id: 'int', country: 'string', amount: 'number' } as const;
-const FILTERS = ['(row) => row.id === 123456', "({ id, country }) => id < 50000 && country === 'c7'"];
+const FILTERS = [
+  '(row) => row.id === 123456',
+  "({ id, country }) => id < 50000 && country === 'c7'",
+];
 
 function* encodeVisits(): Generator<string | Uint8Array> {
   const part = parquet({ schema }).openOutput();
@@ -34,7 +37,9 @@ try {
       const start = performance.now();
       const { skippedRecords = 0 } = await run(job, { input, output, optimize });
       const seconds = (performance.now() - start) / 1000;
-      console.log(`  ${label.padEnd(9)}  ${seconds.toFixed(2)} s  ${skippedRecords} of ${ROWS} rows skipped`);
+      console.log(
+        `  ${label.padEnd(9)}  ${seconds.toFixed(2)} s  ${skippedRecords} of ${ROWS} rows skipped`,
+      );
     }
   }
 } finally {

@@ -47,16 +47,23 @@ export async function serveBucket(directory: string): Promise<SlowBucket> {
   return { variables, counts, close: () => server.close().closeAllConnections() };
 }
 
-function respond(objects: Objects, request: IncomingMessage, response: ServerResponse): ServerResponse {
+function respond(
+  objects: Objects,
+  request: IncomingMessage,
+  response: ServerResponse,
+): ServerResponse {
   const url = new URL(request.url ?? '', 'http://bucket');
   const key = decodeURIComponent(url.pathname).slice('/lake/'.length);
   if (key === '') return response.end(listKeys(objects, url.searchParams));
   const content = objects.get(key);
   if (content === undefined) return response.writeHead(404).end();
-  const [first = 0, last = content.length - 1] = request.headers.range?.match(/\d+/g)?.map(Number) ?? [];
+  const [first = 0, last = content.length - 1] =
+    request.headers.range?.match(/\d+/g)?.map(Number) ?? [];
   const body = content.subarray(first, last + 1);
   const range = `bytes ${first}-${last}/${content.length}`;
-  return response.writeHead(206, { etag: ETAG, 'content-length': body.length, 'content-range': range }).end(body);
+  return response
+    .writeHead(206, { etag: ETAG, 'content-length': body.length, 'content-range': range })
+    .end(body);
 }
 
 /** Returns a listing with a single page. */

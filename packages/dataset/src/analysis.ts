@@ -66,7 +66,7 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
     answers,
     usesContext,
     assignments,
-compared,
+    compared,
   };
   return {
     projectionOf(f, result) {
@@ -84,11 +84,11 @@ compared,
       assignments.push(answer);
       return answer;
     },
-comparedColumnsOf(f) {
-const answer = analyzer.comparedColumnsOf(f);
-compared.push(answer);
-return answer;
-},
+    comparedColumnsOf(f) {
+      const answer = analyzer.comparedColumnsOf(f);
+      compared.push(answer);
+      return answer;
+    },
     toText: () => JSON.stringify(recording),
   };
 }
@@ -111,7 +111,7 @@ function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost):
     projectionOf: () => toProjection(nextProjection()),
     mayUseContext: answerInOrder(recording.usesContext),
     assignsOutside: answerInOrder(recording.assignments),
-comparedColumnsOf: answerInOrder(recording.compared),
+    comparedColumnsOf: answerInOrder(recording.compared),
     toText: () => json,
   };
 }

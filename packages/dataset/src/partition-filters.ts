@@ -16,7 +16,12 @@ import {
 import type { RowFunction } from './logical/expressions.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
 import { Probe, type Outcome, type ProbeHost, type Unknown } from './operators/probe.ts';
-import { listRangedColumns, narrowKnown, probeRanges, type KnownValues } from './operators/range-probe.ts';
+import {
+  listRangedColumns,
+  narrowKnown,
+  probeRanges,
+  type KnownValues,
+} from './operators/range-probe.ts';
 import { branchesOf, type Pass } from './planner/pass.ts';
 
 /**
@@ -49,7 +54,9 @@ export function createPartitionFilters(
     const steps = ofInput.flatMap(({ uses = [] }) => uses.flat());
     filters.set(name, {
       judge: (directory) => firstObstacle(ofInput, (read) => judge.judge(read, directory)),
-      comparedColumns: listRangedColumns(steps.flatMap((step) => (step.kind === 'filter' ? step.compares : []))),
+      comparedColumns: listRangedColumns(
+        steps.flatMap((step) => (step.kind === 'filter' ? step.compares : [])),
+      ),
     });
   }
   return filters;
@@ -105,7 +112,7 @@ class DirectoryJudge {
     const obstacles: SkipObstacle[] = [];
     for (const step of steps) {
       if (step.kind === 'select') {
-known = narrowKnown(known, (column) => step.columns.includes(column));
+        known = narrowKnown(known, (column) => step.columns.includes(column));
         continue;
       }
       const probe = new Probe(this.#host);

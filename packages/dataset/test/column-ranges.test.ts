@@ -33,6 +33,9 @@ const COMPARING: Filter[] = [
   (r) => r.day.startsWith('2026-03-0'),
   (r) => !r.day.startsWith('2026-03'),
   (r) => r.day.slice(0, 7) === '2026-03',
+  // These skip only a file with a single day.
+  (r) => r.day.endsWith('2'),
+  (r) => r.day.slice(8) > '05',
 ];
 const OTHERS: Filter[] = [
   (r) => r.m === computed,
@@ -40,8 +43,6 @@ const OTHERS: Filter[] = [
   (r) => r.m === limits.m,
   (r) => r.m % 10 > 8,
   (r) => typeof r.m === 'number' && r.m > 9,
-  (r) => r.day.length > 10,
-  (r) => r.day.slice(5) > '99',
   (r) => isLate(r),
 ];
 

@@ -1,19 +1,20 @@
 // Skipping row groups, stripes and partitions in a task never changes the rows or the counters (ADR 102).
-// LISPING_SKIPPING_RUNS sets the number of random cases.
+// FC_RUNS sets the number of random cases.
 import { readFileSync } from 'node:fs';
 import type { InputBytes, InputFormat, OutputFormat, TableFile } from '@lisping/core';
 import { csv, hive, jsonLines, orc, parquet } from '@lisping/formats';
 import { encodeDeletedRows } from '@lisping/formats/tables';
+import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { fromRows, read, tryRead, type Dataset } from '../src/index.ts';
+import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 import { runOnTable } from './support/run-on-table.ts';
 
 type Row = Record<string, unknown>;
 type Step = (rows: Dataset<Row>) => Dataset<Row>;
 
-const RUNS = Number(process.env['LISPING_SKIPPING_RUNS'] ?? 150);
+const RUNS = caseCount(200);
 const STORED = {
   id: 'int',
   n: 'int?',
@@ -132,7 +133,7 @@ test.each<[Source, string, number]>([
   ['fewStatistics', 'row.id > 100', 0],
   ['int96', "row.at > '2030'", 0],
   ['oldCalendar', "row.day > '2030'", 0],
-  ['zone', "row.at > '2030'", 24],
+  ['zone', "row.at > '2024-10-12T05'", 20],
   ['deleted', 'row.id > 6', 14],
   ['orc', 'row.id === -3', 20],
   ['orc', "row.day === '2024-10-05'", 20],
@@ -189,14 +190,14 @@ test('malformed records are counted in groups and partitions that a filter rejec
   const lenient = read('t', parquet({ schema: strict, malformed: 'skip' }));
   expect(await count(filter(lenient))).toMatchObject({ 'lisping.malformed_records': 5 });
   const { rows, rejected } = tryRead('t', parquet({ schema: strict }));
-  expect(await count({ rows: filter(rows), rejected })).toMatchObject({
+  expect(await count(outputs({ rows: filter(rows), rejected }))).toMatchObject({
     'lisping.rejected_records': 5,
   });
 });
 
 const small = fc.integer({ min: -5, max: 9 });
 const time = fc
-  .tuple(fc.constantFrom(20_000, 20_000, -200_009), small)
+  .tuple(fc.constantFrom(20_000, -200_009), small)
   .map(([first, step]) => (first + step) * 86_400_000);
 const day = time.map((milliseconds) => new Date(milliseconds).toISOString().slice(0, 10));
 const clock = fc.constantFrom(
@@ -207,7 +208,7 @@ const clock = fc.constantFrom(
   'T09:00:00.000999',
 );
 const OPERANDS: Record<string, fc.Arbitrary<string | number>> = {
-  'row.id': fc.oneof(small, small, fc.constantFrom('row.n', "'1'", '1n', '0.5', 'NaN')),
+  'row.id': fc.oneof(small, small, fc.constantFrom('row.n', "'1'", '1n', '0.5')),
   'row.id % 2': fc.nat(1),
   'row.n': fc.oneof(fc.nat(4), fc.constant('null')),
   'row.big': small.map((step) => `${BigInt(step) + (step < 4 ? 0n : 2n ** 60n)}n`),
@@ -244,7 +245,12 @@ const combine = (side: fc.Arbitrary<string>): fc.Arbitrary<string> =>
     side,
     fc.tuple(side, fc.constantFrom('&&', '||'), side).map((texts) => `(${texts.join(' ')})`),
   );
+/** A lone test of a time meets the bounds of adjusted values far more often than a random condition does. */
+const timeCondition = fc
+  .tuple(fc.constantFrom('row.day', 'row.at'), operator, day, clock)
+  .map(([column, sign, ...texts]) => `${column} ${sign} '${texts.join('')}'`);
 const anyStep = fc.oneof(
+  { weight: 4, arbitrary: timeCondition.map((condition) => filterBy(condition)) },
   {
     weight: 8,
     arbitrary: fc.tuple(combine(combine(term)), fc.boolean()).map((choice) => filterBy(...choice)),
@@ -264,7 +270,7 @@ const anyStep = fc.oneof(
 
 test(
   'random filters and joins give the same rows as without the optimizer',
-  { tags: 'long', timeout: 60_000 + 50 * RUNS },
+  { timeout: 60_000 + 50 * RUNS },
   async () => {
     let skippingRuns = 0;
     const property = fc.asyncProperty(

@@ -11,7 +11,8 @@ import {
   assert,
   compareStrings,
   listArchive,
-  partName, totalLength,
+  partName,
+  totalLength,
   type ByteRange,
   type Warning,
 } from '@lisping/core';
@@ -113,8 +114,9 @@ export async function commitPart(
       .join('/');
   if (writesArchives) {
     const archived = await runRangeReader(files, file, listArchive(file.size));
-const areSmall = archived.every(({ ranges }) => totalLength(ranges) <= SMALL_FILES.bytesMax);
-return await inParallel(areSmall && compress === undefined ? SMALL_FILES.concurrency : CONCURRENCY,
+    const areSmall = archived.every(({ ranges }) => totalLength(ranges) <= SMALL_FILES.bytesMax);
+    return await inParallel(
+      areSmall && compress === undefined ? SMALL_FILES.concurrency : CONCURRENCY,
       archived,
       ({ directory: inner, suffix, records, ranges }) => {
         // Only text files, which have no suffix in the archive, get gzip. A binary format compresses its own blocks.

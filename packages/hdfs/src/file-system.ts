@@ -39,8 +39,8 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
     async *read(file, { start: offset, length }, speculation) {
       const path = pathOf(file.location);
       try {
-const status = parseVersion(path, file.version);
-yield* hdfs.open(path, { offset, length, status, speculation });
+        const status = parseVersion(path, file.version);
+        yield* hdfs.open(path, { offset, length, status, speculation });
       } catch (error) {
         const isChanged = ['LISPING_E_INPUT_CHANGED', 'LISPING_E_HDFS_MISSING'].includes(
           errorCode(error),

@@ -1,6 +1,12 @@
 // The interface to every place that holds input or output, after Hadoop's FileSystem. A location is
 // a local path or a URL. The contract suites in test/support state the same rules as tests.
-import { runParser, type ByteRange, type FileSlice, type InputFile, type RangeReader } from '@lisping/core';
+import {
+  runParser,
+  type ByteRange,
+  type FileSlice,
+  type InputFile,
+  type RangeReader,
+} from '@lisping/core';
 import { splitOrigin } from './location.ts';
 import type { Metastore } from './metastore.ts';
 
@@ -74,7 +80,11 @@ export interface FileSystem {
    * @throws `LISPING_E_INPUT_CHANGED`, at the latest after the last byte, if the file no longer has
    * the given version.
    */
-  read(file: FileRef, range: ByteRange, speculation?: Speculation): AsyncIterable<Uint8Array, void, undefined>;
+  read(
+    file: FileRef,
+    range: ByteRange,
+    speculation?: Speculation,
+  ): AsyncIterable<Uint8Array, void, undefined>;
   /** Present if the file system can be read without the event loop. It does not check the version. */
   readonly open?: OpenFile;
   /** Creates or replaces a file, and creates its parents. The file appears whole or not at all. */
@@ -134,7 +144,7 @@ export async function readAll(
   const bytes = new Uint8Array(Math.max(0, Math.min(length, file.size - start)));
   let at = 0;
   for await (const chunk of files.read(file, { start, length: bytes.length }, speculation)) {
- speculation?.signal.throwIfAborted();
+    speculation?.signal.throwIfAborted();
     bytes.set(chunk, at);
     at += chunk.length;
   }

@@ -69,7 +69,11 @@ export class FileSystems implements Required<FileSystem> {
     return (await (await this.#of(location)).listSubdirectories?.(location)) ?? null;
   }
 
-  async *read(file: FileRef, range: ByteRange, speculation?: Speculation): AsyncGenerator<Uint8Array, void, undefined> {
+  async *read(
+    file: FileRef,
+    range: ByteRange,
+    speculation?: Speculation,
+  ): AsyncGenerator<Uint8Array, void, undefined> {
     yield* (await this.#of(file.location)).read(file, range, speculation);
   }
 

@@ -30,22 +30,29 @@ interface SdkRequest {
  *
  * @throws `LISPING_E_CONFIG`.
  */
-export async function askProviders(): Promise<Settings> {
+export async function askProviders(
+  chooseRegion: (ofProfile: string | undefined) => string,
+): Promise<Settings> {
   // The SDK is pinned to a release that runs on Node 20, so its notice about later releases does not apply.
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   const profiles = await parseKnownFiles(FILES);
   const name = getProfileName({});
+  const region = chooseRegion(profiles[name]?.['region']);
   const transport = new Transport(IDLE_TIMEOUT_MS, new Backoff());
   // The metadata of an instance or a container does not go through this handler, and so never through a proxy.
   const requestHandler = { handle: (request: SdkRequest) => send(transport, request) };
   try {
-    const keys = await defaultProvider({ ...FILES, clientConfig: { requestHandler } })();
+    const keys = await defaultProvider({
+      ...FILES,
+      clientConfig: { requestHandler },
+      parentClientConfig: { region },
+    })();
     return {
       AccessKeyId: keys.accessKeyId,
       SecretAccessKey: keys.secretAccessKey,
       SessionToken: keys.sessionToken,
       Expiration: keys.expiration?.toISOString(),
-      region: profiles[name]?.['region'],
+      region,
       endpoint: profiles[name]?.['endpoint_url'],
     };
   } catch (error) {
@@ -64,16 +71,25 @@ async function send(transport: Transport, request: SdkRequest): Promise<{ respon
 }
 
 /** The SDK's message may quote a server's reply or a command line, so only the name of its error is shown. */
-function credentialsError(cause: unknown, name: string, profiles: Readonly<Record<string, Settings>>): LispingError {
+function credentialsError(
+  cause: unknown,
+  name: string,
+  profiles: Readonly<Record<string, Settings>>,
+): LispingError {
   const reason = cause instanceof Error ? cause.name : 'unknown';
-  const source = name in profiles ? `from the profile "${name}"` : `in the variables, a profile "${name}" or a role`;
+  const source =
+    name in profiles
+      ? `from the profile "${name}"`
+      : `in the variables, a profile "${name}" or a role`;
   const loginName = profiles[name]?.['source_profile'] ?? name;
   const login = findLoginCommand(profiles[loginName] ?? {});
   const hint =
     login === undefined
       ? 'Set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or set AWS_PROFILE to a profile in ~/.aws. `aws sts get-caller-identity` tests a profile or a role.'
       : `The login may have expired. Renew it with \`${login} --profile ${shellQuote(loginName)}\`.`;
-  return new LispingError('LISPING_E_CONFIG', `No credentials for S3 ${source} (${reason})`, { hint });
+  return new LispingError('LISPING_E_CONFIG', `No credentials for S3 ${source} (${reason})`, {
+    hint,
+  });
 }
 
 function findLoginCommand(profile: Settings): string | undefined {

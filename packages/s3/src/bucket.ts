@@ -15,9 +15,9 @@ export interface StoredObject {
 }
 
 export interface KeyListing {
-readonly objects: StoredObject[];
-/** The subdirectories, each with a slash at its end. */
-readonly prefixes: string[];
+  readonly objects: StoredObject[];
+  /** The subdirectories, each with a slash at its end. */
+  readonly prefixes: string[];
 }
 
 type ListDepth = 'deep' | 'shallow' | 'first';
@@ -107,17 +107,24 @@ export class Bucket {
   }
 
   /** Yields the response to each request of a listing. */
-  async *listPages(prefix: string, depth: ListDepth): AsyncGenerator<KeyListing & { readonly isLast: boolean }, void> {
+  async *listPages(
+    prefix: string,
+    depth: ListDepth,
+  ): AsyncGenerator<KeyListing & { readonly isLast: boolean }, void> {
     const options = { deep: {}, shallow: { delimiter: '/' }, first: { 'max-keys': '1' } }[depth];
     for (let next = {}; ;) {
       const query = { 'list-type': '2', prefix, ...options, ...next };
       const request = { method: 'GET', key: '', query } as const;
       const page = await this.#parse(request, 'ListBucketResult', ObjectPage);
-const objects = page.Contents.map(({ Key, Size, ETag, LastModified }) => ({
-key: Key, size: Number(Size), etag: unquote(ETag), modifiedMs: Date.parse(LastModified) }));
-const isLast = page.IsTruncated !== 'true';
-yield { objects, prefixes: page.CommonPrefixes.map(({ Prefix }) => Prefix), isLast };
-if (isLast) return;
+      const objects = page.Contents.map(({ Key, Size, ETag, LastModified }) => ({
+        key: Key,
+        size: Number(Size),
+        etag: unquote(ETag),
+        modifiedMs: Date.parse(LastModified),
+      }));
+      const isLast = page.IsTruncated !== 'true';
+      yield { objects, prefixes: page.CommonPrefixes.map(({ Prefix }) => Prefix), isLast };
+      if (isLast) return;
       if (page.NextContinuationToken === '') throw this.client.unexpected(request);
       next = { 'continuation-token': page.NextContinuationToken };
     }
@@ -128,13 +135,18 @@ if (isLast) return;
    *
    * @throws `LISPING_E_INPUT_CHANGED` if the object has another ETag.
    */
-  async *read(key: string, etag: string, range: ByteRange, speculation?: Speculation): AsyncGenerator<Uint8Array, void> {
+  async *read(
+    key: string,
+    etag: string,
+    range: ByteRange,
+    speculation?: Speculation,
+  ): AsyncGenerator<Uint8Array, void> {
     const changed = (): LispingError => inputChangedError({ path: this.client.locationOf(key) });
     if (range.length === 0 && (await this.head(key))?.etag !== etag) throw changed();
     const end = range.start + range.length;
-const signal = speculation?.signal;
+    const signal = speculation?.signal;
     let pause = this.client.beginRetries();
-for (let at = range.start; at < end; ) {
+    for (let at = range.start; at < end;) {
       const headers = { range: `bytes=${at}-${end - 1}`, 'if-match': `"${etag}"` };
       const request = { method: 'GET', key, headers, signal, accept: [404, 412, 416] } as const;
       try {
@@ -161,7 +173,7 @@ for (let at = range.start; at < end; ) {
           else response.destroy();
         }
       } catch (error) {
-if (speculation !== undefined) throw error;
+        if (speculation !== undefined) throw error;
         if (at !== end) await this.client.awaitRetry(request, error, pause);
       }
     }
@@ -332,7 +344,8 @@ async function* partsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   let count = 0;
   for await (const chunk of chunks) {
     for (let at = 0; at < chunk.length;) {
-if (filled === part.length && filled < FIRST_PART_BYTES) part = Buffer.concat([part], FIRST_PART_BYTES);
+      if (filled === part.length && filled < FIRST_PART_BYTES)
+        part = Buffer.concat([part], FIRST_PART_BYTES);
       if (filled === part.length) {
         yield part;
         filled = 0;

@@ -26,7 +26,12 @@ function createClock() {
 }
 
 function connect(address: string, backoff: Backoff, onWait = (): void => {}): Client {
-  const access = { AccessKeyId: 'id', SecretAccessKey: 'key', region: 'r', endpoint: `http://${address}` };
+  const access = {
+    AccessKeyId: 'id',
+    SecretAccessKey: 'key',
+    region: 'r',
+    endpoint: `http://${address}`,
+  };
   const client = new Client('bucket', async () => access, onWait, backoff);
   onTestFinished(() => client.close());
   return client;
@@ -44,7 +49,10 @@ test.each(['503', 'reset'])("outlasts a minute's outage: %s", async (how) => {
 
 test('gives up on a longer outage, and does not wait as long again', async () => {
   const clock = createClock();
-  const client = connect(await listen((_, response) => response.writeHead(503).end()), new Backoff(clock));
+  const client = connect(
+    await listen((_, response) => response.writeHead(503).end()),
+    new Backoff(clock),
+  );
   await expect(client.send(READ)).rejects.toThrow('503');
   await expect(client.send(READ)).rejects.toThrow('503');
   expect(clock.now()).toBeLessThan(85_000);
@@ -52,13 +60,17 @@ test('gives up on a longer outage, and does not wait as long again', async () =>
 
 test('an address that has never accepted a connection fails within seconds', async () => {
   const clock = createClock();
-  await expect(connect('127.0.0.1:1', new Backoff(clock)).send(READ)).rejects.toThrow('ECONNREFUSED');
+  await expect(connect('127.0.0.1:1', new Backoff(clock)).send(READ)).rejects.toThrow(
+    'ECONNREFUSED',
+  );
   expect(clock.now()).toBeLessThan(5000);
 });
 
 test.each(['20', new Date(20_000).toUTCString()])('obeys Retry-After: %s', async (header) => {
   const clock = createClock();
-  const address = await listen((_, response) => response.writeHead(clock.now() === 0 ? 429 : 200, { 'retry-after': header }).end());
+  const address = await listen((_, response) =>
+    response.writeHead(clock.now() === 0 ? 429 : 200, { 'retry-after': header }).end(),
+  );
   await connect(address, new Backoff(clock)).send(READ);
   expect(clock.now()).toBe(20_000);
 });
@@ -75,7 +87,9 @@ test('closing ends a pause', async () => {
 });
 
 test('uses a proxy with its password, except for the hosts in no_proxy', async () => {
-  const address = await listen(({ url, headers }, response) => response.end(`${url} ${headers['proxy-authorization']}`));
+  const address = await listen(({ url, headers }, response) =>
+    response.end(`${url} ${headers['proxy-authorization']}`),
+  );
   vi.stubEnv('http_proxy', `http://me:pw@${address}`);
   vi.stubEnv('no_proxy', '127.0.0.1');
   onTestFinished(() => void vi.unstubAllEnvs());

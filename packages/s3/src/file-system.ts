@@ -1,12 +1,7 @@
 // S3 as a `FileSystem`. A directory is a common prefix of keys, and the version of a file is its ETag.
 import { randomUUID } from 'node:crypto';
 import { errorCode, LispingError, parseJson } from '@lisping/core';
-import {
-  inParallel,
-  splitOrigin,
-  type Content,
-  type FileSystem,
-} from '@lisping/io';
+import { inParallel, splitOrigin, type Content, type FileSystem } from '@lisping/io';
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
 import { Bucket, CONCURRENCY, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
 import { Client } from './client.ts';
@@ -81,9 +76,11 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
       return object && statusOf(object);
     },
 
-list: async (location) => await listDirectory(bucket, prefixOf(keyOf(location))),
-listSubdirectories: async (location) => await listSubdirectories(bucket, prefixOf(keyOf(location))),
-    read: (file, range, speculation) => bucket.read(keyOf(file.location), file.version, range, speculation),
+    list: async (location) => await listDirectory(bucket, prefixOf(keyOf(location))),
+    listSubdirectories: async (location) =>
+      await listSubdirectories(bucket, prefixOf(keyOf(location))),
+    read: (file, range, speculation) =>
+      bucket.read(keyOf(file.location), file.version, range, speculation),
     upload: (location, content) => bucket.upload(keyOf(location), content),
     create: async (location, content) => await bucket.create(keyOf(location), content),
     createExclusive: async (location, bytes) =>
@@ -129,4 +126,3 @@ function keyOf(location: string): string {
 function prefixOf(key: string): string {
   return key === '' ? '' : `${key}/`;
 }
-

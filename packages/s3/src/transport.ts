@@ -16,7 +16,7 @@ interface Message {
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: Uint8Array | string | null | undefined;
- readonly signal?: AbortSignal | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export class Transport {
@@ -24,9 +24,9 @@ export class Transport {
   readonly #idleTimeoutMs: number;
   readonly #backoff: Backoff;
 
-/** `backoff` learns whether the server has been reached. */
-constructor(idleTimeoutMs: number, backoff: Backoff) {
-this.#backoff = backoff;
+  /** `backoff` learns whether the server has been reached. */
+  constructor(idleTimeoutMs: number, backoff: Backoff) {
+    this.#backoff = backoff;
     this.#idleTimeoutMs = idleTimeoutMs;
   }
 
@@ -60,7 +60,7 @@ this.#backoff = backoff;
   }
 
   close(): void {
-this.#backoff.close();
+    this.#backoff.close();
     for (const agent of this.#agentsByOrigin.values()) agent.destroy();
   }
 
@@ -75,7 +75,8 @@ this.#backoff.close();
 
 /** With TLS, a connection counts only after the handshake, since waiting does not mend a certificate. */
 function whenConnected(socket: Socket, callback: () => void): void {
-  if (socket instanceof TLSSocket && !socket.getPeerFinished()) socket.once('secureConnect', callback);
+  if (socket instanceof TLSSocket && !socket.getPeerFinished())
+    socket.once('secureConnect', callback);
   else if (socket.connecting) socket.once('connect', callback);
   else callback();
 }

@@ -94,20 +94,23 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
     await expect(find()).rejects.toMatchObject({ code: 'LISPING_E_TABLE_INCOMPLETE' });
   });
 
-  test.each(['fails', 'is cancelled'])('does not repeat a speculative read that %s', async (how) => {
-    await put('a', 'text');
-    const controller = new AbortController();
-    const closings: Promise<unknown>[] = [];
-    const { env } = await startProxy(server, async ({ response }) => {
-      closings.push(once(response, 'close'));
-      if (how === 'fails') response.writeHead(503).end();
-      else controller.abort();
-      return null;
-    });
-    const reading = readAll(await connect(env), await fileOf('a'), undefined, controller);
-    await expect(reading).rejects.toThrow(how === 'fails' ? /503/ : /abort/i);
-    expect(await Promise.all(closings)).toHaveLength(1);
-  });
+  test.each(['fails', 'is cancelled'])(
+    'does not repeat a speculative read that %s',
+    async (how) => {
+      await put('a', 'text');
+      const controller = new AbortController();
+      const closings: Promise<unknown>[] = [];
+      const { env } = await startProxy(server, async ({ response }) => {
+        closings.push(once(response, 'close'));
+        if (how === 'fails') response.writeHead(503).end();
+        else controller.abort();
+        return null;
+      });
+      const reading = readAll(await connect(env), await fileOf('a'), undefined, controller);
+      await expect(reading).rejects.toThrow(how === 'fails' ? /503/ : /abort/i);
+      expect(await Promise.all(closings)).toHaveLength(1);
+    },
+  );
 
   test('skips a directory whose objects another client has deleted', async () => {
     for (const name of ['a/1', 'b/1']) await put(name, 'x');

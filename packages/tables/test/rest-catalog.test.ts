@@ -134,16 +134,25 @@ test("a request through a proxy outlasts a minute's outage", async () => {
       time += milliseconds;
     },
   };
-  const proxy = createServer(({ url }, response) => response.writeHead(time < 60_000 ? 503 : 200, { 'retry-after': '30' }).end(url));
+  const proxy = createServer(({ url }, response) =>
+    response.writeHead(time < 60_000 ? 503 : 200, { 'retry-after': '30' }).end(url),
+  );
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   vi.stubEnv('http_proxy', `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
   vi.stubEnv('no_proxy', '127.0.0.1');
-  const client = new RestClient({ LISPING_CATALOG: 'http://catalog.invalid' }, undefined, new Backoff(clock));
+  const client = new RestClient(
+    { LISPING_CATALOG: 'http://catalog.invalid' },
+    undefined,
+    new Backoff(clock),
+  );
   onTestFinished(() => {
     vi.unstubAllEnvs();
     client.close();
     proxy.close();
   });
-  expect(await client.request('config')).toMatchObject({ isOk: true, text: 'http://catalog.invalid/v1/config' });
+  expect(await client.request('config')).toMatchObject({
+    isOk: true,
+    text: 'http://catalog.invalid/v1/config',
+  });
   expect(time).toBe(60_000);
 });

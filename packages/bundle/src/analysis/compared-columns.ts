@@ -41,10 +41,14 @@ export function comparedColumnsOf(f: object, locator: Locator): ComparedColumn[]
   const needsScript = [...alone.values()].flat().some(({ kind }) => kind === 'outer variable');
   const located = needsScript ? locator.locate(f) : undefined;
   return [...(located === undefined ? alone : findEffects(located))]
-    .filter(([, effects]) => effects.every(({ kind }) => kind === 'comparison' || kind === 'arithmetic'))
+    .filter(([, effects]) =>
+      effects.every(({ kind }) => kind === 'comparison' || kind === 'arithmetic'),
+    )
     .map(([column, effects]) => ({
       column,
-      constants: effects.flatMap((effect) => (effect.kind === 'comparison' ? effect.constants : [])),
+      constants: effects.flatMap((effect) =>
+        effect.kind === 'comparison' ? effect.constants : [],
+      ),
       isInArithmetic: effects.some(({ kind }) => kind === 'arithmetic'),
     }));
 }
@@ -63,7 +67,10 @@ function findEffects(parsed: SourceFunction): Map<string, Effect[]> {
   };
   link(parsed.node);
   for (const { column, value } of findUses(row, parsed.script, parents) ?? [])
-    effects.set(column, [...(effects.get(column) ?? []), classifyUse(value, { ...parsed, parents })]);
+    effects.set(column, [
+      ...(effects.get(column) ?? []),
+      classifyUse(value, { ...parsed, parents }),
+    ]);
   return effects;
 }
 
@@ -99,7 +106,11 @@ function classifyUse(value: Node, filter: Filter): Effect {
   return isCondition(value, filter) ? { kind: 'comparison', constants: FALSY } : { kind: 'other' };
 }
 
-function classifyOperand(value: Node, { operator, left, right }: BinaryExpression, script: Script): Effect {
+function classifyOperand(
+  value: Node,
+  { operator, left, right }: BinaryExpression,
+  script: Script,
+): Effect {
   if (ORDERINGS.includes(operator)) return { kind: 'comparison', constants: [] };
   if (ARITHMETIC.includes(operator)) return { kind: 'arithmetic' };
   const other = left === value ? right : left;
@@ -115,7 +126,8 @@ function classifyOperand(value: Node, { operator, left, right }: BinaryExpressio
 function isCondition(node: Node, filter: Filter): boolean {
   const parent = filter.parents.get(node);
   if (parent?.type === 'UnaryExpression') return parent.operator === '!';
-  if (parent?.type === 'IfStatement' || parent?.type === 'ConditionalExpression') return parent.test === node;
+  if (parent?.type === 'IfStatement' || parent?.type === 'ConditionalExpression')
+    return parent.test === node;
   if (parent?.type === 'LogicalExpression') return isCondition(parent, filter);
   return node === filter.node.body;
 }

@@ -26,6 +26,7 @@ function parseLiteral(node: Node): Constant | undefined {
 export function toConstant(value: Literal['value']): Constant | undefined {
   if (value === null) return { type: 'nullish' };
   const type = typeof value;
-  const isPrimitive = type === 'string' || type === 'number' || type === 'bigint' || type === 'boolean';
+  const isPrimitive =
+    type === 'string' || type === 'number' || type === 'bigint' || type === 'boolean';
   return isPrimitive ? { type, text: String(value) } : undefined;
 }

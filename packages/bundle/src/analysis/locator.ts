@@ -50,7 +50,8 @@ export class Locator {
 
   #resolve(variable: Variable, script: Script): SourceFunction | undefined {
     if (mayBeGlobal(variable, script)) return undefined;
-    if (isLoaded(script) && variable.defs[0]?.type === 'ImportBinding') return this.#imported(variable, script);
+    if (isLoaded(script) && variable.defs[0]?.type === 'ImportBinding')
+      return this.#imported(variable, script);
     const node = fixedFunctionOf(variable);
     return node && { node, script };
   }

@@ -210,8 +210,8 @@ export class Attempt {
         task,
         slices: [forProcess(first, 0), ...rest.map((slice, at) => forProcess(slice, at + 1))],
       };
-const inputFiles = slices.map(({ file }) => file);
-input = await files.open(inputFiles, { job, fileSystems: manifest.fileSystems }, signal);
+      const inputFiles = slices.map(({ file }) => file);
+      input = await files.open(inputFiles, { job, fileSystems: manifest.fileSystems }, signal);
     }
     const order = this.#orderOf(process, effect, manifest, request);
     const total =
@@ -223,7 +223,7 @@ input = await files.open(inputFiles, { job, fileSystems: manifest.fileSystems },
       const outcome = await process.run({
         order,
         read: input?.read.bind(input),
-onPrefetch: (ranges) => input?.prefetch(ranges),
+        onPrefetch: (ranges) => input?.prefetch(ranges),
         timeoutSeconds,
         signal,
         onProgress: (bytes) => total > 0 && onProgress(this.#id, Math.min(1, bytes / total)),

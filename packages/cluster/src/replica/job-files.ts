@@ -52,7 +52,9 @@ export class JobFiles {
     const urls = files.flatMap(({ source }) => (source.kind === 'url' ? source.url : []));
     const credentials = await withRetries(() => this.#getCredentials(job, urls, signal), signal);
     const connect: Connect = (origin, secret) => this.#connect(fileSystems)(origin, secret);
-    const input = new TaskInput(files, new FileSystems(connect, credentials), (file, range) => this.#readUploaded(file, range, signal));
+    const input = new TaskInput(files, new FileSystems(connect, credentials), (file, range) =>
+      this.#readUploaded(file, range, signal),
+    );
     try {
       await input.verify();
       return input;
@@ -62,41 +64,48 @@ export class JobFiles {
     }
   }
 
-  async #getCredentials(job: string, urls: readonly string[], signal: AbortSignal): Promise<string | null> {
+  async #getCredentials(
+    job: string,
+    urls: readonly string[],
+    signal: AbortSignal,
+  ): Promise<string | null> {
     if (urls.length === 0) return null;
     const found = await this.#primary.getCredentials(job, signal);
     if (urls.every((url) => !isS3(url) || credentialsFor(found, url) !== null)) return found;
-        const message =
-          'The primary has restarted, and no client has sent it the S3 credentials again';
-        throw new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message, {
-          hint: 'Run the job again, and keep the client running. The primary never stores these credentials on disk.',
-        });
-}
+    const message = 'The primary has restarted, and no client has sent it the S3 credentials again';
+    throw new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message, {
+      hint: 'Run the job again, and keep the client running. The primary never stores these credentials on disk.',
+    });
+  }
 
-  async *#readUploaded({ source }: ManifestFile, { start, length }: ByteRange, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  async *#readUploaded(
+    { source }: ManifestFile,
+    { start, length }: ByteRange,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
     if (source.kind === 'none') return;
     assert(source.kind !== 'url', 'the primary has the file');
-        const end = start + length;
-        for (let offset = start, tries = 1; offset < end; tries++) {
-          try {
-            for await (const chunk of this.#primary.read(source, {
-              offset,
-              length: end - offset,
-              signal,
-            })) {
-              offset += chunk.length;
-              tries = 1;
-              yield chunk;
-            }
-            if (offset < end)
-              throw new LispingError(
-                'LISPING_E_INPUT_READ',
-                "The primary's copy of the input is truncated",
-              );
-          } catch (error) {
-            await awaitRetry(error, tries, signal);
-          }
+    const end = start + length;
+    for (let offset = start, tries = 1; offset < end; tries++) {
+      try {
+        for await (const chunk of this.#primary.read(source, {
+          offset,
+          length: end - offset,
+          signal,
+        })) {
+          offset += chunk.length;
+          tries = 1;
+          yield chunk;
         }
+        if (offset < end)
+          throw new LispingError(
+            'LISPING_E_INPUT_READ',
+            "The primary's copy of the input is truncated",
+          );
+      } catch (error) {
+        await awaitRetry(error, tries, signal);
+      }
+    }
   }
 }
 

@@ -1,6 +1,13 @@
 // The files that one attempt reads, by their position. Those in remote file systems share their connections.
 import { assert, type ByteRange, type FileRange } from '@lisping/core';
-import { assertUnchanged, isS3, Prefetcher, requestAll, type FileRef, type FileSystems } from '@lisping/io';
+import {
+  assertUnchanged,
+  isS3,
+  Prefetcher,
+  requestAll,
+  type FileRef,
+  type FileSystems,
+} from '@lisping/io';
 import type { ManifestFile } from '../manifest.ts';
 
 /** Reads a file that is not in a remote file system. */
@@ -15,7 +22,11 @@ export class TaskInput {
   readonly #readUploaded: ReadUploaded;
   #isClosed = false;
 
-  constructor(files: readonly ManifestFile[], fileSystems: FileSystems, readUploaded: ReadUploaded) {
+  constructor(
+    files: readonly ManifestFile[],
+    fileSystems: FileSystems,
+    readUploaded: ReadUploaded,
+  ) {
     this.#files = files;
     this.#remoteFiles = files.map(({ path, size, source }) =>
       source.kind === 'url' ? { path, size, location: source.url, version: source.version } : null,

@@ -56,7 +56,7 @@ const success = { counters: countersSchema, isReusable: v.boolean() };
 const messageSchema: v.GenericSchema<unknown, TaskMessage> = v.variant('kind', [
   v.object({ kind: v.literal('progress'), bytes: natural }),
   v.object({ kind: v.literal('read'), ...fileRange }),
-v.object({ kind: v.literal('prefetch'), ranges: v.array(v.object(fileRange)) }),
+  v.object({ kind: v.literal('prefetch'), ranges: v.array(v.object(fileRange)) }),
   v.object({ kind: v.literal('mapped'), segments: segmentsSchema, ...success }),
   v.object({ kind: v.literal('part'), records: natural, ...success }),
   v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
@@ -219,7 +219,7 @@ export class TaskProcess {
         if (!parsed.success) throw new InvalidResultError();
         const message = parsed.output;
         if (message.kind === 'progress') options.onProgress(message.bytes);
-else if (message.kind === 'prefetch') options.onPrefetch(message.ranges);
+        else if (message.kind === 'prefetch') options.onPrefetch(message.ranges);
         else if (message.kind === 'read') input.enqueue(message);
         else return (verdict = message);
       }

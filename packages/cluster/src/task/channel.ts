@@ -67,7 +67,7 @@ export const openInput: OpenFile = ({ size, location }, opened) => {
     requested = range.length;
     send({ kind: 'read', ...range, file: Number(location) });
   };
-  return {...streamedFile({ request, take: readInput, close() {} }, size, opened), prefetch};
+  return { ...streamedFile({ request, take: readInput, close() {} }, size, opened), prefetch };
 };
 
 const prefetch: Prefetch = (slices) => {

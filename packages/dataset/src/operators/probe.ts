@@ -75,11 +75,7 @@ export class Probe {
    * each comparison gets the end that `choices` selects: for 10 to 20, both give false, and no value can pass. The text
    * of a time can also be tested for a prefix. Any other access aborts the filter.
    */
-  valueWithin(
-    column: string,
-    { min, max }: ColumnRange<unknown>,
-    choices: Choices,
-  ): object {
+  valueWithin(column: string, { min, max }: ColumnRange<unknown>, choices: Choices): object {
     const refuse = (): never => this.#refuse({ cause: 'column', column });
     const toPrimitive = (): unknown => {
       const end = choices.next() ? max : min;

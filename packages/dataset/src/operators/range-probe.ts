@@ -15,7 +15,10 @@ export interface KnownValues {
 }
 
 /** Returns what is known about some of the columns. */
-export function narrowKnown({ constants, ranges }: KnownValues, isKept: (column: string) => boolean): KnownValues {
+export function narrowKnown(
+  { constants, ranges }: KnownValues,
+  isKept: (column: string) => boolean,
+): KnownValues {
   return {
     constants: new Map([...constants].filter(([column]) => isKept(column))),
     ranges: new Map([...ranges].filter(([column]) => isKept(column))),
@@ -31,7 +34,11 @@ export function listRangedColumns(compares: readonly ComparedColumn[]): string[]
  * Returns `rejects` if a filter rejects every row that has the `known` values, and otherwise the first other outcome.
  * The filter must use its row only to read columns.
  */
-export function probeRanges(probe: Probe, { f, compares }: Pick<LeadingFilter, 'f' | 'compares'>, known: KnownValues): Outcome {
+export function probeRanges(
+  probe: Probe,
+  { f, compares }: Pick<LeadingFilter, 'f' | 'compares'>,
+  known: KnownValues,
+): Outcome {
   const choices = new Choices();
   const cases = new Map<string, unknown[]>();
   for (const compared of compares)
@@ -56,7 +63,12 @@ export function probeRanges(probe: Probe, { f, compares }: Pick<LeadingFilter, '
 }
 
 /** Returns values and a stand-in that together behave like every value that a column may have. */
-function listCases({ column, constants, isInArithmetic }: ComparedColumn, { ranges }: KnownValues, probe: Probe, choices: Choices): unknown[] {
+function listCases(
+  { column, constants, isInArithmetic }: ComparedColumn,
+  { ranges }: KnownValues,
+  probe: Probe,
+  choices: Choices,
+): unknown[] {
   const values = constants.flatMap(listEqualValues);
   const range = ranges.get(column);
   if (range === undefined || isInArithmetic) return [...values, probe.standIn(column)];

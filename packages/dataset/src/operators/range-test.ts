@@ -6,13 +6,19 @@ import type { FilterNode } from '../logical/nodes.ts';
 import { Probe, type ProbeHost } from './probe.ts';
 import { narrowKnown, probeRanges, type KnownValues } from './range-probe.ts';
 
-export type TestableFilter = FilterNode & Required<Pick<FilterNode, 'observedColumns' | 'compares'>>;
+export type TestableFilter = FilterNode &
+  Required<Pick<FilterNode, 'observedColumns' | 'compares'>>;
 
 /** A filter, or a join with the tests of its key. */
-export type DroppingStep = TestableFilter | { readonly kind: 'join'; readonly tests: readonly ColumnTest[] };
+export type DroppingStep =
+  TestableFilter | { readonly kind: 'join'; readonly tests: readonly ColumnTest[] };
 
 /** Returns true only if one of the steps drops every row that has the `given` values. */
-export function dropsAllRows(steps: readonly DroppingStep[], given: KnownValues, host: ProbeHost): boolean {
+export function dropsAllRows(
+  steps: readonly DroppingStep[],
+  given: KnownValues,
+  host: ProbeHost,
+): boolean {
   let known = given;
   for (const step of steps) {
     if (step.kind === 'join') {
@@ -26,16 +32,26 @@ export function dropsAllRows(steps: readonly DroppingStep[], given: KnownValues,
 }
 
 function rejectsKey(tests: readonly ColumnTest[], { constants }: KnownValues): boolean {
-  return tests.some(({ column, judge }) => constants.has(column) && judge(constants.get(column)) === 'rejects');
+  return tests.some(
+    ({ column, judge }) => constants.has(column) && judge(constants.get(column)) === 'rejects',
+  );
 }
 
 function rejectsRows(filter: TestableFilter, known: KnownValues, host: ProbeHost): boolean {
-  const isKnown = (column: string): boolean => known.constants.has(column) || known.ranges.has(column);
-  return filter.observedColumns.some(isKnown) && probeRanges(new Probe(host), filter, known) === 'rejects';
+  const isKnown = (column: string): boolean =>
+    known.constants.has(column) || known.ranges.has(column);
+  return (
+    filter.observedColumns.some(isKnown) &&
+    probeRanges(new Probe(host), filter, known) === 'rejects'
+  );
 }
 
 /** Returns true if later steps may see another value, because the filter assigns it or calls a method of a Date. */
-function mayModify(filter: TestableFilter, column: string, { constants, ranges }: KnownValues): boolean {
+function mayModify(
+  filter: TestableFilter,
+  column: string,
+  { constants, ranges }: KnownValues,
+): boolean {
   if (!filter.observedColumns.includes(column)) return false;
   const isMutable = typeof (constants.get(column) ?? ranges.get(column)?.min) === 'object';
   return isMutable || !filter.compares.some((each) => each.column === column);

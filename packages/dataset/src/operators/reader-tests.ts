@@ -57,14 +57,14 @@ export class ReaderTests {
   /** Must be called before the steps of a task are opened. */
   beginTask(): void {
     this.#tests = null;
-this.#isInTask = true;
+    this.#isInTask = true;
   }
 
   /** Forgets the tests, since the broadcast tables of the next task may hold other keys. */
   endTask(): void {
     this.#offered.clear();
     this.#tests = [];
-this.#isInTask = false;
+    this.#isInTask = false;
   }
 
   /** Returns `Task.offerTests` for one of the steps. */
@@ -88,7 +88,9 @@ this.#isInTask = false;
   ): InputFormat<unknown> {
     if (this.#steps.length === 0) return format;
     const list = (): readonly ColumnTest[] => (this.#tests ??= this.#createTests());
-const columns = listRangedColumns(this.#steps.flatMap((step) => (step.kind === 'filter' ? step.compares : [])));
+    const columns = listRangedColumns(
+      this.#steps.flatMap((step) => (step.kind === 'filter' ? step.compares : [])),
+    );
     return adaptParsers(format, ({ emit, context }, path) => {
       const onDropped = (rows: number): void => {
         for (const statistic of counted) context.count(counterOf(statistic), rows);
@@ -97,7 +99,8 @@ const columns = listRangedColumns(this.#steps.flatMap((step) => (step.kind === '
       const rangeTest: RangeTest = {
         columns,
         rejectsAll: (ranges) => {
-          const constants = format.table?.constantsBelow({ path, place: context.place }) ?? new Map();
+          const constants =
+            format.table?.constantsBelow({ path, place: context.place }) ?? new Map();
           return this.#dropsAllRows({ constants, ranges });
         },
         onSkipped(rows) {
@@ -110,7 +113,9 @@ const columns = listRangedColumns(this.#steps.flatMap((step) => (step.kind === '
   }
 
   #dropsAllRows(known: KnownValues): boolean {
-    const steps = this.#steps.map((step): DroppingStep => step.kind === 'filter' ? step : { kind: 'join', tests: this.#offered.get(step) ?? [] });
+    const steps = this.#steps.map((step): DroppingStep =>
+      step.kind === 'filter' ? step : { kind: 'join', tests: this.#offered.get(step) ?? [] },
+    );
     return this.#isInTask && dropsAllRows(steps, known, this.#host);
   }
 

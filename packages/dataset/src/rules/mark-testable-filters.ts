@@ -18,7 +18,11 @@ export function markTestableFilters(plan: Plan, { analysis }: RuleContext): Plan
     if (analysis.assignsOutside(node.f)) return node;
     const observed = analysis.projectionOf(node.f, NOTHING);
     if (observed === WHOLE || observed.size === 0) return node;
-    return { ...node, observedColumns: [...observed.keys()], compares: analysis.comparedColumnsOf(node.f) };
+    return {
+      ...node,
+      observedColumns: [...observed.keys()],
+      compares: analysis.comparedColumnsOf(node.f),
+    };
   });
 }
 

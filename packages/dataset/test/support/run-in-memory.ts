@@ -139,7 +139,9 @@ export async function runInMemory(
   const tasks: number[] = [];
 
   const runPass = async (plan: PassPlan): Promise<PassResult> => {
-    const parameters = withInstructions(plan.parameters, { rewrittenInputs: options.isRewrite ? [0] : [] });
+    const parameters = withInstructions(plan.parameters, {
+      rewrittenInputs: options.isRewrite ? [0] : [],
+    });
     tasks.push(plan.splits.length);
     loaded ??= compileProgram(exported, {
       ...loader,

@@ -76,9 +76,13 @@ export function binaryFormat<R>({
         throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
       }
       // The ranges of a corrupt file are reported when they are read, and must not be fetched before that.
-      const willRead: FormatContext['willRead'] = context.willRead && ((ranges) => context.willRead?.(ranges.filter((range) => isInside(range, fileSize))));
+      const willRead: FormatContext['willRead'] =
+        context.willRead &&
+        ((ranges) => context.willRead?.(ranges.filter((range) => isInside(range, fileSize))));
       return createRangeParser(
-        fileSize === 0 ? null : checked(file, fileSize, read(split, emit, { ...context, willRead })),
+        fileSize === 0
+          ? null
+          : checked(file, fileSize, read(split, emit, { ...context, willRead })),
       );
     },
   };

@@ -30,7 +30,10 @@ export interface StoredBounds extends ColumnRange<bigint> {
 }
 
 /** Returns null if the bounds cannot be used, or if the rows must be read to report a value that does not fit. */
-export function convertBounds(stored: StoredBounds, { type, isNullable }: Field): ColumnRange<unknown> | null {
+export function convertBounds(
+  stored: StoredBounds,
+  { type, isNullable }: Field,
+): ColumnRange<unknown> | null {
   const { element, mayBeNull } = stored;
   if (type.kind !== 'scalar' || type.refusesRounding || (mayBeNull && !isNullable)) return null;
   if (stored.min > stored.max || !keepsOrder(kindOf(element), type.name)) return null;

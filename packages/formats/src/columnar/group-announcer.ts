@@ -25,7 +25,11 @@ export class GroupAnnouncer<Column> {
   #hasRows = false;
   #hasAnnouncedOthers = false;
 
-  constructor(groups: readonly ExpectedGroup<Column>[], columns: readonly Column[], willRead: WillRead) {
+  constructor(
+    groups: readonly ExpectedGroup<Column>[],
+    columns: readonly Column[],
+    willRead: WillRead,
+  ) {
     this.#groups = groups;
     this.#columns = columns;
     this.#willRead = willRead;

@@ -89,7 +89,9 @@ export class GroupReader<Column> {
     return selected;
   }
 
-  #findRanges(findBounds: (column: Column) => StoredBounds | null): Map<string, ColumnRange<unknown>> {
+  #findRanges(
+    findBounds: (column: Column) => StoredBounds | null,
+  ): Map<string, ColumnRange<unknown>> {
     const ranges = new Map<string, ColumnRange<unknown>>();
     for (const { column, field } of this.#ranged) {
       const bounds = findBounds(column);
@@ -120,13 +122,13 @@ export class GroupReader<Column> {
     const { columns } = this.#scan;
     const skipped = this.#maskOmitted(group, deleted);
     const tested = this.#selector.beginGroup(group.rows, skipped);
-this.#announcer?.beginGroup(group, tested);
+    this.#announcer?.beginGroup(group, tested);
     yield* this.#fetch(tested, open);
     for (let first = 0; first < group.rows;) {
       const batch = this.#selector.select((at) => this.#cursorAt(at), first, group.rows);
       first = batch.end;
       if (batch.selected?.length === 0) continue;
-this.#announcer?.onRows();
+      this.#announcer?.onRows();
       yield* this.#fetch([...columns.keys()], open);
       this.#emitRows(group, batch);
     }

@@ -3,7 +3,8 @@ import {
   compressionOf,
   planSplits,
   type ByteRange,
-  type FilePlace, type FormatContext,
+  type FilePlace,
+  type FormatContext,
   type InputFormat,
   type RangeReader,
   type RecordParser,
@@ -25,11 +26,12 @@ import { openSequenceFile, openTextStream, readTextSplit, type SplitRead } from 
 import { createTimeRule } from './times.ts';
 
 export function hiveInput(read: HiveRead): ColumnsInput {
-const columnsAt = (place: FilePlace | undefined): Column[] => read.columns.map((column) => withStringLengths(column, place));
+  const columnsAt = (place: FilePlace | undefined): Column[] =>
+    read.columns.map((column) => withStringLengths(column, place));
   return {
     name: 'hive',
     splittable: true,
-columnsAt,
+    columnsAt,
     hiveColumns: declareColumns(read.schema),
     // As for Parquet and ORC. Text is less dense, but too high an estimate only gives smaller tasks.
     compressionRatio: COMPRESSION_RATIO,
@@ -44,7 +46,7 @@ columnsAt,
       // Hive compresses only text as a whole, and a stream cannot be read by ranges.
       const isStream = compressionOf(split.file) !== null || split.fileSize === Infinity;
       const task = { split, emit, context: withEncodingHint(context) };
-const ofFile = { ...read, columns: columnsAt(context.place) };
+      const ofFile = { ...read, columns: columnsAt(context.place) };
       return isStream ? openTextStream(ofFile, task) : createRangeParser(readSplit(ofFile, task));
     },
   };

@@ -63,16 +63,19 @@ export function* readFooter(file: string, size: number): RangeReader<Footer> {
   }
   const isFromJava = footer.number(FOOTER.writer) === JAVA_WRITER;
   const calendar = footer.number(FOOTER.calendar);
-const metadataLength = postscript.number(POSTSCRIPT.metadataLength);
+  const metadataLength = postscript.number(POSTSCRIPT.metadataLength);
   return {
     root,
     stripes: parseStripes(footer, size),
     codec,
     isHybrid: calendar === CALENDAR.unknown ? isFromJava : calendar === CALENDAR.hybrid,
     zoneRules: isFromJava ? 'java.util' : 'java.time',
-writer: { id: footer.number(FOOTER.writer), version: postscript.number(POSTSCRIPT.writerVersion) },
-metadata: { start: footerStart - metadataLength, length: metadataLength },
-stripeCount: footer.byteArrays(FOOTER.stripes).length,
+    writer: {
+      id: footer.number(FOOTER.writer),
+      version: postscript.number(POSTSCRIPT.writerVersion),
+    },
+    metadata: { start: footerStart - metadataLength, length: metadataLength },
+    stripeCount: footer.byteArrays(FOOTER.stripes).length,
   };
 }
 
@@ -134,5 +137,11 @@ function parseStripe(message: Message, index: number): Stripe {
   const start = message.number(STRIPE.start);
   const streamBytes = message.number(STRIPE.indexLength) + message.number(STRIPE.dataLength);
   const footer = { start: start + streamBytes, length: message.number(STRIPE.footerLength) };
-  return { start, length: streamBytes + footer.length, rows: message.number(STRIPE.rows), footer, index };
+  return {
+    start,
+    length: streamBytes + footer.length,
+    rows: message.number(STRIPE.rows),
+    footer,
+    index,
+  };
 }

@@ -54,22 +54,37 @@ export function orcInput(project: Project, dialect: OrcDialect = {}): InputForma
       const projection = project(file, names, context);
       const columns = projection.columns.map((column) => chooseParts(root, { ...column, file }));
       const reader = new GroupReader({ file, projection, columns, emit, context });
-const findBounds = reader.usesStatistics ? yield* readStripeBounds(footer) : NO_BOUNDS;
-const inSplit = groupsInSplit(footer.stripes, { start, length });
-const stripes = reader.selectGroups(inSplit, findBounds);
-const count = context.willRead === undefined ? 1 : FOOTERS_AHEAD;
-for (let at = 0; at < stripes.length; at += count)
-yield* readStripes(stripes.slice(at, at + count), reader, { file, footer, dialect, context });
+      const findBounds = reader.usesStatistics ? yield* readStripeBounds(footer) : NO_BOUNDS;
+      const inSplit = groupsInSplit(footer.stripes, { start, length });
+      const stripes = reader.selectGroups(inSplit, findBounds);
+      const count = context.willRead === undefined ? 1 : FOOTERS_AHEAD;
+      for (let at = 0; at < stripes.length; at += count)
+        yield* readStripes(stripes.slice(at, at + count), reader, {
+          file,
+          footer,
+          dialect,
+          context,
+        });
     },
   });
 }
 
 /** Reads the footers of the stripes first, since only they say where the streams are. */
-function* readStripes(stripes: readonly Stripe[], reader: GroupReader<Part>, open: OpenFile): RangeReader<void> {
+function* readStripes(
+  stripes: readonly Stripe[],
+  reader: GroupReader<Part>,
+  open: OpenFile,
+): RangeReader<void> {
   open.context.willRead?.(stripes.map(({ footer }) => footer));
   const footers = new Map<Stripe, StripeFooter>();
-  for (const stripe of stripes) footers.set(stripe, yield* readStripeFooter(stripe, open.footer.codec));
-  reader.expect([...footers].map(([group, footer]) => ({ group, chunksOf: (parts) => findStreams(footer, collectIds(parts)) })));
+  for (const stripe of stripes)
+    footers.set(stripe, yield* readStripeFooter(stripe, open.footer.codec));
+  reader.expect(
+    [...footers].map(([group, footer]) => ({
+      group,
+      chunksOf: (parts) => findStreams(footer, collectIds(parts)),
+    })),
+  );
   for (const [stripe, footer] of footers) yield* readStripe(stripe, footer, reader, open);
 }
 
@@ -77,7 +92,12 @@ function collectIds(parts: readonly Part[]): Set<number> {
   return new Set(parts.flatMap(idsOf));
 }
 
-function* readStripe(stripe: Stripe, stripeFooter: StripeFooter, reader: GroupReader<Part>, open: OpenFile): RangeReader<void> {
+function* readStripe(
+  stripe: Stripe,
+  stripeFooter: StripeFooter,
+  reader: GroupReader<Part>,
+  open: OpenFile,
+): RangeReader<void> {
   const { codec, isHybrid } = open.footer;
   const decodeText = textDecoder(open.file, stripe, open.context);
   const findZone = (): TimeZone => findWriterZone(stripeFooter.zone, open);

@@ -30,9 +30,12 @@ export const NO_BOUNDS: FindBounds = () => null;
 /** Reads the statistics of a file's stripes, and returns a function that looks up a top-level column in them. */
 export function* readStripeBounds(footer: Footer): RangeReader<FindBounds> {
   const { metadata, writer, codec } = footer;
-  if (metadata.length === 0 || metadata.start < 0 || writer.version < FIRST_VERSION.withBounds) return NO_BOUNDS;
+  if (metadata.length === 0 || metadata.start < 0 || writer.version < FIRST_VERSION.withBounds)
+    return NO_BOUNDS;
   const bytes = yield metadata;
-  const stripes = parseOrNull(() => new Message(decompressMetadata(bytes, codec)).byteArrays(METADATA.stripes));
+  const stripes = parseOrNull(() =>
+    new Message(decompressMetadata(bytes, codec)).byteArrays(METADATA.stripes),
+  );
   if (stripes?.length !== footer.stripeCount) return NO_BOUNDS;
   return ({ index, rows }, part) => {
     const layout = part.kind === 'scalar' ? chooseLayout(part.type, footer) : null;
@@ -55,22 +58,29 @@ function parseOrNull<T>(parse: () => T): T | null {
 }
 
 function chooseLayout({ kind }: OrcScalar, { writer, isHybrid }: Footer): Layout | null {
-  if (INTEGER_KINDS.includes(kind)) return { field: STATISTICS.integers, ends: BOUNDS, element: INT64, isAdjusted: false };
-  if (kind === 'date') return { field: STATISTICS.dates, ends: BOUNDS, element: DATE, isAdjusted: isHybrid };
+  if (INTEGER_KINDS.includes(kind))
+    return { field: STATISTICS.integers, ends: BOUNDS, element: INT64, isAdjusted: false };
+  if (kind === 'date')
+    return { field: STATISTICS.dates, ends: BOUNDS, element: DATE, isAdjusted: isHybrid };
   if (kind !== 'timestamp' && kind !== 'instant') return null;
   if (!APACHE_WRITERS.includes(writer.id) || writer.version < FIRST_VERSION.withTimes) return null;
   // The margin of an adjusted time covers the writer's zone, and also the digits after the millisecond.
   return { field: STATISTICS.times, ends: UTC_BOUNDS, element: MILLISECONDS, isAdjusted: true };
 }
 
-function parseBounds(statistics: Message, { field, ends, element, isAdjusted }: Layout, rows: number): StoredBounds | null {
+function parseBounds(
+  statistics: Message,
+  { field, ends, element, isAdjusted }: Layout,
+  rows: number,
+): StoredBounds | null {
   const [bounds] = statistics.messages(field);
   if (bounds === undefined) return null;
   const min = parseSigned(bounds, ends.min);
   const max = parseSigned(bounds, ends.max);
   if (min === null || max === null) return null;
   // Old writers leave out `hasNull`, but all count the values other than null.
-  const mayBeNull = statistics.number(STATISTICS.hasNull) !== 0 || statistics.number(STATISTICS.values) !== rows;
+  const mayBeNull =
+    statistics.number(STATISTICS.hasNull) !== 0 || statistics.number(STATISTICS.values) !== rows;
   return { element, min, max, mayBeNull, isAdjusted };
 }
 

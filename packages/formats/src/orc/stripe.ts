@@ -86,7 +86,7 @@ function* assertRoomForRows(
 
 /** Returns the streams of the columns `ids`. */
 export function findStreams(footer: StripeFooter, ids: ReadonlySet<number>): StreamRange[] {
-return footer.streams.filter(({ column }) => ids.has(column));
+  return footer.streams.filter(({ column }) => ids.has(column));
 }
 
 /** Fetches the streams of the columns `ids`, and returns a function that finds those of one column. */

@@ -4,11 +4,15 @@ import type { Group } from './footer.ts';
 import type { ColumnNode } from './values.ts';
 
 /** Returns null unless the column at `index` has one integer per row, and statistics. */
-export function findGroupBounds(group: Group, { index, node }: { readonly index: number; readonly node: ColumnNode }): StoredBounds | null {
+export function findGroupBounds(
+  group: Group,
+  { index, node }: { readonly index: number; readonly node: ColumnNode },
+): StoredBounds | null {
   const { element } = node;
   const statistics = group.chunks[index]?.[0]?.meta.statistics;
   const holdsIntegers = element.type === 'INT32' || element.type === 'INT64';
-  if (statistics === undefined || !holdsIntegers || element.repetition_type === 'REPEATED') return null;
+  if (statistics === undefined || !holdsIntegers || element.repetition_type === 'REPEATED')
+    return null;
   // The deprecated `min` and `max` are in signed order, which is right for all types that `convertBounds` takes.
   const { min_value: min = statistics.min, max_value: max = statistics.max } = statistics;
   if (!isInteger(min) || !isInteger(max)) return null;

@@ -1,5 +1,18 @@
 // Schemas: the names and types of a table's columns, for any format.
-import { assert, LispingError, WHOLE, withOverrides, type ColumnsOfSchema, type FilePlace, type FormatContext, type InputFormat, type OnRecord, type OutputFormat, type RecordParser, type TableInput } from '@lisping/core';
+import {
+  assert,
+  LispingError,
+  WHOLE,
+  withOverrides,
+  type ColumnsOfSchema,
+  type FilePlace,
+  type FormatContext,
+  type InputFormat,
+  type OnRecord,
+  type OutputFormat,
+  type RecordParser,
+  type TableInput,
+} from '@lisping/core';
 import { skipsMalformed, type MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
 import {
@@ -136,11 +149,15 @@ export function inputOf(
     // then change the rows, so none may be pruned.
     prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
     typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
-    constantsBelow: (directory) => typedConstantsBelow(own.columnsAt?.(directory.place) ?? columns, directory),
+    constantsBelow: (directory) =>
+      typedConstantsBelow(own.columnsAt?.(directory.place) ?? columns, directory),
     rangesBelow: (directory) => typedRangesBelow(columns, directory),
     createRowChecker: () => createRowChecker(schema, columns),
   };
-  const own: ColumnsInput = { ...createInput(columns, reader, skipsMalformed(format, options)), table };
+  const own: ColumnsInput = {
+    ...createInput(columns, reader, skipsMalformed(format, options)),
+    table,
+  };
   return own;
 }
 

@@ -7,7 +7,11 @@ import { withOverrides, type FormatContext, type OnRecord, type RecordParser } f
 type OpenParser = (emit: OnRecord<unknown>, context: FormatContext) => RecordParser;
 
 /** Returns a parser that only counts the rows of a file, or null if the task may need some of them. */
-export function openIfSkipped(openWithoutColumns: OpenParser, emit: OnRecord<unknown>, context: FormatContext): RecordParser | null {
+export function openIfSkipped(
+  openWithoutColumns: OpenParser,
+  emit: OnRecord<unknown>,
+  context: FormatContext,
+): RecordParser | null {
   const { columnTests, reject } = context;
   if (columnTests?.emit !== emit || reject !== undefined) return null;
   const { rangeTest } = columnTests;
@@ -16,7 +20,10 @@ export function openIfSkipped(openWithoutColumns: OpenParser, emit: OnRecord<unk
   const count = (): void => {
     rows++;
   };
-  const parser = openWithoutColumns(count, { ...context, columnTests: { ...columnTests, emit: count } });
+  const parser = openWithoutColumns(count, {
+    ...context,
+    columnTests: { ...columnTests, emit: count },
+  });
   return withOverrides(parser, {
     end() {
       parser.end();

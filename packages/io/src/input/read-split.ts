@@ -48,14 +48,14 @@ export interface SplitFilesOptions extends Omit<ReadSplitOptions, 'file' | 'spli
 
 /** Returns the input of a map task. `onRead` counts the bytes of all its files. */
 export function splitFiles(options: SplitFilesOptions): MapFile[] {
-const { format, open, slices, onRead, onFile, readAhead = new ReadAhead(slices) } = options;
+  const { format, open, slices, onRead, onFile, readAhead = new ReadAhead(slices) } = options;
   let done = 0;
   const onFileRead = (bytes: number): void => onRead?.(done + bytes);
   return slices.map(({ file, range }, position) => ({
     path: file.path,
     read(feed) {
       onFile?.(file.path);
-const task = { readAhead, position };
+      const task = { readAhead, position };
       readSplit({ format, open, file, split: range, onRead: onFileRead, task }, feed);
       done += range.length;
     },
@@ -82,7 +82,8 @@ export function readSplit<T>(
     const result = map({
       start,
       place: file.place,
-      open: (record, context) => openParser(format, file, split, record, { ...context, header, willRead }),
+      open: (record, context) =>
+        openParser(format, file, split, record, { ...context, header, willRead }),
       next() {
         onRead?.(Math.min(at - start, length));
         if (at >= file.size) return null;
@@ -93,7 +94,7 @@ export function readSplit<T>(
       },
       read(range) {
         if (range.start >= start) onRead?.(Math.min(range.start - start, length));
-readAhead?.beforeRead(range);
+        readAhead?.beforeRead(range);
         return readRange(open, file, range);
       },
     });

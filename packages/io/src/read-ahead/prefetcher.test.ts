@@ -34,7 +34,9 @@ test('fetches each range once, and serves any part of it until it is dropped', a
 });
 
 test('repeats a failed request only if its bytes are needed', async () => {
-  const { prefetcher, requests, readText } = createPrefetcher(() => Promise.reject(new Error('reset')));
+  const { prefetcher, requests, readText } = createPrefetcher(() =>
+    Promise.reject(new Error('reset')),
+  );
   prefetcher.prefetch([whole(ONE), whole(TWO)]);
   expect(await readText(ONE)).toBe('fir');
   expect(requests).toEqual(['early', 'early', 'real']);

@@ -84,7 +84,9 @@ export class ReadAhead {
   }
 
   #isSmall({ file, range }: Slice): boolean {
-    return range.length === file.size && file.size <= Math.min(SMALL_FILE_BYTES, this.#window.bytes);
+    return (
+      range.length === file.size && file.size <= Math.min(SMALL_FILE_BYTES, this.#window.bytes)
+    );
   }
 
   #predictFirstReads(slice: Slice): Slice[] {

@@ -13,7 +13,10 @@ export function connectToThread(channel: FileChannel): FileSystem {
 
   return {
     ...callFiles(channel.calls),
-    open: (file, range) => ({...streamedFile(new RemoteFile(client, file), file.size, range), prefetch: client.prefetch}),
+    open: (file, range) => ({
+      ...streamedFile(new RemoteFile(client, file), file.size, range),
+      prefetch: client.prefetch,
+    }),
     create: readOnly,
     createExclusive: readOnly,
     move: readOnly,

@@ -43,7 +43,7 @@ class FileServer {
   }
 
   onMessage(message: ToServer): void {
-if (message.kind === 'prefetch') this.#files.prefetch(message.slices);
+    if (message.kind === 'prefetch') this.#files.prefetch(message.slices);
     if (message.kind === 'request') {
       this.#current = message.id;
       void this.#reply(message.id, message.request);
@@ -53,7 +53,7 @@ if (message.kind === 'prefetch') this.#files.prefetch(message.slices);
 
   close(): void {
     this.#current = -1;
-this.#files.close();
+    this.#files.close();
     this.#port.close();
     this.#resumeWriter();
   }

@@ -31,9 +31,9 @@ export function streamedFile(
       if (position !== at || at === end) {
         const wanted = position === opened.start ? opened.length : 0;
         at = position;
-// A buffer of exactly the range's size shows that the caller wants no more.
-const extra = buffer.length === wanted ? 0 : readAhead;
-end = Math.min(size, position + wanted + extra);
+        // A buffer of exactly the range's size shows that the caller wants no more.
+        const extra = buffer.length === wanted ? 0 : readAhead;
+        end = Math.min(size, position + wanted + extra);
         readAhead *= 2;
         source.request({ start: at, length: end - at });
       }

@@ -30,7 +30,7 @@ export interface Reply {
   readonly status: number;
   readonly isOk: boolean;
   readonly text: string;
-readonly retryAfter?: string | undefined;
+  readonly retryAfter?: string | undefined;
 }
 
 type Exchange = (request: CatalogRequest) => Promise<Reply>;
@@ -41,8 +41,8 @@ const CATALOG_HINT =
 export class RestClient {
   readonly #url: string;
   readonly #environment: Variables;
-readonly #backoff: Backoff;
-readonly #transport: Transport;
+  readonly #backoff: Backoff;
+  readonly #transport: Transport;
   readonly #exchange: Exchange;
   readonly #authorization: Authorization;
   #config: v.InferOutput<typeof Config> | undefined;
@@ -53,8 +53,8 @@ readonly #transport: Transport;
     this.#url = url.href.replace(/\/+$/, '');
     this.#environment = environment;
     this.#backoff = backoff;
-this.#transport = new Transport(TIMEOUT_MS, backoff);
-this.#exchange = exchange ?? createExchange(this.#transport);
+    this.#transport = new Transport(TIMEOUT_MS, backoff);
+    this.#exchange = exchange ?? createExchange(this.#transport);
     this.#authorization = authorizationFor(url, environment, (form) => this.#fetchToken(form));
   }
 
@@ -122,10 +122,10 @@ this.#exchange = exchange ?? createExchange(this.#transport);
     );
   }
 
-/** Closes the connections, and ends any retries. */
-close(): void {
-this.#transport.close();
-}
+  /** Closes the connections, and ends any retries. */
+  close(): void {
+    this.#transport.close();
+  }
 
   async #fetchToken(form: string): Promise<string> {
     const isElsewhere = Boolean(this.#environment['LISPING_CATALOG_TOKEN_URL']);
@@ -187,7 +187,12 @@ function createExchange(transport: Transport): Exchange {
     const headers = { 'user-agent': 'lisping', ...request.headers };
     const response = await transport.send(new URL(request.url), { ...request, headers });
     const status = response.statusCode ?? 0;
-    return { status, isOk: status < 300, text: await readText(response), retryAfter: response.headers['retry-after'] };
+    return {
+      status,
+      isOk: status < 300,
+      text: await readText(response),
+      retryAfter: response.headers['retry-after'],
+    };
   };
 }
 

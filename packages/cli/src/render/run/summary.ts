@@ -266,9 +266,9 @@ function inputTotals(result: JobResult): string[] {
   const { inputRecords, inputFiles: files, skippedPartitions, skippedRecords = 0 } = result;
   const records = inputRecords === null ? 'not counted' : plural(inputRecords, 'record');
   const skipped = [
-...(skippedPartitions === 0 ? [] : [`${plural(skippedPartitions, 'partition')} skipped`]),
-...(skippedRecords === 0 ? [] : [`${plural(skippedRecords, 'record')} skipped`]),
-];
+    ...(skippedPartitions === 0 ? [] : [`${plural(skippedPartitions, 'partition')} skipped`]),
+    ...(skippedRecords === 0 ? [] : [`${plural(skippedRecords, 'record')} skipped`]),
+  ];
   return [records, ...(files === 0 ? [] : [plural(files, 'file')]), ...skipped];
 }
 

@@ -96,7 +96,11 @@ function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<numbe
 }
 
 /** Writes a file to a parser from the start of a split, until the parser is done. */
-function* feed(parser: RecordParser, { start, length, fileSize }: OpenSplit, willRead?: FormatContext['willRead']): RangeReader<void> {
+function* feed(
+  parser: RecordParser,
+  { start, length, fileSize }: OpenSplit,
+  willRead?: FormatContext['willRead'],
+): RangeReader<void> {
   const pieceAt = (at: number): ByteRange => {
     const needed = Math.max(0, start + length - at) + CHUNK_BYTES;
     return { start: at, length: Math.min(needed, PIECE_BYTES, fileSize - at) };

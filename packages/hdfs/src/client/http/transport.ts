@@ -50,7 +50,7 @@ export function openTransport(retry: RetryConfig, tls: TlsOptions): Transport {
       port: server.port,
       ...(server.ownName === undefined ? {} : acceptEitherName(server.ownName, server.host)),
       path: target,
-signal,
+      signal,
       // Clusters with CSRF protection require this header. Its value does not matter.
       headers: { 'X-XSRF-HEADER': 'lisping', ...credentials, ...more },
     });

@@ -17,7 +17,7 @@ export async function* readRange(
   path: string,
   { offset = 0, length, status, speculation }: OpenOptions,
 ): AsyncGenerator<Buffer, void, undefined> {
-const client = speculation === undefined ? shared : forSpeculation(shared, speculation);
+  const client = speculation === undefined ? shared : forSpeculation(shared, speculation);
   const file = status ?? (await statusOf(client, path));
   if (file.kind === 'directory') {
     const hint = `Name a file instead. To list the directory, run \`lisping hdfs ls ${path}\`.`;
