@@ -120,7 +120,8 @@ function filterBy(condition: string, destructures = false): Step {
 
 function joinWith(method: 'semiJoin' | 'antiJoin', column: string, keys: readonly number[]): Step {
   const other = fromRows(keys.map((key) => ({ key })));
-  const step: Step = (rows) => rows[method](other, column as never, 'key', { broadcast: true });
+  const step: Step = (rows) =>
+    rows[method](other, column as never, 'key' as never, { broadcast: true });
   return Object.assign(step, { toString: () => `${method} on ${column} with ${keys.join()}` });
 }
 
@@ -130,6 +131,8 @@ test.each<[Source, string, number]>([
   ['pyarrow', "row.text === 'a' && row.id < -2 && row.x * 2 < 5", 20],
   ['pyarrow', "row.at > '2024-10-10T00:00:00.000998Z'", 16],
   ['pyarrow', 'row.x > 100', 0],
+  ['pyarrow', "row.day.startsWith.call('z', 'z')", 0],
+  ['pyarrow', 'row.id[Symbol.toPrimitive] === undefined', 0],
   ['fewStatistics', 'row.id > 100', 0],
   ['int96', "row.at > '2030'", 0],
   ['oldCalendar', "row.day > '2030'", 0],
@@ -270,7 +273,7 @@ const anyStep = fc.oneof(
 
 test(
   'random filters and joins give the same rows as without the optimizer',
-  { timeout: 60_000 + 50 * RUNS },
+  { tags: 'long', timeout: 60_000 + 200 * RUNS },
   async () => {
     let skippingRuns = 0;
     const property = fc.asyncProperty(

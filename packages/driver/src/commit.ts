@@ -81,7 +81,12 @@ export async function commitOutputs(
   options: CommitOptions,
 ): Promise<Part[]> {
   const files: Part[][] = [];
-  for (const output of outputs) files.push(await commitOutput(output, options));
+  try {
+    for (const output of outputs) files.push(await commitOutput(output, options));
+  } catch (error) {
+    options.signal?.throwIfAborted(); // an interrupt makes an upload give up its retries
+    throw error;
+  }
   return files.flat().sort((a, b) => compareStrings(a.name, b.name));
 }
 

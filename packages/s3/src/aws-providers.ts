@@ -38,6 +38,7 @@ export async function askProviders(
   const profiles = await parseKnownFiles(FILES);
   const name = getProfileName({});
   const region = chooseRegion(profiles[name]?.['region']);
+  const services = profiles[`services.${profiles[name]?.['services']}`];
   const transport = new Transport(IDLE_TIMEOUT_MS, new Backoff());
   // The metadata of an instance or a container does not go through this handler, and so never through a proxy.
   const requestHandler = { handle: (request: SdkRequest) => send(transport, request) };
@@ -53,7 +54,7 @@ export async function askProviders(
       SessionToken: keys.sessionToken,
       Expiration: keys.expiration?.toISOString(),
       region,
-      endpoint: profiles[name]?.['endpoint_url'],
+      endpoint: services?.['s3.endpoint_url'] ?? profiles[name]?.['endpoint_url'],
     };
   } catch (error) {
     throw credentialsError(error, name, profiles);
@@ -80,7 +81,7 @@ function credentialsError(
   const source =
     name in profiles
       ? `from the profile "${name}"`
-      : `in the variables, a profile "${name}" or a role`;
+      : `in the variables or from a role, and there is no profile "${name}"`;
   const loginName = profiles[name]?.['source_profile'] ?? name;
   const login = findLoginCommand(profiles[loginName] ?? {});
   const hint =

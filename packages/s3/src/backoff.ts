@@ -4,7 +4,6 @@
 // The pauses are none, and then about 0.4, 0.8, 1.6, 3.2, 6.4 and 8 s each. A server that has been reached gets enough
 // attempts to outlast a minute's outage. An address that has never accepted a connection is more likely a mistake, and
 // fails within seconds.
-import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const FIRST_PAUSE_MS = 400;
@@ -25,7 +24,7 @@ const SYSTEM_CLOCK: Clock = {
   sleep: (milliseconds, signal) => sleep(milliseconds, undefined, { signal }).catch(() => {}),
 };
 
-export interface FailedAttempt {
+interface FailedAttempt {
   /** The header `Retry-After` of the response: a number of seconds, or a date. */
   readonly retryAfter?: string | undefined;
   /** Receives the length of the pause, unless there is none. */
@@ -38,13 +37,15 @@ export type Pause = (failed: FailedAttempt) => Promise<boolean>;
 /** The retries of all requests to one server. */
 export class Backoff {
   readonly #clock: Clock;
+  readonly #interrupt: AbortSignal | undefined;
   readonly #closing = new AbortController();
   /** `down` follows a request that has given up. The clean-up after that must not wait a minute for each of its own. */
   #server: keyof typeof PATIENCE_MS = 'untried';
 
-  constructor(clock: Clock = SYSTEM_CLOCK) {
+  /** Once `interrupt` has aborted, as at Ctrl-C, requests only get the few attempts that a clean-up needs. */
+  constructor(clock: Clock = SYSTEM_CLOCK, interrupt?: AbortSignal) {
+    this.#interrupt = interrupt;
     this.#clock = clock;
-    setMaxListeners(0, this.#closing.signal); // any number of requests may pause at once
   }
 
   get isUntried(): boolean {
@@ -67,14 +68,19 @@ export class Backoff {
       const now = this.#clock.now();
       const { signal } = this.#closing;
       failingSince ??= now;
-      if (now - failingSince >= PATIENCE_MS[this.#server]) {
+      const isInterrupted = this.#interrupt?.aborted === true;
+      if (now - failingSince >= PATIENCE_MS[isInterrupted ? 'down' : this.#server]) {
         if (!this.isUntried) this.#server = 'down';
         return false;
       }
-      const pauseMs = Math.max(drawPauseMs(++failures), parseRetryAfter(retryAfter, now));
+      const pauseMs = Math.max(
+        drawPauseMs(++failures),
+        isInterrupted ? 0 : parseRetryAfter(retryAfter, now),
+      );
       if (pauseMs > 0 && !signal.aborted) {
         onPause?.(pauseMs);
-        await this.#clock.sleep(pauseMs, signal);
+        const signals = this.#interrupt?.aborted === false ? [signal, this.#interrupt] : [signal];
+        await this.#clock.sleep(pauseMs, AbortSignal.any(signals));
       }
       return !signal.aborted;
     };

@@ -75,6 +75,19 @@ test.each(['20', new Date(20_000).toUTCString()])('obeys Retry-After: %s', async
   expect(clock.now()).toBe(20_000);
 });
 
+test('after an interrupt, or if a proxy cannot reach the address, a request fails within seconds', async () => {
+  const clock = createClock();
+  const address = await listen((_, response) => response.writeHead(502).end());
+  await expect(
+    connect(address, new Backoff(clock, AbortSignal.abort())).send(READ),
+  ).rejects.toThrow('502');
+  vi.stubEnv('http_proxy', `http://${address}`);
+  vi.stubEnv('no_proxy', '127.0.0.1');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(connect('s3.invalid', new Backoff(clock)).send(READ)).rejects.toThrow('502');
+  expect(clock.now()).toBeLessThan(10_000);
+});
+
 test('closing ends a pause', async () => {
   let requests = 0;
   const address = await listen((_, response) => {

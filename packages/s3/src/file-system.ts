@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { errorCode, LispingError, parseJson } from '@lisping/core';
 import { inParallel, splitOrigin, type Content, type FileSystem } from '@lisping/io';
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
+import { Backoff } from './backoff.ts';
 import { Bucket, CONCURRENCY, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
 import { Client } from './client.ts';
 import { DIRECTORY, listDirectory, listSubdirectories, statusOf } from './directories.ts';
@@ -18,6 +19,8 @@ interface ConnectorOptions {
   readonly environment: Variables;
   /** Receives a message for the user before each wait for a retry. */
   readonly onWait: (message: string) => void;
+  /** Aborts when the user interrupts the run, which ends the wait for a server that is down. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -30,6 +33,7 @@ interface ConnectorOptions {
 export function s3Connector({
   environment,
   onWait,
+  signal,
 }: ConnectorOptions): (origin: string, credentials: string | null) => Promise<S3FileSystem> {
   const own = accessFrom(environment);
   return async (origin, credentials) => {
@@ -44,7 +48,7 @@ export function s3Connector({
     const access = async (): Promise<Access> => delegated ?? (await own());
     await access();
     return {
-      ...s3FileSystem(new Bucket(new Client(name, access, onWait))),
+      ...s3FileSystem(new Bucket(new Client(name, access, onWait, new Backoff(undefined, signal)))),
       delegate: async () => JSON.stringify(await access()),
     };
   };

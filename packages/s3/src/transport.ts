@@ -45,14 +45,16 @@ export class Transport {
       // The idle timeout does not cover the wait for a proxy's tunnel, and is too long for an address that may be wrong.
       const connectMs = this.#backoff.isUntried ? FIRST_CONNECT_TIMEOUT_MS : this.#idleTimeoutMs;
       const connectTimer = setTimeout(giveUp, connectMs).unref();
-      const onConnected = (): void => {
+      const onConnected = (socket: Socket): void => {
         clearTimeout(connectTimer);
-        this.#backoff.recordConnection();
+        // A connection to a proxy says nothing about the server, unless it carries TLS through a tunnel.
+        const isTunnel = url.protocol === 'https:' && socket instanceof TLSSocket;
+        if (isTunnel || !('proxy' in agent)) this.#backoff.recordConnection();
       };
-      sent.on('socket', (socket) => whenConnected(socket, onConnected));
-      sent.on('response', ({ statusCode = 0 }) => {
+      sent.on('socket', (socket) => whenConnected(socket, () => onConnected(socket)));
+      sent.on('response', (response) => {
         clearTimeout(connectTimer);
-        if (statusCode < 500 && statusCode !== 429) this.#backoff.recordSuccess();
+        this.#record(response);
       });
       sent.on('timeout', giveUp).on('close', () => clearTimeout(connectTimer));
       sent.end(body);
@@ -62,6 +64,12 @@ export class Transport {
   close(): void {
     this.#backoff.close();
     for (const agent of this.#agentsByOrigin.values()) agent.destroy();
+  }
+
+  #record({ statusCode = 0, headers }: IncomingMessage): void {
+    const isFromProxy = statusCode === 502 || statusCode === 504 || 'x-squid-error' in headers;
+    if (statusCode < 500 && statusCode !== 429) this.#backoff.recordSuccess();
+    else if (!isFromProxy) this.#backoff.recordConnection();
   }
 
   async #addAgent(url: URL): Promise<http.Agent> {

@@ -4,7 +4,7 @@
 // `=== 'a'`, but behaves there like every value except 'a', so the filter is also tried with that constant. For
 // `(row) => row.day >= from && row.shop === 'a' && isLate(row.at)`, the result has `day`, and `shop` with 'a'.
 import type { ComparedColumn, Constant } from '@lisping/core';
-import type { BinaryExpression, Node } from 'estree';
+import type { BinaryExpression, MemberExpression, Node } from 'estree';
 import { isOpaque } from './bindings.ts';
 import { nameOf } from './comparisons.ts';
 import { findConstant, toConstant } from './constants.ts';
@@ -15,9 +15,13 @@ const ORDERINGS = ['<', '<=', '>', '>='];
 const ARITHMETIC = ['+', '-', '*', '/', '%', '**'];
 const STRICT_EQUALITIES = ['===', '!=='];
 const LOOSE_EQUALITIES = ['==', '!='];
+const STAND_IN_METHODS = ['slice', 'startsWith'];
 const FALSY = [null, false, 0, 0n, Number.NaN, ''].flatMap((value) => toConstant(value) ?? []);
 
-/** What a filter does with a value. An `outer variable` is tested with `===`, and declared outside the parsed text. */
+/**
+ * What a filter does with a value. A `comparison` is any use that a stand-in and the `constants` cover together.
+ * An `outer variable` is tested with `===`, and declared outside the parsed text.
+ */
 type Effect =
   | { readonly kind: 'comparison'; readonly constants: readonly Constant[] }
   | { readonly kind: 'arithmetic' | 'outer variable' | 'other' };
@@ -101,9 +105,19 @@ function findUses(row: Node, script: Script, parents: ReadonlyMap<Node, Node>): 
 function classifyUse(value: Node, filter: Filter): Effect {
   const parent = filter.parents.get(value);
   if (parent?.type === 'MemberExpression' && parent.object === value)
-    return { kind: 'comparison', constants: parent.optional ? [{ type: 'nullish' }] : [] };
+    return classifyMember(parent, filter);
   if (parent?.type === 'BinaryExpression') return classifyOperand(value, parent, filter.script);
   return isCondition(value, filter) ? { kind: 'comparison', constants: FALSY } : { kind: 'other' };
+}
+
+/** A stand-in aborts the filter at any property but its own methods. Those are right only if they are called on it. */
+function classifyMember(member: MemberExpression, { parents }: Filter): Effect {
+  const name = nameOf(member);
+  const parent = parents.get(member);
+  const isCalled = parent?.type === 'CallExpression' && parent.callee === member;
+  if (name === undefined || (STAND_IN_METHODS.includes(name) && !isCalled))
+    return { kind: 'other' };
+  return { kind: 'comparison', constants: member.optional ? [{ type: 'nullish' }] : [] };
 }
 
 function classifyOperand(

@@ -34,10 +34,11 @@ export function fileSystemSettings(
   };
 }
 
-/** Returns a function that opens the file system for a URL's origin. `onWait` receives a message before each retry. */
+/** Returns a function that opens the file system for a URL's origin. `onWait` receives a message before each retry, and `signal` cuts retries short. */
 export function connector(
   settings: FileSystemSettings,
   onWait: (message: string) => void,
+  signal?: AbortSignal,
 ): Connect {
   const environment = { ...process.env };
   let hdfs: Promise<Connect> | undefined;
@@ -50,7 +51,9 @@ export function connector(
         catalogFileSystem(environment),
       ));
     if (scheme === 's3') {
-      s3 ??= import('@lisping/s3').then(({ s3Connector }) => s3Connector({ environment, onWait }));
+      s3 ??= import('@lisping/s3').then(({ s3Connector }) =>
+        s3Connector({ environment, onWait, signal }),
+      );
       return await (
         await s3
       )(origin, credentials);

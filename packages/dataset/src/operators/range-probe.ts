@@ -57,6 +57,7 @@ export function probeRanges(
     chosen.clear();
     const outcome = probe.call(f, row);
     if (outcome !== 'rejects') return outcome;
+    // A filter that rejects without reading a column decides by something else, which may change.
     if (chosen.size === 0 || choices.areTooMany) return 'unknown';
   } while (choices.advance());
   return 'rejects';

@@ -36,9 +36,11 @@ export function assertViaServesS3(via: Via | null): void {
 export function lazyS3(
   environment: NodeJS.ProcessEnv,
   onWait: (message: string) => void,
+  signal: AbortSignal,
 ): (origin: string) => Promise<S3FileSystem> {
   const buckets = new Map<string, Promise<S3FileSystem>>();
-  const load = async () => (await import('@lisping/s3')).s3Connector({ environment, onWait });
+  const load = async () =>
+    (await import('@lisping/s3')).s3Connector({ environment, onWait, signal });
   let connector: ReturnType<typeof load> | undefined;
   return (origin) => {
     if (!buckets.has(origin))
