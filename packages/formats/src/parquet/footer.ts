@@ -7,6 +7,8 @@ import { hyparquet } from '../libraries.ts';
 const TAIL_BYTES = 32 * 1024;
 /** The footer's length and the magic number. */
 const TRAILER_BYTES = 8;
+/** A parsed footer takes many times its bytes, so a longer one is not kept. */
+const CACHED_BYTES_MAX = 1024 * 1024;
 /** Keeps the bounds of days and times as they are stored. The library would round them to Dates. */
 const EXACT_TIMES = {
   dateFromDays: BigInt,
@@ -56,8 +58,21 @@ export function* readFooterBytes(size: number): RangeReader<Uint8Array> {
   return length > tail.length ? yield last(length) : tail.subarray(-length);
 }
 
+/** The planner and each task of a file need its footer, and parsing it can cost more than the rows that a filter leaves. */
+let lastParsed:
+  { readonly size: number; readonly bytes: Buffer; readonly footer: Footer } | undefined;
+
 export function* readFooter(size: number): RangeReader<Footer> {
   const tail = yield* readFooterBytes(size);
+  if (tail.length > CACHED_BYTES_MAX) return parseFooter(tail, size);
+  if (lastParsed?.size !== size || !lastParsed.bytes.equals(tail)) {
+    const copy = new Uint8Array(tail);
+    lastParsed = { size, bytes: Buffer.from(copy.buffer), footer: parseFooter(copy, size) };
+  }
+  return lastParsed.footer;
+}
+
+function parseFooter(tail: Uint8Array, size: number): Footer {
   const { length } = tail;
   const metadata = hyparquet().parquetMetadata(tail, { geoparquet: false, parsers: EXACT_TIMES });
   const columns = hyparquet().parquetSchema(metadata).children;
