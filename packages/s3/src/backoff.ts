@@ -10,7 +10,7 @@ const FIRST_PAUSE_MS = 400;
 const PAUSE_MAX_MS = 8000;
 const RETRY_AFTER_MAX_MS = 60_000;
 /** No pause starts once a request has been failing for this long. */
-const PATIENCE_MS = { untried: 2000, reached: 65_000, down: 2000 } as const;
+const RETRY_TIMEOUT_MS = { untried: 2000, reached: 65_000, down: 2000 } as const;
 
 export interface Clock {
   /** In milliseconds since 1970. */
@@ -40,7 +40,7 @@ export class Backoff {
   readonly #interrupt: AbortSignal | undefined;
   readonly #closing = new AbortController();
   /** `down` follows a request that has given up. The clean-up after that must not wait a minute for each of its own. */
-  #server: keyof typeof PATIENCE_MS = 'untried';
+  #server: keyof typeof RETRY_TIMEOUT_MS = 'untried';
 
   /** Once `interrupt` has aborted, as at Ctrl-C, requests only get the few attempts that a clean-up needs. */
   constructor(clock: Clock = SYSTEM_CLOCK, interrupt?: AbortSignal) {
@@ -69,7 +69,7 @@ export class Backoff {
       const { signal } = this.#closing;
       failingSince ??= now;
       const isInterrupted = this.#interrupt?.aborted === true;
-      if (now - failingSince >= PATIENCE_MS[isInterrupted ? 'down' : this.#server]) {
+      if (now - failingSince >= RETRY_TIMEOUT_MS[isInterrupted ? 'down' : this.#server]) {
         if (!this.isUntried) this.#server = 'down';
         return false;
       }

@@ -81,7 +81,7 @@ export class Transport {
   }
 }
 
-/** With TLS, a connection counts only after the handshake, since waiting does not mend a certificate. */
+/** With TLS, a connection counts only after the handshake, since waiting does not fix a certificate. */
 function whenConnected(socket: Socket, callback: () => void): void {
   if (socket instanceof TLSSocket && !socket.getPeerFinished())
     socket.once('secureConnect', callback);

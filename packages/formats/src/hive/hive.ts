@@ -85,9 +85,9 @@ function parseSchema(options: Partial<SchemaOptions>): Column[] {
 function assertDistinctNames(fields: readonly Field[]): void {
   const paths = new Map<string, string>();
   for (const field of fields) {
-    const twin = paths.get(field.path.toLowerCase());
-    if (twin !== undefined) {
-      const problem = `"${twin}" and "${field.path}" are one name to Hive, which ignores case`;
+    const other = paths.get(field.path.toLowerCase());
+    if (other !== undefined) {
+      const problem = `"${other}" and "${field.path}" are one name to Hive, which ignores case`;
       throw optionError('hive', problem, 'Remove or rename one of them.');
     }
     paths.set(field.path.toLowerCase(), field.path);
