@@ -63,6 +63,13 @@ test.each([
   expect(compare(parquet({ schema }), load('nested.parquet'))).toMatch(expected);
 });
 
+test('hive() does not fit a file from another zone', () => {
+  const inZone = (timeZone: string) => hive({ schema: { at: 'datetime' }, timeZone });
+  const file = writeFile(inZone('America/New_York'), [{ at: '2016-01-15T23:30:00.000000' }]);
+  expect(compare(inZone('US/Eastern'), file)).toBe('fits');
+  expect(compare(inZone('Asia/Tokyo'), file)).toContain("timeZone: 'America/New_York'");
+});
+
 test('parquet() fits days unless the file has Julian ones', () => {
   const options = { schema: { a: 'day' } } as const;
   const compareWith = (writer: OutputFormat<never>, a: string): string =>

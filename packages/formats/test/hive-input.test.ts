@@ -127,6 +127,11 @@ describe('times', () => {
     );
   });
 
+  test.each(['avro', 'orc', 'parquet'])('a time in %s is no string', (extension) => {
+    const format = hive({ schema: { seen: 'string?' }, timeZone });
+    expect(() => read(format, load(`flat.${extension}`))).toThrow(failure('FORMAT', /TIMESTAMP/));
+  });
+
   test("Impala's INT96 is not converted", () => {
     const file = load('flat.parquet');
     file.write('impala 2.9', file.indexOf('parquet-mr'));

@@ -38,6 +38,8 @@ export type FileSchema =
       readonly columns: DeclaredColumns;
       /** Present for `hive()`, which stores decimals, days and times as Hive does. */
       readonly dialect?: 'hive';
+      /** The zone from which `hive()` converts a `datetime` to UTC. */
+      readonly timeZone?: string | undefined;
     }
   | { readonly format: 'jsonLines'; readonly columns: DeclaredColumns | null }
   | {

@@ -9,8 +9,10 @@ const ZERO = 0x30;
 const POINT = 0x2e;
 const MINUS = 0x2d;
 /** Up to this many digits, they and a power of ten are exact, so their quotient is rounded once. */
-const EXACT_DIGITS = 15;
-const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS + 1 }, (_, n) => Number(`1e${n}`));
+export const EXACT_DIGITS = 15;
+export const POWERS_OF_TEN: readonly number[] = Array.from({ length: EXACT_DIGITS + 1 }, (_, n) =>
+  Number(`1e${n}`),
+);
 const DAY_SLOTS = 2 ** 14;
 
 /** Returns what `fromText` would, or else undefined. It accepts only a field that starts with a digit. */

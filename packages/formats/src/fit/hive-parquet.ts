@@ -3,6 +3,8 @@
 // For example, Hive stores a `decimal(9,2)` as bytes, and throws at the INT32 that `parquet()` writes for it.
 import type { SchemaElement } from 'hyparquet';
 import { FIRST_GREGORIAN_DAY } from '../legacy-time/hybrid-calendar.ts';
+import { WRITER_ZONE_KEY } from '../legacy-time/stored-time.ts';
+import { haveSameOffsets } from '../legacy-time/time-zone.ts';
 import { leavesOf, type Chunk, type Footer } from '../parquet/footer.ts';
 import { HIVE_ROOT_NAME } from '../parquet/stored-times.ts';
 import { kindOf } from '../parquet/values.ts';
@@ -63,6 +65,23 @@ function hasJulianDay({ meta }: Chunk): boolean {
   const least = meta.statistics?.min_value ?? meta.statistics?.min;
   const days = least instanceof Date ? least.getTime() / DAY_MS : Number(least);
   return days < FIRST_GREGORIAN_DAY;
+}
+
+/** Checks the zone of `hive()` against the one that a file names. Hive 2 and Spark show all files in one zone. */
+export function findOtherZone(
+  { writer }: Footer,
+  columns: readonly Field[],
+  timeZone: string | undefined,
+): Misfit | undefined {
+  const stored = writer.properties.get(WRITER_ZONE_KEY);
+  const hasDatetime = columns.flatMap(scalarsOf).some(({ type }) => type.name === 'datetime');
+  if (!hasDatetime || stored === undefined || timeZone === undefined) return undefined;
+  if (haveSameOffsets(stored, timeZone)) return undefined;
+  return {
+    kind: 'type',
+    problem: `has times from the zone ${stored}, and the output from ${timeZone}`,
+    remedy: `Write the output with \`timeZone: '${stored}'\`, unless that is not the zone of Hive's servers.`,
+  };
 }
 
 /** Checks the order of an output's columns, if Impala wrote the file. By default, Impala finds a column by its position. */

@@ -57,9 +57,13 @@ export function* compareWithFile(
   if (nonText !== undefined && READ_ONLY_FORMATS.some((format) => format.test(signature)))
     return { ...otherFormat(nonText, written), remedy: LOAD_THROUGH_HIVE };
   if (schema.format === 'parquet') {
-    const { columns, dialect } = schema;
+    const { columns, dialect, timeZone } = schema;
     if (PARQUET.test(signature))
-      return yield* compareParquet(file.size, parseColumns(columns), { ...comparison, dialect });
+      return yield* compareParquet(file.size, parseColumns(columns), {
+        ...comparison,
+        dialect,
+        timeZone,
+      });
     const misfit = otherFormat(nonText ?? 'text', written);
     return dialect === 'hive' ? { ...misfit, remedy: WRITE_HIVE_TEXT } : misfit;
   }

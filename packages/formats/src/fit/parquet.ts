@@ -5,7 +5,7 @@ import { describeLeaf, sizedKindOf } from '../parquet/describe.ts';
 import { readFooter, type Footer } from '../parquet/footer.ts';
 import { kindOf, shapeOf } from '../parquet/values.ts';
 import type { Field } from '../types/column-type.ts';
-import { findMovedForImpala, findUnreadableByHive } from './hive-parquet.ts';
+import { findMovedForImpala, findOtherZone, findUnreadableByHive } from './hive-parquet.ts';
 import {
   findRequired,
   missingColumn,
@@ -28,6 +28,7 @@ export type ParquetSchema = Extract<FileSchema, { format: 'parquet' }>;
 
 interface ParquetComparison extends Comparison {
   readonly dialect: ParquetSchema['dialect'];
+  readonly timeZone?: string | undefined;
 }
 
 export function* compareParquet(
@@ -41,7 +42,11 @@ export function* compareParquet(
     (node) => !comparison.inPath.some((name) => hasName(node, name, comparison)),
   );
   const misfit = compareFields(inFile, columns, '', comparison);
-  if (comparison.dialect === 'hive') return misfit ?? findMovedForImpala(footer, columns) ?? 'fits';
+  if (comparison.dialect === 'hive') {
+    const otherZone =
+      comparison.fate === 'kept' ? findOtherZone(footer, columns, comparison.timeZone) : undefined;
+    return misfit ?? otherZone ?? findMovedForImpala(footer, columns) ?? 'fits';
+  }
   // The advice to use hive() comes first, since hive() also fits more names and types.
   return findUnreadableByHive(footer, columns) ?? misfit ?? 'fits';
 }

@@ -15,7 +15,7 @@ import {
   listStoredColumns,
   type StoredColumns,
 } from './stored-columns.ts';
-import { isInstant, localTimeError, missingZoneError } from './times.ts';
+import { assertNotString, isInstant, localTimeError, missingZoneError } from './times.ts';
 
 export function createOrcDialect({ schema, columns, timeZone }: HiveRead): OrcDialect {
   return {
@@ -88,6 +88,7 @@ function respellFields(
 
 function respell(type: OrcType, declared: Field | undefined, file: string): OrcType {
   if (declared === undefined) return type;
+  if (type.kind === 'timestamp') assertNotString(file, declared);
   if (type.kind === 'timestamp' && isInstant(declared)) throw localTimeError(file, declared);
   if (type.kind === 'struct')
     return { ...type, fields: respellFields(type.fields, declaredParts(declared, 'struct'), file) };

@@ -6,7 +6,7 @@ import type { OutputFormat } from '@lisping/core';
 import { WRITER_ZONE_KEY } from '../legacy-time/stored-time.ts';
 import { optionError } from '../options.ts';
 import { HIVE_ROOT_NAME } from '../parquet/stored-times.ts';
-import { STANDARD_DIALECT, type WriterDialect } from '../parquet/writer-dialect.ts';
+import { PARQUET_WRITER_DIALECT, type WriterDialect } from '../parquet/writer-dialect.ts';
 import { parquetOutput } from '../parquet/writer.ts';
 import { outputOf, type Column } from '../schema/schema.ts';
 import { childrenOf, isScalar, type Field, type ScalarType } from '../types/column-type.ts';
@@ -42,7 +42,7 @@ function createDialect(timeZone: string | undefined): WriterDialect {
     name: 'hive',
     version: 1,
     // Hive converts an INT96 from UTC only if the writer's name starts with `parquet-mr`.
-    createdBy: `parquet-mr-compatible ${STANDARD_DIALECT.createdBy} (build hive)`,
+    createdBy: `parquet-mr-compatible ${PARQUET_WRITER_DIALECT.createdBy} (build hive)`,
     rootName: HIVE_ROOT_NAME,
     properties: {
       'writer.date.proleptic': 'false',

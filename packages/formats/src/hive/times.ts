@@ -19,6 +19,7 @@ export function createTimeRule(timeZone: string | undefined): TimeRule {
     const stored: StoredTime =
       found.calendar === 'unmarked' ? { ...found, calendar: 'hybrid' } : found;
     if (declared === undefined || stored.kind === 'day') return correctCalendar(stored, declared);
+    assertNotString(stored.file, declared);
     if (stored.kind === 'local' && isInstant(declared)) throw localTimeError(stored.file, declared);
     if (stored.kind === 'local' || isInstant(declared)) return correctCalendar(stored, declared);
     const zoneName = stored.properties.get(WRITER_ZONE_KEY) ?? timeZone;
@@ -31,6 +32,18 @@ function createToLocal(stored: StoredTime, zoneName: string): AdjustTime {
   const zone = resolveStoredZone(zoneName, chooseZoneRules(stored));
   if (stored.calendar === 'gregorian') return (instant) => zone.toLocal(instant);
   return (instant) => fromHybridTime(zone.toLocal(instant));
+}
+
+/** Refuses to read a stored time as a string, which would end in Z although the time is local. */
+export function assertNotString(file: string, { path, type }: Field): void {
+  if (type.name !== 'string') return;
+  throw new LispingError(
+    'LISPING_E_FORMAT',
+    `Column "${path}" is declared as a string, but ${file} stores it as a TIMESTAMP`,
+    {
+      hint: "Declare it as 'datetime?'. If it has nanoseconds, first copy the table in Hive, with `CAST(… AS STRING)` for this column.",
+    },
+  );
 }
 
 export function isInstant({ type }: Field): boolean {

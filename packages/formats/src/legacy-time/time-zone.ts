@@ -44,6 +44,13 @@ export function findTimeZone(name: string, rules: ZoneRules): TimeZone | undefin
   return createZone((instant) => (instant < START_OF_1900 ? standard : offsetAt(instant)));
 }
 
+/** Returns true if two zones agree in a recent winter and summer, as `US/Eastern` and `America/New_York` do. */
+export function haveSameOffsets(a: string, b: string): boolean {
+  const first = findTimeZone(a, 'java.time');
+  const second = findTimeZone(b, 'java.time');
+  return [JANUARY_2025, JULY_2025].every((time) => first?.toLocal(time) === second?.toLocal(time));
+}
+
 function createZone(offsetAt: OffsetAt): TimeZone {
   const toLocal = (instant: number): number => instant + offsetAt(instant);
   return {

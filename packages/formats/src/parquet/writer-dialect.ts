@@ -20,7 +20,7 @@ export interface WriterDialect {
   storageOf(leaf: Field<ScalarType>): Storage;
 }
 
-export const STANDARD_DIALECT: WriterDialect = {
+export const PARQUET_WRITER_DIALECT: WriterDialect = {
   name: 'parquet',
   version: 2,
   createdBy: 'lisping version 1',

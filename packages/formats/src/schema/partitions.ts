@@ -20,7 +20,8 @@ import { DATE, DATETIME, TIMESTAMP } from '../types/times.ts';
 import { lookUpName, type ColumnName } from './names.ts';
 import { createFieldWriter } from './write-row.ts';
 
-const NULL = '__HIVE_DEFAULT_PARTITION__';
+/** The value that stands for null, in a directory and in the metastore. */
+export const DEFAULT_PARTITION = '__HIVE_DEFAULT_PARTITION__';
 // The characters that Hive's FileUtils.escapePathName escapes.
 // oxlint-disable-next-line no-control-regex
 const SPECIAL = /[\0-\x1f"#%'*/:=?\\\x7f{[\]^]/g;
@@ -121,7 +122,10 @@ export function parsePartitionValue(column: Field, text: string | null): unknown
 export function parsePartitionName(name: string): { column: string; value: string | null } | null {
   const [, column, text] = /^([^=]+)=(.*)$/s.exec(name) ?? [];
   if (column === undefined || text === undefined) return null;
-  return { column: unescape(column), value: text === NULL || text === '' ? null : unescape(text) };
+  return {
+    column: unescape(column),
+    value: text === DEFAULT_PARTITION || text === '' ? null : unescape(text),
+  };
 }
 
 /**
@@ -197,8 +201,9 @@ function fieldOf(column: PartitionColumn | undefined): Field<ScalarType> | undef
 }
 
 function nameOf(column: string, text: string | null): string {
-  if (text === NULL) return `${escapePathName(column)}=%5F${NULL.slice(1)}`;
-  const name = `${escapePathName(column)}=${text === null ? NULL : escapePathName(text)}`;
+  if (text === DEFAULT_PARTITION)
+    return `${escapePathName(column)}=%5F${DEFAULT_PARTITION.slice(1)}`;
+  const name = `${escapePathName(column)}=${text === null ? DEFAULT_PARTITION : escapePathName(text)}`;
   return name.replace(/\._COPYING_$/, '._COPYING%5F'); // readers would skip an unfinished upload
 }
 

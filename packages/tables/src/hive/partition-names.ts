@@ -1,8 +1,5 @@
 // The names by which a metastore knows partitions. They are spelled like directories, wherever the files really are.
-import { parsePartitionName } from '@lisping/formats/partitions';
-
-/** The value that stands for null. */
-export const DEFAULT_PARTITION = '__HIVE_DEFAULT_PARTITION__';
+import { DEFAULT_PARTITION, parsePartitionName } from '@lisping/formats/partitions';
 
 /** Returns the values of a partition as the metastore has them: `['2026', 'a/b']` for `year=2026/shop=a%2Fb`. */
 export function parsePartitionValues(name: string): string[] {

@@ -11,6 +11,7 @@ import {
   type TableFile,
   type Warning,
 } from '@lisping/core';
+import { DEFAULT_PARTITION } from '@lisping/formats/partitions';
 import { createLengthEnforcer } from '@lisping/formats/tables';
 import {
   requestAll,
@@ -22,7 +23,7 @@ import {
 import { resolveUrl } from '../metadata/files.ts';
 import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
 import { describePartition, rootPathOf, type FileFilter, type TableFiles } from '../table.ts';
-import { DEFAULT_PARTITION, parsePartitionValues } from './partition-names.ts';
+import { parsePartitionValues } from './partition-names.ts';
 import { identifyFormat, parseTextLayout } from './storage.ts';
 import { createRefuse, type HiveTable } from './table.ts';
 

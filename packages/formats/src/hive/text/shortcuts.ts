@@ -1,6 +1,7 @@
 // Reads the forms that Hive itself writes, such as `12.50`, straight from a line. scalars.ts defines what a field
 // means, and reads all other forms. A shortcut saves its regular expressions, and the detour through a stored value.
 import { fromUnscaled, type TextLayout } from '@lisping/core';
+import { EXACT_DIGITS, POWERS_OF_TEN } from '../../csv/shortcuts.ts';
 import type { ScalarType } from '../../types/column-type.ts';
 import { DAY_LENGTH, parseDay } from '../../types/time-text.ts';
 import { dayAt, DATETIME } from '../../types/times.ts';
@@ -11,9 +12,6 @@ export type Shortcut = (line: string, start: number, end: number) => unknown;
 const MINUS = 0x2d;
 const POINT = 0x2e;
 const ZERO = 0x30;
-/** Up to this many digits, they and a power of ten are exact, so their quotient is rounded once. */
-const EXACT_DIGITS = 15;
-const POWERS_OF_TEN = Array.from({ length: EXACT_DIGITS + 1 }, (_, n) => Number(`1e${n}`));
 const PLAIN_TIME = /^\d{4}-\d\d-\d\d [0-2]\d:\d\d:\d\d(?:\.\d{1,6})?$/;
 
 /** The largest value of each type of integers that a shortcut reads. */

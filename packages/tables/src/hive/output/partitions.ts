@@ -4,7 +4,7 @@
 // For example, the metastore has `year=2026/month=01` and `year=2026/month=02`. A run with `--overwrite-partitions
 // year=2026` writes the months 2 and 3. It registers `month=02` again, adds `month=3`, and drops `month=01`.
 import { compareStrings, InvalidValueError, isLispingError, LispingError } from '@lisping/core';
-import { parsePartitionName } from '@lisping/formats/partitions';
+import { DEFAULT_PARTITION, parsePartitionName } from '@lisping/formats/partitions';
 import { createLengthEnforcer, findLimit } from '@lisping/formats/tables';
 import {
   childOf,
@@ -18,7 +18,7 @@ import {
   type WriteMode,
 } from '@lisping/io';
 import { resolveUrl } from '../../metadata/files.ts';
-import { DEFAULT_PARTITION, parsePartitionValues } from '../partition-names.ts';
+import { parsePartitionValues } from '../partition-names.ts';
 import type { OpenTable } from './open.ts';
 import type { Registration } from './registration.ts';
 
@@ -164,9 +164,9 @@ export class LoadedPartitions {
       return JSON.stringify(values.map((value, at) => enforcers[at]?.(value) ?? value));
     };
     const padded = new Set(written.map(pad));
-    const twin = kept.find((name) => padded.has(pad(name)));
-    if (twin === undefined) return;
-    const message = `The Hive table ${location} has the partition "${twin}", which the run writes with other padding`;
+    const duplicate = kept.find((name) => padded.has(pad(name)));
+    if (duplicate === undefined) return;
+    const message = `The Hive table ${location} has the partition "${duplicate}", which the run writes with other padding`;
     throw new LispingError('LISPING_E_TABLE_MISMATCH', message, {
       hint: 'The table is unchanged. To replace the rows of that partition, spell its value alike, with trimEnd() or padEnd().',
     });
