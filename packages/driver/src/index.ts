@@ -85,3 +85,4 @@ export {
 export { openOutput, type OutputPlan, type OutputTarget } from './output-target.ts';
 export type { PassOperator } from './pass-operators.ts';
 export type { OperatorSummary } from './operator-rows.ts';
+export type { Compaction } from '@lisping/tables';

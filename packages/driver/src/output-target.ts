@@ -25,7 +25,7 @@ import {
   type TableCommits,
   type WriteMode,
 } from '@lisping/io';
-import type { TableOutput, TableOutputOptions } from '@lisping/tables';
+import type { Compaction, TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from './input-request.ts';
 import type { ResolvedInputs } from './inputs.ts';
 import { assertDirectoryFitsMode, readsDirectory } from './old-rows/directory.ts';
@@ -63,6 +63,8 @@ export interface OutputPlan {
   readonly update?: UpdateSummary;
   /** Present if an update rewrites only these files, and keeps the table's others. */
   readonly changedFiles?: ChangedFiles;
+  /** Present if the output decides the files of each map task, as a compaction does. */
+  readonly taskFiles?: Compaction['groups'];
   /** Present if the same command has committed to a Hive table, and then failed. Call it instead of running a pass. */
   readonly completeEarlierRun?: (() => Promise<TableCommits>) | undefined;
   /** Creates the committer that publishes the output. A resumed run passes the `runId` of the run that it continues. */
@@ -75,6 +77,7 @@ interface OpenOptions
     Omit<CommitterOptions, 'mode'>,
     Pick<TableOutputOptions, 'mode' | 'addColumns' | 'environment'> {
   readonly settings: RunSettings;
+  readonly compaction?: Compaction | undefined;
   /** The hash of the job file's code, if the program has a file. */
   readonly programHash?: string | undefined;
   /** Called if a plain directory cannot be opened, so that the caller can throw its own error instead. */
@@ -94,7 +97,8 @@ export async function openOutput(
   program: ProgramOutline,
   options: OpenOptions,
 ): Promise<OutputTarget> {
-  const { mode } = options;
+  const { mode, compaction } = options;
+  if (compaction !== undefined) return openCompaction(compaction);
   const hasMembers = outputLayouts(program.passes).some(({ directory }) => directory !== '');
   if (mode.kind === 'update' && hasMembers) throw updateOfMembersError();
   await assertNoVersion(files, location);
@@ -146,6 +150,25 @@ interface OutputContext {
 
 interface PlanContext extends OutputContext {
   readonly inputs: ResolvedInputs;
+}
+
+/** A compaction is planned before its run, since the program is generated from the table's schema. */
+function openCompaction({ root, target, groups, committer }: Compaction): OutputTarget {
+  return {
+    kind: 'lake table',
+    newLakeTables: [],
+    mode: { kind: 'update' },
+    duplicate: null,
+    plan: async (inputs) => ({
+      root,
+      targets: { '': target },
+      tableRoots: [root],
+      warnings: [],
+      rewrittenInputs: [...inputs.files.keys()],
+      taskFiles: groups,
+      createCommitter: () => committer,
+    }),
+  };
 }
 
 /** Returns true if the program has `outputs()`, and each member is to be a lake table. */

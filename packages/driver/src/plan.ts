@@ -18,7 +18,15 @@ import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from './program.ts';
 import type { RunSettings } from './settings.ts';
 import { reducesFor, type OutputSizer } from './sizes.ts';
-import { bytesOf, planMapTasks, planWholeFiles, usefulSlots, type Capacity } from './splits.ts';
+import {
+  bytesOf,
+  planFileGroups,
+  planMapTasks,
+  planWholeFiles,
+  usefulSlots,
+  type Capacity,
+  type MapTasks,
+} from './splits.ts';
 
 /** What the user asked for. It is the same for all passes. */
 export interface PlanRequest extends Pick<PassPlan, 'environment' | 'limit'> {
@@ -112,12 +120,16 @@ export async function planPass(
   const isRewritten = ({ origin }: InputOutline): boolean =>
     request.output?.rewrittenInputs.some((name) => name === origin?.input) ?? false;
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
-  const maps = readsOnlyStart
-    ? planWholeFiles(outline, allFiles)
-    : await planMapTasks(program, outline, allFiles, settings.splitBytes, {
-        capacity,
-        tentativeInputs,
-      });
+  const planMaps = async (): Promise<MapTasks> => {
+    const taskFiles = request.output?.taskFiles;
+    if (taskFiles !== undefined) return planFileGroups(taskFiles);
+    if (readsOnlyStart) return planWholeFiles(outline, allFiles);
+    return await planMapTasks(program, outline, allFiles, settings.splitBytes, {
+      capacity,
+      tentativeInputs,
+    });
+  };
+  const maps = await planMaps();
 
   const wanted = isOutput ? (settings.parts ?? settings.reduces) : settings.reduces;
   // After a broadcast, `orderingStandIn` writes the output in place of the join's own pass. The number of parts must

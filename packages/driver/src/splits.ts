@@ -18,11 +18,13 @@ import {
   type PassOutline,
 } from '@lisping/core';
 import { isRowFile } from '@lisping/formats';
+import type { FileRef } from '@lisping/io';
 import type { Engine, PassPlan } from './engine.ts';
 import type { Program } from './program.ts';
 import { isRemote } from './tentative.ts';
 
 type PassFile = PassPlan['files'][number];
+export type MapTasks = Pick<PassPlan, 'files' | 'splits' | 'splitBytes' | 'isTentative'>;
 
 /** The properties of an engine that determine how many tasks it can use. */
 export type Capacity = Pick<Engine, 'parallelism' | 'taskBytesMin'>;
@@ -63,7 +65,7 @@ export async function planMapTasks(
     capacity,
     tentativeInputs,
   }: { readonly capacity: Capacity } & Pick<CsvSplitting, 'tentativeInputs'>,
-): Promise<Pick<PassPlan, 'files' | 'splits' | 'splitBytes' | 'isTentative'>> {
+): Promise<MapTasks> {
   if (!outline.independentOfSplits) {
     const splits = await divide(program, outline, allFiles, requested, UNDIVIDED);
     return { files: allFiles, splits, splitBytes: requested };
@@ -95,13 +97,20 @@ export async function planMapTasks(
  * Packs whole files into splits, in input order, without opening any file. It is for a preview, in which a pass may
  * read only the start of its input.
  */
-export function planWholeFiles(
-  outline: PassOutline,
-  allFiles: readonly PassFile[],
-): Pick<PassPlan, 'files' | 'splits' | 'splitBytes'> {
+export function planWholeFiles(outline: PassOutline, allFiles: readonly PassFile[]): MapTasks {
   const files = withoutEmptyParts(allFiles, outline.inputs);
   const ranges = planSplits(files, null, () => false);
   const splits = packSplits(ranges, files, { taskBytes: BLOCK_BYTES_DEFAULT, keepsOrder: true });
+  return { files, splits, splitBytes: null };
+}
+
+/** Plans one split for each group of whole files, in a pass with a single input. */
+export function planFileGroups(groups: readonly (readonly FileRef[])[]): MapTasks {
+  const files = groups.flat().map((file) => ({ ...file, input: 0 }));
+  const ranges = files.map(({ size }, file) => ({ file, start: 0, length: size }));
+  const splits = groups.flatMap((group) =>
+    packSplits(ranges.splice(0, group.length), files, { taskBytes: Infinity, keepsOrder: true }),
+  );
   return { files, splits, splitBytes: null };
 }
 

@@ -20,6 +20,7 @@ import { RunCommand } from './run.ts';
 import { SimCommand } from './sim.ts';
 import { StatusCommand } from './status.ts';
 import { SubmitCommand } from './submit.ts';
+import { CompactCommand } from './table/compact.ts';
 import { HistoryCommand } from './table/history.ts';
 import { RestoreCommand } from './table/restore.ts';
 import { VacuumCommand } from './table/vacuum.ts';
@@ -35,6 +36,7 @@ export const COMMANDS = {
   run: RunCommand,
   'table:history': HistoryCommand,
   'table:restore': RestoreCommand,
+  'table:compact': CompactCommand,
   'table:vacuum': VacuumCommand,
   repair: RepairCommand,
   primary: PrimaryCommand,

@@ -4,6 +4,8 @@ import { Flags, type Interfaces } from '@oclif/core';
 import type { ClusterOptions } from '../api/submit/options.ts';
 import { usageError } from '../usage-error.ts';
 import {
+  integerFlag,
+  memoryFlag,
   nameValueFlag,
   nonEmptyFlag,
   parser,
@@ -180,3 +182,17 @@ ${HDFS_HELP}
 
 Exit codes: 0 success, 2 invalid usage or local path, 4 HDFS or network error, 130 interrupted.`;
 }
+
+/** The threads and the memory of a run on this machine. */
+export const localResourceFlags = {
+  workers: integerFlag({
+    min: 1,
+    max: 1024,
+    helpValue: 'N',
+    summary: 'Number of tasks to run at a time [default: the available cores, if memory allows]',
+  }),
+  'max-memory': memoryFlag({
+    summary:
+      'Limit for the buffers of all workers together, in MiB or with a unit; more data spills to disk [default: 512, if memory allows]',
+  }),
+};

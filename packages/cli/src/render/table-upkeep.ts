@@ -1,6 +1,13 @@
 // Formats the results of the `lisping table` subcommands.
 import { formatCount, plural, shellQuote } from '@lisping/core';
-import type { RestoreResult, TableVersion, VacuumResult, VacuumRules } from '@lisping/tables';
+import type {
+  CompactResult,
+  CompactRules,
+  RestoreResult,
+  TableVersion,
+  VacuumResult,
+  VacuumRules,
+} from '@lisping/tables';
 import { successBadge, warningLines } from './diagnostics/warnings.ts';
 import { describeCommit } from './table-row.ts';
 import { escapeLine } from './terminal/escape.ts';
@@ -20,6 +27,29 @@ export function formatHistory(versions: readonly TableVersion[], output: Output)
     escapeLine(each.program ?? '-'),
   ]);
   return `${table(['VERSION', 'TIME', 'MODE', 'FILES', 'ROWS', 'PROGRAM'], rows, output).trimEnd()}\n`;
+}
+
+export function formatCompaction(
+  { files, bytes, partitions, skippedFiles, commit, warnings }: CompactResult,
+  { dryRun = false }: CompactRules,
+  output: Output,
+): string {
+  const lines = dryRun ? files.map(escapeLine) : [];
+  if (commit.removedFiles > 0) lines.push(row('Commit', describeCommit(commit), output));
+  if (skippedFiles > 0)
+    lines.push(
+      row('Left', `${plural(skippedFiles, 'small file')} from an earlier partitioning`, output),
+    );
+  if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
+  if (lines.length > 0) lines.push('');
+  const verb = dryRun ? 'Would merge' : 'Merged';
+  const where = partitions > 1 ? `, in ${plural(partitions, 'partition')}` : '';
+  const verdict =
+    files.length === 0
+      ? 'Nothing to merge'
+      : `${verb} ${plural(files.length, 'file')}, ${formatBytes(bytes)}${where}`;
+  lines.push(`${successBadge('DONE', warnings, output)} ${verdict}`, '');
+  return lines.join('\n');
 }
 
 export function formatRestore(

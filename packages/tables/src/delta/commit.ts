@@ -3,12 +3,20 @@
 import type { FileSystem } from '@lisping/io';
 import * as v from 'valibot';
 import { stringifyExactJson } from '../metadata/json.ts';
-import type { Change, PreparedCommit } from '../lake-table.ts';
+import type { Change, CommitMode, PreparedCommit } from '../lake-table.ts';
 import { readActions, type Action, type AddAction } from './actions.ts';
 import { writeCheckpointIfDue } from './checkpoint.ts';
 import { commitLocation, type Snapshot } from './log.ts';
 
 const APPEND_PREFIX = 'lisping:';
+/** The name that Spark's DESCRIBE HISTORY has for each mode. */
+const OPERATIONS = {
+  append: 'WRITE',
+  overwrite: 'WRITE',
+  update: 'WRITE',
+  restore: 'RESTORE',
+  compact: 'OPTIMIZE',
+} as const satisfies Record<CommitMode, string>;
 
 /** Prepares the commit that follows `snapshot`. */
 export function prepareCommit(
@@ -17,11 +25,13 @@ export function prepareCommit(
   { runId, program, mode }: Pick<Change, 'runId' | 'program' | 'mode'>,
   actions: readonly Action[],
 ): PreparedCommit {
+  const operation = OPERATIONS[mode];
+  const saveMode = actions.some(({ remove }) => remove) ? 'Overwrite' : 'Append';
   const commitInfo = {
     timestamp: Date.now(),
-    operation: mode === 'restore' ? 'RESTORE' : 'WRITE',
+    operation,
     operationParameters: {
-      mode: actions.some(({ remove }) => remove) ? 'Overwrite' : 'Append',
+      mode: operation === 'OPTIMIZE' ? undefined : saveMode,
       lispingMode: mode,
       lispingProgram: program,
     },
@@ -53,7 +63,10 @@ export function prepareCommit(
  * Returns the action that removes a file. The log identifies a file by its path and its deletion vector together, so
  * the action must repeat the vector, or it would remove nothing.
  */
-export function removeAction({ path, size, partitionValues, deletionVector }: AddAction): Action {
+export function removeAction(
+  { path, size, partitionValues, deletionVector }: AddAction,
+  { dataChange }: { readonly dataChange: boolean },
+): Action {
   const vector = deletionVector
     ? { ...deletionVector, offset: deletionVector.offset ?? undefined }
     : undefined;
@@ -62,7 +75,7 @@ export function removeAction({ path, size, partitionValues, deletionVector }: Ad
     remove: {
       ...file,
       deletionTimestamp: Date.now(),
-      dataChange: true,
+      dataChange,
       extendedFileMetadata: true,
     },
   };

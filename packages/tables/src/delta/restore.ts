@@ -34,7 +34,7 @@ export async function prepareRestore(
     [
       ...namesOnlyIn(current, target).map((name) => appendNameAction(name, 'free')),
       ...namesOnlyIn(target, current).map((name) => appendNameAction(name, 'taken')),
-      ...removed.map(removeAction),
+      ...removed.map((add) => removeAction(add, { dataChange: true })),
       ...added.map((add) => ({ add: { ...add, dataChange: true } })),
     ],
   );

@@ -132,7 +132,7 @@ export class IcebergWriter implements TableWriter {
     const request = this.#requestOf(change, {
       ...snapshot,
       list,
-      summary: summarize(manifests, change.added, removed),
+      summary: summarize(manifests, change, removed),
     });
     return { send: () => this.#send(request, snapshot.id, written) };
   }
@@ -266,9 +266,10 @@ function describeLevel({ transform, column }: Level): string {
  */
 function summarize(
   manifests: readonly Manifest[],
-  added: readonly NewFile[],
+  change: Change,
   removed: ReadonlySet<string>,
 ): object {
+  const { added } = change;
   const before = manifests.flatMap(({ entries }) => entries.map(({ data_file: file }) => file));
   const gone = before.filter(({ file_path: path }) => removed.has(path));
   const kept = before.filter(({ file_path: path }) => !removed.has(path));
@@ -295,8 +296,14 @@ function summarize(
   };
   const texts = Object.entries(counts).map(([name, count]) => [name, String(count)] as const);
   return {
-    operation: gone.length > 0 ? 'overwrite' : 'append',
+    operation: nameOperation(change),
     'engine-name': 'lisping',
     ...Object.fromEntries(texts),
   };
+}
+
+/** `replace` tells the readers of changes that the files are new, but the rows are not. */
+function nameOperation({ mode, removed }: Change): string {
+  if (mode === 'compact') return 'replace';
+  return removed.length > 0 ? 'overwrite' : 'append';
 }

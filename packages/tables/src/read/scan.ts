@@ -23,8 +23,16 @@ export async function scanTable(
 ): Promise<FileRef[]> {
   const kept = filter === undefined ? table.files : await selectFiles(table, filter);
   const sorted = kept.toSorted((a, b) => compareStrings(a.location, b.location));
+  return await requestAll(sorted, createFileScanner(files, table));
+}
+
+/** Returns a function that describes a file of a table to a task. All its calls share one limit for deleted rows. */
+export function createFileScanner(
+  files: ReadableFiles,
+  table: LakeTable,
+): (file: DataFile) => Promise<FileRef> {
   const budget = new MetadataBudget();
-  return await requestAll(sorted, async ({ location, constants, readDeletedRows }) => {
+  return async ({ location, constants, readDeletedRows }) => {
     const deletedRows = (await readDeletedRows?.()) ?? '';
     budget.charge(deletedRows, location);
     const place: TableFile = {
@@ -35,7 +43,7 @@ export async function scanTable(
       ...(table.kind === 'Iceberg' && { ignoresFileCalendar: true }),
     };
     return { ...(await findFile(files, location)), place };
-  });
+  };
 }
 
 /**

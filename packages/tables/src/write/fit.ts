@@ -171,7 +171,7 @@ function describeLevel({ transform, column }: TypedPartitionField): string {
  * Returns false for a type that Lisping can read but not write, such as `short` or `uuid`. A nested column always
  * passes, since the program may leave out its fields of such types.
  */
-function isWritable({ type, children }: TableColumn): boolean {
+export function isWritable({ type, children }: TableColumn): boolean {
   return children !== undefined || parseScalar(type, '') !== undefined;
 }
 

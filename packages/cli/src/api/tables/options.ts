@@ -1,5 +1,6 @@
 // The options of the functions that maintain a Delta Lake or Iceberg table.
-import type { VacuumRules } from '@lisping/tables';
+import type { RunOptions } from '@lisping/runtime';
+import type { CompactRules, VacuumRules } from '@lisping/tables';
 
 /** The options of `tableHistory()` and `restoreTable()`. */
 export interface TableOptions {
@@ -11,3 +12,10 @@ export interface TableOptions {
 
 /** The options of `vacuumTable()`. */
 export interface VacuumOptions extends TableOptions, VacuumRules {}
+
+/** The options of `compactTable()`. */
+export interface CompactOptions
+  extends
+    TableOptions,
+    CompactRules,
+    Pick<RunOptions, 'workers' | 'maxMemory' | 'signal' | 'onProgress'> {}

@@ -1,7 +1,7 @@
 // The public functions that maintain a Delta Lake or Iceberg table. They import their implementation on demand, because
 // every job file that imports `lisping` also imports this module.
-import type { RestoreResult, TableVersion, VacuumResult } from '@lisping/tables';
-import type { TableOptions, VacuumOptions } from './options.ts';
+import type { CompactResult, RestoreResult, TableVersion, VacuumResult } from '@lisping/tables';
+import type { CompactOptions, TableOptions, VacuumOptions } from './options.ts';
 
 /**
  * Lists the versions of a table, newest first. `table` is a directory or `table://NAMESPACE.NAME`.
@@ -52,4 +52,23 @@ export async function vacuumTable(
 ): Promise<VacuumResult> {
   const { deleteOldFiles } = await import('./upkeep.ts');
   return await deleteOldFiles(table, options);
+}
+
+/**
+ * Merges the small files of a table, in each partition that has several. The rows stay the same, and the commit says so.
+ * Appends may therefore run at the same time, and a range such as `sales@3..` skips the commit. If there is nothing to
+ * merge, nothing is committed.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT` for a feature or a type that Lisping cannot write, `LISPING_E_RECORD` for a value that
+ * it cannot copy exactly, or `LISPING_E_OUTPUT_TAKEN` if another commit changes the small files or the schema first.
+ * @example
+ * const { commit } = await compactTable('lake/sales');
+ * console.log(commit); // { version: '8', addedFiles: 1, removedFiles: 240, … }
+ */
+export async function compactTable(
+  table: string,
+  options: CompactOptions = {},
+): Promise<CompactResult> {
+  const { mergeSmallFiles } = await import('./upkeep.ts');
+  return await mergeSmallFiles(table, options);
 }

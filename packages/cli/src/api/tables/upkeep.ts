@@ -1,19 +1,21 @@
 // Implements the functions of `tables.ts`: it checks their arguments, and connects to the table's file system.
 import { FileSystems, toLocation, type Location } from '@lisping/io';
 import {
+  compact,
   listVersions,
   openToChange,
   restore,
   vacuum,
+  type CompactResult,
   type RestoreResult,
   type TableVersion,
   type VacuumResult,
 } from '@lisping/tables';
 import { usageError } from '../../usage-error.ts';
 import { connector, fileSystemSettings, inSession } from '../file-systems.ts';
-import { TABLE, VACUUM } from '../options/schema.ts';
+import { COMPACT, TABLE, VACUUM } from '../options/schema.ts';
 import { validateOptions } from '../options/validate.ts';
-import type { TableOptions, VacuumOptions } from './options.ts';
+import type { CompactOptions, TableOptions, VacuumOptions } from './options.ts';
 
 export function readHistory(table: string, options: TableOptions): Promise<TableVersion[]> {
   validateOptions('tableHistory', options, TABLE);
@@ -40,6 +42,20 @@ export function deleteOldFiles(table: string, options: VacuumOptions): Promise<V
   validateOptions('vacuumTable', options, VACUUM);
   return withFiles(table, options, async (files, location) =>
     vacuum(await openToChange(files, location, process.env), options),
+  );
+}
+
+export async function mergeSmallFiles(
+  table: string,
+  options: CompactOptions,
+): Promise<CompactResult> {
+  validateOptions('compactTable', options, COMPACT);
+  const { copyRows } = await import('./copy-rows.ts');
+  return await withFiles(table, options, async (files, location) =>
+    compact(await openToChange(files, location, process.env), {
+      ...options,
+      copyRows: (compaction) => copyRows(table, compaction, options),
+    }),
   );
 }
 
