@@ -1,8 +1,8 @@
 // One table of cases for the rules of a load. Each runs against a directory, Delta Lake and Iceberg, and must give the
 // same rows or the same error in all three.
-import { lacksLakePeers, startLakePeers } from '@lisping/test-support/lake';
 import { fromRows, parquet, read, run, type Output, type RunOptions } from 'lisping';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
+import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import { createSandbox } from '../support/lisping.ts';
 
 const sandbox = createSandbox({});
@@ -158,25 +158,17 @@ describe('Delta Lake', () => {
   testLakeRules(() => ({ output: sandbox.file(`ann@home/${tables++}`), delta: true }));
 });
 
-describe.skipIf(lacksLakePeers())('Iceberg', { tags: ['long'] }, () => {
-  let peers: Awaited<ReturnType<typeof startLakePeers>>;
-  beforeAll(async () => {
-    peers = await startLakePeers(sandbox.path);
-    for (const [name, value] of Object.entries(peers.env)) vi.stubEnv(name, value);
-  }, 120_000);
-  afterAll(async () => {
-    vi.unstubAllEnvs();
-    await peers.stop();
-  });
+describe('Iceberg', () => {
+  const catalog = serveCatalog(sandbox.path);
 
   testLakeRules(() => ({ output: `table://shop.t${tables++}` }));
 
   test('`written` is refused after the only partition field was dropped', async () => {
     const output = 'table://shop.dropped';
     await run(byDay(...OLD), { output });
-    await peers.run(
-      'catalog.load_table("shop.dropped").update_spec().remove_field("day").commit()',
-    );
+    const { metadata } = catalog.tables.get(output) ?? expect.unreachable();
+    metadata['partition-specs'].push({ 'spec-id': 1, fields: [] });
+    metadata['default-spec-id'] = 1;
     await expect(run(flat(30), { output, ...WRITTEN })).rejects.toThrow('an earlier partitioning');
     await run(flat(30), { output, ...ALL });
     expect(await idsIn(output)).toEqual([30]);
