@@ -19,18 +19,22 @@ import { SnapshotReader } from '../src/iceberg/table.ts';
 import { TableOutput, type TableSource } from '../src/index.ts';
 import type { LakeTable, TableStore } from '../src/lake-table.ts';
 import { openTable } from '../src/read/open.ts';
+import { deleteRow } from './support/delete-row.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
-import { readRows, stageRows, type Row } from './support/rows.ts';
+import { compactRows, readRows, stageRows, type Row } from './support/rows.ts';
 
 const ROOT = '/lake/rows';
 const FORMATS = ['Delta Lake', 'Iceberg'] as const;
+/** A row that the first writer adds beside its own. */
+const DOOMED: Row = { day: 'mon', id: -1 };
 
 /**
- * Each writer writes one row with its own id. `merge` also reads its day, and writes those rows back. `update` reads the
- * table, deletes the rows of its day, and keeps the other files.
+ * Most writers write one row with their own id. `merge` also reads its day, and writes those rows back. `update` reads the
+ * table, deletes the rows of its day, and keeps the other files. `compact` and `delete` write no new row, and the
+ * latter hides `DOOMED` within its file.
  */
 interface Writer {
-  readonly kind: 'append' | 'written' | 'named' | 'all' | 'merge' | 'update';
+  readonly kind: 'append' | 'written' | 'named' | 'all' | 'merge' | 'update' | 'compact' | 'delete';
   readonly day: string;
   readonly appendName: string;
   /** The number of the request before which the writer dies, if it gets that far. */
@@ -50,6 +54,11 @@ const writer = fc.record<Writer>({
     'merge',
     'update',
     'update',
+    'compact',
+    'compact',
+    'compact',
+    'delete',
+    'delete',
   ),
   day: fc.constantFrom('mon', 'tue'),
   appendName: fc.constantFrom('a', 'b'),
@@ -66,11 +75,16 @@ function modeOf({ kind, day, appendName }: Writer): WriteMode {
     : { kind: 'replace-written' };
 }
 
+function newRowsOf({ day, appendName }: Writer, id: number): Row[] {
+  return appendName === 'first' ? [{ day, id }, DOOMED] : [{ day, id }];
+}
+
 /** The serial model: returns the rows after a writer has run alone. */
-function apply(rows: readonly Row[], { kind, day }: Writer, id: number): Row[] {
+function apply(rows: readonly Row[], given: Writer, id: number): Row[] {
+  const { kind, day } = given;
   const isKept = (row: Row): boolean =>
     kind === 'append' || kind === 'merge' || (kind !== 'all' && row.day !== day);
-  return [...rows.filter(isKept), { day, id }];
+  return [...rows.filter(isKept), ...newRowsOf(given, id)];
 }
 
 /** The storage and the catalog that all writers share. */
@@ -147,7 +161,8 @@ class Connection {
   }
 
   async #commit<T>(perform: () => Promise<T>): Promise<T> {
-    const fault = this.#hasCommitted ? 'none' : this.#writer.fault;
+    const fault =
+      this.#hasCommitted || this.#writer.kind === 'delete' ? 'none' : this.#writer.fault;
     this.#hasCommitted = true;
     if (fault === 'none') return await this.#request(perform);
     if (fault === 'late') void this.#request(perform).catch(() => undefined);
@@ -157,7 +172,7 @@ class Connection {
   }
 }
 
-type Outcome = TableCommit | 'refused' | 'unknown';
+type Outcome = TableCommit | 'no new row' | 'refused' | 'unknown';
 
 async function runWriter(
   lake: Lake,
@@ -168,6 +183,13 @@ async function runWriter(
   const { files } = connection;
   const store = lake.storeOn(files, connection.catalog);
   try {
+    if (given.kind === 'compact' || given.kind === 'delete') {
+      const current = await store.load();
+      if (current === null) return 'no new row';
+      if (given.kind === 'delete') await deleteRow(connection, current, DOOMED.id);
+      else await compactRows({ name: 'rows', files, store });
+      return 'no new row';
+    }
     const output = await TableOutput.inStore(files, store, 'rows', {
       mode: modeOf(given),
       backOff: async () => {},
@@ -177,7 +199,7 @@ async function runWriter(
     const table =
       (kind === 'merge' || kind === 'update') && !output.isNew ? await store.load() : null;
     const old = table !== null && kind === 'merge' ? await readRows(files, table) : [];
-    const rows = [...old.filter((row) => row.day === day), { day, id }];
+    const rows = [...old.filter((row) => row.day === day), ...newRowsOf(given, id)];
     const sources = table === null ? [] : [{ table, isCurrent: true }];
     const kept =
       kind === 'update'
@@ -224,13 +246,23 @@ test.each(FORMATS)(
         // Each version must be the work of one more writer, and its files must still be there.
         const versions = new Map<number, string | null>();
         let model: Row[] = [];
+        const listed = await (await lake.storeOn(lake.files, lake.catalog).load())?.history.list();
         for (const table of await lake.history()) {
           const rows = await readRows(lake.files, table);
-          const { id } =
-            rows.find((row) => !versions.has(row.id)) ??
-            expect.unreachable('A writer has committed twice');
-          versions.set(id, table.version);
-          model = apply(model, writers[id] ?? expect.unreachable(), id);
+          const { id } = rows.find((row) => row.id !== DOOMED.id && !versions.has(row.id)) ?? {};
+          if (id !== undefined) {
+            versions.set(id, table.version);
+            model = apply(model, writers[id] ?? expect.unreachable(), id);
+          } else if (listed?.find(({ version }) => version === table.version)?.mode === 'compact') {
+            outcomesSeen.add('compacted');
+          } else {
+            expect(
+              writers.map(({ kind }) => kind),
+              'A writer has committed twice',
+            ).toContain('delete');
+            expect(model).toContain(DOOMED);
+            model = model.filter((row) => row !== DOOMED);
+          }
           expect(byId(rows)).toEqual(byId(model));
         }
         const appended = writers
@@ -241,7 +273,7 @@ test.each(FORMATS)(
           outcomesSeen.add(
             typeof outcome === 'string' ? outcome : `duplicate: ${outcome.isDuplicate}`,
           );
-          if (outcome === 'unknown') continue;
+          if (outcome === 'unknown' || outcome === 'no new row') continue;
           const hasCommitted = outcome !== 'refused' && !outcome.isDuplicate;
           expect(versions.get(id)).toBe(hasCommitted ? outcome.version : undefined);
           if (outcome === 'refused') expect(writers[id]?.kind).not.toBe('append');
@@ -251,8 +283,10 @@ test.each(FORMATS)(
     );
     await fc.assert(property, { numRuns: caseCount(600) });
     expect([...outcomesSeen].sort()).toEqual([
+      'compacted',
       'duplicate: false',
       'duplicate: true',
+      'no new row',
       'refused',
       'unknown',
     ]);
@@ -279,6 +313,37 @@ test.each(FORMATS)(
     );
     await (await stage('other')).commitJob();
     await expect(reader.commitJob()).rejects.toMatchObject({ code: 'LISPING_E_OUTPUT_TAKEN' });
+  },
+);
+
+test.each(FORMATS)(
+  'a compaction of %s goes on after an append, but not after a delete',
+  async (format) => {
+    const lake = new Lake(format);
+    const store = lake.storeOn(lake.files, lake.catalog);
+    const load = async () => (await store.load()) ?? expect.unreachable();
+    const append = async (id: number) => {
+      const output = await TableOutput.inStore(lake.files, store, ROOT, {
+        mode: { kind: 'append', name: `${id}` },
+      });
+      await (await stageRows(output, [{ day: 'mon', id }])).commitJob();
+    };
+    const compactDuring = async (change: () => Promise<void>) => {
+      const stale = [await load()];
+      await change();
+      return await compactRows({
+        name: ROOT,
+        files: lake.files,
+        store: { ...store, load: async () => stale.pop() ?? (await load()) },
+      });
+    };
+    await append(1);
+    await append(2);
+    expect((await compactDuring(() => append(3))).commit).toMatchObject({ removedFiles: 2 });
+    await expect(compactDuring(async () => deleteRow(lake, await load(), 2))).rejects.toMatchObject(
+      { code: 'LISPING_E_OUTPUT_TAKEN' },
+    );
+    expect(byId(await readRows(lake.files, await load())).map(({ id }) => id)).toEqual([1, 3]);
   },
 );
 

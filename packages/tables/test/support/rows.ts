@@ -1,11 +1,25 @@
 // Reads and writes the rows of small tables, as a run and its tasks do.
+import type { TableTarget } from '@lisping/core';
 import { parquet } from '@lisping/formats';
 import { firstRecords } from '@lisping/formats/first-records';
-import { contentOf, runRangeReader, type FileSystem, type OutputLayout } from '@lisping/io';
+import {
+  contentOf,
+  runRangeReader,
+  type FileRef,
+  type FileSystem,
+  type OutputLayout,
+} from '@lisping/io';
 import { expect } from 'vitest';
-import type { TableCommitter, TableOutput, TableSource } from '../../src/index.ts';
+import {
+  compact,
+  type CompactResult,
+  type TableCommitter,
+  type TableOutput,
+  type TableSource,
+} from '../../src/index.ts';
 import type { LakeTable } from '../../src/lake-table.ts';
 import { scanTable } from '../../src/read/scan.ts';
+import type { KeptTable } from '../../src/upkeep/open.ts';
 
 export interface Row {
   readonly day: string;
@@ -20,8 +34,12 @@ const LAYOUT: OutputLayout = {
 };
 
 export async function readRows(files: FileSystem, table: LakeTable): Promise<Row[]> {
+  return await readFiles(files, await scanTable(files, table));
+}
+
+async function readFiles(files: FileSystem, scanned: readonly FileRef[]): Promise<Row[]> {
   const rows: Row[] = [];
-  for (const file of await scanTable(files, table))
+  for (const file of scanned)
     rows.push(
       ...(await runRangeReader(
         files,
@@ -42,13 +60,38 @@ export async function stageRows(
   const plan = await output.plan([LAYOUT], sources);
   if (kept !== undefined) plan.keep(kept);
   const committer = plan.createCommitter();
+  await stageFiles(
+    committer,
+    plan.target,
+    rows.map((row) => [row]),
+  );
+  return committer;
+}
+
+export function compactRows(table: KeptTable): Promise<CompactResult> {
+  return compact(table, {
+    backOff: async () => {},
+    async copyRows({ groups, committer, target }) {
+      const rows = await Promise.all(groups.map((group) => readFiles(table.files, group)));
+      await stageFiles(committer, target, rows);
+      await committer.commitJob();
+      return committer.commit ?? expect.unreachable();
+    },
+  });
+}
+
+async function stageFiles(
+  committer: TableCommitter,
+  target: TableTarget,
+  rowsByFile: readonly Row[][],
+): Promise<void> {
   await committer.setupJob();
-  for (const [at, row] of rows.entries()) {
-    const part = FORMAT.into?.(plan.target).openOutput() ?? expect.unreachable();
-    part.format(row, undefined);
+  for (const [at, rows] of rowsByFile.entries()) {
+    if (rows[0] === undefined) continue;
+    const part = FORMAT.into?.(target).openOutput() ?? expect.unreachable();
+    for (const row of rows) part.format(row, undefined);
     await committer.commitTask([
-      { name: `day=${row.day}/part-${at}.parquet`, content: contentOf(part.footer?.() ?? '') },
+      { name: `day=${rows[0].day}/part-${at}.parquet`, content: contentOf(part.footer?.() ?? '') },
     ]);
   }
-  return committer;
 }

@@ -2,12 +2,23 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withJobDirectory } from '@lisping/bundle/evaluate';
-import { assert, isLispingError, LispingError } from '@lisping/core';
+import { assert, isLispingError, LispingError, WARNINGS, type WarningCode } from '@lisping/core';
 import { withSettings } from '@lisping/driver';
 import type { TableCommit } from '@lisping/io';
 import type { Compaction } from '@lisping/tables';
 import { runResolved } from '../run.ts';
 import type { CompactOptions } from './options.ts';
+
+/** Invalid UTF-8 would be copied as U+FFFD, so its warning must fail the run. The others advise a program's author. */
+const ALLOWED_WARNINGS = (Object.keys(WARNINGS) as WarningCode[]).filter(
+  (code) => code !== 'LISPING_W_ENCODING',
+);
+const VALUE_ERRORS = [
+  'LISPING_E_RECORD',
+  'LISPING_E_ROW',
+  'LISPING_E_STRICT',
+  'LISPING_E_TABLE_MISMATCH',
+];
 
 export function copyRows(
   table: string,
@@ -17,10 +28,17 @@ export function copyRows(
   return withJobDirectory(async (directory) => {
     const jobFile = join(directory(), 'compact.mjs');
     await writeFile(jobFile, formatProgram(compaction));
-    const resolved = { ...withSettings({ ...options, output: table }), compaction };
-    const { commit } = await runResolved(jobFile, resolved).catch((error: unknown) => {
-      throw restateValueError(table, error);
+    const resolved = withSettings({
+      ...options,
+      output: table,
+      strict: true,
+      allow: ALLOWED_WARNINGS,
     });
+    const { commit } = await runResolved(jobFile, { ...resolved, compaction }).catch(
+      (error: unknown) => {
+        throw restateValueError(table, error);
+      },
+    );
     assert(commit !== undefined, 'a run that writes a lake table has a commit');
     return commit;
   });
@@ -37,11 +55,14 @@ export default read('table', format).write(format);
 
 /** The usual hint for a value that cannot be copied is to change the program, which the user has not written. */
 function restateValueError(table: string, error: unknown): unknown {
-  const codes = ['LISPING_E_RECORD', 'LISPING_E_VALUE', 'LISPING_E_TABLE_MISMATCH'];
-  if (!isLispingError(error) || !codes.includes(error.code)) return error;
-  return new LispingError(error.code, `Cannot compact the table ${table}: ${error.message}`, {
-    hint: 'The table is unchanged. Correct that value, or compact the table with its own tools.',
-    record: error.record,
-    cause: error,
-  });
+  if (!isLispingError(error) || !VALUE_ERRORS.includes(error.code)) return error;
+  return new LispingError(
+    'LISPING_E_RECORD',
+    `Cannot compact the table ${table}: ${error.message}`,
+    {
+      hint: 'The table is unchanged. Correct that value, or compact the table with its own tools.',
+      record: error.record,
+      cause: error,
+    },
+  );
 }
