@@ -12,6 +12,7 @@ export const MAGIC = 'ORC';
 /** Most footers are shorter, and then take one request. */
 const TAIL_BYTES = 32_768;
 const CALENDAR = { unknown: 0, hybrid: 1 } as const;
+const TRUNCATED = 'it does not end with a footer, so it may be truncated';
 const JAVA_WRITER = 0;
 /** The columns in which a transactional table wraps each inserted, updated or deleted row. */
 const ACID_COLUMNS = 'operation,originaltransaction,bucket,rowid,currenttransaction,row';
@@ -89,6 +90,8 @@ export function* readTail(file: string, size: number): RangeReader<Tail> {
   const postscriptBytes = (end.at(-1) ?? 0) + 1;
   const postscript = parsePostscript(end.subarray(-postscriptBytes, -1));
   const [major = 0, minor = 0] = postscript.numbers(POSTSCRIPT.version);
+  // A later version ends with the magic number. Without that, other bytes have only looked like a postscript.
+  if (major > 0 && !endsWithMagic) throw new Error(TRUNCATED);
   if (major > 0) throw unsupportedError(file, `it has version ${major}.${minor} of ORC`, COPY_HINT);
   const codec = findCodec(
     file,
@@ -113,7 +116,7 @@ function parsePostscript(bytes: Uint8Array): Message {
   } catch (error) {
     cause = error;
   }
-  throw new Error('it does not end with a footer, so it may be truncated', { cause });
+  throw new Error(TRUNCATED, { cause });
 }
 
 function parseStripes(footer: Message, size: number): Stripe[] {
