@@ -72,7 +72,12 @@ test('rounds no value without a schema', () => {
   });
 });
 
-test.each(['julian', 'gregorian'])('reads local times from New York in the %s calendar', (name) => {
+// Java's writer changes the calendar in UTC, where the last Julian second of New York is already on October 15. So the
+// Gregorian file stores it exactly like a time on October 14, which Java's Gregorian reader returns too.
+test.each([
+  ['julian', '1582-10-04T23:59:59.000000'],
+  ['gregorian', '1582-10-14T23:59:59.000000'],
+])('reads local times from New York in the %s calendar', (name, lastJulianSecond) => {
   const times = [
     '0001-01-01T00:00:00.000000',
     '1582-10-04T12:00:00.000000',
@@ -84,9 +89,10 @@ test.each(['julian', 'gregorian'])('reads local times from New York in the %s ca
     '9999-12-31T23:59:59.999999',
   ];
   const format = orc({ schema: { day: 'day', time: 'datetime' } });
-  expect(readRows(format, orcFile(`hive-${name}`))).toEqual(
-    times.map((time) => ({ day: time.slice(0, 10), time })),
-  );
+  expect(readRows(format, orcFile(`hive-${name}`))).toEqual([
+    ...times.map((time) => ({ day: time.slice(0, 10), time })),
+    { day: '1582-10-04', time: lastJulianSecond },
+  ]);
 });
 
 test("reads pyarrow's times, and does not round nanoseconds", () => {

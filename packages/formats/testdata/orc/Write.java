@@ -29,7 +29,8 @@ public class Write {
               "", "-100", "0.5", of(), of()));
 
     var times = List.of("0001-01-01 00:00:00", "1582-10-04 12:00:00", "1800-06-01 12:00:00", "1969-12-31 12:00:00.5",
-        "1969-12-31 12:00:00.000001", "2016-01-15 23:30:00", "2016-07-15 23:30:00.123456", "9999-12-31 23:59:59.999999")
+        "1969-12-31 12:00:00.000001", "2016-01-15 23:30:00", "2016-07-15 23:30:00.123456", "9999-12-31 23:59:59.999999",
+        "1582-10-04 23:59:59")
         .stream().map(time -> of(time.substring(0, 10), time)).toArray(Object[][]::new);
     write("julian", options(), "day:date,time:timestamp", times);
     write("gregorian", options().setProlepticGregorian(true), "day:date,time:timestamp", times);
