@@ -216,3 +216,17 @@ test("head gives the table's types, and names what it cannot show", async () => 
   expect(rows).toEqual([{ seen: '2016-01-16T04:30:00.000000', by: null, dt: 2 }]);
   expect(notes.join(' ')).toMatch(/2 partitions, by dt.*RCFile.*timeZone.*holds them: odd/);
 });
+
+test('head shows decimals with the scale of their column, at any depth', async () => {
+  const columns = {
+    price: 'decimal(9,2)',
+    by: 'map<decimal(2,1),struct<rates:array<decimal(5,3)>>>',
+  };
+  const { preview } = createTable(
+    { columns, storage: STORED_AS.text },
+    { a: '12.5\x011\x032\x05\\N\n' },
+  );
+  expect((await preview()).rows).toEqual([
+    { price: '12.50', by: [['1.0', { rates: ['2.000', null] }]] },
+  ]);
+});

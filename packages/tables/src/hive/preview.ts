@@ -10,6 +10,7 @@ import {
   type Row,
   type TablePreview,
 } from '../read/preview.ts';
+import { showDecimals } from '../read/show-decimals.ts';
 import {
   fetchDirectories,
   listDirectories,
@@ -45,7 +46,7 @@ export async function previewHiveTable(
     format: 'hive',
     options: { schema },
     columns: Object.keys(schema),
-    rows: sample.finish(),
+    rows: sample.finish().map((row) => showDecimals(row, table.columns)),
     notes: [`Hive table ${layout}.`, ...sample.notes, ...noteOmitted(table, schema)],
     warnings: [...sample.warnings.values()],
   };

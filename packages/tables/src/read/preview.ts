@@ -16,6 +16,7 @@ import type { ReadableFiles } from '../metadata/files.ts';
 import type { LakeTable } from '../lake-table.ts';
 import type { Table } from '../table.ts';
 import { scanTable } from './scan.ts';
+import { showDecimals } from './show-decimals.ts';
 
 export interface TablePreview extends Preview {
   readonly warnings: readonly Warning[];
@@ -41,7 +42,8 @@ export async function previewTable(
     ),
   );
   // Read the rows again, so that they have the types of the suggested schema.
-  const rows = await firstRows(files, table, schema, count);
+  const typed = await firstRows(files, table, schema, count);
+  const rows = typed.map((row) => showDecimals(row, table.columns));
   const version = table.version === null ? 'without a commit' : `at version ${table.version}`;
   const notes = [
     `${table.kind} table ${version}, with ${plural(table.files.length, 'file')}.`,
