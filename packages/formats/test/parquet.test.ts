@@ -131,6 +131,7 @@ describe('input', () => {
       TYPES.map(([, , type]) => orNull(type, true)),
     );
     expect(shown.notes.join().match(/c\d+/g)).toEqual(['c2', 'c4', 'c12', 'c14', 'c16']);
+    expect(shown.rows[0]?.['c16']).toBe('2023-11-14T22:13:20.000000001');
   });
 
   const WIDE = `SELECT range AS id, md5(id::TEXT) AS a, 7 AS same, md5(a) AS b FROM range(5000)`;

@@ -82,8 +82,10 @@ export function avroInput(
       const names = fields.map(([name]) => name);
       const { columns, toRow } = project(context.file, names, context);
       const times = { file: context.file, calendar: findCalendar(properties), properties };
+      const mayHaveLocalTimes = properties.get('avro.schema')?.includes('local-timestamp') ?? false;
       // Adapting the compiled schema costs more than reading a small file, and most files do not need it.
-      const isStandard = dialect === STANDARD_DIALECT && times.calendar !== 'hybrid';
+      const isStandard =
+        dialect === STANDARD_DIALECT && times.calendar !== 'hybrid' && !mayHaveLocalTimes;
       const readers = fields.map(([name, type]) => {
         const index = columns.findIndex((column) => column.name === name);
         if (index < 0) return { index, read: type.skip ?? type.read };

@@ -1,12 +1,13 @@
 // Gives Avro values the meaning of their logical types, with the same results as for Parquet.
 import { decimalOf, exactly, nanoseconds, widened, type Describe } from '../binary/description.ts';
-import { dateOf, decimalText, timestampText } from '../binary/exact-values.ts';
+import { dateOf, decimalText, localTimeText, timestampText } from '../binary/exact-values.ts';
 import {
   adjustDay,
   adjustFineTime,
   type AdjustTime,
   type TimeKind,
 } from '../legacy-time/stored-time.ts';
+import type { Field } from '../types/column-type.ts';
 import { DAY_MS } from '../types/time-text.ts';
 import type { AvroType } from './types.ts';
 
@@ -31,7 +32,7 @@ export function logicalType(base: AvroType, schema: Readonly<Record<string, unkn
   const asTime = <T>(
     kind: TimeKind,
     describe: Describe,
-    convert: (value: T) => unknown,
+    convert: (value: T, declared?: Field) => unknown,
     shift: (value: T, adjust: AdjustTime) => T,
   ): AvroType => ({
     ...as(describe, convert),
@@ -39,17 +40,24 @@ export function logicalType(base: AvroType, schema: Readonly<Record<string, unkn
       // A local time is newer than the hybrid calendar.
       const calendar = isLocal ? 'gregorian' : times.calendar;
       const adjust = timeRule({ ...times, calendar, kind }, declared);
-      return as(describe, adjust ? (value: T) => convert(shift(value, adjust)) : convert).read;
+      return as(describe, (value: T) => convert(adjust ? shift(value, adjust) : value, declared))
+        .read;
     },
   });
   const asTimestamp = (
     describe: Describe,
     perMillisecond: bigint,
-    convert: (time: bigint) => unknown,
+    convert: (time: bigint, declared?: Field) => unknown,
   ): AvroType =>
     asTime(isLocal ? 'local' : 'instant', describe, convert, (time, adjust) =>
       adjustFineTime(time, perMillisecond, adjust),
     );
+  const createPrinter =
+    (digits: 6 | 9) =>
+    (time: bigint, declared?: Field): string =>
+      isLocal && declared?.type.name === 'string'
+        ? localTimeText(time, digits)
+        : timestampText(time, digits);
   switch (`${String(type)} ${String(name).replace(/^local-/, '')}`) {
     case 'bytes decimal':
     case 'fixed decimal':
@@ -66,11 +74,9 @@ export function logicalType(base: AvroType, schema: Readonly<Record<string, unkn
         dateOf(Number(time)),
       );
     case 'long timestamp-micros':
-      return asTimestamp(exactly(fine), 1000n, (time) => timestampText(time, 6));
+      return asTimestamp(exactly(fine), 1000n, createPrinter(6));
     case 'long timestamp-nanos':
-      return asTimestamp(nanoseconds(String(name), fine), 1_000_000n, (time) =>
-        timestampText(time, 9),
-      );
+      return asTimestamp(nanoseconds(String(name), fine), 1_000_000n, createPrinter(9));
     case 'string uuid':
       return { ...base, describe: widened('uuid', 'string') };
     case 'int time-millis':

@@ -59,3 +59,8 @@ export function timestampText(time: bigint, digits: 6 | 9): string {
   const rest = String(time - milliseconds * unit).padStart(digits - 3, '0');
   return `${printDate(dateOf(Number(milliseconds))).slice(0, -1)}${rest}Z`;
 }
+
+/** Like `timestampText`, but without the `Z`, which would claim that a local time is in UTC. */
+export function localTimeText(time: bigint, digits: 6 | 9): string {
+  return timestampText(time, digits).slice(0, -1);
+}

@@ -34,7 +34,7 @@ function createToLocal(stored: StoredTime, zoneName: string): AdjustTime {
   return (instant) => fromHybridTime(zone.toLocal(instant));
 }
 
-/** Refuses to read a stored time as a string, which would end in Z although the time is local. */
+/** Refuses to read a stored time as a string, which would not be spelled as in the table's text files. */
 export function assertNotString(file: string, { path, type }: Field): void {
   if (type.name !== 'string') return;
   throw new LispingError(

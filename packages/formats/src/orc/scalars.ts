@@ -70,9 +70,13 @@ export function openScalars(
     case 'decimal':
       return openDecimals(streams, type.scale);
     case 'timestamp':
-      return openTimestamps(streams, { zone: source.findZone(), isHybrid }, wanted);
+      return openTimestamps(
+        streams,
+        { zone: source.findZone(), isHybrid, isInstant: false },
+        wanted,
+      );
     case 'instant':
-      return openTimestamps(streams, { zone: UTC, isHybrid }, wanted);
+      return openTimestamps(streams, { zone: UTC, isHybrid, isInstant: true }, wanted);
   }
 }
 

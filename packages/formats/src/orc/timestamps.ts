@@ -21,6 +21,8 @@ const TIME_TYPES = ['datetime', 'timestamp', 'date'];
 interface Clock {
   readonly zone: TimeZone;
   readonly isHybrid: boolean;
+  /** True for TIMESTAMP WITH LOCAL TIME ZONE, whose times are in UTC. */
+  readonly isInstant: boolean;
 }
 
 /** Each local time since 1970 is the sum of its two parts. */
@@ -42,7 +44,9 @@ export function openTimestamps(
     const fractions = nextFractions(count);
     return () => {
       const times = decodeTimes(seconds, fractions, clock);
-      return (takesMicroseconds ? toMicroseconds(times) : null) ?? toNanoseconds(times);
+      return (
+        (takesMicroseconds ? toMicroseconds(times, clock) : null) ?? toNanoseconds(times, clock)
+      );
     };
   };
 }
@@ -75,7 +79,7 @@ function decodeNanoseconds(stored: number): number {
 }
 
 /** A shortcut without bigints. Returns null if a time is finer than a microsecond, or centuries from 1970. */
-function toMicroseconds({ milliseconds, nanoseconds }: Times): PhysicalValues | null {
+function toMicroseconds({ milliseconds, nanoseconds }: Times, clock: Clock): PhysicalValues | null {
   const longs = new Int32Array(2 * milliseconds.length);
   for (let at = 0; at < milliseconds.length; at++) {
     const fraction = nanoseconds[at]!;
@@ -83,19 +87,19 @@ function toMicroseconds({ milliseconds, nanoseconds }: Times): PhysicalValues | 
     if (fraction % 1000 !== 0 || !Number.isSafeInteger(microseconds)) return null;
     setSafeInteger(longs, at, microseconds);
   }
-  return { element: elementWith('MICROS'), values: new BigInt64Array(longs.buffer) };
+  return { element: elementWith('MICROS', clock), values: new BigInt64Array(longs.buffer) };
 }
 
-function toNanoseconds({ milliseconds, nanoseconds }: Times): PhysicalValues {
+function toNanoseconds({ milliseconds, nanoseconds }: Times, clock: Clock): PhysicalValues {
   const timeAt = (at: number): bigint =>
     BigInt(milliseconds[at]!) * 1_000_000n + BigInt(nanoseconds[at]!);
-  return { element: elementWith('NANOS'), values: createArray(milliseconds.length, timeAt) };
+  return { element: elementWith('NANOS', clock), values: createArray(milliseconds.length, timeAt) };
 }
 
-function elementWith(unit: 'MICROS' | 'NANOS'): SchemaElement {
+function elementWith(unit: 'MICROS' | 'NANOS', { isInstant }: Clock): SchemaElement {
   return {
     name: '',
     type: 'INT64',
-    logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: false, unit },
+    logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: isInstant, unit },
   };
 }

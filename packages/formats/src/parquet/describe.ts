@@ -12,7 +12,7 @@ import {
 import { mapOf, orNull } from '../types/declaration.ts';
 import { leavesOf, readFooter } from './footer.ts';
 import { HIVE_ROOT_NAME } from './stored-times.ts';
-import { isText, kindOf, scaleOf, shapeOf } from './values.ts';
+import { isText, isLocalTime, kindOf, scaleOf, shapeOf } from './values.ts';
 
 type Statistics = ColumnMetaData['statistics'];
 
@@ -123,7 +123,7 @@ export function sizedKindOf(element: SchemaElement): string {
 export function describeLeaf(element: SchemaElement, statistics: readonly Statistics[]): Describe {
   const { logical_type: logical, type } = element;
   const kind = sizedKindOf(element);
-  const isLocal = logical?.type === 'TIMESTAMP' && !logical.isAdjustedToUTC;
+  const isLocal = isLocalTime(element);
   const fine = isLocal ? 'datetime' : 'timestamp';
   const int64 = statistics.some(exceedsSafeIntegers) ? 'bigint' : 'int';
   switch (kind) {

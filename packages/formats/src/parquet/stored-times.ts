@@ -9,7 +9,7 @@ import {
   type StoredTime,
 } from '../legacy-time/stored-time.ts';
 import type { WriterNotes } from './footer.ts';
-import { DAY_NS, JULIAN_DAY_OF_1970, kindOf } from './values.ts';
+import { DAY_NS, JULIAN_DAY_OF_1970, isLocalTime, kindOf } from './values.ts';
 
 /** The name that Hive gives to the root of a Parquet schema. */
 export const HIVE_ROOT_NAME = 'hive_schema';
@@ -34,10 +34,8 @@ export function describeTime(
     return { kind: isInUtc ? 'instant' : 'local', calendar: findCalendar(writer, 'INT96') };
   }
   if (!Object.hasOwn(UNITS_PER_MILLISECOND, kind)) return undefined;
-  const { logical_type: logical } = element;
   // Hive and Spark have written local times only since they left the hybrid calendar, and never rebase them.
-  if (logical?.type === 'TIMESTAMP' && !logical.isAdjustedToUTC)
-    return { kind: 'local', calendar: 'gregorian' };
+  if (isLocalTime(element)) return { kind: 'local', calendar: 'gregorian' };
   return { kind: 'instant', calendar: findCalendar(writer, 'DateTime') };
 }
 

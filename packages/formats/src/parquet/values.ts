@@ -7,6 +7,7 @@ import {
   dateOf,
   dateRangeError,
   decimalText,
+  localTimeText,
   millisecondOf,
   timestampText,
 } from '../binary/exact-values.ts';
@@ -55,6 +56,11 @@ export function kindOf({
   return logical?.type ?? converted ?? type ?? 'group';
 }
 
+/** Whether a leaf is marked as a time that is not in UTC. An INT96 has no such mark. */
+export function isLocalTime({ logical_type: logical }: SchemaElement): boolean {
+  return logical?.type === 'TIMESTAMP' && !logical.isAdjustedToUTC;
+}
+
 /** Whether a leaf is decoded as UTF-8. Old writers do not mark strings, so a schema can say so. */
 export function isText(element: SchemaElement, wanted?: ColumnType): boolean {
   const kind = kindOf(element);
@@ -89,6 +95,7 @@ export function shapeOf({ element, children }: SchemaTree): GroupShape {
 /** Converts the values of a leaf. `wanted` is its type in a schema, which can save a detour through text. */
 export function converterOf(element: SchemaElement, wanted?: ColumnType): Convert {
   const timestamp = (digits: 6 | 9): ((time: bigint) => unknown) => {
+    if (wanted === STRING && isLocalTime(element)) return (time) => localTimeText(time, digits);
     const unit = 10n ** BigInt(digits - 3);
     return wanted === DATE
       ? (time) => dateOf(Number(millisecondOf(time, unit)))

@@ -209,19 +209,27 @@ function tableContent(
 ): Content {
   const notes: TypeNotes = { widened: [], omitted: [] };
   const columns: Columns = new Map();
+  const localTexts = new Set<string>();
   for (const [name, describe] of described) {
     const declared = describe(name, notes);
     const [column] = (declared && columnsOf(format, { schema: { [name]: declared } })) ?? [];
     const values = rows.map((row) => row[name]);
-    columns.set(name, column ? refine(column, values, { notes, isComplete }) : null);
+    const refined = column ? refine(column, values, { notes, isComplete }) : null;
+    columns.set(name, refined);
+    if (column?.type === DATETIME && (refined === 'string' || refined === 'string?'))
+      localTexts.add(name);
   }
-  const shown = rows.map((row) => withoutZones(row, columns));
+  const shown = rows.map((row) => withoutZones(row, columns, localTexts));
   return { format, options: {}, columns, rows: shown, notes: sentencesOf(format, notes) };
 }
 
-/** Without a schema, a format reads a `datetime` as an instant, which the program will not see. */
-function withoutZones(row: Row, columns: Columns): Row {
+/**
+ * Without a schema, a format reads a `datetime` as an instant, which the program will not see. `localTexts` names the
+ * columns of local times that only a string holds.
+ */
+function withoutZones(row: Row, columns: Columns, localTexts: ReadonlySet<string>): Row {
   const shown = Object.entries(row).map(([name, value]): [string, unknown] => {
+    if (localTexts.has(name) && typeof value === 'string') return [name, value.slice(0, -1)];
     const isDatetime =
       value !== null && ['datetime', 'datetime?'].some((type) => type === columns.get(name));
     return [name, isDatetime ? convertValue(DATETIME, value) : value];

@@ -3,12 +3,12 @@
 import { assert } from '@lisping/core';
 import type { SchemaTree } from 'hyparquet';
 import type { ColumnType } from '../../types/column-type.ts';
-import { converterOf, shapeOf, type ColumnNode } from '../values.ts';
+import { converterOf, isLocalTime, shapeOf, type ColumnNode } from '../values.ts';
 import type { Part } from './assembly.ts';
 import { levelsWithin, type LeafEntries } from './leaf-entries.ts';
 import { ROW_LEVELS, withinList, type Levels } from './levels.ts';
 
-/** The type of a part in the schema, if it has one. It affects only decimals and the defaults of added fields. */
+/** The type of a part in the schema, if it has one. It affects only decimals, local times and the defaults of added fields. */
 type Wanted = ColumnType | undefined;
 
 const NO_VALUE: Part = { kind: 'absent', read: () => null };
@@ -70,7 +70,8 @@ class Describer {
   #describeScalar(node: ColumnNode, wanted: Wanted): Part {
     const leaf = this.#firstLeafOf(node);
     const isDecimal = wanted?.kind === 'scalar' && wanted.json === 'decimal';
-    const convert = converterOf(node.element, isDecimal ? wanted : undefined);
+    const isLocalText = wanted?.name === 'string' && isLocalTime(node.element);
+    const convert = converterOf(node.element, isDecimal || isLocalText ? wanted : undefined);
     return { kind: 'scalar', leaf, pages: leaf.pages, convert };
   }
 
