@@ -57,10 +57,10 @@ function createTable(
     writeFileSync(join(root, path), text);
     return join(root, path);
   };
-  const load = (rows: readonly object[], flags: RunOptions = {}) => {
+  const load = (rows: readonly object[], flags: RunOptions = {}, format = hive({ schema })) => {
     const input = put('../rows.jsonl', rows.map((row) => `${JSON.stringify(row)}\n`).join(''));
     const options = partitionBy.length > 0 ? { partitionBy } : {};
-    const program = read('rows', jsonLines({ schema })).write(hive({ schema }), options);
+    const program = read('rows', jsonLines({ schema })).write(format, options);
     return execute(program, { input, output: NAME, ...flags });
   };
   const query = async () => {
@@ -191,6 +191,43 @@ test.each<[Partial<TableDefinition>, string, RegExp]>([
 ])('a table with %j is refused', async (change, code, message) => {
   const { load } = createTable({ ...DAILY, ...change }, SCHEMA, ['dt']);
   await expect(load([], WRITTEN)).rejects.toMatchObject(failure(`TABLE_${code}`, message));
+});
+
+test('a load must have the zone of the partitions that stay', async () => {
+  const schema = { at: 'datetime', dt: 'string' } as const;
+  const { metastore, put, load, names } = createTable(
+    { ...DAILY, columns: { at: 'timestamp' } },
+    schema,
+  );
+  const loadDay = (dt: string, timeZone: string) =>
+    load([{ at: '2016-01-15T23:30:00', dt }], WRITTEN, hive<Schema>({ schema, timeZone }));
+  put('dt=a/000000_0', '2016-01-15 23:30:00\n');
+  metastore.addPartition(['a'], STORED_AS.text);
+  metastore.addPartition(['empty']);
+  await loadDay('b', 'Asia/Tokyo');
+  await loadDay('b', 'America/New_York');
+  await expect(loadDay('c', 'Asia/Tokyo')).rejects.toMatchObject(
+    failure('TABLE_MISMATCH', /dt=b.*New_York.*Tokyo/),
+  );
+  await loadDay('d', 'US/Eastern');
+  expect(names()).toEqual(['dt=a', 'dt=b', 'dt=d', 'dt=empty']);
+});
+
+test("parquet() cannot load a table's first day before 1582, by name or by path", async () => {
+  const schema: Schema = { on: ['day'], dt: 'string' };
+  const { root, load } = createTable({ ...DAILY, columns: { on: 'array<date>' } }, schema);
+  const loadDay = (day: string, output: string) =>
+    load([{ on: [day], dt: 'b' }], { ...WRITTEN, output }, parquet({ schema }));
+  await load([{ on: ['2016-01-15'], dt: 'a' }]);
+  await expect(loadDay('1582-10-14', NAME)).rejects.toMatchObject(
+    failure('TABLE_FORMAT', /hive\(\)/),
+  );
+  await expect(loadDay('1582-10-14', root)).rejects.toMatchObject(
+    failure('TABLE_MISMATCH', /"on".*another calendar/),
+  );
+  expect(readdirSync(root)).not.toContain('dt=b');
+  await loadDay('1582-10-15', root);
+  expect(readdirSync(root)).toContain('dt=b');
 });
 
 test('what only a lake table can do is refused', async () => {

@@ -28,9 +28,14 @@ export function findUnreadableByHive(
     const { element } = type.parquet;
     return isIntegerDecimal(element) || (isInt64Time(element) && !hasInt64Times);
   });
-  if (unreadable === undefined) return findJulianDays(footer, stored);
+  if (unreadable === undefined) return hasHiveCalendar(footer) ? findJulianDays(footer) : undefined;
   const problem = `is a file of Hive, which cannot read the ${unreadable.type.name} that parquet() writes in the column "${unreadable.path}"`;
   return { kind: 'type', problem, remedy: USE_HIVE };
+}
+
+/** Returns true if a column, or a part of one, has the type `name`. */
+export function hasType(columns: readonly Field[], name: 'day' | 'datetime'): boolean {
+  return columns.flatMap(scalarsOf).some(({ type }) => type.name === name);
 }
 
 function scalarsOf(field: Field): Field<ScalarType>[] {
@@ -45,13 +50,16 @@ function isInt64Time({ logical_type: logical }: Partial<SchemaElement>): boolean
   return logical?.type === 'TIMESTAMP';
 }
 
+/** Returns true if Hive or `hive()` wrote a file, and counted its days in the hybrid calendar. */
+export function hasHiveCalendar({ writer }: Footer): boolean {
+  return (
+    writer.rootName === HIVE_ROOT_NAME && writer.properties.get('writer.date.proleptic') !== 'true'
+  );
+}
+
 /** Finds a column whose statistics show a day such as 0001-01-01. From `parquet()`, Hive would read it as 0001-01-03. */
-function findJulianDays(
-  { writer, groups }: Footer,
-  leaves: readonly SchemaElement[],
-): Misfit | undefined {
-  if (writer.properties.get('writer.date.proleptic') === 'true') return undefined;
-  const kinds = leaves.map(kindOf);
+export function findJulianDays({ columns, groups }: Footer): Misfit | undefined {
+  const kinds = columns.flatMap(leavesOf).map(({ element }) => kindOf(element));
   const dayChunks = groups.flatMap(({ chunks }) =>
     chunks.flat().filter((_, at) => kinds[at] === 'DATE'),
   );
@@ -74,8 +82,8 @@ export function findOtherZone(
   timeZone: string | undefined,
 ): Misfit | undefined {
   const stored = writer.properties.get(WRITER_ZONE_KEY);
-  const hasDatetime = columns.flatMap(scalarsOf).some(({ type }) => type.name === 'datetime');
-  if (!hasDatetime || stored === undefined || timeZone === undefined) return undefined;
+  if (!hasType(columns, 'datetime') || stored === undefined || timeZone === undefined)
+    return undefined;
   if (haveSameOffsets(stored, timeZone)) return undefined;
   return {
     kind: 'type',

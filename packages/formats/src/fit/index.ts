@@ -15,6 +15,7 @@ import {
   type RangeReader,
 } from '@lisping/core';
 import { lines } from '../lines/lines.ts';
+import { readFooter } from '../parquet/footer.ts';
 import { parquet } from '../parquet/parquet.ts';
 import { firstRecords, visitRecords } from '../preview/first-records.ts';
 import { AVRO, describeNonText, HEAD_BYTES, PARQUET, SEQUENCE_FILE } from '../text/signatures.ts';
@@ -22,10 +23,16 @@ import type { Field } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { parseColumn } from '../types/declaration.ts';
 import { compareCsv, readCsvStart } from './csv.ts';
+import { findJulianDays, findOtherZone, hasHiveCalendar, hasType } from './hive-parquet.ts';
 import { findMisspelledTime } from './hive-text.ts';
 import { compareJson, visitPaths } from './json.ts';
 import { otherFormat, type Comparison, type Fit, type Misfit } from './misfit.ts';
-import { compareParquet, compareParquetTypes, type ParquetSchema } from './parquet.ts';
+import {
+  compareParquet,
+  compareParquetTypes,
+  tryReadFooter,
+  type ParquetSchema,
+} from './parquet.ts';
 
 export { missingColumn, type Fate, type Fit, type Misfit } from './misfit.ts';
 
@@ -88,6 +95,30 @@ export function compareTypes(
   names?: readonly string[],
 ): RangeReader<Misfit | string[]> {
   return compareParquetTypes(size, parseColumns(columns), dialect, names);
+}
+
+/** Compares only the zone of `hive()` with the one that a file names. The file may have any format. */
+export function* compareZone(
+  { columns, timeZone }: ParquetSchema,
+  { size }: InputFile,
+): RangeReader<Misfit | undefined> {
+  const footer = yield* tryReadFooter(size);
+  return footer === null ? undefined : findOtherZone(footer, parseColumns(columns), timeZone);
+}
+
+/** Returns true if `parquet()` writes days, and a file of the table has Hive's calendar. */
+export function* hasOtherCalendar(
+  { columns, dialect }: ParquetSchema,
+  { size }: InputFile,
+): RangeReader<boolean> {
+  if (dialect === 'hive' || !hasType(parseColumns(columns), 'day')) return false;
+  const footer = yield* tryReadFooter(size);
+  return footer !== null && hasHiveCalendar(footer);
+}
+
+/** Checks a new file of `parquet()` for days that Hive would read as other days. */
+export function* findShiftedDays({ size }: InputFile): RangeReader<Misfit | undefined> {
+  return findJulianDays(yield* readFooter(size));
 }
 
 function* compareText(

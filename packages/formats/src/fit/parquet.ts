@@ -3,7 +3,7 @@ import type { FileSchema, RangeReader } from '@lisping/core';
 import type { SchemaElement, SchemaTree } from 'hyparquet';
 import { describeLeaf, sizedKindOf } from '../parquet/describe.ts';
 import { readFooter, type Footer } from '../parquet/footer.ts';
-import { kindOf, shapeOf } from '../parquet/values.ts';
+import { isLocalTime, kindOf, shapeOf } from '../parquet/values.ts';
 import type { Field } from '../types/column-type.ts';
 import { findMovedForImpala, findOtherZone, findUnreadableByHive } from './hive-parquet.ts';
 import {
@@ -87,7 +87,7 @@ function hasNullType({ element, children }: SchemaTree): boolean {
 }
 
 /** Returns null for a corrupt file, which a load may replace. */
-function* tryReadFooter(size: number): RangeReader<Footer | null> {
+export function* tryReadFooter(size: number): RangeReader<Footer | null> {
   const footer = readFooter(size);
   try {
     return yield* footer;
@@ -170,8 +170,7 @@ function compareValue(
 /** Like `compareLeaf`, for the output of `hive()`, which stores every time as an INT96 in UTC. */
 function compareHiveLeaf(element: SchemaElement, field: Field): Misfit | undefined {
   const { name } = field.type;
-  const { logical_type: logical } = element;
-  if (logical?.type === 'TIMESTAMP' && !logical.isAdjustedToUTC) {
+  if (isLocalTime(element)) {
     const problem = `has local times in the column "${field.path}", but hive() stores times in UTC`;
     return { kind: 'type', problem, remedy: 'Write the output with parquet() instead of hive().' };
   }

@@ -4,7 +4,7 @@
 //
 //   `plan`            before the first task   the table's last partition, and the files known to be rewritten
 //   `checkRewritten`  after the last task     the files that the run has read, in the partitions that got rows
-//   `checkWritten`    after that              the new files, if the output declares no columns
+//   `checkWritten`    after that              the new files, if the output declares no columns, or Hive reads its days
 //   `checkCommit`     under the table's lock  lost updates, the last partition again, and the other replaced files
 import { LispingError, type FileSchema } from '@lisping/core';
 import { fileAt, type FileRef, type FileSystem, type ListedFile } from '../file-system.ts';
@@ -121,11 +121,14 @@ export class Load {
 
   /**
    * For each output that declares no columns, checks that the new files still have all columns of the rewritten
-   * files. `directory` holds the new files.
+   * files. In a table of Hive, checks their days. `directory` holds the new files.
    */
   async checkWritten(staged: readonly ListedFile[], directory: string): Promise<void> {
-    for (const { layout, fit } of this.#outputs)
-      await fit.checkWritten(this.#locate(directory, filesOf(layout, staged)));
+    for (const { layout, fit } of this.#outputs) {
+      const written = filesOf(layout, staged);
+      await fit.checkWritten(this.#locate(directory, written));
+      await fit.checkDays(this.#locate(directory, written));
+    }
   }
 
   /**
@@ -219,7 +222,10 @@ export class Load {
     // with kept files.
     let sample = keptFile;
     if (!overwriteSchema) sample ??= await fit.checkOneOf(existing);
-    if (sample !== null) fit.checkCompression(sample);
+    if (sample !== null) {
+      fit.checkCompression(sample);
+      await fit.noteCalendar(sample);
+    }
     if (overwriteSchema) sample ??= await fit.findSameFormat(existing);
     const isText = layout.schema.format !== 'parquet';
     const suffix = sample !== null && isText ? suffixesOf(sample.path).format : '';

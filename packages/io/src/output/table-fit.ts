@@ -55,6 +55,8 @@ export class TableFit {
   readonly #rewritten = new Set<string>();
   /** The columns of the rewritten files, each mapped to a file that has it. Empty if the output declares columns. */
   readonly #oldColumns = new Map<string, FileRef>();
+  /** Whether the table counts days in Hive's calendar, unlike the output. */
+  #hasOtherCalendar = false;
 
   constructor(
     files: FileSystem,
@@ -173,6 +175,28 @@ export class TableFit {
     const [first] = unseen;
     // A run that deletes all rows drops no column.
     if (first !== undefined && hasRows) throw this.#error(first[1], missingColumn(first[0]));
+  }
+
+  /** Compares the output's calendar with that of `sample`, a file of the table, and records the result for `checkDays`. */
+  async noteCalendar(sample: FileRef): Promise<void> {
+    if (this.#schema.format !== 'parquet') return;
+    const { hasOtherCalendar } = await loadFormats();
+    const reading = runRangeReader(this.#files, sample, hasOtherCalendar(this.#schema, sample));
+    this.#hasOtherCalendar = (await unlessReplaced(reading)) ?? false;
+  }
+
+  /** Checks that the new files have no day on which the table's calendar differs from the output's. */
+  async checkDays(written: AsyncIterable<FileRef>): Promise<void> {
+    if (!this.#hasOtherCalendar) return;
+    const { findShiftedDays } = await loadFormats();
+    for await (const file of written) {
+      const misfit = await runRangeReader(this.#files, file, findShiftedDays(file));
+      if (misfit === undefined) continue;
+      const message = `The output does not fit the table ${this.#target.table}: the output ${misfit.problem}`;
+      throw new LispingError('LISPING_E_TABLE_MISMATCH', message, {
+        hint: misfit.remedy ?? REMEDIES[misfit.kind],
+      });
+    }
   }
 
   /** Checks that the output has the compression of `sample`, a text file of the table. */
@@ -301,8 +325,8 @@ function sortedByPath(files: readonly StoredFile[]): StoredFile[] {
   return files.toSorted((a, b) => compareStrings(a.path, b.path));
 }
 
-/** Returns null if another commit is replacing the file that is read. The run checks again once it holds the lock. */
-async function unlessReplaced<T>(reading: Promise<T>): Promise<T | null> {
+/** Returns null if another commit is replacing the file that is read. `Load` checks again once it holds the lock. */
+export async function unlessReplaced<T>(reading: Promise<T>): Promise<T | null> {
   try {
     return await reading;
   } catch (error) {

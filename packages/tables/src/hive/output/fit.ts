@@ -130,7 +130,7 @@ function partitioningError(
   );
 }
 
-function mismatchError(table: HiveTable, problem: string, hint?: string): LispingError {
+export function mismatchError(table: HiveTable, problem: string, hint?: string): LispingError {
   return new LispingError(
     'LISPING_E_TABLE_MISMATCH',
     `The Hive table ${table.location} ${problem}`,

@@ -21,6 +21,7 @@ import { resolveUrl } from '../../metadata/files.ts';
 import { parsePartitionValues } from '../partition-names.ts';
 import type { OpenTable } from './open.ts';
 import type { Registration } from './registration.ts';
+import { assertSameZone } from './zone.ts';
 
 /**
  * How many of the partitions that a load keeps are checked for a location within a replaced directory. The metastore
@@ -55,7 +56,8 @@ export class LoadedPartitions {
    * Returns what the metastore must learn after a commit of the directories `written`. With no directories, it checks
    * the partitions that the flags replace in any case.
    *
-   * @throws `LISPING_E_TABLE_FORMAT` if a partition with another location is in the way, or `LISPING_E_VALUE`.
+   * @throws `LISPING_E_TABLE_FORMAT` if a partition with another location is in the way,
+   * `LISPING_E_TABLE_MISMATCH` if the output does not fit a kept partition, or `LISPING_E_VALUE`.
    */
   async planRegistration(written: readonly string[]): Promise<Registration> {
     if (this.#layout.partitionBy.length === 0) return { written: [], emptied: [] };
@@ -87,7 +89,13 @@ export class LoadedPartitions {
       kept.length <= KEPT_CHECKED_MAX || (await this.#hasUnregistered(directories, [...replaced]));
     const checked = [...replaced, ...(checksAll ? kept : kept.slice(-KEPT_CHECKED_MAX))];
 
-    return (await this.#fetch(checked)).flatMap((partition) => {
+    const partitions = await this.#fetch(checked);
+    const keptDirectories = partitions
+      .filter(({ name }) => !replaced.has(name))
+      .flatMap(({ directory }) => directory ?? []);
+    await assertSameZone(this.#open, this.#layout, keptDirectories);
+
+    return partitions.flatMap((partition) => {
       const { name, directory } = partition;
       if (replaced.has(name)) return { name, directory: this.#ownDirectoryOf(partition) };
       if (directory !== null && isReplaced(this.#keyOf(directory)))
