@@ -160,6 +160,10 @@ table.delete('id = 11')`,
           "at = '2026-03-03T23:59:59.999991+00:00' and shop = 'é %20+' and id = 31",
         ),
       ).toEqual([rowOf(31)]);
+      expect(await lisping('table', 'compact', table)).toMatchObject({
+        commit: { addedFiles: 1, removedFiles: 2 },
+      });
+      expect(await peerReads('ours')).toEqual(rows);
       await peers.run(maintain);
       expect(await load('load.mjs', 'missing', table, '--append', 'second')).toMatchObject({
         commit: { isDuplicate: true },
