@@ -2,7 +2,8 @@
 import { assert, type TableColumn } from '@lisping/core';
 import { byTypeName, type LakeScalarName } from '@lisping/formats/tables';
 import * as v from 'valibot';
-import { Count, parseJsonAs, type Schema } from '../metadata/json.ts';
+import { Count, type Schema } from '../metadata/json.ts';
+import type { StoredNames } from './name-mapping.ts';
 
 /** Iceberg's name for each scalar type of a schema. A decimal has the same name in both. */
 const ICEBERG_NAMES = byTypeName<LakeScalarName, string>({
@@ -92,36 +93,6 @@ export const SchemaJson: Schema<IcebergSchema> = v.looseObject({
   ...Struct.entries,
   'schema-id': v.optional(Count, 0),
 });
-
-/** An entry of a name mapping, which finds the columns in files that were written without field ids. */
-interface MappedField {
-  readonly 'field-id'?: number | null | undefined;
-  readonly names: readonly string[];
-  readonly fields?: readonly MappedField[] | null | undefined;
-}
-
-const NameMapping: Schema<MappedField[]> = v.array(
-  v.object({
-    'field-id': v.nullish(Count),
-    names: v.array(v.string()),
-    fields: v.nullish(v.lazy(() => NameMapping)),
-  }),
-);
-
-/** The names that each field may have in a file, by its id. */
-export type StoredNames = ReadonlyMap<number, readonly string[]>;
-
-export function parseNameMapping(json: string, file: string): StoredNames {
-  const entriesOf = ({
-    'field-id': id,
-    names,
-    fields,
-  }: MappedField): [number, readonly string[]][] => [
-    ...(typeof id === 'number' ? [[id, names] satisfies [number, readonly string[]]] : []),
-    ...(fields ?? []).flatMap(entriesOf),
-  ];
-  return new Map(parseJsonAs(NameMapping, json, file).flatMap(entriesOf));
-}
 
 /** Returns the columns of a schema. `names` is the table's name mapping, if it has one. */
 export function columnsOf({ fields }: StructType, names: StoredNames | null): TableColumn[] {

@@ -7,9 +7,10 @@ import type { TableDefinition, TableStore, WritableTable } from '../lake-table.t
 import { IcebergHistory } from './history.ts';
 import { ManifestReader } from './manifests.ts';
 import { FIRST_PARTITION_FIELD_ID, parseMetadata, schemaOf, type Metadata } from './metadata.ts';
+import { extendNameMapping, NAME_MAPPING } from './name-mapping.ts';
 import { prepareRestore } from './restore.ts';
 import { icebergRetention } from './retention.ts';
-import { newSchema, SchemaBuilder } from './schema.ts';
+import { columnsOf, newSchema, SchemaBuilder } from './schema.ts';
 import { SnapshotReader, type IcebergTable } from './table.ts';
 import { IcebergWriter } from './writer.ts';
 
@@ -68,9 +69,18 @@ function extendSchema(metadata: Metadata, written: readonly TableColumn[]): Meta
   const fields = builder.extendFields(current.fields, written);
   if (builder.lastId === lastColumnId) return null;
   const id = Math.max(...schemas.keys()) + 1;
+  const schema = { ...current, 'schema-id': id, fields };
+  const properties = new Map(metadata.properties);
+  const mapping = properties.get(NAME_MAPPING);
+  if (mapping !== undefined)
+    properties.set(
+      NAME_MAPPING,
+      extendNameMapping(mapping, columnsOf(schema, null), lastColumnId, source),
+    );
   return {
     ...metadata,
-    schemas: new Map(schemas).set(id, { ...current, 'schema-id': id, fields }),
+    schemas: new Map(schemas).set(id, schema),
+    properties,
     currentSchemaId: id,
     lastColumnId: builder.lastId,
   };

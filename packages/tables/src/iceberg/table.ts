@@ -16,8 +16,9 @@ import {
   type Manifest,
 } from './manifests.ts';
 import { schemaOf, type Metadata, type Snapshot } from './metadata.ts';
+import { NAME_MAPPING, parseNameMapping } from './name-mapping.ts';
 import { levelsOf, partitionText, type Level } from './partitions.ts';
-import { columnsOf, parseNameMapping } from './schema.ts';
+import { columnsOf } from './schema.ts';
 
 export interface IcebergTable extends LakeTable, SnapshotManifests {
   readonly metadata: Metadata;
@@ -97,7 +98,7 @@ export class SnapshotReader {
     // A branch has the current schema. Any other version has the one that it was written with.
     const isPast = version !== undefined && metadata.refs.get(version)?.type !== 'branch';
     const schemaId = (isPast ? snapshot?.['schema-id'] : undefined) ?? metadata.currentSchemaId;
-    const mapping = metadata.properties.get('schema.name-mapping.default');
+    const mapping = metadata.properties.get(NAME_MAPPING);
     const names = mapping === undefined ? null : parseNameMapping(mapping, metadata.source);
     const columns = columnsOf(schemaOf(metadata, schemaId), names);
 

@@ -29,6 +29,7 @@ import {
 } from './manifest-writer.ts';
 import { CONTENT, type ContentFile, type ListedManifest, type Manifest } from './manifests.ts';
 import { schemaOf, type Metadata } from './metadata.ts';
+import { NAME_MAPPING } from './name-mapping.ts';
 import { isPeriod, levelsOf, storedTypeOf, storedValues, type Level } from './partitions.ts';
 import { partitionOf, type IcebergTable } from './table.ts';
 
@@ -224,6 +225,9 @@ export class IcebergWriter implements TableWriter {
         },
         { action: 'set-current-schema', 'schema-id': LAST_ADDED_SCHEMA },
       );
+      const mapping = metadata.properties.get(NAME_MAPPING);
+      if (mapping !== undefined)
+        updates.push({ action: 'set-properties', updates: { [NAME_MAPPING]: mapping } });
     }
     updates.push({ action: 'add-snapshot', snapshot }, moveMainTo(metadata, added.id));
     if (appendName !== undefined) updates.push(takeAppendName(appendName, added));
