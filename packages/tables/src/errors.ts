@@ -60,7 +60,7 @@ export function restoreMismatchError(
 ): LispingError {
   const message = `Cannot restore version ${version} of ${table}: its files no longer fit, since ${problem}`;
   return new LispingError('LISPING_E_TABLE_MISMATCH', message, {
-    hint: `A restore keeps the current schema. Read ${table}@${version} in a program that converts its rows, and write them with \`--overwrite-partitions all\`, which replaces all current rows.`,
+    hint: `A restore keeps the current schema. Read ${table}@${version} in a program that converts its rows, and write them with \`--overwrite-partitions all\`, which replaces all current rows. If the table lacks a column, let it allow null, and also pass \`--add-columns\`.`,
   });
 }
 

@@ -177,7 +177,7 @@ class History {
         ).commitJob();
       }
       case 'restore':
-        return await restore(lake, target);
+        return await restore(lake, target, { force: true });
       case 'vacuum':
         for (const [version, { until }] of this.#versions)
           if (until < Date.now() - days * DAY_MS) this.#versions.delete(version);

@@ -1,5 +1,5 @@
 // Implements the `lisping table` subcommands.
-import type { TableOptions, VacuumOptions } from '../api/tables/options.ts';
+import type { RestoreOptions, TableOptions, VacuumOptions } from '../api/tables/options.ts';
 import { restoreTable, tableHistory, vacuumTable } from '../api/tables/tables.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -17,7 +17,7 @@ export async function history(
 export async function restore(
   table: string,
   version: string,
-  options: TableOptions,
+  options: RestoreOptions,
   io: CommandIO,
 ): Promise<Outcome> {
   const result = await restoreTable(table, version, { ...options, onNotice: io.progress.note });

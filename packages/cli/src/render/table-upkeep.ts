@@ -77,7 +77,7 @@ export function formatVacuum(
   { dryRun = false }: VacuumRules,
   output: Output,
 ): string {
-  const { retain, retainedVersions, files, deletedBytes, youngOrphans } = result;
+  const { retain, retainedVersions, files, deletedBytes } = result;
   const lines = dryRun && files.length > 0 ? [...files.map(escapeLine), ''] : [];
   lines.push(row('Retention', retain, output));
   for (const reason of new Set(retainedVersions.map((each) => each.reason))) {
@@ -90,27 +90,39 @@ export function formatVacuum(
         : `${plural(versions.length, 'version')}, back to ${versions.at(-1)}`;
     lines.push(row('Kept', `${which}: ${reason}`, output));
   }
-  if (youngOrphans > 0)
-    lines.push(
-      row(
-        'Kept',
-        `${plural(youngOrphans, 'recent file')} in no version: a load may still be running`,
-        output,
-      ),
-    );
-  if (result.otherTable !== undefined)
-    lines.push(
-      row(
-        'Kept',
-        `all files in no version: they may belong to the table of ${result.otherTable}`,
-        output,
-      ),
-    );
   const verb = dryRun ? 'Would delete' : 'Deleted';
-  lines.push(
+  const total = `${verb} ${plural(files.length, 'file')}, ${formatBytes(deletedBytes)}`;
+  const left =
+    result.leftFiles.length > 0 ? ` | ${plural(result.leftFiles.length, 'expired file')} left` : '';
+  return [
+    ...lines,
+    ...formatLeftovers(result, output),
     '',
-    `${successBadge('DONE', [], output)} ${verb} ${plural(files.length, 'file')}, ${formatBytes(deletedBytes)}`,
+    `${successBadge('DONE', [], output)} ${total}${left}`,
     '',
-  );
-  return lines.join('\n');
+  ].join('\n');
+}
+
+/** Returns the lines about the files that a vacuum has kept although no retained version needs them. */
+function formatLeftovers(
+  { youngOrphans, otherTable, outsideFile, leftFiles }: VacuumResult,
+  output: Output,
+): string[] {
+  const kept: string[] = [];
+  if (youngOrphans > 0)
+    kept.push(`${plural(youngOrphans, 'recent file')} in no version: a load may still be running`);
+  if (outsideFile !== undefined)
+    kept.push(
+      `all files in no version: the table may be a copy, since it needs the outside file ${outsideFile}`,
+    );
+  if (otherTable !== undefined)
+    kept.push(
+      `all files: ${otherTable} may belong to another table, or to another catalog entry of this one. If nothing uses that metadata, move it out of the table's directory, and vacuum again.`,
+    );
+  return [
+    ...kept.map((text) => row('Kept', escapeLine(text), output)),
+    ...leftFiles.map(({ location, reason }) =>
+      unwrappedRow('Left', `${escapeLine(location)}: ${reason}`, output),
+    ),
+  ];
 }

@@ -5,21 +5,23 @@
 //
 // We find the removed files by reading those commits. A checkpoint also lists removed files, as "tombstones", but only
 // for the table's own retention, and the user may ask for a longer one.
+import { requestAll } from '@lisping/io';
 import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
 import { parseInterval, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
-import { listIcebergMetadata, readBytes, type ReadableFiles } from '../metadata/files.ts';
+import { readBytes, type ReadableFiles } from '../metadata/files.ts';
 import { Count, parseJsonAs } from '../metadata/json.ts';
 import type { Expiry, Retention } from '../lake-table.ts';
 import type { FileAction } from './actions.ts';
 import { assertKnownProtocol } from './features.ts';
 import { filesIfReadable, readBase, readCommits, type Commit } from './history.ts';
 import {
+  commitLocation,
   listLog,
   logDirectoryOf,
   NO_VERSION,
-  type LogListing,
   resolvePath,
+  type LogListing,
   type Snapshot,
 } from './log.ts';
 import { locationsOf } from './table.ts';
@@ -27,11 +29,26 @@ import { locationsOf } from './table.ts';
 const RETENTION_PROPERTY = 'delta.deletedFileRetentionDuration';
 
 export function deltaRetention(files: ReadableFiles, current: Snapshot): Retention {
-  assertKnownProtocol(current);
   return {
     defaultMs: retentionMsOf(current),
     planExpiry: ({ cutoff }) => planExpiry(files, current, cutoff),
-    findOtherTable: async () => (await listIcebergMetadata(files, current.root))[0] ?? null,
+    assertMayDelete: () => assertKnownProtocol(current),
+    async isRecent(version, cutoff) {
+      if (Number(version) >= current.version) return true;
+      // A version was current until the next commit.
+      const { commits } = await listLog(files, current.root);
+      const ownAndNext = commits.filter(
+        (each) => each === Number(version) || each === Number(version) + 1,
+      );
+      const times = await readLatestTimes(
+        files,
+        current.root,
+        await readCommits(files, current.root, ownAndNext),
+      );
+      return times.some((time) => time >= cutoff);
+    },
+    // A directory can have only one log.
+    findForeignMetadata: async () => null,
   };
 }
 
@@ -56,10 +73,11 @@ async function planExpiry(
   const commits = await readCommits(files, root, log.commits);
   // Each writer stamps its commit with its own clock, so times may go backward. To be safe, all commits after the first
   // recent one count as recent.
-  const firstRecent = commits.findIndex(
-    ({ version, time }) => time >= cutoff || version > current.version,
+  const loaded = commits.filter(({ version }) => version <= current.version);
+  const firstRecent = (await readLatestTimes(files, root, loaded)).findIndex(
+    (time) => time >= cutoff,
   );
-  const old = firstRecent < 0 ? commits : commits.slice(0, firstRecent);
+  const old = firstRecent < 0 ? loaded : loaded.slice(0, firstRecent);
   const recent = commits.slice(old.length);
   const oldestRetained = old.at(-1)?.version ?? NO_VERSION;
   const known = new Set([...log.commits, ...log.checkpoints.map(({ version }) => version)]);
@@ -90,6 +108,21 @@ async function planExpiry(
     // Delta Lake has no step that expires versions: the old commits stay in the log.
     commit: async () => needed,
   };
+}
+
+/**
+ * Returns for each commit the later of the time that it states and that of its file. A writer with a wrong clock would
+ * otherwise make a file that it has just removed seem long expired.
+ */
+function readLatestTimes(
+  files: ReadableFiles,
+  root: string,
+  commits: readonly Commit[],
+): Promise<number[]> {
+  return requestAll(commits, async ({ version, time }) => {
+    const status = await files.status(commitLocation(root, version));
+    return Math.max(time, status?.modifiedMs ?? time);
+  });
 }
 
 /** Returns the locations of all files that some commits add or remove, with their change data files. */

@@ -38,6 +38,13 @@ export interface Metadata {
     readonly 'snapshot-id': bigint;
     readonly 'timestamp-ms': number;
   }[];
+  /** When the metadata was written, in milliseconds since 1970. */
+  readonly lastUpdatedMs: number;
+  /** The metadata files that came before this one, from the oldest. Writers list the last 100 by default. */
+  readonly metadataLog: readonly {
+    readonly 'metadata-file': string;
+    readonly 'timestamp-ms': number;
+  }[];
   /** The branches and tags, by name. */
   readonly refs: ReadonlyMap<string, SnapshotRef>;
 }
@@ -122,6 +129,11 @@ const MetadataJson = v.object({
     [],
   ),
   'snapshot-log': v.nullish(v.array(v.object({ 'snapshot-id': Long, 'timestamp-ms': Time })), []),
+  'last-updated-ms': v.nullish(Time, 0),
+  'metadata-log': v.nullish(
+    v.array(v.object({ 'metadata-file': v.string(), 'timestamp-ms': Time })),
+    [],
+  ),
   'last-column-id': v.optional(Count),
   refs: v.nullish(
     mapOf(
@@ -182,6 +194,8 @@ export function parseMetadata(value: unknown, source: string): Metadata {
     currentSnapshotId: current === NO_SNAPSHOT ? null : current,
     snapshots: json.snapshots,
     snapshotLog: json['snapshot-log'],
+    lastUpdatedMs: json['last-updated-ms'],
+    metadataLog: json['metadata-log'],
     lastColumnId: json['last-column-id'],
     refs: json.refs,
   };

@@ -7,10 +7,11 @@ import { LispingError } from '@lisping/core';
 import type { CatalogTable } from '../catalog/catalog.ts';
 import { corruptError, unsupportedError } from '../errors.ts';
 import { RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
-import { listIcebergMetadata, resolveUrl, type ReadableFiles } from '../metadata/files.ts';
+import type { ReadableFiles } from '../metadata/files.ts';
 import type { Retention } from '../lake-table.ts';
 import { requireUnchanged, sendCommit } from './commit.ts';
-import { lineageOf, MAIN_BRANCH, readMetadata, type Metadata, type Snapshot } from './metadata.ts';
+import { findForeign, listRelocatedMetadata } from './foreign-metadata.ts';
+import { lineageOf, MAIN_BRANCH, type Metadata, type Snapshot } from './metadata.ts';
 import type { SnapshotReader } from './table.ts';
 
 const FORMAT_VERSION_MAX = 2;
@@ -24,11 +25,17 @@ export function icebergRetention(
   reload: () => Promise<SnapshotReader | null>,
 ): Retention {
   const { metadata } = reader;
-  assertMayDelete(metadata);
   return {
     defaultMs:
       integerProperty(metadata, 'history.expire.max-snapshot-age-ms') ?? RETENTION_DEFAULT_MS,
-    findOtherTable: () => findOtherTable(files, metadata),
+    assertMayDelete: () => assertMayDelete(metadata),
+    isRecent: async (version, cutoff) => findRecent(metadata, cutoff).has(BigInt(version)),
+    async findForeignMetadata(found) {
+      const candidates = new Set([...found, ...(await listRelocatedMetadata(files, metadata))]);
+      if ((await findForeign(files, metadata, candidates)) === null) return null;
+      // The file may be that of a commit to this table which has arrived meanwhile.
+      return await findForeign(files, (await reload())?.metadata ?? metadata, candidates);
+    },
     async planExpiry({ cutoff, now }) {
       const reasons = findRetained(metadata, cutoff, now);
       const snapshots = metadata.snapshots.toSorted(
@@ -57,23 +64,6 @@ export function icebergRetention(
   };
 }
 
-/**
- * Returns the location of metadata in the table's directory that may be another table's, or null. Two tables can share
- * a directory: a renamed table stays where it is, and many catalogs put a new table with the old name there too.
- */
-async function findOtherTable(
-  files: ReadableFiles,
-  { location, uuid }: Metadata,
-): Promise<string | null> {
-  const root = resolveUrl(location);
-  if ((await files.status(`${root}/_delta_log`)) !== null) return `${root}/_delta_log`;
-  for (const file of await listIcebergMetadata(files, root)) {
-    const other = await readMetadata(files, file).catch(() => null);
-    if (other === null || other.uuid !== uuid) return file;
-  }
-  return null;
-}
-
 function assertMayDelete({ source, formatVersion, properties }: Metadata): void {
   if (formatVersion > FORMAT_VERSION_MAX)
     throw unsupportedError(source, 'write', `format version ${formatVersion}`);
@@ -97,7 +87,7 @@ function integerProperty({ source, properties }: Metadata, name: string): number
 
 /** Returns the reason to keep each retained snapshot, by its id. Of several reasons, the last one is given. */
 function findRetained(metadata: Metadata, cutoff: number, now: number): Map<unknown, string> {
-  const { snapshots, snapshotLog, refs, currentSnapshotId } = metadata;
+  const { refs, currentSnapshotId } = metadata;
   const reasons = new Map<unknown, string>();
   const fewestDefault = integerProperty(metadata, 'history.expire.min-snapshots-to-keep') ?? 1;
   for (const { 'snapshot-id': id } of lineageOf(metadata, currentSnapshotId).slice(
@@ -108,24 +98,33 @@ function findRetained(metadata: Metadata, cutoff: number, now: number): Map<unkn
 
   for (const [name, ref] of refs) {
     const fewest = ref.type === 'tag' ? 1 : Number(ref['min-snapshots-to-keep'] ?? fewestDefault);
-    // A branch without an age of its own has the vacuum's retention, which the loop below applies.
+    // A branch without an age of its own has the vacuum's retention, which `findRecent` applies.
     const ownCutoff = now - Number(ref['max-snapshot-age-ms'] ?? 0);
     for (const [at, snapshot] of lineageOf(metadata, ref['snapshot-id']).entries())
       if (at === 0 || at < fewest || snapshot['timestamp-ms'] > ownCutoff)
         reasons.set(snapshot['snapshot-id'], `${ref.type} ${name}`);
   }
 
-  // Keep the snapshots that were current at some time since the cutoff. A snapshot was current until its child was
-  // created, or until the next entry of the snapshot log, so the predecessor of a recent snapshot is kept too.
-  for (const snapshot of snapshots.filter((each) => each['timestamp-ms'] >= cutoff)) {
-    reasons.set(snapshot['snapshot-id'], RECENT);
-    reasons.set(snapshot['parent-snapshot-id'], RECENT);
-  }
-  const firstRecent = snapshotLog.findIndex((entry) => entry['timestamp-ms'] >= cutoff);
-  if (firstRecent >= 0)
-    for (const entry of snapshotLog.slice(Math.max(0, firstRecent - 1)))
-      reasons.set(entry['snapshot-id'], RECENT);
+  for (const id of findRecent(metadata, cutoff)) reasons.set(id, RECENT);
   return reasons.set(currentSnapshotId, 'current');
+}
+
+/**
+ * Returns the ids of the snapshots that were created or current since the cutoff. A snapshot was current until its child
+ * was created, or until the next entry of the snapshot log, so the predecessor of a recent snapshot counts too.
+ */
+function findRecent(
+  { snapshots, snapshotLog, currentSnapshotId }: Metadata,
+  cutoff: number,
+): Set<unknown> {
+  const created = snapshots.filter((each) => each['timestamp-ms'] >= cutoff);
+  const firstRecent = snapshotLog.findIndex((entry) => entry['timestamp-ms'] >= cutoff);
+  const logged = firstRecent < 0 ? [] : snapshotLog.slice(Math.max(0, firstRecent - 1));
+  return new Set([
+    currentSnapshotId,
+    ...created.flatMap((each) => [each['snapshot-id'], each['parent-snapshot-id']]),
+    ...logged.map((entry) => entry['snapshot-id']),
+  ]);
 }
 
 /** Returns the locations of all files of some snapshots. They share most manifests, so each is visited once. */

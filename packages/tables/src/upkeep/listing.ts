@@ -1,5 +1,6 @@
 // Lists the files in a lake table's directory, from which a vacuum chooses those to delete. It skips symbolic links,
 // nested tables and Delta Lake's log. An "orphan" is a data file that no version lists, such as one of a failed run.
+import { posix } from 'node:path';
 import { isSymbolicLink, requestAll, type DirectoryEntry, type FileSystem } from '@lisping/io';
 import { listIcebergMetadata } from '../metadata/files.ts';
 import { isRunDirectory } from '../run-directory.ts';
@@ -7,13 +8,31 @@ import { isRunDirectory } from '../run-directory.ts';
 /** The names of data files, and of Delta Lake's deletion vectors. */
 const TABLE_FILE = /^[^._].*\.parquet$|^deletion_vector_.*\.bin$/s;
 
+/** The paths within a directory that make it a table, by format. Iceberg has no such fixed name. */
+const MARKERS = [
+  { format: 'Delta Lake', path: '_delta_log' },
+  { format: 'Hudi', path: '.hoodie' },
+  { format: 'Paimon', path: 'schema/schema-0' },
+  { format: 'Paimon', path: 'snapshot/LATEST' },
+  { format: 'Spark stream', path: '_spark_metadata' },
+] as const;
+
+/** The names that Iceberg's writers give to metadata files. A table may keep those in any directory. */
+const ICEBERG_METADATA = /^(v\d+|\d+-[\da-f-]{36})(\.gz)?\.metadata\.json(\.gz)?$/;
+
+/** A file or a directory with the metadata of a table. */
+interface FoundMetadata {
+  readonly format: (typeof MARKERS)[number]['format'] | 'Iceberg';
+  readonly location: string;
+}
+
 interface StoredEntry {
   readonly location: string;
   /** In milliseconds since 1970. An entry of unknown age has Infinity, and so never counts as old. */
   readonly modifiedMs: number;
 }
 
-interface StoredFile extends StoredEntry {
+export interface StoredFile extends StoredEntry {
   readonly size: number;
   /** True if the file is named and placed like data or a deletion vector. No other file is ever taken for an orphan. */
   readonly mayBeOrphan: boolean;
@@ -23,6 +42,10 @@ export interface TableListing {
   readonly files: StoredFile[];
   /** The directories of single runs. No other writer uses them, so they can be deleted once they are empty. */
   readonly runDirectories: StoredEntry[];
+  /** The metadata of all tables that have this directory as their root, including the table's own. */
+  readonly metadata: FoundMetadata[];
+  /** The subdirectories that were skipped because they are tables. */
+  readonly nestedTables: string[];
 }
 
 interface Directory {
@@ -31,12 +54,16 @@ interface Directory {
 }
 
 export async function listTable(files: FileSystem, root: string): Promise<TableListing> {
-  const listing: TableListing = { files: [], runDirectories: [] };
+  const listing: TableListing = { files: [], runDirectories: [], metadata: [], nestedTables: [] };
   /** Adds the entries of a directory to the listing, and returns its subdirectories. */
   const visit = async (directory: Directory): Promise<Directory[]> => {
     const entries = (await files.list(directory.location)) ?? [];
-    if (directory.location !== root && (await isTable(files, directory.location, entries)))
+    const metadata = await findMetadata(files, directory.location, entries);
+    if (directory.location !== root && metadata.length > 0) {
+      listing.nestedTables.push(directory.location);
       return [];
+    }
+    for (const found of metadata) listing.metadata.push(found);
     const inner: Directory[] = [];
     for (const { name, status: listed } of entries) {
       const location = `${directory.location}/${name}`;
@@ -49,6 +76,8 @@ export async function listTable(files: FileSystem, root: string): Promise<TableL
       if (kind === 'file') {
         const mayBeOrphan = directory.mayHaveOrphans && TABLE_FILE.test(name);
         listing.files.push({ location, size, modifiedMs, mayBeOrphan });
+        if (ICEBERG_METADATA.test(name) && directory.location !== `${root}/metadata`)
+          listing.metadata.push({ format: 'Iceberg', location });
       } else if (kind === 'directory') {
         inner.push({ location, mayHaveOrphans: directory.mayHaveOrphans && mayHoldData(name) });
         if (directory.mayHaveOrphans && isRunDirectory(name))
@@ -71,16 +100,26 @@ function mayHoldData(name: string): boolean {
   return name !== 'metadata' && !/^[._]/.test(name);
 }
 
-/** Returns true if a directory is the root of a table of Delta Lake, Iceberg, Hudi or a Spark stream. */
-async function isTable(
+/** Returns the metadata that makes a directory the root of a table. */
+async function findMetadata(
   files: FileSystem,
   directory: string,
   entries: readonly DirectoryEntry[],
-): Promise<boolean> {
-  const names = entries.map(({ name }) => name);
-  if (names.some((name) => ['_delta_log', '_spark_metadata', '.hoodie'].includes(name)))
-    return true;
-  return names.includes('metadata') && (await listIcebergMetadata(files, directory)).length > 0;
+): Promise<FoundMetadata[]> {
+  const hasEntry = (wanted: string): boolean => entries.some(({ name }) => name === wanted);
+  const iceberg = hasEntry('metadata')
+    ? await listIcebergMetadata(files, `${directory}/metadata`)
+    : [];
+  const found = iceberg.map((location): FoundMetadata => ({ format: 'Iceberg', location }));
+  for (const { format, path } of MARKERS) {
+    const location = `${directory}/${path}`;
+    if (
+      hasEntry(path) ||
+      (hasEntry(posix.dirname(path)) && (await files.status(location)) !== null)
+    )
+      found.push({ format, location });
+  }
+  return found;
 }
 
 /**

@@ -3,13 +3,23 @@ import { assert, errorMessage, LispingError, type TableColumn, type Warning } fr
 import { requestAll, type TableCommit } from '@lisping/io';
 import { countChangesBetween } from '../changes.ts';
 import { CommitRefusedError, restoreMismatchError } from '../errors.ts';
+import { formatDuration } from '../metadata/durations.ts';
 import { findFile } from '../metadata/files.ts';
 import { resolveVersion } from '../read/open.ts';
 import { assertCanCommit } from '../store.ts';
-import type { PreparedCommit } from '../lake-table.ts';
+import type { PreparedCommit, Retention } from '../lake-table.ts';
 import { loadCurrent, type KeptTable } from './open.ts';
 
 const DECIMAL = /^decimal\((\d+),(\d+)\)$/;
+
+/** What a restore may do. */
+export interface RestoreRules {
+  /**
+   * Allows a version that was neither created nor current within the table's retention. A vacuum that runs at the same
+   * time may delete its files. [default: false]
+   */
+  readonly force?: boolean | undefined;
+}
 
 /** The result of `restoreTable()`. */
 export interface RestoreResult {
@@ -21,24 +31,44 @@ export interface RestoreResult {
 }
 
 /** Makes `wanted`, a version or a time, current again, after checking that its files exist and fit the schema. */
-export async function restore(table: KeptTable, wanted: string): Promise<RestoreResult> {
+export async function restore(
+  table: KeptTable,
+  wanted: string,
+  { force = false }: RestoreRules = {},
+): Promise<RestoreResult> {
   const { name, files } = table;
   const current = await loadCurrent(table);
-  const target = await current.history.open(await resolveVersion(current.history, wanted));
+  const named = await resolveVersion(current.history, wanted);
+  const target = await current.history.open(named);
   assert(target.version !== null, 'a named version has a commit');
-  const misfit = target.files.length > 0 ? findMisfit(target.columns, current.columns) : undefined;
-  if (misfit !== undefined) throw restoreMismatchError(name, target.version, misfit);
+  if (target.files.length > 0) {
+    // A branch of Iceberg shows the current columns. Its snapshot has those with which the files were written.
+    const { columns } =
+      named === target.version ? target : await current.history.open(target.version);
+    const misfit = describeLost(columns, current.columns) ?? findMisfit(columns, current.columns);
+    if (misfit !== undefined) throw restoreMismatchError(name, target.version, misfit);
+  }
   await requestAll(target.locations, (location) => findFile(files, location));
   await assertCanCommit(files, current);
 
   const counts = await countChangesBetween(current, target);
   const prepared = await current.prepareRestore(target.version);
+  if (!force) await assertRecent(name, current.retention(), target.version);
   const version = await send(prepared, name);
   return {
     commit: { version, ...counts, isDuplicate: false },
     previousVersion: current.version,
     warnings: (await prepared.finish?.()) ?? [],
   };
+}
+
+/** Throws if the version is so old that a running vacuum may already have decided to delete its files. */
+async function assertRecent(name: string, retention: Retention, version: string): Promise<void> {
+  if (await retention.isRecent(version, Date.now() - retention.defaultMs)) return;
+  const message = `Version ${version} of ${name} was neither created nor current within the retention of ${formatDuration(retention.defaultMs)}`;
+  throw new LispingError('LISPING_E_USAGE', message, {
+    hint: 'Make sure that no vacuum of the table is running, and pass `--force`. A running vacuum could delete the restored files.',
+  });
 }
 
 /**
@@ -61,6 +91,35 @@ async function send(prepared: PreparedCommit, name: string): Promise<string> {
   );
 }
 
+/** Names the `old` columns and fields whose values the `current` columns would hide, if there are any. */
+function describeLost(
+  old: readonly TableColumn[],
+  current: readonly TableColumn[],
+): string | undefined {
+  const paths = findLost(old, current).map((path) => `"${path}"`);
+  if (paths.length === 0) return undefined;
+  return `the table has dropped or replaced the ${paths.length === 1 ? 'column' : 'columns'} ${paths.join(', ')}`;
+}
+
+function findLost(old: readonly TableColumn[], current: readonly TableColumn[]): string[] {
+  return old.flatMap((column) => {
+    const now = findCounterpart(column, current);
+    if (now === undefined) return column.name;
+    if (now.type !== column.type) return []; // `findMisfit` judges another type
+    return findLost(column.children ?? [], now.children ?? []).map(
+      (path) => `${column.name}.${path}`,
+    );
+  });
+}
+
+/** Finds a column in another version. An id survives a rename, and a column that is added again gets a new one. */
+function findCounterpart(
+  { id, name }: TableColumn,
+  others: readonly TableColumn[],
+): TableColumn | undefined {
+  return others.find((each) => (id === undefined ? each.name === name : each.id === id));
+}
+
 /**
  * Says why files with the `old` columns do not fit the `current` ones, if they do not. `prefix` is their parent's path.
  */
@@ -69,9 +128,10 @@ function findMisfit(
   current: readonly TableColumn[],
   prefix = '',
 ): string | undefined {
-  for (const { id, name, type, isNullable, initialValue, children = [] } of current) {
+  for (const column of current) {
+    const { id, name, type, isNullable, initialValue, children = [] } = column;
     const path = prefix + name;
-    const before = old.find((each) => (id === undefined ? each.name === name : each.id === id));
+    const before = findCounterpart(column, old);
     const mayBeNull = before?.isNullable ?? initialValue === undefined;
     if (mayBeNull && !isNullable) return `the column "${path}" now allows no null`;
     if (before === undefined) continue;

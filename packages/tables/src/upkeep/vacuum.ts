@@ -6,18 +6,14 @@
 // 1. List the files. Only those can be deleted, so a load that publishes its files later is safe.
 // 2. Read the table's metadata. A load that has committed before then has its files in a version.
 // 3. Keep an "orphan", a file that no version lists, for at least a week. Its load may have yet to commit.
-// 4. Expire the old versions in the metadata, and only then delete their files.
+// 4. Decide what to delete, and hold back at any sign of another owner (`deletion-plan.ts`).
+// 5. Expire the old versions in the metadata, and only then delete their files.
 import { posix } from 'node:path';
 import { compareStrings, LispingError } from '@lisping/core';
-import {
-  conflictError,
-  contains,
-  LocationResolver,
-  requestAll,
-  type FileSystem,
-} from '@lisping/io';
+import { conflictError, requestAll, type FileSystem } from '@lisping/io';
 import { formatDuration, parseDuration, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
-import type { RetainedVersion, LakeTable } from '../lake-table.ts';
+import type { RetainedVersion, Retention } from '../lake-table.ts';
+import { createMatcher, planDeletion, type VacuumLeftovers } from './deletion-plan.ts';
 import { listTable, pruneDirectory, type TableListing } from './listing.ts';
 import { loadCurrent, type KeptTable } from './open.ts';
 
@@ -39,7 +35,7 @@ export interface VacuumRules {
 }
 
 /** The result of `vacuumTable()`. */
-export interface VacuumResult {
+export interface VacuumResult extends VacuumLeftovers {
   /** The retention that was applied, such as `7d`. */
   readonly retain: string;
   /** The versions of which no file was deleted, newest first. */
@@ -48,10 +44,6 @@ export interface VacuumResult {
   readonly files: readonly string[];
   readonly deletedFiles: number;
   readonly deletedBytes: number;
-  /** The number of data files that no version lists, but that were kept, since a running load may have written them. */
-  readonly youngOrphans: number;
-  /** The location of metadata that may be another table's. If present, all files that no version lists were kept. */
-  readonly otherTable?: string;
 }
 
 export async function vacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumResult> {
@@ -70,29 +62,24 @@ async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumRe
   // The metadata is read twice. This first read finds the root, and rejects an invalid retention before the listing,
   // which may take long. The second decides what is deleted.
   const before = await loadCurrent(table);
-  chooseRetention(table.name, before.retention().defaultMs, rules);
+  chooseRetention(table.name, before.retention(), rules);
   const listing = await listTable(table.files, before.root);
   const current = await loadCurrent(table);
   if (current.root !== before.root) return null;
-  assertAllFound(listing, before, current);
 
   const retention = current.retention();
-  const retainMs = chooseRetention(table.name, retention.defaultMs, rules);
+  const retainMs = chooseRetention(table.name, retention, rules);
   const expiry = await retention.planExpiry({ cutoff: now - retainMs, now });
-  const neededAfter = rules.dryRun === true ? expiry.needed : await expiry.commit();
+  const orphanCutoff = now - Math.max(retainMs, ORPHAN_AGE_MIN_MS);
+  const plan = await planDeletion(table.files, { before, listing, current, expiry, orphanCutoff });
+  const mayChange = rules.dryRun !== true && plan.leftovers.otherTable === undefined;
+  const neededAfter = mayChange ? await expiry.commit() : expiry.needed;
   if (neededAfter === null) return null;
 
-  const isNeeded = createMatcher([...expiry.needed, ...neededAfter]);
-  const isInVersion = createMatcher([...expiry.listed]);
-  const unneeded = listing.files.filter(({ location }) => !isNeeded(location));
-  const expired = unneeded.filter(({ location }) => isInVersion(location));
-  const orphans = unneeded.filter((file) => file.mayBeOrphan && !isInVersion(file.location));
-  const orphanCutoff = now - Math.max(retainMs, ORPHAN_AGE_MIN_MS);
-  const oldOrphans = orphans.filter(({ modifiedMs }) => modifiedMs < orphanCutoff);
-  const otherTable = oldOrphans.length > 0 ? await retention.findOtherTable() : null;
-  const deletable = otherTable === null ? [...expired, ...oldOrphans] : expired;
+  const isNeededAgain = createMatcher([...neededAfter].filter((each) => !expiry.needed.has(each)));
+  const deletable = plan.deletable.filter(({ location }) => !isNeededAgain(location));
   const locations = deletable.map(({ location }) => location).sort(compareStrings);
-  if (rules.dryRun !== true) {
+  if (mayChange) {
     await requestAll(locations, (location) => table.files.delete(location));
     await pruneRunDirectories(
       table.files,
@@ -107,13 +94,22 @@ async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumRe
     files: locations,
     deletedFiles: deletable.length,
     deletedBytes: deletable.reduce((sum, { size }) => sum + size, 0),
-    youngOrphans: orphans.length - oldOrphans.length,
-    ...(otherTable !== null && { otherTable }),
+    ...plan.leftovers,
   };
 }
 
-/** Returns the retention in milliseconds. @throws `LISPING_E_USAGE` if it is invalid, or too short without `force`. */
-function chooseRetention(name: string, defaultMs: number, { retain, force }: VacuumRules): number {
+/**
+ * Returns the retention in milliseconds.
+ *
+ * @throws `LISPING_E_USAGE` if it is invalid or too short, or `LISPING_E_TABLE_FORMAT` if the table allows no vacuum.
+ */
+function chooseRetention(
+  name: string,
+  retention: Retention,
+  { retain, force }: VacuumRules,
+): number {
+  retention.assertMayDelete();
+  const { defaultMs } = retention;
   const retainMs = retain === undefined ? defaultMs : parseDuration(retain);
   if (retainMs === undefined) {
     throw new LispingError('LISPING_E_USAGE', `Invalid --retain "${retain}"`, {
@@ -125,33 +121,6 @@ function chooseRetention(name: string, defaultMs: number, { retain, force }: Vac
   throw new LispingError('LISPING_E_USAGE', message, {
     hint: 'To delete the older versions for good, also pass `--force`. They can then not be restored, and a run that is still reading one fails.',
   });
-}
-
-/** Returns a function that tests whether a location is among `locations`, even if spelled otherwise or via a link. */
-function createMatcher(locations: readonly string[]): (location: string) => boolean {
-  const resolver = new LocationResolver();
-  const known = new Set(Array.from(new Set(locations), (location) => resolver.identify(location)));
-  return (location) => known.has(resolver.identify(location));
-}
-
-/**
- * Checks that the listing has every file below the root that was current while it was made. If one is missing, the
- * metadata may spell its path otherwise than the file system does, and the vacuum would take that file for an orphan.
- */
-function assertAllFound(listing: TableListing, before: LakeTable, after: LakeTable): void {
-  const isStored = createMatcher(listing.files.map(({ location }) => location));
-  const wasCurrent = new Set(before.locations);
-  const missing = after.locations.find(
-    (location) => wasCurrent.has(location) && !isStored(location) && contains(after.root, location),
-  );
-  if (missing === undefined) return;
-  throw new LispingError(
-    'LISPING_E_INPUT_MISSING',
-    `The table's current file ${missing} is missing, so the vacuum has deleted nothing`,
-    {
-      hint: 'Put the file back, or restore a version that does not need it.',
-    },
-  );
 }
 
 /** Deletes the empty directories of runs that have ended: those with an `expired` file, and those that are old. */

@@ -1,7 +1,7 @@
 // The public functions that maintain a Delta Lake or Iceberg table. They import their implementation on demand, because
 // every job file that imports `lisping` also imports this module.
 import type { CompactResult, RestoreResult, TableVersion, VacuumResult } from '@lisping/tables';
-import type { CompactOptions, TableOptions, VacuumOptions } from './options.ts';
+import type { CompactOptions, RestoreOptions, TableOptions, VacuumOptions } from './options.ts';
 
 /**
  * Lists the versions of a table, newest first. `table` is a directory or `table://NAMESPACE.NAME`.
@@ -24,14 +24,15 @@ export async function tableHistory(
  * stays. No file is copied or deleted, so a second restore can undo the first.
  *
  * @throws `LISPING_E_INPUT_MISSING` if the version or one of its files is gone, `LISPING_E_TABLE_MISMATCH` if its files no
- * longer fit the schema, or `LISPING_E_OUTPUT_TAKEN` if another commit comes first.
+ * longer fit the schema or have a column that it lacks, `LISPING_E_USAGE` for a version from before the retention without
+ * `force`, or `LISPING_E_OUTPUT_TAKEN` if another commit comes first.
  * @example
  * await restoreTable('lake/sales', '6');
  */
 export async function restoreTable(
   table: string,
   version: string,
-  options: TableOptions = {},
+  options: RestoreOptions = {},
 ): Promise<RestoreResult> {
   const { restoreVersion } = await import('./upkeep.ts');
   return await restoreVersion(table, version, options);
@@ -39,7 +40,8 @@ export async function restoreTable(
 
 /**
  * Deletes the files that only old versions of a table need, for good. A data file that no version lists is deleted only
- * when it is also 7 days old, so loads may run at the same time.
+ * when it is also 7 days old, so loads may run at the same time. Nothing is deleted if the directory also has another
+ * table's metadata. `leftFiles` lists the expired files that remain.
  *
  * @throws `LISPING_E_USAGE` for a short `retain` without `force`, `LISPING_E_INPUT_MISSING` if a current file is missing,
  * or `LISPING_E_TABLE_FORMAT`. Nothing has been deleted then.

@@ -13,9 +13,9 @@ import {
 } from '@lisping/tables';
 import { usageError } from '../../usage-error.ts';
 import { connector, fileSystemSettings, inSession } from '../file-systems.ts';
-import { COMPACT, TABLE, VACUUM } from '../options/schema.ts';
+import { COMPACT, RESTORE, TABLE, VACUUM } from '../options/schema.ts';
 import { validateOptions } from '../options/validate.ts';
-import type { CompactOptions, TableOptions, VacuumOptions } from './options.ts';
+import type { CompactOptions, RestoreOptions, TableOptions, VacuumOptions } from './options.ts';
 
 export function readHistory(table: string, options: TableOptions): Promise<TableVersion[]> {
   validateOptions('tableHistory', options, TABLE);
@@ -25,16 +25,16 @@ export function readHistory(table: string, options: TableOptions): Promise<Table
 export function restoreVersion(
   table: string,
   version: string,
-  options: TableOptions,
+  options: RestoreOptions,
 ): Promise<RestoreResult> {
-  validateOptions('restoreTable', options, TABLE);
+  validateOptions('restoreTable', options, RESTORE);
   if (typeof version !== 'string')
     throw usageError(
       'restoreTable() expects the version as a string',
       "Pass it as in `restoreTable('sales', '6')`.",
     );
   return withFiles(table, options, async (files, location) =>
-    restore(await openToChange(files, location, process.env), version),
+    restore(await openToChange(files, location, process.env), version, options),
   );
 }
 

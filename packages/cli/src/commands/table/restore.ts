@@ -1,4 +1,5 @@
 // `lisping table restore`: makes an old version of a table current again.
+import { Flags } from '@oclif/core';
 import { BaseCommand } from '../../base-command.ts';
 import { namenodeFlag, tableArg } from '../../flags/common.ts';
 import { stringArg } from '../../flags/types.ts';
@@ -8,7 +9,7 @@ import type { Outcome } from '../../outcome.ts';
 export class RestoreCommand extends BaseCommand {
   static override summary = 'Give a table the rows of another version';
   static override usage = 'table restore TABLE VERSION [FLAGS]';
-  static override description = `The names of the appends return to their state at that version, so an undone load can run again. The schema stays. No file is deleted, so a second restore can undo the first.
+  static override description = `The names of the appends return to their state at that version, so an undone load can run again. The schema stays, so it must have all columns of that version. No file is deleted, so a second restore can undo the first.
 
 Exit codes: 0 success, 2 invalid usage or table, 4 a file system or catalog error.`;
 
@@ -25,11 +26,21 @@ Exit codes: 0 success, 2 invalid usage or table, 4 a file system or catalog erro
     }),
   };
 
-  static override flags = { namenode: namenodeFlag };
+  static override flags = {
+    force: Flags.boolean({
+      summary: 'Allow a version from before the retention. No vacuum may be running',
+    }),
+    namenode: namenodeFlag,
+  };
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(RestoreCommand);
     const { restore } = await import('../../handlers/table.ts');
-    return await restore(args.table, args.version, { nameNode: flags.namenode }, io);
+    return await restore(
+      args.table,
+      args.version,
+      { force: flags.force, nameNode: flags.namenode },
+      io,
+    );
   }
 }

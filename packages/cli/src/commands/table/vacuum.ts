@@ -11,7 +11,7 @@ export class VacuumCommand extends BaseCommand {
   static override usage = 'table vacuum TABLE [FLAGS]';
   static override description = `Deletes files for good. It keeps each version that was created or current within the retention, and Iceberg's tags and branches.
 
-A data file that no version lists may belong to a load that is still running. It is kept until it is 7 days old, even with --force.
+A data file that no version lists may belong to a load that is still running. It is kept until it is 7 days old, even with --force. Nothing is deleted if the directory also has another table's metadata.
 
 Exit codes: 0 success, 2 invalid usage or table, 4 a file system or catalog error.`;
 
