@@ -60,7 +60,7 @@ export function restoreMismatchError(
 ): LispingError {
   const message = `Cannot restore version ${version} of ${table}: its files no longer fit, since ${problem}`;
   return new LispingError('LISPING_E_TABLE_MISMATCH', message, {
-    hint: `A restore keeps the current schema. Read ${table}@${version} in a program that converts its rows, and write them with \`--overwrite-partitions all\`, which replaces all current rows. If the table lacks a column, let it allow null, and also pass \`--add-columns\`.`,
+    hint: `A restore keeps the current schema. Read ${table}@${version} in a program that gives its rows all current columns, and write them with \`--overwrite-partitions all\`, which replaces all current rows. To bring back a column that the table lacks, also write it, as one that allows null, and pass \`--add-columns\`.`,
   });
 }
 
