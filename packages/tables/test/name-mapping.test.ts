@@ -35,12 +35,9 @@ test('new fields are mapped at any depth, and old ones stay as they are', () => 
   ]);
 });
 
-test('a new column takes the name of a dropped one, but not of a renamed one', () => {
+test('a new column cannot take the name of a dropped or a renamed one', () => {
   const mapping = [entry(1, ['note', 'remark'])];
-  expect(extend(mapping, [column(10, 'note')])).toEqual([
-    entry(1, ['remark']),
-    entry(10, ['note']),
-  ]);
+  expect(() => extend(mapping, [column(10, 'note')])).toThrow('that name means a dropped column');
   expect(() => extend(mapping, [column(1, 'remark'), column(10, 'note')])).toThrow(
     'that name means the column "remark"',
   );

@@ -56,9 +56,12 @@ async function createTable(format: LakeKind) {
   const store = format === 'Iceberg' ? icebergStore(files, catalog) : deltaStore(files, name);
   const table = { name, files, store };
   const stage = async (id: number) =>
-    stageRows(await TableOutput.inStore(files, store, name, { mode: { kind: 'replace-all' } }), [
-      { day: 'mon', id },
-    ]);
+    stageRows(
+      await TableOutput.inStore(files, store, name, {
+        mode: { kind: 'replace-all', mayChangeSchema: false },
+      }),
+      [{ day: 'mon', id }],
+    );
   const readIds = async () => (await readRows(files, await loadCurrent(table))).map(({ id }) => id);
   await (await stage(1)).commitJob();
   const first = await loadCurrent(table);

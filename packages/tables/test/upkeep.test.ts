@@ -1,5 +1,5 @@
-// Runs random histories of loads, restores and vacuums on each format, with crashes and a moving clock. After each step,
-// every version that no vacuum was allowed to expire must still have its rows.
+// Runs random histories of loads, deletes, compactions, restores and vacuums on each format, with crashes and a moving
+// clock. After each step, every version that no vacuum was allowed to expire must still have its rows.
 import { directoryStaging, MemoryFileSystem, type FileSystem } from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
@@ -9,8 +9,9 @@ import { icebergStore } from '../src/iceberg/store.ts';
 import { restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
 import type { LakeKind, TableStore } from '../src/lake-table.ts';
 import { listTable } from '../src/upkeep/listing.ts';
+import { deleteRow } from './support/delete-row.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
-import { readRows, stageRows, type Row } from './support/rows.ts';
+import { compactRows, readRows, stageRows, type Row } from './support/rows.ts';
 
 const ROOT = 'hdfs://lake/rows';
 const DAY_MS = 86_400_000;
@@ -31,6 +32,9 @@ const step = fc.record({
     'update',
     'update',
     'update',
+    'delete',
+    'compact',
+    'compact',
     'restore',
     'vacuum',
     'vacuum',
@@ -60,12 +64,13 @@ class Lake {
   readonly name = ROOT;
   readonly files: FileSystem;
   readonly store: TableStore;
+  readonly catalog = new MemoryCatalog(ROOT);
   changesLeft = Infinity;
   readonly #times = new Map<string, number>();
 
   constructor(format: LakeKind) {
     const memory = new MemoryFileSystem();
-    const catalog = new MemoryCatalog(ROOT);
+    const { catalog } = this;
     this.files = {
       status: async (location) => {
         const status = await memory.status(location);
@@ -74,7 +79,10 @@ class Lake {
       },
       list: (location) => memory.list(location),
       read: (file, range) => memory.read(file, range),
-      create: (location, content) => this.#change(() => memory.create(location, content)),
+      create: (location, content) => {
+        if (location.endsWith('.parquet')) this.#times.set(location, Date.now());
+        return this.#change(() => memory.create(location, content));
+      },
       createExclusive: (location, bytes) =>
         this.#change(() => memory.createExclusive(location, bytes)),
       move: (source, target) => {
@@ -149,6 +157,7 @@ class History {
       return { rows: [...rows, row], names: [...names, appendName] };
     if (kind === 'update')
       return { rows: [...rows.filter(({ day }) => day !== row.day), row], names };
+    if (kind === 'delete') return { rows: rows.slice(0, -1), names };
     if (kind === 'finish' && this.#running !== null)
       return { rows: [...rows, this.#running.row], names };
     return { rows, names };
@@ -176,6 +185,13 @@ class History {
           await stageRows(output, [row], [{ table, isCurrent: true }], kept)
         ).commitJob();
       }
+      case 'delete': {
+        const newest = this.#versions.get(this.#current)?.rows.at(-1);
+        const table = (await lake.store.load()) ?? expect.unreachable();
+        return newest && (await deleteRow(lake, table, newest.id));
+      }
+      case 'compact':
+        return await compactRows(lake);
       case 'restore':
         return await restore(lake, target, { force: true });
       case 'vacuum':
@@ -216,10 +232,9 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
         vi.advanceTimersByTime(8 * DAY_MS);
         await vacuum(lake, {});
         const stored = (await listTable(lake.files, ROOT)).files.map(({ location }) => location);
-        const current = (await lake.store.load())?.files.map(({ location }) => location);
-        expect(new Set(stored.filter((location) => location.endsWith('.parquet')))).toEqual(
-          new Set(current),
-        );
+        const current = (await lake.store.load())?.locations;
+        const isParquet = (location: string): boolean => location.endsWith('.parquet');
+        expect(new Set(stored.filter(isParquet))).toEqual(new Set(current?.filter(isParquet)));
         if ((await lake.files.status(`${ROOT}/_delta_log/_last_checkpoint`)) !== null)
           checkpoints++;
       },

@@ -39,9 +39,9 @@ export function parseNameMapping(json: string, file: string): StoredNames {
 
 /**
  * Returns the mapping with entries for the new fields of `columns`, at any depth: those with an id above `lastOldId`.
- * A name can have only one id, so a new field takes the name from a dropped one, as in Spark and PyIceberg.
  *
- * @throws `LISPING_E_TABLE_MISMATCH` if the mapping gives a new field's name to a column that still exists.
+ * @throws `LISPING_E_TABLE_MISMATCH` if the mapping has a new field's name for a renamed or dropped one, whose values in
+ * old files would then appear in the new field.
  */
 export function extendNameMapping(
   json: string,
@@ -55,15 +55,12 @@ export function extendNameMapping(
   ): MappedField[] => {
     const added = siblings.filter(({ id }) => id !== undefined && id > lastOldId);
     const isAdded = (name: string): boolean => added.some((column) => column.name === name);
-    const kept = entries.flatMap((entry): MappedField | [] => {
+    const kept = entries.map((entry): MappedField => {
       const column = siblings.find(({ id }) => id === entry['field-id']);
-      if (column === undefined) {
-        const names = entry.names.filter((name) => !isAdded(name));
-        return names.length === 0 ? [] : { ...entry, names };
-      }
+
       const taken = entry.names.find(isAdded);
-      if (taken !== undefined) throw takenNameError(table, taken, column.name);
-      return column.children
+      if (taken !== undefined) throw takenNameError(table, taken, column);
+      return column?.children
         ? { ...entry, fields: extend(entry.fields ?? [], column.children) }
         : entry;
     });
@@ -76,9 +73,14 @@ function createEntry({ id, name, children }: TableColumn): MappedField {
   return { 'field-id': id, names: [name], fields: children?.map(createEntry) };
 }
 
-function takenNameError(table: string, name: string, owner: string): LispingError {
-  const message = `Cannot add the column "${name}" to ${table}: in its files without field ids, that name means the column "${owner}"`;
+function takenNameError(table: string, name: string, owner: TableColumn | undefined): LispingError {
+  const meaning = owner === undefined ? 'a dropped column' : `the column "${owner.name}"`;
+  const message = `Cannot add the column "${name}" to ${table}: in its files without field ids, that name means ${meaning}`;
+  const alternative =
+    owner === undefined
+      ? `If all files have field ids, you can instead remove the name from the table's property ${NAME_MAPPING}.`
+      : `If the values belong to "${owner.name}", write them under that name instead.`;
   return new LispingError('LISPING_E_TABLE_MISMATCH', message, {
-    hint: `If the values belong to "${owner}", write them under that name. Otherwise, give the new column another name.`,
+    hint: `Give the new column another name. ${alternative}`,
   });
 }
