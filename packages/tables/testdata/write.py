@@ -3,12 +3,14 @@
     pip install pyspark==4.1.4 pyarrow
     python write.py JARS [NAME...]
 
-JARS is a directory with delta-spark_4.1_2.13 and delta-storage 4.1.0, unitycatalog-client 0.4.0, and
-iceberg-spark-runtime-4.1_2.13 1.11.0, all from Maven Central. Each function with @table fills one table.
+JARS is a directory with iceberg-spark-runtime-4.1_2.13 1.11.0, and delta-spark_4.1_2.13 4.4.0 with its dependencies
+named delta-* and unitycatalog-*, all from Maven Central. Each function with @table fills one table.
 """
 import json
 import shutil
 import sys
+from datetime import datetime
+from decimal import Decimal
 from pathlib import Path
 
 import pyarrow as pa
@@ -70,18 +72,22 @@ class Table:
         if self.format == 'iceberg':
             current = self.as_iceberg().operations().current().metadataFileLocation()
             shutil.copy(current, target / 'metadata/last.metadata.json')
-        lines = [json.dumps(to_json(row), separators=(',', ':'), default=str) + '\n' for row in rows]
+        lines = [json.dumps(to_json(row), separators=(',', ':')) + '\n' for row in rows]
         target.with_suffix('.jsonl').write_text(''.join(lines))
 
 
 def to_json(value):
-    """Gives a value the shape that it has in Lisping, where a map is a list of pairs."""
+    """Gives a value the shape that it has in Lisping: a map is a list of pairs, and a decimal has no trailing zeros."""
     if isinstance(value, Row):
         return {name: to_json(field) for name, field in value.asDict().items()}
     if isinstance(value, dict):
         return to_json(list(value.items()))
     if isinstance(value, (list, tuple)):
         return [to_json(item) for item in value]
+    if isinstance(value, datetime):
+        return value.isoformat(timespec='microseconds')
+    if isinstance(value, Decimal):
+        return format(value.normalize(), 'f')
     return value
 
 
@@ -135,7 +141,7 @@ def fill_with_times(t, properties, partitions):
     """Writes three files, for filters: with microseconds, with a null, and with only nulls."""
     t.create('id bigint, shop string, at timestamp_ntz, n int', properties, partitions)
     t.sql("""INSERT INTO $t VALUES
-        (1, 'a/b %', timestamp_ntz'2026-03-01 00:00:00.000001', -5), (2, 'a/b %', timestamp_ntz'2026-03-01 23:59:59.999999', 5),
+        (1, 'a/b+%', timestamp_ntz'2026-03-01 00:00:00.000001', -5), (2, 'a/b+%', timestamp_ntz'2026-03-01 23:59:59.999999', 5),
         (3, 'c', timestamp_ntz'2026-03-02 00:00:00.000001', 7), (4, 'c', timestamp_ntz'2026-03-02 08:00:00.000001', null),
         (5, null, null, null)""")
 
@@ -202,6 +208,13 @@ def iceberg_widening(t):
 @table
 def iceberg_times(t):
     fill_with_times(t, {'format-version': 2}, 'shop, day(at)')
+
+
+@table
+def iceberg_compacted(t):
+    t.create(DAYS, {'format-version': 2})
+    t.sql(insert_ids(0, 2), insert_ids(2, 4),
+          "CALL ice.system.rewrite_data_files(table => '$t', options => map('rewrite-all', 'true'))", insert_ids(4, 6))
 
 
 @table
@@ -278,6 +291,25 @@ def delta_widening(t):
 @table
 def delta_times(t):
     fill_with_times(t, {'delta.enableChangeDataFeed': 'true'}, 'shop')
+
+
+@table
+def delta_conversions(t):
+    """Widens columns to other kinds of type, which Iceberg's format version 2 cannot."""
+    t.create('id smallint, ratio int, price int, at date, list array<decimal(4,1)>',
+             {'delta.enableTypeWidening': 'true', 'delta.feature.timestampNtz': 'supported'})
+    t.sql("INSERT INTO $t SELECT 1, 2, 3, date'2026-03-01', array(4.5)")
+    for change in ['id TYPE bigint', 'ratio TYPE double', 'price TYPE decimal(20,2)', 'at TYPE timestamp_ntz',
+                   'list.element TYPE decimal(20,2)']:
+        t.sql(f'ALTER TABLE $t ALTER COLUMN {change}')
+
+
+@table
+def delta_compacted(t):
+    """The second append is followed by a compaction. The V2 checkpoint is Parquet, and has no statistics as JSON."""
+    setting = 'spark.databricks.delta.checkpointV2.topLevelFileFormat'
+    t.create(DAYS, {'delta.checkpointPolicy': 'v2', 'delta.checkpointInterval': 3, 'delta.checkpoint.writeStatsAsJson': 'false'})
+    t.sql(f'SET {setting} = parquet', insert_ids(0, 2), insert_ids(2, 4), 'OPTIMIZE $t', insert_ids(4, 6), f'RESET {setting}')
 
 
 def write(name):
