@@ -23,6 +23,9 @@ const START = [PROTOCOL, { metaData: METADATA }];
 const add = (more: object = {}) => ({
   add: { path: 'a.parquet', size: 1, partitionValues: {}, ...more },
 });
+const mappedBy = (mode: string) => ({
+  metaData: { ...METADATA, configuration: { 'delta.columnMapping.mode': mode } },
+});
 const inline = (text: string) => ({
   deletionVector: { storageType: 'i', pathOrInlineDv: text, sizeInBytes: 4, cardinality: 1 },
 });
@@ -62,9 +65,21 @@ test.each<[string, Parameters<typeof scanDelta>[0], string, RegExp]>([
   ['a file twice', [START, [add(), add(inline('00000'))]], 'TABLE_FORMAT', /lists a file twice/],
   ['a corrupt deletion vector', [START, [add(inline('00000'))]], 'TABLE_FORMAT', /deletion vector is invalid/],
   ['a newer reader version', [[{ protocol: { minReaderVersion: 4, minWriterVersion: 7 } }, { metaData: METADATA }]], 'TABLE_FORMAT', /reader version 4/],
+  ['a vector that is not Z85', [START, [add(inline('0000~'))]], 'TABLE_FORMAT', /not valid Z85/],
+  ['an unknown reader feature', [START, [{ protocol: { minReaderVersion: 3, minWriterVersion: 7, readerFeatures: ['typeWidening-preview', 'variantType', 'variantShredding', 'vacuumProtocolCheck', 'catalogManaged'] } }]], 'TABLE_FORMAT', /the feature catalogManaged/],
+  ['no value for a required partition', [[PROTOCOL, { metaData: { ...METADATA, schemaString: METADATA.schemaString.replace('true', 'false'), partitionColumns: ['id'] } }, add()]], 'TABLE_FORMAT', /no value for the partition column/],
+  ['ORC files', [START, [{ metaData: { ...METADATA, format: { provider: 'orc' } } }]], 'TABLE_FORMAT', /orc files/],
+  ['an unknown column mapping', [START, [mappedBy('hash')]], 'TABLE_FORMAT', /column mapping "hash"/],
+  ['a column mapping without its feature', [START, [mappedBy('name')]], 'TABLE_FORMAT', /does not enable/],
   ['another file system', [START, [add({ path: 'gs://bucket/a.parquet' })]], 'TABLE_FORMAT', /gs:\/\/bucket/],
 ])('Delta Lake with %s', async (_, commits, code, message) => {
   await expect(scanDelta(commits)).rejects.toMatchObject({ code: `LISPING_E_${code}`, message: expect.stringMatching(message) });
+});
+
+test('a commit removes a file under any spelling, unless it also adds the file', async () => {
+  const remove = { remove: { path: 'file:///t/%61.parquet' } };
+  expect(await scanDelta([START, [add()], [remove]])).toHaveLength(0);
+  expect(await scanDelta([START, [add()], [add(), remove]])).toHaveLength(1);
 });
 
 test('only the version that is read needs a schema', async () => {
@@ -144,6 +159,7 @@ test.each<[string, object, RegExp]>([
   ['no location', { location: null }, /v1\.metadata\.json is corrupt: location/],
   ['an unknown current snapshot', { 'current-snapshot-id': 7 }, /lacks its current snapshot 7/],
   ['an unknown current schema', { 'current-schema-id': 3 }, /has no schema 3/],
+  ['no manifest list', { 'current-snapshot-id': 7, snapshots: [{ 'snapshot-id': 7 }] }, /without a manifest list/],
   ['encryption', { 'encryption-keys': [{}] }, /encrypted/],
 ])('Iceberg with %s', async (_, change, message) => {
   const files = new MemoryFileSystem();

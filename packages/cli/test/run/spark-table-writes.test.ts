@@ -1,0 +1,266 @@
+// Lisping changes the tables that Spark wrote without reviving deleted rows, and refuses a write that a table forbids.
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { fromRows, job, jsonLines, mapOf, outputs, parquet, read, run, type Schema } from 'lisping';
+import { afterAll, describe, expect, test } from 'vitest';
+import { checkpointLocation, commitLocation } from '../../../tables/src/delta/log.ts';
+import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
+import {
+  copySparkTable,
+  locateSparkTable,
+  readSparkRows,
+} from '../../../tables/test/support/spark-tables.ts';
+import { createSandbox } from '../support/lisping.ts';
+import { sortById } from '../support/sorted-rows.ts';
+
+const sandbox = createSandbox({});
+afterAll(() => sandbox.remove());
+const catalog = serveCatalog(sandbox.path);
+
+const format = parquet({ schema: { id: 'int', day: 'string' } });
+const table = read('t', format);
+const NEW_ROW = { id: 100, day: 'a' };
+const load = fromRows([NEW_ROW]).write(format);
+const readRows = (input: string) => sortById(run(table, { input }));
+const append = (output: string) => run(load, { output, append: 'new' });
+const deleteFirstRow = (output: string) =>
+  run(table.filter(({ id }) => id !== 0).write(format), {
+    input: output,
+    output,
+    update: true,
+  });
+
+describe.each(['delta/vectors', 'delta/sidecars', 'iceberg/deletes', 'iceberg/shared_deletes'])(
+  '%s keeps its deletes',
+  (name) => {
+    const old = readSparkRows(name);
+
+    test('in an update and an append', async () => {
+      const output = await copySparkTable(name, catalog);
+      await deleteFirstRow(output);
+      await append(output);
+      expect(await readRows(output)).toEqual([...old.slice(1), NEW_ROW]);
+    });
+
+    test('when a partition is replaced', async () => {
+      const output = await copySparkTable(name, catalog);
+      const { commit } = await run(load, { output, overwritePartitions: 'written' });
+      const kept = old.filter(({ day }) => day === 'b');
+      expect(await readRows(output)).toEqual([...kept, NEW_ROW]);
+      expect(commit).toMatchObject({ removedRows: old.length - kept.length });
+    });
+  },
+);
+
+test('equality deletes apply to a file after its manifest is rewritten, and not to new files', async () => {
+  const output = await copySparkTable('iceberg/equality', catalog);
+  await run(fromRows([]).write(format), { output, overwritePartitions: ['day=b'] });
+  await expect(readRows(output)).rejects.toThrow('equality deletes');
+  await run(load, { output, overwritePartitions: ['day=a'] });
+  expect(await readRows(output)).toEqual([NEW_ROW]);
+});
+
+test.each([
+  ['delta/by_name', 'column mapping'],
+  ['delta/by_id', 'column mapping'],
+  ['iceberg/v1', 'format version 1'],
+  ['iceberg/vectors', 'format version 3'],
+])('%s cannot be written', async (name, feature) => {
+  await expect(append(await copySparkTable(name, catalog))).rejects.toThrow(`it has ${feature}`);
+});
+
+test.each([
+  ['is empty', ''],
+  ['is too long', 'é'.repeat(50)],
+])('refuses a partition value that %s', async (message, day) => {
+  const output = await copySparkTable('iceberg/deletes', catalog);
+  await expect(
+    run(fromRows([{ id: 1, day }]).write(format), { output, append: 'new' }),
+  ).rejects.toThrow(message);
+});
+
+test('a new column of Iceberg does not show the values of a dropped one', async () => {
+  const output = await copySparkTable('iceberg/renames', catalog);
+  const wider = parquet({ schema: { id: 'int', store: 'string', extra: 'string?' } });
+  await run(fromRows([{ id: 3, store: 'z', extra: 'new' }]).write(wider), {
+    output,
+    append: 'new',
+    addColumns: true,
+  });
+  const rows = await sortById(run(read('t', wider), { input: output }));
+  expect(rows.map(({ extra }) => extra)).toEqual([null, null, 'new']);
+});
+
+test('refuses JSON, and the output of a job', async () => {
+  const output = await copySparkTable('delta/inline', catalog);
+  const copy = job({ input: format, map: (row, emit) => emit(row.day, row), output: format });
+  const options = { input: locateSparkTable('delta/inline'), output, append: 'new' };
+  await expect(run(table.write(jsonLines()), options)).rejects.toThrow('cannot hold this output');
+  await expect(run(copy, options)).rejects.toThrow('cannot hold this output');
+});
+
+test.each<[string, Schema]>([
+  ['needs its partition column "day"', { id: 'int' }],
+  ['needs the column "id"', { day: 'string' }],
+  ['allows no null in the column "id"', { id: 'int?', day: 'string' }],
+  ['has no column "map.key.b"', { day: 'string', map: mapOf({ a: 'int', b: 'int?' }, 'int') }],
+])('refuses a schema if the table %s', async (message, schema) => {
+  const into = { output: 'table://shop.strict', append: 'new', addColumns: true };
+  const strict = parquet({ schema: { id: 'int', map: mapOf({ a: 'int' }, 'int'), day: 'string' } });
+  await run(fromRows<never>([]).write(strict, { partitionBy: ['day'] }), into);
+  await expect(run(fromRows<never>([]).write(parquet({ schema })), into)).rejects.toThrow(message);
+});
+
+test("replacing one member's partition does not delete the rows appended to another", async () => {
+  const members = outputs({
+    flat: load,
+    days: fromRows([NEW_ROW]).write(format, { partitionBy: ['day'] }),
+  });
+  const output = 'table://members';
+  await run(members, { output, append: 'new' });
+  await expect(run(members, { output, overwritePartitions: ['days/day=a'] })).rejects.toThrow(
+    'would delete all rows that were appended',
+  );
+});
+
+describe('Delta Lake', () => {
+  /** Replaces a text in the commit that has created the table. */
+  type Edit = readonly [from: string, to: string];
+
+  const inSchema = (json: string): string => json.replaceAll('"', '\\"');
+  const addProperty = (key: string, value: string): Edit => [
+    '"configuration":{',
+    `$&"${key}":"${value}",`,
+  ];
+  const addFeature = (name: string): Edit => ['"writerFeatures":[', `$&"${name}",`];
+  const annotateId = (key: string): Edit => [inSchema('"metadata":{'), inSchema(`$&"${key}":"1"`)];
+  const retype = (from: string, to: string): Edit => [inSchema(`"${from}"`), inSchema(`"${to}"`)];
+
+  async function copyWith(...edits: Edit[]): Promise<string> {
+    const root = await copySparkTable('delta/vectors', catalog);
+    const commit = commitLocation(root, 0);
+    for (const [from, to] of edits)
+      writeFileSync(commit, readFileSync(commit, 'utf8').replace(from, to));
+    return root;
+  }
+
+  test.each<[string, Edit]>([
+    ['writer version 8', ['"minWriterVersion":7', '"minWriterVersion":8']],
+    ...['rowTracking', 'inCommitTimestamp', 'clustering', 'icebergCompatV2', 'future'].map(
+      (name): [string, Edit] => [`the feature ${name}`, addFeature(name)],
+    ),
+    ['the constraint delta.constraints.small', addProperty('delta.constraints.small', 'id < 50')],
+    ['a constraint on a column', annotateId('delta.invariants')],
+    ['a generated column', annotateId('delta.generationExpression')],
+    ['an identity column', annotateId('delta.identity.start')],
+    ['a column with a default', annotateId('CURRENT_DEFAULT')],
+    ['a constraint on the length', annotateId('__CHAR_VARCHAR_TYPE_STRING')],
+    ['a binary partition column', retype('string', 'binary')],
+  ])('refuses to write with %s', async (feature, edit) => {
+    await expect(append(await copyWith(edit))).rejects.toThrow(`it has ${feature}`);
+  });
+
+  test.each(['byte', 'short'])('refuses to write a %s', async (type) => {
+    await expect(append(await copyWith(retype('long', type)))).rejects.toThrow(
+      'which Lisping cannot write',
+    );
+  });
+
+  test('accepts features that the table does not use, or that ask nothing of the commit', async () => {
+    const features = [
+      'allowColumnDefaults',
+      'changeDataFeed',
+      'checkConstraints',
+      'columnMapping',
+      'domainMetadata',
+      'generatedColumns',
+      'identityColumns',
+      'timestampNtz',
+      'typeWidening',
+      'vacuumProtocolCheck',
+    ];
+    const output = await copyWith(
+      ...features.map(addFeature),
+      addProperty('delta.appendOnly', 'false'),
+    );
+    await run(load, { output, overwritePartitions: 'all' });
+    expect(await readRows(output)).toEqual([NEW_ROW]);
+  });
+
+  test.each([true, false])(
+    'writeStatsAsJson=%s decides whether a commit writes a checkpoint',
+    async (hasJson) => {
+      const output = await copyWith(
+        addProperty('delta.checkpointInterval', '2'),
+        addProperty('delta.checkpoint.writeStatsAsJson', String(hasJson)),
+      );
+      await append(output);
+      expect(existsSync(checkpointLocation(output, 6))).toBe(hasJson);
+      expect(await readRows(output)).toEqual([...readSparkRows('delta/vectors'), NEW_ROW]);
+    },
+  );
+
+  test('delta.appendOnly allows only an append', async () => {
+    const output = await copyWith(addProperty('delta.appendOnly', 'TRUE'));
+    for (const overwritePartitions of ['all', 'written', ['day=a']] as const)
+      await expect(run(load, { output, overwritePartitions })).rejects.toThrow('delta.appendOnly');
+    await expect(deleteFirstRow(output)).rejects.toThrow('delta.appendOnly');
+    await append(output);
+    expect(await readRows(output)).toEqual([...readSparkRows('delta/vectors'), NEW_ROW]);
+  });
+});
+
+describe('Iceberg', () => {
+  /** Copies a table, adds the column `extra`, and partitions new files by a transform of the column `sourceId`. */
+  async function copyWith(type: string, transform: string, sourceId: number): Promise<string> {
+    const output = await copySparkTable('iceberg/deletes', catalog);
+    const { metadata } = catalog.tables.get(output) ?? expect.unreachable();
+    const [schema] = metadata.schemas as { fields: object[] }[];
+    schema?.fields.push({ id: 3, name: 'extra', type, required: false });
+    metadata['partition-specs'].push({
+      'spec-id': 1,
+      fields: [{ name: 'part', transform, 'source-id': sourceId }],
+    });
+    metadata['default-spec-id'] = 1;
+    return output;
+  }
+
+  test.each([
+    ['bucket[4]', 'long'],
+    ['truncate[4]', 'string'],
+    ['identity', 'decimal(9, 2)'],
+    ['identity', 'float'],
+    ['identity', 'double'],
+    ['identity', 'binary'],
+  ])('refuses to write partitions by %s of a %s', async (transform, type) => {
+    await expect(append(await copyWith(type, transform, 3))).rejects.toThrow(
+      `partitions by ${transform}`,
+    );
+  });
+
+  test.each(['time', 'uuid', 'fixed[4]'])('refuses to write a %s', async (type) => {
+    const program = fromRows([{ id: 1, extra: null }]).write(
+      parquet({ schema: { id: 'int', extra: 'string?' } }),
+    );
+    const output = await copyWith(type, 'identity', 1);
+    await expect(run(program, { output, append: 'new' })).rejects.toThrow(
+      'which Lisping cannot write',
+    );
+  });
+
+  test.each([
+    ['year', '2026'],
+    ['month', '2026-03'],
+    ['day', '2026-03-02'],
+    ['hour', '2026-03-02-08'],
+  ])('replaces the partition of one %s', async (transform, value) => {
+    const output = await copyWith('timestamptz', transform, 3);
+    const withTime = parquet({ schema: { id: 'int', day: 'string', extra: 'timestamp' } });
+    const rows = [
+      { id: 1, day: 'a', extra: '2026-03-02T08:30:00.000000Z' },
+      { ...NEW_ROW, extra: '1969-12-31T23:30:00.000000Z' },
+    ];
+    await run(fromRows(rows).write(withTime), { output, overwritePartitions: 'all' });
+    await run(fromRows([]).write(withTime), { output, overwritePartitions: [`part=${value}`] });
+    expect(await readRows(output)).toEqual([NEW_ROW]);
+  });
+});
