@@ -273,7 +273,7 @@ describe('the metadata of Iceberg', () => {
     const extended = (await loadCurrent(table)).withColumnsOf([
       { name: 'note', type: 'string', isNullable: true },
     ]);
-    const prepared = await extended?.writer({ removesFiles: false }).prepare({
+    const prepared = await extended?.writer('add').prepare({
       runId: 'a',
       program: undefined,
       mode: 'append',

@@ -136,7 +136,7 @@ class History {
       const found = await readRows(this.lake.files, await table.history.open(version));
       expect(found.sort((a, b) => a.id - b.id)).toEqual(rows.toSorted((a, b) => a.id - b.id));
     }
-    const writer = table.writer({ removesFiles: false });
+    const writer = table.writer('add');
     expect(new Set(NAMES.filter((name) => writer.appendNames().has(name)))).toEqual(
       new Set(this.#versions.get(this.#current)?.names),
     );
@@ -258,6 +258,6 @@ test('Iceberg does not give a snapshot the name of its sibling, once their paren
     { kind: 'restore', choice: 1 },
   ] as const)
     await history.apply({ ...usual, ...each });
-  const writer = (await history.lake.store.load())?.writer({ removesFiles: false });
+  const writer = (await history.lake.store.load())?.writer('add');
   expect(NAMES.filter((name) => writer?.appendNames().has(name))).toEqual(['a', 'c']);
 });

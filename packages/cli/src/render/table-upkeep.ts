@@ -38,7 +38,11 @@ export function formatCompaction(
   if (commit.removedFiles > 0) lines.push(row('Commit', describeCommit(commit), output));
   if (skippedFiles > 0)
     lines.push(
-      row('Left', `${plural(skippedFiles, 'small file')} from an earlier partitioning`, output),
+      row(
+        'Left',
+        `${plural(skippedFiles, 'small file')} with an earlier partitioning or an empty partition value`,
+        output,
+      ),
     );
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
   if (lines.length > 0) lines.push('');

@@ -55,12 +55,12 @@ test.each(['delta/vectors', 'iceberg/shared_deletes'])(
   },
 );
 
-test('files that are small again are merged in the same call, also in a table for appends only', async () => {
+test('files that are small again are merged in the same call, also in a table with rules for its rows', async () => {
   const table = await createTable('footers', 8);
   replaceIn(
     commitFile(table, 0),
     '"configuration":{}',
-    '"configuration":{"delta.appendOnly":"true"}',
+    '"configuration":{"delta.appendOnly":"true","delta.constraints.id":"id >= 0"}',
   );
   const { bytes } = await compactTable(table, { dryRun: true });
   const { commit } = await compactTable(table, {
@@ -83,6 +83,16 @@ test('a partition keeps the spelling of its time', async () => {
   }
   await compactTable(output, ONE_THREAD);
   expect(readFileSync(commitFile(output, 2), 'utf8').trim().split('\n').at(-1)).toContain(ofSpark);
+});
+
+test('an empty partition value stays, since deltalake tells it from null', async () => {
+  const output = `${sandbox.path}/empty`;
+  const load = fromRows([{ id: 1, day: 'a' }]).write(format, { partitionBy: ['day'] });
+  for (const [version, value] of ['""', 'null'].entries()) {
+    await run(load, { output, delta: true, append: `${version}` });
+    replaceIn(commitFile(output, version), '{"day":"a"}', `{"day":${value}}`);
+  }
+  expect(await compactTable(output)).toMatchObject({ files: [], skippedFiles: 1 });
 });
 
 test.each([

@@ -1,6 +1,7 @@
 // Checks that Lisping may change a Delta Lake table, given its protocol and its settings.
 import { LispingError } from '@lisping/core';
 import { unsupportedError } from '../errors.ts';
+import type { RowEffect } from '../lake-table.ts';
 import type { Snapshot } from './log.ts';
 import { parseSchema } from './schema.ts';
 
@@ -44,27 +45,27 @@ export function assertKnownProtocol({ root, protocol }: Snapshot): void {
 }
 
 /** @throws `LISPING_E_TABLE_FORMAT` unless Lisping can make a commit. */
-export function assertWritable(
-  snapshot: Snapshot,
-  { removesFiles }: { readonly removesFiles: boolean },
-): void {
+export function assertWritable(snapshot: Snapshot, effect: RowEffect): void {
   assertKnownProtocol(snapshot);
-  const obstacle = findObstacle(snapshot);
+  const obstacle = findObstacle(snapshot, effect);
   if (obstacle !== undefined) throw unsupportedError(snapshot.root, 'write', obstacle);
-  if (removesFiles) assertAllowsRemoval(snapshot);
+  if (effect === 'remove') assertAllowsRemoval(snapshot);
 }
 
 /** Names a feature of the table that Lisping cannot write, if there is one. */
-function findObstacle(snapshot: Snapshot): string | undefined {
+function findObstacle(snapshot: Snapshot, effect: RowEffect): string | undefined {
   const { metadata } = snapshot;
   const schema = parseSchema(snapshot);
+  if (schema.mapping !== 'none') return 'column mapping';
+  if (schema.partitionColumns.some(({ type }) => type === 'bytes'))
+    return 'a binary partition column';
+  // Rows that only move already follow the table's rules.
+  if (effect === 'move') return undefined;
   const constraint = [...metadata.configuration.keys()].find((name) =>
     name.startsWith('delta.constraints.'),
   );
   if (constraint !== undefined) return `the constraint ${constraint}`;
-  if (schema.mapping !== 'none') return 'column mapping';
-  if (schema.partitionColumns.some(({ type }) => type === 'bytes'))
-    return 'a binary partition column';
+
   return [...RULES_OF_FIELDS].find(([key]) => schema.annotations.has(key))?.[1];
 }
 

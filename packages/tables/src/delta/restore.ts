@@ -20,7 +20,7 @@ export async function prepareRestore(
   const target = await readVersion(files, current.root, version);
   const added = filesOnlyIn(target, current);
   const removed = filesOnlyIn(current, target);
-  assertWritable(current, { removesFiles: removed.length > 0 });
+  assertWritable(current, removed.length > 0 ? 'remove' : 'add');
   if (added.length > 0 && !isDeepStrictEqual(layoutOf(target), layoutOf(current)))
     throw restoreMismatchError(
       current.root,

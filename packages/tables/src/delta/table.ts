@@ -42,6 +42,7 @@ export function deltaTable(files: ReadableFiles, snapshot: Snapshot): LakeTable 
         partitionColumns.map(({ name }, at) => [name, partition[at] ?? null]),
       ),
       partition,
+      hasEmptyPartitionValue: [...add.partitionValues.values()].includes(''),
       rangesOf: (wanted) => parseRanges(stats ?? '{}', wanted),
       async countRows() {
         const stored = parseRowCount(stats ?? '{}');

@@ -25,8 +25,8 @@ export function icebergStore(files: FileSystem, catalog: CatalogTable): TableSto
   const asWritable = (table: IcebergTable, reader: SnapshotReader): WritableTable => ({
     ...table,
     history: new IcebergHistory(reader),
-    writer: (options) =>
-      new IcebergWriter(files, catalog, table, { ...options, committed: reader.metadata }),
+    writer: (effect) =>
+      new IcebergWriter(files, catalog, table, { effect, committed: reader.metadata }),
     withColumnsOf(written) {
       const extended = extendSchema(reader.metadata, written);
       const { list, manifests } = table;

@@ -220,6 +220,7 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
     identity: [url, ...deleteIds.sort(compareStrings)].join('\0'),
     constants: Object.fromEntries(constants),
     partition: hasDefaultSpec ? values : null,
+    hasEmptyPartitionValue: values.includes(''),
     rangesOf: (columns) => rangesOf(file, columns),
     async countRows() {
       // Deletes that Lisping cannot read, such as equality deletes, only make the count unknown. A commit counts the

@@ -13,6 +13,7 @@ import type {
   Change,
   NewFile,
   PreparedCommit,
+  RowEffect,
   TableWriter,
   TypedPartitionField,
 } from '../lake-table.ts';
@@ -38,7 +39,7 @@ const FORMAT_VERSION = 2;
 const LAST_ADDED_SCHEMA = -1;
 
 interface WriterOptions {
-  readonly removesFiles: boolean;
+  readonly effect: RowEffect;
   /** The metadata in the catalog. It differs from the table's if the commit adds columns. */
   readonly committed: Metadata;
 }
@@ -56,7 +57,7 @@ export class IcebergWriter implements TableWriter {
     files: FileSystem,
     catalog: CatalogTable,
     table: IcebergTable,
-    { removesFiles, committed }: WriterOptions,
+    { effect, committed }: WriterOptions,
   ) {
     const { root, columns, metadata, manifests } = table;
     this.#files = files;
@@ -71,12 +72,14 @@ export class IcebergWriter implements TableWriter {
       this.#toPartitionField(level),
     );
     // Removing a file rewrites its manifest, with the partition values of all files in it. A manifest may have an
-    // earlier partition spec, so check that Lisping can encode the values of every spec in use.
-    const rewritten = removesFiles
-      ? manifests.filter(
-          ({ listed, entries }) => listed.content === CONTENT.data && entries.length > 0,
-        )
-      : [];
+    // earlier partition spec, so check that Lisping can encode the values of every spec in use. Rows move
+    // only within the current spec.
+    const rewritten =
+      effect === 'remove'
+        ? manifests.filter(
+            ({ listed, entries }) => listed.content === CONTENT.data && entries.length > 0,
+          )
+        : [];
     for (const specId of new Set(rewritten.map(({ listed }) => listed.partition_spec_id))) {
       const level = this.#levelsOf(specId).find((each) => storedTypeOf(each) === undefined);
       if (level !== undefined) throw this.#unsupported(describeLevel(level));

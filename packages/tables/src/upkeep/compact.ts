@@ -32,7 +32,7 @@ export interface CompactResult {
   readonly bytes: number;
   /** The number of partitions that have these files. A table without partitions counts as one. */
   readonly partitions: number;
-  /** The number of small files that were left, because the table was partitioned otherwise when they were written. */
+  /** The number of small files that were left, because they have an earlier partitioning or an empty partition value. */
   readonly skippedFiles: number;
   /** If nothing was committed, it has the current version, and all its counts are 0. */
   readonly commit: TableCommit;
@@ -57,19 +57,21 @@ interface CompactOptions extends CompactRules, Pick<CommitOptions, 'signal' | 'b
 }
 
 /**
- * Merges the small files for which `isCandidate` is true.
+ * Merges the small files of a table, or only those in one `directory`.
  *
  * @throws `LISPING_E_TABLE_FORMAT` if Lisping cannot read or write all of the table, or the errors of `copyRows`.
  */
 export async function compact(
   kept: KeptTable,
   options: CompactOptions,
-  isCandidate: (file: DataFile) => boolean = () => true,
+  directory?: string,
 ): Promise<CompactResult> {
   const { targetBytes = TARGET_BYTES_DEFAULT, dryRun = false } = options;
   const table = await loadCurrent(kept);
+  const isCandidate = ({ location }: DataFile): boolean =>
+    directory === undefined || location.startsWith(`${directory}/`);
   const small = table.files.filter((file) => isSmall(file, targetBytes) && isCandidate(file));
-  const mergeable = small.filter(({ partition }) => partition !== null);
+  const mergeable = small.filter((file) => file.partition !== null && !file.hasEmptyPartitionValue);
   const partitions = groupByPartition(mergeable, targetBytes);
   const groups = partitions.flat();
   const planned: CompactResult = {
@@ -78,7 +80,7 @@ export async function compact(
     partitions: partitions.length,
     skippedFiles: small.length - mergeable.length,
     commit: noCommit(table),
-    warnings: table.warnings,
+    warnings: directory === undefined ? table.warnings : [],
   };
   if (groups.length === 0) return planned;
   const compaction = await planCompaction(kept, table, groups, options);
@@ -86,16 +88,20 @@ export async function compact(
 
   await assertCanCommit(kept.files, table);
   const commit = await options.copyRows(compaction);
-  const { location: directory, warnings } = compaction.committer;
-  const merged = { ...planned, commit, warnings: [...table.warnings, ...warnings] };
+  const { location: written, warnings } = compaction.committer;
+  const merged = { ...planned, commit, warnings: [...planned.warnings, ...warnings] };
   if (groups.length === partitions.length) return merged;
 
   // A partition has got several files. They may be small again, for example if most of the old bytes were footers or
   // deleted rows. Merging those now leaves nothing for a second call.
-  const again = await compact(kept, options, (file) => file.location.startsWith(`${directory}/`));
+  const again = await compact(kept, options, written);
   if (again.files.length === 0) return merged;
   const addedFiles = commit.addedFiles - again.commit.removedFiles + again.commit.addedFiles;
-  return { ...merged, commit: { ...commit, version: again.commit.version, addedFiles } };
+  return {
+    ...merged,
+    warnings: [...merged.warnings, ...again.warnings],
+    commit: { ...commit, version: again.commit.version, addedFiles },
+  };
 }
 
 /** Checks that the rows can be copied, and changes nothing. */
@@ -105,7 +111,7 @@ async function planCompaction(
   groups: readonly (readonly DataFile[])[],
   { signal, backOff }: CompactOptions,
 ): Promise<Compaction> {
-  const writer = table.writer({ removesFiles: false });
+  const writer = table.writer('move');
   assertAllWritable(name, table.columns, '');
   const smallFiles = groups.flat();
   const scanned = await requestAll(smallFiles, createFileScanner(files, table));
@@ -115,6 +121,7 @@ async function planCompaction(
     root: table.root,
     schema: declareReadable(table),
     target: targetOf(writer),
+    // Each group takes its files from the front of the list.
     groups: groups.map((group) => scanned.splice(0, group.length)),
     committer: new TableCommitter({
       files,

@@ -6,7 +6,7 @@ import type { TableVersion, WritableTable } from '../lake-table.ts';
 
 /** @throws `LISPING_E_OUTPUT_EXISTS` if a run that replaces only some partitions would empty such a member. */
 export async function assertKeepsAppends(table: WritableTable, name: string): Promise<void> {
-  const writer = table.writer({ removesFiles: false });
+  const writer = table.writer('add');
   if (writer.partitions.length > 0 || table.files.length === 0) return;
   if (!holdsAppends(await table.history.list(), writer.appendNames().size > 0)) return;
   throw existsError(

@@ -16,6 +16,7 @@ const ALLOWED_WARNINGS = (Object.keys(WARNINGS) as WarningCode[]).filter(
 const VALUE_ERRORS = [
   'LISPING_E_RECORD',
   'LISPING_E_ROW',
+  'LISPING_E_VALUE',
   'LISPING_E_STRICT',
   'LISPING_E_TABLE_MISMATCH',
 ];

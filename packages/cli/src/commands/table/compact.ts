@@ -13,7 +13,7 @@ export class CompactCommand extends BaseCommand {
 
 The old files stay in storage until a vacuum.
 
-Exit codes: 0 success, 1 a value cannot be copied, 2 invalid usage or table, 4 a file system or catalog error.`;
+Exit codes: 0 success, 1 a value cannot be copied or another commit conflicts, 2 invalid usage or table, 4 a file system or catalog error.`;
 
   static override examples = [
     'lisping table compact sales --dry-run',
