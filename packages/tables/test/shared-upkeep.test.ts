@@ -44,15 +44,13 @@ function writeOld(path: string, content: string | Buffer = '{}'): string {
   return path;
 }
 
-/** Creates a table whose row 1 was replaced by row 2 a day ago. `overrides` changes what Iceberg's catalog returns. */
+/** Creates a table whose row 1 was replaced by row 2 a day ago. */
 async function createTable(format: LakeKind) {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-upkeep-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const name = `${directory}/t`;
   const catalog = new MemoryCatalog(name);
-  const overrides: Record<string, unknown> = {};
-  const loadStored = catalog.load.bind(catalog);
-  catalog.load = () => loadStored().then((json) => json && { ...json, ...overrides });
+
   const store = format === 'Iceberg' ? icebergStore(files, catalog) : deltaStore(files, name);
   const table = { name, files, store };
   const stage = async (id: number) =>
@@ -70,7 +68,6 @@ async function createTable(format: LakeKind) {
   return {
     ...table,
     catalog,
-    overrides,
     stage,
     readIds,
     first: first.version ?? expect.unreachable(),
@@ -135,7 +132,7 @@ describe.each(['Delta Lake', 'Iceberg'] as const)('%s', (format) => {
 
   test('a restore needs force, unless the version was current within the retention', async () => {
     const table = await createTable(format);
-    table.overrides['properties'] = { 'gc.enabled': 'false' };
+    if (format === 'Iceberg') table.catalog.metadata.properties = { 'gc.enabled': 'false' };
     passDays(8);
     await expect(restore(table, table.first)).rejects.toThrow('within the retention of 7d');
     const { previousVersion } = await restore(table, table.first, { force: true });
@@ -228,7 +225,7 @@ describe('the metadata of Iceberg', () => {
     ['an ancestor before a gap', false, following(1, 2)],
   ])('%s holds a vacuum back: %s', async (_, holdsBack, members) => {
     const table = await createTable('Iceberg');
-    Object.assign(table.overrides, following(30, 40));
+    Object.assign(table.catalog.metadata, following(30, 40));
     const own = await table.catalog.load();
     const store = (version: number, changes: object): string =>
       writeOld(
@@ -253,7 +250,7 @@ describe('the metadata of Iceberg', () => {
         ...field,
       })),
     }));
-    Object.assign(table.overrides, { schemas, 'current-schema-id': 1, 'last-column-id': 3 });
+    Object.assign(table.catalog.metadata, { schemas, 'current-schema-id': 1, 'last-column-id': 3 });
     return table;
   }
 
@@ -261,14 +258,14 @@ describe('the metadata of Iceberg', () => {
     const renamed = await createEvolved({ id: 1, name: 'key' });
     expect((await restore(renamed, renamed.first)).commit.version).toBe(renamed.first);
     const replaced = await createEvolved({ id: 3, name: 'id' });
-    replaced.overrides['refs'] = { trial: { type: 'branch', 'snapshot-id': replaced.first } };
+    replaced.catalog.metadata.refs = { trial: { type: 'branch', 'snapshot-id': replaced.first } };
     for (const version of [replaced.first, 'trial'])
       await expect(restore(replaced, version)).rejects.toThrow('replaced the column "id"');
   });
 
   test('the commit that adds a column extends the name mapping', async () => {
     const table = await createEvolved();
-    table.overrides['properties'] = { 'schema.name-mapping.default': '[]' };
+    table.catalog.metadata.properties = { 'schema.name-mapping.default': '[]' };
     const commit = vi.spyOn(table.catalog, 'commit');
     const extended = (await loadCurrent(table)).withColumnsOf([
       { name: 'note', type: 'string', isNullable: true },

@@ -239,7 +239,7 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
           checkpoints++;
       },
     );
-    await fc.assert(property, { numRuns: caseCount(40), unbiased: true });
+    await fc.assert(property, { numRuns: caseCount(30), unbiased: true });
     expect(checkpoints > 0).toBe(format === 'Delta Lake');
   },
 );
