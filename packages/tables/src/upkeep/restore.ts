@@ -48,7 +48,7 @@ export async function restore(
     const misfit = describeLost(columns, current.columns) ?? findMisfit(columns, current.columns);
     if (misfit !== undefined) throw restoreMismatchError(name, target.version, misfit);
   }
-  await requestAll(target.locations, (location) => findFile(files, location));
+  await assertFilesExist(table, target.version, target.locations);
   await assertCanCommit(files, current);
 
   const counts = await countChangesBetween(current, target);
@@ -60,6 +60,21 @@ export async function restore(
     previousVersion: current.version,
     warnings: (await prepared.finish?.()) ?? [],
   };
+}
+
+/** Throws if one of `locations`, the files of the version, is missing or empty. */
+async function assertFilesExist(
+  { name, files }: KeptTable,
+  version: string,
+  locations: readonly string[],
+): Promise<void> {
+  const createError = (file: string, state: string): LispingError => {
+    const message = `Version ${version} of ${name} can no longer be restored: its file ${file} is ${state}`;
+    return new LispingError('LISPING_E_INPUT_MISSING', message, {
+      hint: "A vacuum deletes the files of old versions for good. Choose another version from `lisping table history TABLE`, or copy this version's files back from a backup.",
+    });
+  };
+  await requestAll(locations, (location) => findFile(files, location, createError));
 }
 
 /** Throws if the version is so old that a running vacuum may already have decided to delete its files. */
