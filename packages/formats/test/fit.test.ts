@@ -56,6 +56,7 @@ test.each<[string, Schema, string]>([
   ['1 a, 2 b', { a: 'int32' }, 'has the column "b", which'],
   ['[{x: 1, y: 2}] a', { a: [{ x: 'int32' }] }, 'has the column "a[].y", which'],
   ['{x: 1} a', { a: { x: 'int32', y: 'int' } }, 'lacks the column "a.y"'],
+  ["time '08:30:00' a", { a: 'string' }, 'in the column "a", which Lisping cannot write'],
   ['uuid() a', { a: 'string' }, 'UUID in the column "a", which Lisping cannot write'],
 ])('Parquet with %s, and the schema %j: %s', async (columns, schema, expected) => {
   expect(compare(parquet({ schema }), await parquetOf(columns))).toContain(expected);

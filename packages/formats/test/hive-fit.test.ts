@@ -102,6 +102,10 @@ test.each(['flat.orc', 'nested.orc', 'flat.avro', 'flat.seq'])('no output fits %
     expect(compare(format, load(name))).toContain('Lisping cannot write that format');
 });
 
+test('text does not fit an RCFile', () => {
+  expect(compare(lines(), Buffer.from('RCF\x01\0'))).toContain('Lisping cannot write that format');
+});
+
 test("the remedies for Hive's text lead to an output that fits", () => {
   const file = load('flat.txt');
   expect(compare(hive({ schema: FLAT }), file)).toContain(

@@ -40,6 +40,9 @@ test.each([
   ['uris', 'thrift://me:secret@a', '"thrift://…@a"'],
   ['sasl.enabled', 'true', 'lacks hive.metastore.kerberos.principal'],
   ['thrift.compact.protocol.enabled', 'true', 'Unsupported setting'],
+  ['client.transport.mode', 'http', 'Unsupported setting'],
+  ['client.auth.mode', 'PLAIN', 'Unsupported setting'],
+  ['service.discovery.mode', 'zookeeper', 'Unsupported setting'],
   ['catalog.default', 'spark', 'Unsupported setting'],
   ['client.socket.timeout', 'soon', '"soon"'],
 ])('refuses %s=%s', (name, value, message) => {

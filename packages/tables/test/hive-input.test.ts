@@ -132,6 +132,8 @@ test('each partition has its own format and delimiters, and the columns of its t
 test.each<[Partial<TableDefinition>, RegExp]>([
   [{ type: 'VIRTUAL_VIEW' }, /view/],
   [{ properties: { transactional: 'TRUE' } }, /transactional/],
+  [{ properties: { storage_handler: 'HBase' } }, /storage handler HBase/],
+  [{ storage: { inputFormat: 'Symlink' } }, /input format Symlink/],
   [{ storage: { serde: 'OpenCSVSerde' } }, /serde OpenCSVSerde/],
   [{ properties: { 'spark.sql.sources.provider': 'delta' } }, /provider delta/],
   [
@@ -139,6 +141,8 @@ test.each<[Partial<TableDefinition>, RegExp]>([
     /without the metastore/,
   ],
   [{ storage: STORED_AS.text, properties: { 'skip.footer.line.count': '1' } }, /skip.footer/],
+  [{ storage: STORED_AS.text, properties: { 'timestamp.formats': 'millis' } }, /timestamp.formats/],
+  [{ storage: STORED_AS.text, properties: { 'serialization.encoding': 'GBK' } }, /encoding/],
   [{ storage: STORED_AS.text, properties: { 'field.delim': '-2' } }, /field.delim/],
 ])('refuses %j', async (definition, message) => {
   const { read } = createTable({ columns: { id: 'int' }, ...definition });
@@ -167,6 +171,7 @@ test("an Avro schema overrules the metastore's columns, and its default is not t
   const fields = [
     { name: 'ID', type: ['null', 'long'] },
     { name: 'note', type: ['null', 'string'], default: null },
+    { name: 'key', type: ['null', 'long'], default: null, aliases: ['id'] },
     { name: 'rank', type: 'int', default: 5 },
   ];
   const properties = { 'avro.schema.literal': JSON.stringify({ type: 'record', fields }) };
@@ -175,6 +180,7 @@ test("an Avro schema overrules the metastore's columns, and its default is not t
     { a: fromHive('flat.avro') },
   );
   expect((await read({ id: 'bigint', note: 'string?' })).rows[0]).toEqual([1n, null]);
+  await expect(read({ key: 'int?' })).rejects.toMatchObject(failure('TABLE_FORMAT', /alias/));
   await expect(read({ rank: 'int?' })).rejects.toMatchObject(failure('TABLE_FORMAT', /default/));
 });
 

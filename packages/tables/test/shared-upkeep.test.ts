@@ -22,6 +22,7 @@ import { deltaStore } from '../src/delta/store.ts';
 import { icebergStore } from '../src/iceberg/store.ts';
 import { restore, TableOutput, vacuum } from '../src/index.ts';
 import type { LakeKind } from '../src/lake-table.ts';
+import { compact } from '../src/upkeep/compact.ts';
 import { loadCurrent } from '../src/upkeep/open.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
 import { readRows, stageRows } from './support/rows.ts';
@@ -168,6 +169,44 @@ describe('the log of Delta Lake', () => {
     await expect(vacuum(copy, {})).rejects.toThrow('the vacuum has deleted nothing');
   });
 
+  test('a version that a vacuum has deleted can no longer be restored', async () => {
+    const table = await createTable('Delta Lake');
+    await vacuum(table, NOW);
+    await expect(restore(table, '0', { force: true })).rejects.toMatchObject({
+      code: 'LISPING_E_INPUT_MISSING',
+      message: `Version 0 of ${table.name} can no longer be restored: its file ${table.expired} is missing`,
+    });
+    expect(await table.readIds()).toEqual([2]);
+  });
+
+  test('a vacuum refuses an unknown writer feature', async () => {
+    const table = await createTable('Delta Lake');
+    editLog(
+      table.name,
+      /"minWriterVersion":\d/g,
+      '"minWriterVersion":7,"writerFeatures":["future"]',
+    );
+    await expect(vacuum(table, NOW)).rejects.toThrow('the feature future');
+    expect(existsSync(table.expired)).toBe(true);
+  });
+
+  test('a compaction commits nothing if it has copied fewer rows than are listed', async () => {
+    const table = await createTable('Delta Lake');
+    const output = await TableOutput.inStore(files, table.store, table.name, {
+      mode: { kind: 'append', name: 'a' },
+    });
+    await (await stageRows(output, [{ day: 'mon', id: 3 }])).commitJob();
+    const compaction = compact(table, {
+      async copyRows({ committer }) {
+        await committer.setupJob();
+        await committer.commitJob();
+        return expect.unreachable();
+      },
+    });
+    await expect(compaction).rejects.toThrow('lists 2 rows');
+    expect(new Set(await table.readIds())).toEqual(new Set([2, 3]));
+  });
+
   test('a commit is no older than its file', async () => {
     const table = await createTable('Delta Lake');
     editLog(table.name, /"timestamp":\d+/g, '"timestamp":1');
@@ -238,6 +277,45 @@ describe('the metadata of Iceberg', () => {
     expect(existsSync(table.expired)).toBe(holdsBack);
   });
 
+  test('an unreadable file holds a vacuum back', async () => {
+    const table = await createTable('Iceberg');
+    const otherTable = writeOld(`${table.name}/metadata/v9.metadata.json`, '{"format');
+    expect(await vacuum(table, NOW)).toMatchObject({ files: [], otherTable });
+  });
+
+  test.each([
+    ['gc.enabled=false', { properties: { 'gc.enabled': 'false' } }, NOW],
+    ['format version 3', { 'format-version': 3 }, NOW],
+    [
+      'less than the 10d',
+      { properties: { 'history.expire.max-snapshot-age-ms': '864000000' } },
+      { retain: '8d' },
+    ],
+    ['Invalid --retain', {}, { ...NOW, retain: '7' }],
+  ])('a vacuum is refused: %s', async (message, members, rules) => {
+    const table = await createTable('Iceberg');
+    Object.assign(table.catalog.metadata, members);
+    passDays(30);
+    await expect(vacuum(table, rules)).rejects.toThrow(message);
+    expect(existsSync(table.expired)).toBe(true);
+  });
+
+  test('a vacuum and a restore change nothing if other commits come first', async () => {
+    const table = await createTable('Iceberg');
+    const commit = table.catalog.commit.bind(table.catalog);
+    const commitSecond: typeof commit = async (request) => {
+      table.catalog.commit = commit;
+      await (await table.stage(3)).commitJob();
+      table.catalog.commit = commitSecond;
+      return await commit(request);
+    };
+    table.catalog.commit = commitSecond;
+    await expect(restore(table, table.first)).rejects.toThrow('nothing was restored');
+    expect(await table.readIds()).toEqual([3]);
+    await expect(vacuum(table, NOW)).rejects.toThrow('each of 5 attempts');
+    expect(existsSync(table.expired)).toBe(true);
+  });
+
   /** Returns a table whose column `id`, which is field 1, has given way to `fields`. */
   async function createEvolved(...fields: object[]) {
     const table = await createTable('Iceberg');
@@ -261,6 +339,14 @@ describe('the metadata of Iceberg', () => {
     replaced.catalog.metadata.refs = { trial: { type: 'branch', 'snapshot-id': replaced.first } };
     for (const version of [replaced.first, 'trial'])
       await expect(restore(replaced, version)).rejects.toThrow('replaced the column "id"');
+  });
+
+  test.each([
+    [{ required: true }, '"id" now allows no null'],
+    [{ type: 'string' }, '"id" had the type bigint, and now has string'],
+  ])('a restore refuses a column that has changed to %j', async (change, message) => {
+    const table = await createEvolved({ id: 1, name: 'id', ...change });
+    await expect(restore(table, table.first)).rejects.toThrow(message);
   });
 
   test('the commit that adds a column extends the name mapping', async () => {

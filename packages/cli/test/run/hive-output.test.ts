@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { LispingError } from '@lisping/core';
+import { job, LispingError } from '@lisping/core';
 import { outputs, read } from '@lisping/dataset';
 import { withSettings } from '@lisping/driver';
 import { hive, jsonLines, parquet, type Schema } from '@lisping/formats';
@@ -46,8 +46,8 @@ function createTable(
   const root = toLocation(join(warehouse, 'sales'));
   const metastore = new MemoryMetastore(root, definition);
   const files = { ...localFileSystem, openMetastore: async () => metastore };
-  const execute = (program: object | string, options: RunOptions) =>
-    run(
+  const execute = async (program: object | string, options: RunOptions) =>
+    await run(
       program,
       { ...withSettings(options), mode: parseWriteMode(options, options.output ?? '-') },
       { running: RUNNING_COPY, connector: () => async () => files },
@@ -86,6 +86,27 @@ test('a run without a flag fills only an empty table', async () => {
   for (const flags of [{}, { overwrite: true }])
     await expect(load([], flags)).rejects.toMatchObject(failure('OUTPUT_EXISTS', /shop.sales/));
   expect(await query()).toEqual(rows);
+});
+
+test('a run without a flag keeps a file that another writer has added meanwhile', async () => {
+  const { root, put, execute } = createTable();
+  async function* rows() {
+    put('dt=b/000000_0', '1');
+    yield* days({ a: 1 });
+  }
+  await expect(execute(DOUBLE, { input: { sales: rows() }, output: NAME })).rejects.toMatchObject(
+    failure('OUTPUT_EXISTS', /another process/),
+  );
+  expect(readdirSync(root)).toEqual(['dt=b']);
+});
+
+test("a string that equals Hive's name for null does not replace the null partition", async () => {
+  const { load, query } = createTable();
+  await load([{ id: 1, dt: null }]);
+  await expect(load([{ id: 2, dt: '__HIVE_DEFAULT_PARTITION__' }], WRITTEN)).rejects.toThrow(
+    'cannot tell from null',
+  );
+  expect(await query()).toEqual([{ id: 1, dt: null }]);
 });
 
 test('a load replaces a partition of text, and registers no directory that it has not written', async () => {
@@ -184,6 +205,10 @@ test.each<[Partial<TableDefinition>, string, RegExp]>([
   [{ storage: { hasSkewDirectories: true } }, 'FORMAT', /skewed/],
   [{ properties: { 'spark.sql.sources.schema.numBuckets': '4' } }, 'FORMAT', /buckets/],
   [{ properties: { table_type: 'ICEBERG', metadata_location: '/a.json' } }, 'FORMAT', /Iceberg/],
+  [{ properties: { transactional: 'true' } }, 'FORMAT', /transactional/],
+  [{ columns: { id: 'int', at: 'timestamp_ntz' } }, 'FORMAT', /timestamp_ntz/],
+  [{ partitionBy: {} }, 'MISMATCH', /has no partitions/],
+  [{ partitionBy: { shop: 'string' } }, 'MISMATCH', /partitioned by shop, but/],
   [{ columns: { id: 'bigint' } }, 'MISMATCH', /bigint in the column "id"/],
   [{ columns: { key: 'int' } }, 'MISMATCH', /no column "id"/],
   [{ partitionBy: { dt: 'date' } }, 'MISMATCH', /day in the column "dt"/],
@@ -191,6 +216,22 @@ test.each<[Partial<TableDefinition>, string, RegExp]>([
 ])('a table with %j is refused', async (change, code, message) => {
   const { load } = createTable({ ...DAILY, ...change }, SCHEMA, ['dt']);
   await expect(load([], WRITTEN)).rejects.toMatchObject(failure(`TABLE_${code}`, message));
+});
+
+test('a job cannot load a table', async () => {
+  const { execute } = createTable({ columns: { id: 'int' } });
+  const program = job({ source: [0], output: hive({ schema: { id: 'int32' } }), map() {} });
+  await expect(execute(program, { output: NAME })).rejects.toMatchObject(
+    failure('TABLE_FORMAT', /only hold a dataset/),
+  );
+});
+
+test('a struct needs all its fields', async () => {
+  const { load } = createTable(
+    { columns: { size: 'struct<w:int,h:int>' } },
+    { size: { w: 'int32' } },
+  );
+  await expect(load([])).rejects.toMatchObject(failure('TABLE_MISMATCH', /field "size.h"/));
 });
 
 test('a load must have the zone of the partitions that stay', async () => {
@@ -233,6 +274,7 @@ test("parquet() cannot load a table's first day before 1582, by name or by path"
 test('what only a lake table can do is refused', async () => {
   const { files, load, execute } = createTable();
   await expect(load([], { append: 'a' })).rejects.toMatchObject(failure('USAGE', /--append/));
+  await expect(load([], { delta: true })).rejects.toMatchObject(failure('USAGE', /--delta/));
   await expect(load([], { output: `${NAME}@1` })).rejects.toMatchObject(failure('USAGE', /@/));
   await expect(load([], { output: `${NAME}2` })).rejects.toMatchObject(
     failure('INPUT_MISSING', /sales2/),
@@ -309,7 +351,7 @@ test('an unregistered update blocks other updates until a repair', async () => {
 
 test('the same command completes a first load and an update', { tags: ['long'] }, async () => {
   const { root, put, execute, query, loseRegistration } = createTable();
-  const job = put(
+  const jobFile = put(
     '../double.ts',
     `import { hive, read } from 'lisping';
     const format = hive({ schema: ${JSON.stringify(SCHEMA)} });
@@ -320,11 +362,13 @@ test('the same command completes a first load and an update', { tags: ['long'] }
   const first = { input: put('../rows.txt', '1\u0001a\n'), output: NAME };
   for (const options of [first, UPDATE]) {
     loseRegistration();
-    await expect(execute(job, options)).rejects.toMatchObject(failure('OUTPUT_WRITE', /committed/));
-    await expect(execute(job, { ...options, env: { A: 'b' } })).rejects.toMatchObject(
+    await expect(execute(jobFile, options)).rejects.toMatchObject(
+      failure('OUTPUT_WRITE', /committed/),
+    );
+    await expect(execute(jobFile, { ...options, env: { A: 'b' } })).rejects.toMatchObject(
       failure('TABLE_INCOMPLETE', /earlier/),
     );
-    expect(await execute(job, options)).toMatchObject({ metastore: { isOfEarlierRun: true } });
+    expect(await execute(jobFile, options)).toMatchObject({ metastore: { isOfEarlierRun: true } });
   }
   expect(await query()).toEqual(days({ a22: 4 }));
   expect(readdirSync(root)).toEqual(['_SUCCESS', 'dt=a22']);

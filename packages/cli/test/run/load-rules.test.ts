@@ -1,6 +1,16 @@
 // One table of cases for the rules of a load. Each runs against a directory, Delta Lake and Iceberg, and must give the
 // same rows or the same error in all three.
-import { fromRows, parquet, read, run, type Output, type RunOptions } from 'lisping';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import {
+  fromRows,
+  outputs,
+  parquet,
+  read,
+  restoreTable,
+  run,
+  type Output,
+  type RunOptions,
+} from 'lisping';
 import { afterAll, describe, expect, test } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import { createSandbox } from '../support/lisping.ts';
@@ -152,10 +162,43 @@ function testLakeRules(newOutput: () => { output: string; delta?: boolean }): vo
 
 describe('a directory', () => {
   testRules(() => ({ output: sandbox.file(`ann@home/${tables++}`) }));
+
+  test.each([1, 2])('day %i is not replaced if it has partitions of its own', async (day) => {
+    const output = sandbox.file(`deeper-${day}`);
+    await run(byDay(...OLD), { output });
+    const hour = `${output}/day=${day}/hour=8`;
+    mkdirSync(hour);
+    writeFileSync(`${hour}/part-00000.parquet`, 'rows');
+    await expect(run(byDay(day * 10), { output, ...WRITTEN })).rejects.toMatchObject({
+      code: 'LISPING_E_OUTPUT_EXISTS',
+      message: expect.stringContaining('hour'),
+    });
+    expect(existsSync(hour)).toBe(true);
+  });
+
+  test('a load deletes the summary files', async () => {
+    const output = sandbox.file('summaries');
+    await run(byDay(...OLD), { output });
+    const summaries = [`${output}/_metadata`, `${output}/_common_metadata`];
+    for (const path of summaries) writeFileSync(path, 'old');
+    await run(byDay(30), { output, ...WRITTEN });
+    expect(summaries.filter(existsSync)).toEqual([]);
+  });
 });
 
 describe('Delta Lake', () => {
   testLakeRules(() => ({ output: sandbox.file(`ann@home/${tables++}`), delta: true }));
+
+  test('a member keeps the appended rows that a restore has brought back', async () => {
+    const into = { output: sandbox.file('restored'), delta: true };
+    const members = (id: number) => outputs({ good: byDay(id), bad: flat(id) });
+    const bad = `${into.output}/bad`;
+    await run(members(10), { ...into, append: 'monday' });
+    await run(members(11), { ...into, ...ALL });
+    await restoreTable(bad, '0');
+    await expect(run(members(12), { ...into, ...WRITTEN })).rejects.toThrow('that were appended');
+    expect(await idsIn(bad)).toEqual([10]);
+  });
 });
 
 describe('Iceberg', () => {

@@ -1,7 +1,18 @@
 // A run that replaces the files that it reads must keep their values, and must really delete the old ones.
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { parquetWriteBuffer } from 'hyparquet-writer';
-import { csv, decimal, fromRows, jsonLines, parquet, read, run, timestamp, tryRead } from 'lisping';
+import {
+  csv,
+  decimal,
+  fromRows,
+  jsonLines,
+  lines,
+  parquet,
+  read,
+  run,
+  timestamp,
+  tryRead,
+} from 'lisping';
 import { expect, onTestFinished, test } from 'vitest';
 import { createSandbox } from '../support/lisping.ts';
 
@@ -97,6 +108,15 @@ test.each(['all', 'written', ['day=1']] as const)(
     expect(sandbox.readDirectory('cold')).toEqual({ 'part-00000': 'id\n1\n' });
   },
 );
+
+test('columns are not rewritten as lines', async () => {
+  const { sandbox, rewrite } = tableWith({ 't/part-00000': 'a,b\n1,2\n' });
+  const rows = read('t', csv({ header: true, schema: { a: 'string' } }));
+  await expect(run(rows.map(({ a }) => a).write(lines()), rewrite)).rejects.toThrow(
+    'the output is text without any',
+  );
+  expect(sandbox.readDirectory('t')).toEqual({ 'part-00000': 'a,b\n1,2\n' });
+});
 
 test("a column of the null type does not hide the table's type", async () => {
   const { sandbox, rewrite } = tableWith({});
