@@ -24,6 +24,8 @@ export interface MalformedRecord {
   /** More about the problem, shown after the file and offset. Like `problem`, it must depend only on the record. */
   readonly detail?: string;
   readonly record: Omit<RecordRef, 'kind'>;
+  /** The line on which the record starts, counted from 1, if the format knows it. */
+  readonly line?: number | undefined;
   /** A remedy other than skipping the record. */
   readonly hint: string;
   readonly cause?: unknown;
@@ -72,8 +74,9 @@ export function malformedError(malformed: MalformedRecord): LispingError {
   });
 }
 
-function messageOf({ problem, detail, record }: MalformedRecord): string {
-  return withDetail(`${problem} in ${record.input} at byte ${record.offset}`, detail);
+function messageOf({ problem, detail, record, line }: MalformedRecord): string {
+  const place = line === undefined ? record.input : `${record.input}:${line}`;
+  return withDetail(`${problem} in ${place} at byte ${record.offset}`, detail);
 }
 
 function withDetail(text: string, detail: string | undefined): string {

@@ -1,24 +1,26 @@
 // Reads the tokens of a line of JSON (RFC 8259), for `json-scanner.ts`.
 import { detach, parseJson } from '@lisping/core';
+import {
+  BACKSLASH,
+  CLOSE_LIST,
+  CLOSE_OBJECT,
+  COLON,
+  COMMA,
+  isWhiteSpace,
+  OPEN_LIST,
+  OPEN_OBJECT,
+  QUOTE,
+  SPACE,
+} from './json-characters.ts';
 import { Numeral } from './json-numerals.ts';
 
-const TAB = 0x09;
-const SPACE = 0x20;
-const QUOTE = 0x22;
-const COMMA = 0x2c;
 const MINUS = 0x2d;
 const POINT = 0x2e;
 const ZERO = 0x30;
 const NINE = 0x39;
-const COLON = 0x3a;
 const UPPER_E = 0x45;
-const BACKSLASH = 0x5c;
 const LOWER_E = 0x65;
 const LOWER_N = 0x6e;
-const OPEN_LIST = 0x5b;
-const CLOSE_LIST = 0x5d;
-const OPEN_OBJECT = 0x7b;
-const CLOSE_OBJECT = 0x7d;
 
 const TRUE = codeUnitsOf('true');
 const FALSE = codeUnitsOf('false');
@@ -42,7 +44,7 @@ export function codeUnitsOf(text: string): Uint16Array {
 /**
  * A position in a line. A `take…` method moves past its token if that comes next, and returns whether it did. A
  * `read…` method returns undefined if its value does not come next, or is invalid, and may then have moved the cursor.
- * All of them skip spaces and tabs first. A line has no other white space.
+ * All of them skip white space first, including the line breaks in a record of `json()`.
  */
 export class JsonCursor {
   #text = '';
@@ -165,7 +167,7 @@ export class JsonCursor {
   /** Moves past white space, and returns the next code unit. */
   #peek(): number {
     let unit = this.#units[this.#at]!;
-    while (unit === SPACE || unit === TAB) unit = this.#units[++this.#at]!;
+    while (isWhiteSpace(unit)) unit = this.#units[++this.#at]!;
     return unit;
   }
 

@@ -7,10 +7,11 @@ import { BYTES, STRING } from '../types/strings.ts';
 import { canWiden, widenDecimal, widerTypesOf } from '../types/widen.ts';
 import { Numeral, PropertyName } from './json-numerals.ts';
 
-const JQ_VERSION = 'Use jq 1.7 or later, which keeps all digits of a number.';
-export const JSON_ARRAY_HINT: string = `If the file is one JSON array, convert it to JSON Lines with \`jq -c '.[]'\`, or read it with wholeFiles(). ${JQ_VERSION}`;
-export const SEVERAL_VALUES_HINT: string = `Put each value on its own line with \`jq -c . FILE > FILE.jsonl\`, and read that file. ${JQ_VERSION}`;
-export const INVALID_JSON_HINT: string = `Each line must be one complete JSON value. If values span several lines, convert the file with \`jq -c .\`. ${JQ_VERSION}`;
+export const JSON_ARRAY_HINT = 'If the file is a JSON array of records, read it with json().';
+export const SEVERAL_VALUES_HINT =
+  'Read the file with json(), which needs no line breaks between values.';
+export const INVALID_JSON_HINT =
+  'Each line must be one complete JSON value. If values span several lines, read the file with json().';
 
 const WITHOUT_SCHEMA = 'use jsonLines() without a schema, and convert the values in map().';
 

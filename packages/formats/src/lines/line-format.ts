@@ -34,7 +34,8 @@ export function lineFormat<R>(
   };
 }
 
-function endingWith(lines: RecordParser, reader: LineReader): RecordParser {
+/** Returns a parser that also ends `reader`. */
+export function endingWith(lines: RecordParser, reader: LineReader): RecordParser {
   return {
     write: (chunk) => lines.write(chunk),
     end() {

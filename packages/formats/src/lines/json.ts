@@ -1,0 +1,107 @@
+// The format for JSON that is not divided into lines. It reads the text of each record as JSON Lines reads a line.
+import type { FormatContext, InputFormat, RecordParser } from '@lisping/core';
+import { malformedError, type MalformedRecord } from '../malformed.ts';
+import { assertFormatOptions } from '../options.ts';
+import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
+import {
+  columnsOf,
+  inputOf,
+  type Column,
+  type DiagnosedSchema,
+  type RowOf,
+  type Schema,
+  type SchemaOptions,
+} from '../schema/schema.ts';
+import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
+import { textFormat } from '../text/text-format.ts';
+import {
+  JSON_OPTIONS,
+  prepareJsonReader,
+  type JsonLinesOptions,
+  type WholeJsonFile,
+} from './json-lines.ts';
+import { JsonSplitter, RECORD_MIB_MAX } from './json-splitter.ts';
+import { endingWith, type LineReader } from './line-format.ts';
+
+const INVALID = {
+  problem: 'Invalid JSON',
+  hint: 'Correct the file, or get it again if it is truncated. json() cannot skip invalid JSON, because the start of the next record is then unknown. If each line is one record, use jsonLines(), which can.',
+};
+const TOO_LARGE = {
+  problem: `A record exceeds ${RECORD_MIB_MAX} MiB`,
+  hint: 'Check the record for an unclosed string or bracket. If the file is one large object, read it with wholeFiles(), and parse it in map().',
+};
+
+/**
+ * Reads JSON: each item of a top-level array is a record, and so is every other top-level value. A file may have any
+ * number of such values, with or without white space between them. Each file is streamed by one task, and a record may
+ * have up to 64 MiB.
+ *
+ * The options and the records are those of `jsonLines()`, which is also the format for writing. `malformed: 'skip'` and
+ * `tryRead()` apply to a record that does not fit the schema. Invalid JSON always fails the task with
+ * `LISPING_E_RECORD`, because the start of the next record is then unknown.
+ *
+ * @typeParam T - The type of the records. It is not checked at run time.
+ * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
+ * @example
+ * read('users', json({ schema: { id: 'int' } })); // `[{"id": 1}, {"id": 2}]` gives two rows
+ */
+export function json<const S extends Schema>(
+  options: SchemaOptions<S> & Omit<JsonLinesOptions, 'bigints'>,
+): InputFormat<RowOf<S>>;
+export function json<T = unknown>(options?: JsonLinesOptions): InputFormat<T>;
+/** An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+export function json<const S extends DiagnosedSchema<S>>(
+  options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & Omit<
+      JsonLinesOptions,
+      'bigints'
+    >,
+): never;
+export function json(
+  options: JsonLinesOptions & Partial<SchemaOptions> = {},
+): InputFormat<unknown> {
+  assertFormatOptions('json', options, JSON_OPTIONS);
+  const columns = columnsOf('json', options);
+  if (columns === null) return { ...createInput(options, null), table: UNTYPED_TEXT_TABLE };
+  return inputOf('json', columns, (read) => createInput(options, read), options);
+}
+
+function createInput(
+  options: JsonLinesOptions,
+  columns: readonly Column[] | null,
+): InputFormat<unknown> {
+  const openReader = prepareJsonReader('json', options, columns);
+  const format: InputFormat<unknown> = {
+    name: 'json',
+    splittable: false,
+    open: ({ file }, emit, context) =>
+      createParser(file, context, (whole) => openReader(file, emit, context, whole)),
+  };
+  return textFormat(format, options);
+}
+
+function createParser(
+  input: string,
+  context: FormatContext,
+  openReader: (whole: WholeJsonFile) => LineReader,
+): RecordParser {
+  const fail = (reason: Omit<MalformedRecord, 'record'>, text: string): never => {
+    const { line, offset } = splitter;
+    throw malformedError({ ...reason, line, record: { input, offset, text } });
+  };
+  const reader = openReader({
+    currentLine: () => splitter.line,
+    failInvalid: (text, cause) => fail({ ...INVALID, cause }, text),
+  });
+  const splitter: JsonSplitter = new JsonSplitter({
+    record(bytes, from, to) {
+      const text = context.decode(bytes, from, to);
+      if (text.includes('\uFFFD') && isInvalid(context, bytes, from, to))
+        reportInvalidText(context, 'lines', input, splitter.offset);
+      reader.line(text, splitter.offset);
+    },
+    invalid: (detail, excerpt) => fail({ ...INVALID, detail }, excerpt),
+    tooLarge: (excerpt) => fail(TOO_LARGE, excerpt),
+  });
+  return endingWith(splitter, reader);
+}
