@@ -85,7 +85,7 @@ const PROPERTIES: Readonly<Record<keyof ValidDefinition, Check>> = {
           expected: 'an input format',
           hint: isOutputFormat(value)
             ? '"header" and "columns" cannot be combined for input. Use `header: true` if the files start with the column names, and `columns` if they do not.'
-            : 'Use lines(), bytes(), keyValue(), jsonLines(), csv(), parquet(), orc(), avro(), hive(), sequenceFile() or wholeFiles(). Pass input paths with `--input`.',
+            : 'Use lines(), bytes(), keyValue(), json(), jsonLines(), csv(), parquet(), orc(), avro(), hive(), sequenceFile() or wholeFiles(). Pass input paths with `--input`.',
         },
   source: checkSource,
   final: checkSynchronous,
@@ -199,7 +199,7 @@ function checkOutput(value: unknown): Problem | undefined {
   return {
     expected: 'a codec or an output format',
     given: describeNonOutput(value),
-    hint: 'Use csv() or parquet() for a table, json() for lossless output, or another codec.',
+    hint: 'Use csv(), jsonLines() or parquet() for a table, json() without options for lossless output, or another codec.',
   };
 }
 

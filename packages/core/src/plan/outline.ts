@@ -142,7 +142,7 @@ export function outlinePass(
       acceptsLines: input === null || input.openNumbered !== undefined, // true of the default formats
       hasHeader: input?.headerLength !== undefined,
       hiveColumns: input?.hiveColumns,
-      parsesColumns: input?.name === 'csv' || input?.name === 'jsonLines',
+      parsesColumns: input !== null && ['csv', 'json', 'jsonLines'].includes(input.name),
     };
   });
   return {

@@ -1,5 +1,11 @@
 // The format for JSON that is not divided into lines. It reads the text of each record as JSON Lines reads a line.
-import type { FormatContext, InputFormat, RecordParser } from '@lisping/core';
+import {
+  json as jsonCodec,
+  type Codec,
+  type FormatContext,
+  type InputFormat,
+  type RecordParser,
+} from '@lisping/core';
 import { malformedError, type MalformedRecord } from '../malformed.ts';
 import { assertFormatOptions } from '../options.ts';
 import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
@@ -41,11 +47,18 @@ const TOO_LARGE = {
  * `tryRead()` apply to a record that does not fit the schema. Invalid JSON always fails the task with
  * `LISPING_E_RECORD`, because the start of the next record is then unknown.
  *
+ * Without options, it is also the codec for JSON data, and the default for a job's values. Anything that JSON would
+ * silently change, such as NaN, a Date, a Map or a nested undefined, fails the task with `LISPING_E_KEY` or
+ * `LISPING_E_VALUE`. The properties of a key are sorted by name, so equal objects form one group. With
+ * `output: json()`, a job prints key and value as JSON, with a TAB between them.
+ *
  * @typeParam T - The type of the records. It is not checked at run time.
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  * @example
  * read('users', json({ schema: { id: 'int' } })); // `[{"id": 1}, {"id": 2}]` gives two rows
+ * job({ value: json<{ stop: string }>(), map(line, emit) { emit(line, { stop: line }); } });
  */
+export function json<T = unknown>(): InputFormat<T> & Codec<T>;
 export function json<const S extends Schema>(
   options: SchemaOptions<S> & Omit<JsonLinesOptions, 'bigints'>,
 ): InputFormat<RowOf<S>>;
@@ -57,9 +70,8 @@ export function json<const S extends DiagnosedSchema<S>>(
       'bigints'
     >,
 ): never;
-export function json(
-  options: JsonLinesOptions & Partial<SchemaOptions> = {},
-): InputFormat<unknown> {
+export function json(options?: JsonLinesOptions & Partial<SchemaOptions>): InputFormat<unknown> {
+  if (options === undefined) return { ...json({}), ...jsonCodec() };
   assertFormatOptions('json', options, JSON_OPTIONS);
   const columns = columnsOf('json', options);
   if (columns === null) return { ...createInput(options, null), table: UNTYPED_TEXT_TABLE };
