@@ -72,11 +72,11 @@ test.each<[Declaration, values: string[], missing: `v${'.' | '[]'}${string}` | n
 
 describe('several values on one line', () => {
   test.each(['{"a":"}{\\""}{"a":2}', '{"a":1} {"a":2}{"a', '[1][2]', '1 "a"'])(
-    'the error for %s says how to split them, and does not offer to skip them',
+    'the error for %s says how to read them, and does not offer to skip them',
     (text) => {
       const { message, hint } = errorOf(jsonLines(), text);
       expect(message).toBe('Several JSON values on one line in f at byte 0');
-      expect(hint).toContain('jq -c .');
+      expect(hint).toContain('with json()');
       expect(hint).not.toContain('skip');
     },
   );
@@ -124,7 +124,7 @@ test.each<[Declaration, line: string, hint: string]>([
   [mapOf('int', 'int'), '{"v":[[null,1]]}', 'without a schema'],
   ['number', '{"v":1e999}', 'lines()'],
   ['int', '{"V":1}', 'Check its name'],
-  ['int', '[{"v":1},{"v":2}]', "jq -c '.[]'"],
+  ['int', '[{"v":1},{"v":2}]', 'with json()'],
 ])('the hint for %j with %s says: %s', (type, line, hint) => {
   expect(errorOf(columnOf(type), line).hint).toContain(hint);
 });

@@ -1,7 +1,7 @@
 // Tests the options, edge cases and errors of csv(), jsonLines(), keyValue() and wholeFiles().
 import { describe, expect, test } from 'vitest';
 import { allRecords, readSplits } from './support/read-splits.ts';
-import { bytes, csv, jsonLines, keyValue, lines, wholeFiles } from '../src/index.ts';
+import { bytes, csv, json, jsonLines, keyValue, lines, wholeFiles } from '../src/index.ts';
 
 const malformed = (offset: number, message: RegExp): unknown =>
   expect.objectContaining({
@@ -142,7 +142,7 @@ test('wholeFiles({ bytes: true }) yields any file unchanged', () => {
   );
 });
 
-test.each([bytes, csv, jsonLines, keyValue, lines, wholeFiles])(
+test.each([bytes, csv, json, jsonLines, keyValue, lines, wholeFiles])(
   '$name rejects an unknown option, and options that are not an object',
   (format) => {
     const load = format as (options: unknown) => unknown;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { job, type InputFormat } from '@lisping/core';
-import { avro, csv, lines, sequenceFile, wholeFiles } from '@lisping/formats';
+import { avro, csv, json, lines, sequenceFile, wholeFiles } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import { readRecords } from '../../oracle/read.ts';
 import { InputPieces } from './input-pieces.ts';
@@ -40,6 +40,7 @@ test.each<[string, InputFormat<unknown>, string, string, BufferEncoding]>([
 test.each<[string, InputFormat<unknown>, Uint8Array]>([
   ['Avro', avro(), fixture('avro/sales-null.avro')],
   ['a SequenceFile', sequenceFile(), fixture('sequence-file/words-none.seq')],
+  ['a JSON array', json(), Buffer.from('[1,2,3,4]')],
   ['a whole file', wholeFiles(), Buffer.from('a\nb\nc\n')],
   ['UTF-16', lines({ encoding: 'utf-16le' }), Buffer.from('ab\ncd\nef\ngh\n', 'utf16le')],
   ['a format whose records depend on each other', numbered, Buffer.from('a\nb\nc\n')],

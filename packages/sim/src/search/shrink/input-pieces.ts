@@ -77,14 +77,18 @@ function findCuts(job: AnyJob, input: InputBytes): number[] | null {
     (offset, at) => offset < (offsets[at + 1] ?? input.bytes.length),
   );
   if (!isAscending) return null;
-  // A user's own format may not allow cuts. So remove every second record, and check that the rest parse as before.
-  const isOdd = (_: unknown, index: number): boolean => index % 2 === 1;
-  const trial = cutTo(input, first, rangesBetween(offsets, input.bytes.length).filter(isOdd));
-  try {
-    const [found, expected] = [readRecords(job, [trial]), records.filter(isOdd)].map((list) =>
+  // A JSON array or a user's own format may not allow cuts. So remove the even records and then the odd ones, and check
+  // that the rest parse as before.
+  const parsesHalf = (parity: number): boolean => {
+    const isKept = (_: unknown, index: number): boolean => index % 2 === parity;
+    const trial = cutTo(input, first, rangesBetween(offsets, input.bytes.length).filter(isKept));
+    const [found, expected] = [readRecords(job, [trial]), records.filter(isKept)].map((list) =>
       list.map(({ value }) => value),
     );
-    return isDeepStrictEqual(found, expected) ? offsets : null;
+    return isDeepStrictEqual(found, expected);
+  };
+  try {
+    return parsesHalf(1) && parsesHalf(0) ? offsets : null;
   } catch (error) {
     if (isLispingError(error)) return null;
     throw error;
