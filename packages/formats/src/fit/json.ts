@@ -111,6 +111,7 @@ function hasFormOf(type: ColumnType, value: unknown): boolean {
   if (type.kind === 'list') return Array.isArray(value);
   if (type.kind === 'map') return Array.isArray(value) || (isRow(value) && isWrittenAsObject(type));
   if (type.kind === 'struct') return isRow(value);
+  if (type.json === 'embedded') return true;
   // A quoted int or number does not fit: the table's column may be a string, which could not read the new files.
   if (typeof value === 'string') return type.json !== 'bare' && type.fromText(value) !== undefined;
   if (typeof value === 'boolean') return type.name === 'boolean';

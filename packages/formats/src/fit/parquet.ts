@@ -177,16 +177,22 @@ function compareHiveLeaf(element: SchemaElement, field: Field): Misfit | undefin
   const kind = kindOf(element);
   if (kind === 'INT96' && (name === 'datetime' || name === 'date')) return undefined;
   // Impala and old versions of Hive do not mark strings.
-  if (kind === 'BYTE_ARRAY' && name === 'string') return undefined;
+  if (kind === 'BYTE_ARRAY' && (name === 'string' || name === 'json')) return undefined;
   return compareLeaf(element, field);
 }
+
+/** The types that Parquet stores exactly as it does another type. */
+const STORED_AS: ReadonlyMap<string, string> = new Map([
+  ['bigint', 'int'],
+  ['json', 'string'],
+]);
 
 /** The output must have the type that `lisping head` declares. */
 function compareLeaf(element: SchemaElement, field: Field): Misfit | undefined {
   // Arrow gives this type to a column that holds only nulls.
   if (kindOf(element) === 'NULL') return undefined;
   const declared = describeLeaf(element, [])(field.path, { widened: [], omitted: [] });
-  const written = field.type.name === 'bigint' ? 'int' : field.type.name; // they are stored alike
+  const written = STORED_AS.get(field.type.name) ?? field.type.name;
   if (declared === written) return undefined;
   return otherType(field, `the type ${typeof declared === 'string' ? declared : kindOf(element)}`);
 }

@@ -11,7 +11,7 @@ import {
   type TableTarget,
 } from '@lisping/core';
 import type { OutputColumns } from '../schema/write-row.ts';
-import { toDeclaration } from '../tables/columns.ts';
+import { nameInTable, toDeclaration } from '../tables/columns.ts';
 import { fitField } from '../tables/target.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
@@ -112,7 +112,7 @@ function orderFields(fields: Field[], { children = [] }: TableColumn): Field[] {
 function applyLimit(type: ScalarType, column: TableColumn): ScalarType {
   const limit = findLimit(column.type);
   if (limit === undefined) return type;
-  assert(type.name === limit.writtenAs, 'the driver has checked the type');
+  assert(nameInTable(type) === limit.writtenAs, 'the driver has checked the type');
   const { element, store } = type.parquet;
   return {
     ...type,

@@ -12,6 +12,7 @@ import {
   QUOTE,
   SPACE,
 } from './json-characters.ts';
+import { compactJson } from './json-embedded.ts';
 import { Numeral } from './json-numerals.ts';
 
 const MINUS = 0x2d;
@@ -147,6 +148,13 @@ export class JsonCursor {
     const value = convert(isNegative ? -unscaled : unscaled, scale);
     if (value !== undefined) this.#at = end;
     return value;
+  }
+
+  /** Reads any value other than null as its text. */
+  readEmbedded(): string | undefined {
+    if (this.takeNull()) return undefined;
+    const start = this.#at;
+    return this.skipValue() ? detach(compactJson(this.#text.slice(start, this.#at))) : undefined;
   }
 
   /** Moves past any value. Returns false if it is invalid, or is nested very deeply. */

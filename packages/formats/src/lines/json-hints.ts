@@ -37,8 +37,8 @@ export function mismatchHint(
   if (wider !== undefined) return `To read this number, declare it as ${spell(wider, field)}.`;
   const hint = otherKindHint(field, value);
   if (hint === undefined)
-    return 'No type holds this number. Read the file with lines(), and parse it in map().';
-  return `${hint} If the column mixes several kinds of values, ${WITHOUT_SCHEMA}`;
+    return `No numeric type holds this number. To read its text, declare it as ${spell('json', field)}.`;
+  return `${hint} If the column mixes several kinds of values, declare it as ${spell('json', field)}.`;
 }
 
 /** Says how to declare a value that is not of the field's kind. Returns undefined for a number that no type holds. */

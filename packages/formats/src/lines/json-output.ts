@@ -7,12 +7,18 @@ import {
   validateRow,
   type OutputFormat,
 } from '@lisping/core';
-import { createValuesOf, type Encoder, type OutputColumns } from '../schema/write-row.ts';
+import {
+  createValuesOf,
+  refuseValue,
+  type Encoder,
+  type OutputColumns,
+} from '../schema/write-row.ts';
 import type { Field, MapType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { declareColumns } from '../types/declaration.ts';
 import { STRING } from '../types/strings.ts';
 import { printDate } from '../types/time-text.ts';
+import { compactJson } from './json-embedded.ts';
 
 /** Without a schema, a line is the key, or `[key, value]` if there is a value. */
 export function jsonOutput(output: OutputColumns | null): OutputFormat {
@@ -40,12 +46,20 @@ function needsOwnJson(value: unknown): boolean {
   return false;
 }
 
-const TO_JSON: Encoder = ({ type }) => {
+const TO_JSON: Encoder = (field) => {
+  const { type } = field;
+  if (type.json === 'embedded') return (value) => embed(String(value), field);
   if (type === STRING) return (value) => quote(String(value));
   const { toText } = type;
   // Times and Base64 have no characters to escape.
   return type.json === 'quoted' ? (value, path) => `"${toText(value, path)}"` : toText;
 };
+
+/** Returns the text of a `json` field on one line. The text `null` is read back as null, so the field must allow null. */
+function embed(json: string, field: Field): string {
+  const text = compactJson(json);
+  return text === 'null' && !field.isNullable ? refuseValue(field, null) : text;
+}
 
 /** Matches a control character, a quote, a backslash or any surrogate. Only a lone one needs an escape. */
 const MAY_NEED_ESCAPE = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
@@ -67,7 +81,8 @@ function createTypedLine(
 /** Shows the rows of a binary format as lines. Unlike JSON, these hold NaN and infinities. */
 export function jsonView(output: OutputColumns): OutputFormat {
   const format = createTypedLine(output, (field) => {
-    const encode = TO_JSON(field);
+    // A binary format holds the text `null` in any `json` field.
+    const encode = TO_JSON({ ...field, isNullable: true });
     return (value, path) =>
       typeof value === 'number' && !Number.isFinite(value) ? `"${value}"` : encode(value, path);
   });

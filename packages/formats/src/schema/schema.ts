@@ -60,7 +60,7 @@ export type DiagnosedSchema<S> = {
 type Diagnosis<Column extends string, Declared> = string extends Declared
   ? `The type of the column ${Column} is lost: write the schema with \`as const\``
   : Declared extends string
-    ? `The column ${Column} has the unknown type ${Declared}: use string, int, int32, bigint, number, float32, decimal(15,2), boolean, day, timestamp, datetime, date or bytes`
+    ? `The column ${Column} has the unknown type ${Declared}: use string, int, int32, bigint, number, float32, decimal(15,2), boolean, day, timestamp, datetime, date, bytes or json`
     : `The column ${Column} has an invalid type, or its schema lacks \`as const\``;
 
 /** The options of every format that has a schema. */

@@ -1,6 +1,6 @@
 // Converts between the schema of a program and the columns of a table.
 import { type TableColumn } from '@lisping/core';
-import { childrenOf, isScalar, type Field } from '../types/column-type.ts';
+import { childrenOf, isScalar, type ColumnType, type Field } from '../types/column-type.ts';
 import {
   byTypeName,
   mapOf,
@@ -12,13 +12,17 @@ import {
   type SimpleScalarName,
 } from '../types/declaration.ts';
 
-/** The types that a lake table stores as another type. It has one type for integers of 64 bits, and one for instants. */
-type AliasName = 'int' | 'date';
+/** The types that a lake table stores as another type. It has one type for integers of 64 bits, one for instants, and one for text. */
+type AliasName = 'int' | 'date' | 'json';
 
 /** The scalar types, other than decimals, that both schemas and lake tables have. */
 export type LakeScalarName = Exclude<SimpleScalarName, AliasName>;
 
-const TYPES_IN_TABLE = byTypeName<AliasName, LakeScalarName>({ int: 'bigint', date: 'timestamp' });
+const TYPES_IN_TABLE = byTypeName<AliasName, LakeScalarName>({
+  int: 'bigint',
+  date: 'timestamp',
+  json: 'string',
+});
 
 /** The types of a schema that can read the types of a table which schemas lack. */
 const READ_AS: ReadonlyMap<string, ScalarName> = new Map([
@@ -31,11 +35,16 @@ const READ_AS: ReadonlyMap<string, ScalarName> = new Map([
   ['fixed', 'bytes'],
 ]);
 
+/** Returns the name of the type with which a table stores a type of a schema. */
+export function nameInTable({ name }: ColumnType): string {
+  return TYPES_IN_TABLE.get(name) ?? name;
+}
+
 /** Returns the column of a table that holds a column of a valid schema. */
 export function toTableColumn(name: string, declaration: unknown): TableColumn {
   const convert = (field: Field): TableColumn => ({
     name: field.name,
-    type: TYPES_IN_TABLE.get(field.type.name) ?? field.type.name,
+    type: nameInTable(field.type),
     isNullable: field.isNullable,
     ...(!isScalar(field) && { children: childrenOf(field).map(convert) }),
   });

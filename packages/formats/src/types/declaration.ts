@@ -2,6 +2,7 @@
 import type { Decimal, DeclaredColumns } from '@lisping/core';
 import type { ColumnType, Field, ScalarType } from './column-type.ts';
 import { decimalType, isValidDecimalType } from './decimal.ts';
+import { JSON_TEXT } from './json.ts';
 import { BIGINT, BOOLEAN, FLOAT32, INT, INT32, NUMBER } from './numbers.ts';
 import { BYTES, STRING } from './strings.ts';
 import { DATE, DATETIME, DAY, TIMESTAMP } from './times.ts';
@@ -29,6 +30,8 @@ interface ScalarValues {
   datetime: string;
   /** Base64 in text formats. */
   bytes: Uint8Array;
+  /** The text of a JSON value of any shape, with all its digits: `'{"id":1.0}'`. */
+  json: string;
 }
 
 /** The names of the scalar types without parameters, which are all but the decimals. */
@@ -106,6 +109,7 @@ const SCALARS: { readonly [Name in keyof ScalarValues]: ScalarType<ScalarValues[
   datetime: DATETIME,
   date: DATE,
   bytes: BYTES,
+  json: JSON_TEXT,
 };
 
 export const SCALAR_NAMES: readonly string[] = Object.keys(SCALARS);

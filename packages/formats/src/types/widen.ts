@@ -16,6 +16,7 @@ const WIDER_TYPES = byTypeName<SimpleScalarName, readonly ScalarType[]>({
   string: null,
   boolean: null,
   bytes: null,
+  json: null,
   date: null,
   day: null,
   timestamp: null,
