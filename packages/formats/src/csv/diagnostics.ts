@@ -3,6 +3,7 @@ import { formatCount, type FormatContext, LispingError } from '@lisping/core';
 import { malformedError, type MalformedRecord, type OnMalformed } from '../malformed.ts';
 import { guessDelimiter } from '../preview/guess.ts';
 import { partitionsOf } from '../schema/partitions.ts';
+import { describeUnknown } from '../schema/unknown-fields.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { textOfRow } from './parser.ts';
 import type { CsvFields } from './rows.ts';
@@ -94,12 +95,16 @@ export class CsvDiagnostics {
 
   /** Reports a row with the wrong number of fields. Returns only if the row is to be skipped. */
   reportWidth(expected: number, row: CsvFields, { number, offset }: RowPosition): void {
-    const { header } = this.#options;
-    const wouldWarn = header && row.fields.length > expected;
+    const { header, refusesUnknown } = this.#options;
+    const hasSurplus = row.fields.length > expected;
+    if (hasSurplus && refusesUnknown && !header)
+      return this.reportUnknown(expected + 1, row, offset);
+    const removal = hasSurplus && refusesUnknown ? 'remove `unknown` and ' : '';
+    const wouldWarn = header && hasSurplus;
     const hints = [
       ...(header && number <= TITLE_ROWS_MAX ? [TITLE_HINT] : []),
       delimiterHint(this.#firstLine, this.#options) ?? 'Check `delimiter`.',
-      'To accept rows of any length, and drop their surplus fields, set `relaxColumnCount: true`.',
+      `To accept rows of any length, and drop their surplus fields, ${removal}set \`relaxColumnCount: true\`.`,
       ...(wouldWarn ? ['With --strict, that needs `--allow LISPING_W_SURPLUS_FIELDS`.'] : []),
     ];
     this.#onMalformed({
@@ -107,6 +112,12 @@ export class CsvDiagnostics {
       record: { input: this.#input, offset, text: textOfRow(row, this.#options) },
       hint: trailingDelimiterHint(expected, row.fields, this.#options) ?? hints.join(' '),
     });
+  }
+
+  /** Reports a row with a column that the schema lacks, by its name or number. Returns only if the row is to be skipped. */
+  reportUnknown(column: string | number, row: CsvFields, offset: number): void {
+    const record = { input: this.#input, offset, text: textOfRow(row, this.#options) };
+    this.#onMalformed(describeUnknown(column, record));
   }
 
   /** Reports a syntax error. Returns only if the row is to be skipped, which a header never is. */

@@ -2,6 +2,7 @@
 import { type MalformedOption, skipsMalformed } from '../malformed.ts';
 import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
 import { asScalar, columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
+import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 
@@ -46,7 +47,7 @@ export interface CsvDialect extends TextOptions, MalformedOption {
 }
 
 /** The options of `csv()` that apply only with a schema. */
-export interface CsvTableOptions {
+export interface CsvTableOptions extends UnknownOption {
   /**
    * Whether files start with the column names. Input must set it: the columns are then found by name, or
    * else by position. [default for output: false]
@@ -80,6 +81,7 @@ export interface CheckedCsvOptions {
   readonly trim: boolean;
   readonly comment: string | null;
   readonly skipsMalformed: boolean;
+  readonly refusesUnknown: boolean;
   /** Whether the scanner supports the dialect. If not, csv-parse reads every record. */
   readonly isScannable: boolean;
   readonly header: boolean;
@@ -122,6 +124,7 @@ const NAMES = [
   'trim',
   'comment',
   'malformed',
+  'unknown',
   'encoding',
 ];
 
@@ -215,6 +218,7 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       (delimiter === '\t' || relaxQuotes) &&
       options.quotedNewlines === undefined,
     skipsMalformed: skipsMalformed('csv', options),
+    refusesUnknown: refusesUnknown('csv', options),
     isScannable: !trim && [delimiter, quote, escape].every((s) => s === false || isPlainByte(s)),
   };
 }

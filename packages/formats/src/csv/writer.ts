@@ -13,7 +13,17 @@ import { isRow } from '../types/convert.ts';
 import { assertNoLeadingBom, createFieldSyntax, type FieldSyntax } from './field-syntax.ts';
 import { asCsvColumn, type CheckedCsvOptions, type CsvOptions } from './options.ts';
 
-const NAMES = ['columns', 'header', 'delimiter', 'quote', 'escape', 'schema', 'nulls', 'optional'];
+const NAMES = [
+  'columns',
+  'header',
+  'delimiter',
+  'quote',
+  'escape',
+  'schema',
+  'nulls',
+  'optional',
+  'unknown',
+];
 
 /** @throws `LISPING_E_FORMAT` for an option that applies only to input. */
 export function openCsvOutput(

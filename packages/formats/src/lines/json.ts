@@ -18,6 +18,7 @@ import {
   type Schema,
   type SchemaOptions,
 } from '../schema/schema.ts';
+import { refusesUnknown } from '../schema/unknown-fields.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { textFormat } from '../text/text-format.ts';
 import {
@@ -74,15 +75,18 @@ export function json(options?: JsonLinesOptions & Partial<SchemaOptions>): Input
   if (options === undefined) return { ...json({}), ...jsonCodec() };
   assertFormatOptions('json', options, JSON_OPTIONS);
   const columns = columnsOf('json', options);
+  const isClosed = refusesUnknown('json', options);
   if (columns === null) return { ...createInput(options, null), table: UNTYPED_TEXT_TABLE };
-  return inputOf('json', columns, (read) => createInput(options, read), options);
+  const known = isClosed ? columns : undefined;
+  return inputOf('json', columns, (read) => createInput(options, read, known), options);
 }
 
 function createInput(
   options: JsonLinesOptions,
   columns: readonly Column[] | null,
+  known?: readonly Column[],
 ): InputFormat<unknown> {
-  const openReader = prepareJsonReader('json', options, columns);
+  const openReader = prepareJsonReader('json', options, columns, known);
   const format: InputFormat<unknown> = {
     name: 'json',
     splittable: false,

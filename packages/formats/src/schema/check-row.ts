@@ -1,7 +1,9 @@
 // Checks a row in memory against a schema, and gives its values the form that a reader would give them.
 import { describeValue, InvalidValueError } from '@lisping/core';
+import { findUnknown } from '../lines/json-unknown.ts';
 import type { Field } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
+import { UNKNOWN_HINT, type UnknownOption } from './unknown-fields.ts';
 import { refuseValue } from './write-row.ts';
 
 type InputColumn = Field & { readonly optional: readonly string[] };
@@ -10,6 +12,7 @@ type InputColumn = Field & { readonly optional: readonly string[] };
 export function createRowChecker(
   schema: readonly InputColumn[],
   read: readonly Field[],
+  { unknown }: UnknownOption,
 ): (row: unknown) => unknown {
   const optional = schema.flatMap((column) => column.optional);
   const conversion: Conversion = {
@@ -27,6 +30,9 @@ export function createRowChecker(
   const type = { kind: 'struct', name: 'struct', fields: schema } as const;
   const convert = createConverter({ name: '', path: '', type, isNullable: false }, conversion);
   return (row) => {
+    const path = unknown === 'fail' ? findUnknown(row, schema) : undefined;
+    if (path !== undefined)
+      throw new InvalidValueError(`column "${path}" is unknown`, UNKNOWN_HINT);
     const checked = isRow(row) && convert(row);
     if (isRow(checked)) return Object.fromEntries(read.map(({ name }) => [name, checked[name]]));
     const hint = 'Pass an object with a property for each column.';

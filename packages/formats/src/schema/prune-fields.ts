@@ -13,5 +13,6 @@ export function pruneFields<F extends Field>(field: F, parent: Projection): F {
   if (used.length < observed.size) return field;
   // One field is needed to tell whether the struct is null.
   const kept = used.length > 0 ? used : type.fields.slice(0, 1);
-  return { ...field, type: { ...type, fields: kept.map((inner) => pruneFields(inner, observed)) } };
+  const fields = kept.map((inner) => pruneFields(inner, observed));
+  return { ...field, type: { ...type, fields, declared: type.declared ?? type.fields } };
 }

@@ -30,6 +30,7 @@ import type { ColumnName } from './names.ts';
 import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
 import { pruneFields } from './prune-fields.ts';
 import { openIfSkipped } from './skipped-files.ts';
+import type { UnknownOption } from './unknown-fields.ts';
 import type { OutputColumns } from './write-row.ts';
 
 /**
@@ -112,7 +113,7 @@ export function tableOf(
   columns: readonly Column[],
   reader: (columns: readonly Column[]) => ColumnsInput,
   writer: (output: OutputColumns) => OutputFormat,
-  options: MalformedOption,
+  options: MalformedOption & UnknownOption,
 ): InputFormat<unknown> & OutputFormat {
   return { ...inputOf(format, columns, reader, options), ...outputOf(format, columns, writer) };
 }
@@ -128,7 +129,7 @@ export function inputOf(
   format: string,
   columns: readonly Column[],
   reader: (columns: readonly Column[]) => ColumnsInput,
-  options: MalformedOption,
+  options: MalformedOption & UnknownOption,
   schema: readonly Column[] = columns,
 ): InputFormat<unknown> {
   const find = (name: string): Column => {
@@ -152,7 +153,7 @@ export function inputOf(
     constantsBelow: (directory) =>
       typedConstantsBelow(own.columnsAt?.(directory.place) ?? columns, directory),
     rangesBelow: (directory) => typedRangesBelow(columns, directory),
-    createRowChecker: () => createRowChecker(schema, columns),
+    createRowChecker: () => createRowChecker(schema, columns, options),
   };
   const own: ColumnsInput = {
     ...createInput(columns, reader, skipsMalformed(format, options)),
