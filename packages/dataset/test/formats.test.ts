@@ -1,8 +1,8 @@
 // Formats that users write as classes, and formats that cannot be written or read.
 import { job, type InputFormat } from '@lisping/core';
-import { avro, csv, lines, parquet } from '@lisping/formats';
+import { avro, csv, json, lines, parquet } from '@lisping/formats';
 import { expect, test } from 'vitest';
-import { fromRows, read } from '../src/index.ts';
+import { fromRows, read, tryRead } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 class Formatter {
@@ -55,6 +55,13 @@ test('reads twice with a format that is a class', async () => {
   const total = numbers.union(numbers).aggregate((a) => ({ sum: a.sum((n) => n) }));
   const { parts } = await runInMemory(total, { text: ['a\nb\nc\n'] }, { splitBytes: 2 });
   expect(parts).toEqual({ 'part-00000': '{"sum":12}\n' });
+});
+
+test('tryRead() keeps the items of a JSON array that do not fit', async () => {
+  const { rejected } = tryRead('items', json({ schema: { id: 'int' } }));
+  const program = rejected.map(({ offset, text }) => ({ offset, text }));
+  const { parts } = await runInMemory(program, { items: ['[{"id":1},{ },{"id":2}]'] });
+  expect(parts).toEqual({ 'part-00000': '{"offset":10,"text":"{ }"}\n' });
 });
 
 test('names a format that can only be read', () => {

@@ -133,3 +133,12 @@ test('text and Parquet do not fit each other', async () => {
   );
   expect(compare(parquet({ schema: AB }), 'a,b\n')).toBe('is text, but the output is Parquet');
 });
+
+test.each(['[\n{"a":1,"b":2},\n{"a":1}\n]', '{"a":1}\n{"a":1}{"a":1,"b":2}'])(
+  'a rewrite does not lose a column that only json() finds in %j',
+  (text) => {
+    expect(compare(jsonLines({ schema: { a: 'int' } }), text, 'rewritten')).toContain(
+      'has the column "b"',
+    );
+  },
+);

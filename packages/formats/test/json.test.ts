@@ -1,5 +1,5 @@
 // Tests json(): where its records start and end, and that damage never goes unnoticed.
-import { parseJson, type InputFormat } from '@lisping/core';
+import { json as jsonCodec, parseJson, type InputFormat } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { json } from '../src/index.ts';
@@ -117,6 +117,22 @@ test('a record that does not fit is located, and can be skipped', () => {
   const text = '[{\n"id": 1\n},\n{"id": "a"}, 7, {"id": 2}]';
   expect(() => read(json({ schema }), text)).toThrow('in f:4 at byte 14');
   expect(readValues(json({ schema, malformed: 'skip' }), text)).toEqual([{ id: 1 }, { id: 2 }]);
+});
+
+test("a 'json' column has all digits and no line breaks", () => {
+  const text = '[{"v": {\r\n"a": [1.10,\n9007199254740993]}}]';
+  expect(readValues(json({ schema: { v: 'json' } }), text)).toEqual([
+    { v: '{"a":[1.10,9007199254740993]}' },
+  ]);
+});
+
+test("unknown: 'fail' refuses a field that the schema lacks", () => {
+  const text = '[{"id":1},\n{"id":2,\n"late":3}]';
+  expect(() => read(json({ schema, unknown: 'fail' }), text)).toThrow(/"late".* in f:2 at byte 11/);
+});
+
+test('is also the built-in codec', () => {
+  expect(json()).toMatchObject(jsonCodec());
 });
 
 test('rounds no integer', () => {

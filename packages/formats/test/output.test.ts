@@ -12,7 +12,7 @@ import {
 import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { bytes, csv, inputFormatOf, jsonLines, keyValue, lines } from '../src/index.ts';
+import { bytes, csv, json, inputFormatOf, jsonLines, keyValue, lines } from '../src/index.ts';
 
 type Pair = readonly [unknown, unknown?];
 
@@ -140,6 +140,7 @@ test.each([new Map(), () => 0, [undefined], new (class Point {})()])('%o is not 
 test.each([
   [csv({ columns: ['a'] }), undefined, 'has no input format, but job "job" writes csv()'],
   [csv({ columns: ['a'] }), keyValue(), 'reads keyValue(), but job "job" writes csv()'],
+  [json(), json(), 'would make separate records of the keys and values'],
   [csv({ columns: ['a'], header: true }), csv(), 'expects no header'],
   [
     csv({ delimiter: ';' }),

@@ -132,9 +132,9 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
 
   // Odd values and varying shapes cross every kind of shuffle. `inspect` shows their types.
   'values.mjs': `import { inspect } from 'node:util';
-import { decimal, jsonLines, lines, read } from 'lisping';
+import { decimal, json, lines, read } from 'lisping';
 const ODD = ['\\0\\t\\n\\r\\x0e\\x10\\x11\\\\N', 'lone \\ud800', '\\ufeffé𝒳', decimal('-0.10'), decimal('1e40').plus('0.5'), -(2n ** 70n), -0, NaN, Uint8Array.of(9, 10, 255), new Date(-1)];
-const rows = read('users', jsonLines()).flatMap(({ id }) =>
+const rows = read('users', json()).flatMap(({ id }) =>
   ODD.map((value, n) => ({ key: '\\t' + n + '\\x10', price: decimal(n).dividedBy(3, 2), [n % 2 ? id + '\\n' : 'value']: n % 3 ? value : [value] })));
 read('orders', lines());
 read('refunds', lines());

@@ -110,6 +110,12 @@ function assertCanFollow(
     const message = `Job "${previous}" writes a binary format but is not the last job of its pipeline`;
     throw shapeError(message, asPairsHint);
   }
+  if (input?.name === 'json' && !isOutputFormat(output)) {
+    throw shapeError(
+      `Job "${name}" reads json(), which would make separate records of the keys and values of job "${previous}"`,
+      asPairsHint,
+    );
+  }
   if (!isOutputFormat(output) || output.builtIn === undefined) {
     if (output === null || input !== null) return;
     const message = `Job "${name}" has no input format, but job "${previous}" has an \`output\``;

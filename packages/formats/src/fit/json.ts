@@ -1,7 +1,14 @@
 // Compares an output's columns with the properties in a file of JSON Lines.
-import { parseJson, shorten, type InputFile, type RangeReader } from '@lisping/core';
+import {
+  isLispingError,
+  parseJson,
+  shorten,
+  type InputFile,
+  type RangeReader,
+} from '@lisping/core';
 import { mapValuesOf } from '../lines/json-fields.ts';
 import { isWrittenAsObject } from '../lines/json-output.ts';
+import { JSON_TEXTS } from '../lines/json.ts';
 import { lines } from '../lines/lines.ts';
 import { visitRecords } from '../preview/first-records.ts';
 import type { ColumnType, Field } from '../types/column-type.ts';
@@ -55,20 +62,34 @@ export function visitPaths(file: InputFile, onPath: (path: string) => boolean): 
   return visitObjects(file, true, (object) => visit(object, ''));
 }
 
-/** Skips the lines that are not objects. `onObject` returns whether to go on. */
-function visitObjects(
+/**
+ * Skips the records that are not objects. `onObject` returns whether to go on, and may get an object twice: if a line of
+ * a whole file is no object, the program may read that file with `json()`, so its records are visited too.
+ */
+function* visitObjects(
   file: InputFile,
   isWholeFile: boolean,
   onObject: (object: Record<string, unknown>) => boolean,
 ): RangeReader<void> {
-  return visitRecords(lines(), file, {
+  const seen = { hasOtherLines: false, isEnough: false };
+  const visitor = {
     chunkBytes: (isWholeFile ? 4096 : 64) * 1024,
     warn() {},
-    onRecord(line) {
-      const value = parseJson(line);
-      return !isRow(value) || onObject(value);
+    onRecord(text: string) {
+      const value = parseJson(text);
+      if (isRow(value)) seen.isEnough = !onObject(value);
+      else seen.hasOtherLines ||= text.trim() !== '';
+      return !seen.isEnough;
     },
-  });
+  };
+  yield* visitRecords(lines(), file, visitor);
+  if (!isWholeFile || !seen.hasOtherLines || seen.isEnough) return;
+  try {
+    yield* visitRecords(JSON_TEXTS, file, visitor);
+  } catch (error) {
+    // `json()` cannot read the file, so only its lines count.
+    if (!isLispingError(error) || error.code !== 'LISPING_E_RECORD') throw error;
+  }
 }
 
 /**

@@ -13,7 +13,7 @@ export const SEVERAL_VALUES_HINT =
 export const INVALID_JSON_HINT =
   'Each line must be one complete JSON value. If values span several lines, read the file with json().';
 
-const WITHOUT_SCHEMA = 'use jsonLines() without a schema, and convert the values in map().';
+const WITHOUT_SCHEMA = 'use the format without a schema, and convert the values in map().';
 
 /**
  * Returns the hint for a value that does not fit `field`, which is within one of `columns`. Returns undefined if the

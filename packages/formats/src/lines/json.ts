@@ -81,6 +81,13 @@ export function json(options?: JsonLinesOptions & Partial<SchemaOptions>): Input
   return inputOf('json', columns, (read) => createInput(options, read, known), options);
 }
 
+/** Reads the text of each record of `json()`, without parsing it. */
+export const JSON_TEXTS: InputFormat<string> = {
+  name: 'json',
+  splittable: false,
+  open: ({ file }, emit, context) => createParser(file, context, () => ({ line: emit })),
+};
+
 function createInput(
   options: JsonLinesOptions,
   columns: readonly Column[] | null,
@@ -88,8 +95,7 @@ function createInput(
 ): InputFormat<unknown> {
   const openReader = prepareJsonReader('json', options, columns, known);
   const format: InputFormat<unknown> = {
-    name: 'json',
-    splittable: false,
+    ...JSON_TEXTS,
     open: ({ file }, emit, context) =>
       createParser(file, context, (whole) => openReader(file, emit, context, whole)),
   };
