@@ -7,6 +7,7 @@ import {
   type PartFormatter,
 } from '@lisping/core';
 import { optionError } from '../options.ts';
+import { assertOrderIsKnown } from '../schema/column-order.ts';
 import { createValuesOf, spread, type Encoder, type OutputColumns } from '../schema/write-row.ts';
 import { HEAD_BYTES, looksLikeUtf8 } from '../text/signatures.ts';
 import { isRow } from '../types/convert.ts';
@@ -45,6 +46,12 @@ export function openCsvOutput(
   if ([quote, escape].some((char) => char !== false && !/^[!-~]$/.test(char))) {
     const problem = 'for output, "quote" and "escape" must be printable ASCII characters';
     throw optionError('csv', problem, "Use the default quote, and an escape such as '\\\\'.");
+  }
+  if (!header && typed !== undefined) {
+    assertOrderIsKnown(typed.columns, {
+      subject: 'Writing CSV without a header',
+      alternative: 'Or set `header: true`.',
+    });
   }
   const syntax = createFieldSyntax(checked);
   // Without a schema, null is an empty field, except in escaped text.

@@ -2,6 +2,7 @@
 import { plural, shorten, type FileSchema, type InputFile, type RangeReader } from '@lisping/core';
 import { csv } from '../csv/csv.ts';
 import { firstRecords } from '../preview/first-records.ts';
+import { findReordered } from '../schema/column-order.ts';
 import { isScalar, type Field } from '../types/column-type.ts';
 import {
   findRequired,
@@ -67,7 +68,11 @@ function compareHeader(
   const moved = header.findIndex((name, at) => name !== names[at]);
   if (moved < 0) return findRequired(columns.slice(header.length), comparison);
   const problem = `has "${header[moved]}" as column ${moved + 1}, but the output has "${names[moved]}" there`;
-  return { kind: 'layout', problem };
+  const reordered = findReordered(columns);
+  if (reordered === undefined) return { kind: 'layout', problem };
+  const order = JSON.stringify([...new Set([...header, ...names])]);
+  const remedy = `JavaScript moves names such as "${reordered}" to the start of a schema. To keep the table's order, give the output \`columns: ${order}\` instead of a schema. Convert Dates, bytes and any \`nulls\` to their text in map().`;
+  return { kind: 'layout', problem, remedy };
 }
 
 /** Compares the first record of a file with an output that has no header. */

@@ -10,6 +10,7 @@ import { areUnnamed } from '../schema/names.ts';
 import type { Field } from '../types/column-type.ts';
 import type { HiveRead } from './hive-read.ts';
 import {
+  assertReadableByPosition,
   findStored,
   LIST_ALL_COLUMNS_HINT,
   listStoredColumns,
@@ -40,6 +41,9 @@ function nameByPosition(
   { columns, source }: StoredColumns,
   file: string,
 ): OrcField[] {
+  // The fields of structs match by name, so their order does not matter.
+  const topLevel = columns.map((column) => ({ ...column, children: [] }));
+  assertReadableByPosition({ columns: topLevel, source }, file);
   if (source === 'schema' && fields.length > columns.length) {
     const message = `${file} has ${plural(fields.length, 'column')} without names instead of ${columns.length}`;
     throw new LispingError('LISPING_E_RECORD', message, { hint: LIST_ALL_COLUMNS_HINT });

@@ -2,16 +2,18 @@
 //
 // Hive 2 ignores the marks, and always assumes the hybrid calendar and the zone rules of `java.util`. Spark 3 and later
 // versions of Hive assume those only if the footer says so. `output-values.ts` converts the values.
-import type { OutputFormat } from '@lisping/core';
+import { withOverrides, type OutputFormat, type PartFormatter } from '@lisping/core';
 import { WRITER_ZONE_KEY } from '../legacy-time/stored-time.ts';
 import { optionError } from '../options.ts';
 import { HIVE_ROOT_NAME } from '../parquet/stored-times.ts';
 import { PARQUET_WRITER_DIALECT, type WriterDialect } from '../parquet/writer-dialect.ts';
 import { parquetOutput } from '../parquet/writer.ts';
+import { assertOrderIsKnown } from '../schema/column-order.ts';
 import { outputOf, type Column } from '../schema/schema.ts';
 import { childrenOf, isScalar, type Field, type ScalarType } from '../types/column-type.ts';
 import { PORTABLE_PRECISION } from '../types/decimal.ts';
 import { createHiveStorage } from './output-values.ts';
+import { asTableColumn } from './stored-columns.ts';
 import { fitToHiveTable } from './target.ts';
 
 /**
@@ -26,7 +28,7 @@ export function hiveOutput(columns: readonly Column[], timeZone: string | undefi
       ...format,
       openOutput() {
         assertWritable(output.columns, timeZone);
-        return format.openOutput();
+        return withOrderCheck(format.openOutput(), output.columns);
       },
     };
   });
@@ -34,6 +36,27 @@ export function hiveOutput(columns: readonly Column[], timeZone: string | undefi
     ...inDirectory,
     into: (target) => fitToHiveTable(columns, target, (output) => parquetOutput(output, dialect)),
   };
+}
+
+/**
+ * Checks the order of the columns at the first row. `openOutput` would be too early, since it also validates a format
+ * that is written to a table, whose metastore gives the order.
+ */
+function withOrderCheck(part: PartFormatter, columns: readonly Field[]): PartFormatter {
+  let isChecked = false;
+  return withOverrides(part, {
+    format(key, value) {
+      if (!isChecked) {
+        assertOrderIsKnown(columns.map(asTableColumn), {
+          subject: 'Writing files of hive() that Impala can read',
+          alternative:
+            'If a table already has these names, write to table://DATABASE.NAME instead.',
+        });
+        isChecked = true;
+      }
+      return part.format(key, value);
+    },
+  });
 }
 
 function createDialect(timeZone: string | undefined): WriterDialect {

@@ -1,6 +1,7 @@
 // The columns of a file that does not name them, such as text. They are the table's columns in their order, without
 // those of its partitions. For a table that is read by its path, the schema stands for the table.
 import { isTableFile, type FilePlace, type TableColumn } from '@lisping/core';
+import { assertOrderIsKnown } from '../schema/column-order.ts';
 import { lookUpName, type ColumnName } from '../schema/names.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import type { Column } from '../schema/schema.ts';
@@ -30,12 +31,22 @@ export function listStoredColumns(
   return { columns: schema.map(asTableColumn).filter(isStored), source: 'schema' };
 }
 
+/** @throws `LISPING_E_FORMAT` if the columns are from a schema that has lost their order. */
+export function assertReadableByPosition({ columns, source }: StoredColumns, file: string): void {
+  if (source === 'metastore') return;
+  assertOrderIsKnown(columns, {
+    subject: `Reading ${file}, which has no column names,`,
+    alternative:
+      'If other files of the table have names, read it as table://DATABASE.NAME instead.',
+  });
+}
+
 /** Returns the position of a declared column or field among the stored ones, or -1. */
 export function findStored(stored: readonly ColumnName[], { name }: ColumnName): number {
   return stored.findIndex((column) => column.name.toLowerCase() === name.toLowerCase());
 }
 
-function asTableColumn(field: Field): TableColumn {
+export function asTableColumn(field: Field): TableColumn {
   const children = childrenOf(field).map(asTableColumn);
   return { name: field.name, type: field.type.name, isNullable: true, children };
 }

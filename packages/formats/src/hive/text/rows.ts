@@ -16,6 +16,7 @@ import { copyOfConstant } from '../../schema/vectors.ts';
 import { isScalar, type Field } from '../../types/column-type.ts';
 import type { HiveRead } from '../hive-read.ts';
 import {
+  assertReadableByPosition,
   findStored,
   LIST_ALL_COLUMNS_HINT,
   listStoredColumns,
@@ -49,6 +50,7 @@ export class RowParser implements FieldSource {
     this.layout = findTextLayout(context.place);
     this.#context = context;
     this.#stored = listStoredColumns(schema, file, context.place);
+    assertReadableByPosition(this.#stored, file);
     this.allowsSurplus = this.#stored.source === 'metastore';
     this.#onMalformed = createMalformedHandler(skipsMalformed, context);
     this.#findEnd = createFindEnd(this.layout, 0);
