@@ -122,7 +122,7 @@ test.each<[Declaration, line: string, hint: string]>([
   [['int'], '{"v":{"a":1}}', 'declare a struct'],
   [mapOf('int', 'int'), '{"v":{"a":1}}', "declare it as 'string'"],
   [mapOf('int', 'int'), '{"v":[[null,1]]}', 'without a schema'],
-  ['number', '{"v":1e999}', 'lines()'],
+  ['number', '{"v":1e999}', "declare it as 'json'"],
   ['int', '{"V":1}', 'Check its name'],
   ['int', '[{"v":1},{"v":2}]', 'with json()'],
 ])('the hint for %j with %s says: %s', (type, line, hint) => {

@@ -114,6 +114,7 @@ const MODELS = [
   floats('number', 'DOUBLE', fc.double()),
   floats('float32', 'FLOAT', fc.float()),
   byteArrays('string', 'VARCHAR', texts),
+  byteArrays('json', 'VARCHAR', texts.map((text) => JSON.stringify(text))),
   byteArrays('bytes', 'BLOB', blobs),
 ];
 
