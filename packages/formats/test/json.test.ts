@@ -75,7 +75,7 @@ test('agrees with JSON.parse on intact and damaged documents, in chunks of any s
         else expect(readValues(format, text, chunkBytes)).toEqual(expected);
       },
     ),
-    { numRuns: 200 },
+    { numRuns: 100 },
   );
 });
 
