@@ -140,7 +140,6 @@ test.each([new Map(), () => 0, [undefined], new (class Point {})()])('%o is not 
 test.each([
   [csv({ columns: ['a'] }), undefined, 'has no input format, but job "job" writes csv()'],
   [csv({ columns: ['a'] }), keyValue(), 'reads keyValue(), but job "job" writes csv()'],
-  [json(), json(), 'would make separate records of the keys and values'],
   [csv({ columns: ['a'], header: true }), csv(), 'expects no header'],
   [
     csv({ delimiter: ';' }),
@@ -174,4 +173,9 @@ test('a first key keeps its U+FEFF in the next pass', () => {
     run(second!, run(first!).part);
   }
   expect(seen).toEqual(['\uFEFFk', '\uFEFFk', '\uFEFFk', '\uFEFFk']);
+});
+
+test('json() cannot read the pairs of the previous job', () => {
+  const copy = job({ input: json(), output: json(), map() {} });
+  expect(() => pipeline([copy, copy])).toThrow('separate records of the keys and values');
 });
