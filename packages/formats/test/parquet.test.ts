@@ -11,7 +11,7 @@ import { duckdb } from '@lisping/test-support/duckdb';
 import { fromRows, read } from '../../dataset/src/index.ts';
 import { run } from '../../runtime/src/index.ts';
 import { createDecoder, mapOf, nullable, parquet, type Schema } from '../src/index.ts';
-import { preview } from '../src/preview/preview.ts';
+import { createSource, previewSources } from './support/preview.ts';
 import { orNull } from '../src/types/declaration.ts';
 import { complete } from './support/complete.ts';
 
@@ -123,10 +123,7 @@ describe('input', () => {
       Object.fromEntries(TYPES.map(([, value], c) => [`c${c}`, at === 1 ? null : value]));
     expect(parse(parquet(), file).rows).toEqual(Array.from({ length: 40 }, (_, at) => rowOf(at)));
     const bytes = readFileSync(file);
-    const shown = complete(
-      bytes,
-      preview({ path: file, size: bytes.length }, [file], 1, () => {}),
-    );
+    const shown = await previewSources(createSource(bytes));
     expect(Object.values(shown.options.schema!)).toEqual(
       TYPES.map(([, , type]) => orNull(type, true)),
     );
@@ -236,16 +233,13 @@ describe('input', () => {
     expect(() => parse(parquet(), 'f', fileWith(Buffer.of(43, 0, 0, 0)))).toThrow('wrong checksum');
   });
 
-  test('head names a column whose logical type is unknown', () => {
+  test('head names a column whose logical type is unknown', async () => {
     // One required INT32 with the logical type number 100, and no rows.
     const bytes = fileOf(
       [],
       '1502 192c 480172 150200 1502 2500 180163 6c 0cc801 0000 00 1600 190c 00',
     );
-    const shown = complete(
-      bytes,
-      preview({ path: 'f', size: bytes.length }, ['f'], 1, () => {}),
-    );
+    const shown = await previewSources(createSource(bytes));
     expect(shown.options.schema).toEqual({ c: 'int32' });
     expect(shown.notes.join()).toContain('c (without its unknown logical type)');
   });

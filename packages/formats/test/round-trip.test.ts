@@ -9,7 +9,7 @@ import { afterAll, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { createPartitionNamer, csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
-import { preview } from '../src/preview/preview.ts';
+import { createSource, previewSources } from './support/preview.ts';
 import { orNull } from '../src/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
@@ -254,12 +254,8 @@ test.each([
   expectRows(format, write(format, [{ a: 'text' }, ...rows])![0]!);
 });
 
-function schemaFromHead(bytes: Buffer): Schema {
-  const reading = preview({ path: 'f', size: bytes.length }, ['f'], 1, () => {});
-  let step = reading.next();
-  while (!step.done)
-    step = reading.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
-  return step.value.options.schema!;
+async function schemaFromHead(bytes: Buffer): Promise<Schema> {
+  return (await previewSources(createSource(bytes))).options.schema!;
 }
 
 test(
@@ -270,7 +266,7 @@ test(
     const property = fc.asyncProperty(unpartitioned, async ({ fields, rows }) => {
       const [original] = write(parquet({ schema: schemaOf(fields) }), rows) ?? [];
       fc.pre(original !== undefined);
-      const format = parquet({ schema: schemaFromHead(original.bytes) });
+      const format = parquet({ schema: await schemaFromHead(original.bytes) });
       const read = allRecords(readSplits(format, original.bytes, 1e6, 61)).map(([row]) => row);
       const [copy] = write(format, read)!;
       const checks = fields.map(([name, type]) => {

@@ -17,8 +17,7 @@ const testdata = (name: string): Buffer =>
   readFileSync(new URL(`../../../formats/testdata/${name}`, import.meta.url));
 
 const sandbox = createSandbox({
-  'dirty.jsonl': `{"n":"unknown"}\n{"n":\n${'{"n":1}\n'.repeat(20)}`,
-  'nested.jsonl': `{"a":{"n":[true]}}\n${'{"a":{"n":[1]}}\n'.repeat(20)}`,
+  'dirty.jsonl': `{"n":1}\n"unknown"\n{"n":\n${'{"n":1}\n'.repeat(19)}`,
   'report.csv': '# ----\n# Visits; May\n# ----\n\ncolor;n\n#f00;35\n',
   'comments.csv': '# May\nid,n\n# Monday\n1,35\n',
   'hash.csv': '# of items,name\n1,axe\n',
@@ -44,7 +43,7 @@ const sandbox = createSandbox({
   'times.orc': testdata('orc/hive-julian.orc'),
   'union.orc': testdata('orc/hive-union.orc'),
   'large.csv.gz': Buffer.concat([
-    gzipSync(`n\n${'1\n'.repeat(2e5)}`, { level: 0 }),
+    gzipSync(`n\n1\n${`${'x'.repeat(999)}\n`.repeat(5000)}`, { level: 0 }),
     Buffer.from('corrupt'),
   ]),
 });
@@ -84,7 +83,7 @@ test.for([
       day: 'day',
       year: 'int?',
     },
-    /a guess from the first 2 rows/,
+    /the whole input: 2 records/,
     String.raw`{"zip":"007","it's\\":1.5,"__proto__":true,"n":null,"day":"2026-03-02","year":2026}`,
   ],
   ['delays.csv', { delay: 'int?', gate: 'string?' }, /a guess/, '{"delay":null,"gate":"A"}'],
@@ -92,9 +91,15 @@ test.for([
   ['bare.tsv', { column1: 'int', column2: 'string' }, /a guess/, '{"column1":1,"column2":"a"}'],
   [
     'events.jsonl',
-    { id: 'bigint', code: 'string?', tags: ['nullable', ['string?']], at: 'timestamp?' },
-    /a guess.*A schema has no type for these columns: any \(/,
-    '{"id":9007199254740993,"code":"12","tags":[],"at":null}',
+    {
+      id: 'bigint',
+      code: 'string?',
+      tags: ['nullable', ['string?']],
+      any: 'json',
+      at: 'timestamp?',
+    },
+    /a guess/,
+    '{"id":9007199254740993,"code":"12","tags":[],"any":"1","at":null}',
   ],
   [
     'avro',
@@ -120,8 +125,8 @@ test.for([
     /either \(it is a union\), inner.either \(it is a union\)\.$/,
     '{"id":1,"inner":{"n":2}}',
   ],
-  ['dirty.jsonl', { n: 'int' }, /rejects 2 of the first 22 records/, '{"n":1}'],
-  ['nested.jsonl', { a: { n: ['int'] } }, /rejects 1 of/, '{"a":{"n":[1]}}'],
+  ['dirty.jsonl', { n: 'int' }, /rejects 2 of 22 records/, '{"n":1}'],
+  ['array.json', { a: 'int' }, /2 records/, '{"a":1}'],
   ['report.csv', { color: 'string', n: 'int' }, /skipLines/, '{"color":"#f00","n":35}'],
   ['comments.csv', { id: 'int', n: 'int' }, /a guess/, '{"id":1,"n":35}'],
   ['hash.csv', { '# of items': 'int', name: 'string' }, /a guess/, '{"# of items":1,"name":"axe"}'],
@@ -212,10 +217,6 @@ test('names skipLines for a title, and has no warnings about CSV for lines', asy
     notes: [expect.stringContaining('`skipLines`')],
     warnings: [],
   });
-});
-
-test('says how to read a JSON array', async () => {
-  expect((await show('array.json')).text).toContain('wholeFiles()');
 });
 
 test('a table has `int` in its nested columns, unless a value needs `bigint`', async () => {

@@ -1,7 +1,7 @@
 // The warnings and errors about the rows of a CSV file, with hints at the option that may be wrong.
 import { formatCount, type FormatContext, LispingError } from '@lisping/core';
 import { malformedError, type MalformedRecord, type OnMalformed } from '../malformed.ts';
-import { guessDelimiter } from '../preview/guess.ts';
+import { guessDelimiter } from '../preview/csv-dialect.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import { describeUnknown } from '../schema/unknown-fields.ts';
 import type { CheckedCsvOptions } from './options.ts';

@@ -4,6 +4,7 @@ import {
   type Codec,
   type FormatContext,
   type InputFormat,
+  type OnRecord,
   type RecordParser,
 } from '@lisping/core';
 import { malformedError, type MalformedRecord } from '../malformed.ts';
@@ -19,6 +20,7 @@ import {
   type SchemaOptions,
 } from '../schema/schema.ts';
 import { refusesUnknown } from '../schema/unknown-fields.ts';
+import type { TextOptions } from '../text/encodings.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { textFormat } from '../text/text-format.ts';
 import {
@@ -93,8 +95,24 @@ function createInput(
   columns: readonly Column[] | null,
   known?: readonly Column[],
 ): InputFormat<unknown> {
-  const openReader = prepareJsonReader('json', options, columns, known);
-  const format: InputFormat<unknown> = {
+  return createFormat<unknown>(options, prepareJsonReader('json', options, columns, known));
+}
+
+/** Gives the text of each record that `json()` would parse, for `lisping head`. */
+export function jsonTexts(options: TextOptions): InputFormat<string> {
+  return createFormat<string>(options, (_, emit) => ({ line: emit }));
+}
+
+function createFormat<R>(
+  options: TextOptions,
+  openReader: (
+    file: string,
+    emit: OnRecord<R>,
+    context: FormatContext,
+    whole: WholeJsonFile,
+  ) => LineReader,
+): InputFormat<R> {
+  const format: InputFormat<R> = {
     ...JSON_TEXTS,
     open: ({ file }, emit, context) =>
       createParser(file, context, (whole) => openReader(file, emit, context, whole)),

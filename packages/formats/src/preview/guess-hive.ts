@@ -2,16 +2,22 @@
 //
 // A column gets a type only if Hive spells that type so. For example, `2016-01-15T23:30:00` stays a string, since Hive
 // would read it as null in a TIMESTAMP.
+import { plural, type RangeReader } from '@lisping/core';
+import { hive } from '../hive/hive.ts';
 import { createFindEnd, DEFAULT_TEXT_LAYOUT, splitFields } from '../hive/text/delimiters.ts';
 import { createScalarParser } from '../hive/text/scalars.ts';
 import { mapOf, orNull, type Declaration } from '../types/declaration.ts';
+import type { Content, Row } from './content.ts';
+import type { Read } from './first-records.ts';
 import { guessFromText } from './guess.ts';
 
 const { delimiters, nullText } = DEFAULT_TEXT_LAYOUT;
 /** Hive nests no deeper unless a table asks for it. */
 const LEVEL_MAX = 7;
+export const HIVE_NAMES_NOTE =
+  'The file names no columns. Take their names from `DESCRIBE` in Hive.';
 
-export interface HiveGuess {
+interface HiveGuess {
   readonly schema: Readonly<Record<string, Declaration>>;
   /** The columns that some lines lack. */
   readonly optional: readonly string[];
@@ -24,7 +30,20 @@ export function looksLikeHiveText(lines: readonly string[]): boolean {
   return delimited.length > 0 && 2 * delimited.length >= filled.length;
 }
 
-export function guessHiveColumns(lines: readonly string[]): HiveGuess {
+/** Guesses the columns from `texts`, the first lines of a file, and reads its first rows with them. */
+export function* readHiveContent(texts: readonly string[], read: Read): RangeReader<Content> {
+  const { schema, optional } = guessHiveColumns(texts);
+  const options = optional.length === 0 ? {} : { optional };
+  return {
+    format: 'hive',
+    options,
+    columns: new Map(Object.entries(schema)),
+    rows: yield* read<Row>(hive({ schema, ...options })),
+    notes: [`The types are a guess from ${plural(texts.length, 'row')}.`, HIVE_NAMES_NOTE],
+  };
+}
+
+function guessHiveColumns(lines: readonly string[]): HiveGuess {
   const rows = lines.map((line) => splitAt(line, 0));
   const widths = [...new Set(rows.map(({ length }) => length))];
   const names = Array.from({ length: Math.max(...widths) }, (_, at) => `column${at + 1}`);

@@ -35,15 +35,15 @@ export function widerTypesOf(type: ColumnType): readonly ScalarType[] {
 }
 
 /**
- * Returns a decimal type that holds `value`, and also every value of `type` if that is a decimal. Returns undefined if
- * no decimal has enough digits.
+ * Returns a decimal type that holds `value` and has at least the scale of `type`, or undefined if there is none. It gives
+ * up digits before the point rather than exceed 38, which other tools misread. The scale never shrinks, nor does the
+ * precision, so two hints cannot lead to each other.
  */
 export function widenDecimal(type: ColumnType, value: Decimal): ScalarType | undefined {
   const { precision = 0, scale = 0 } = type.kind === 'scalar' ? type.parquet.element : {};
   const { before, after } = digitsOf(value);
   const widerScale = Math.max(scale, after);
-  const digits = Math.max(precision - scale, before) + widerScale;
-  const widerPrecision = Math.max(digits, PORTABLE_PRECISION);
+  const widerPrecision = Math.max(before + widerScale, precision, PORTABLE_PRECISION);
   if (!isValidDecimalType(widerPrecision, widerScale)) return undefined;
   return decimalType(widerPrecision, widerScale);
 }

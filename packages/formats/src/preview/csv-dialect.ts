@@ -1,0 +1,46 @@
+// Guesses the delimiter of a CSV file, and its comments, from its first lines.
+
+const DELIMITERS = [',', '\t', ';', '|', '\x01'];
+const COMMENT = '#';
+
+/** The options of `csv()` that find the rows and the fields of a file. */
+export interface Dialect {
+  readonly delimiter: string;
+  readonly skipLines?: number;
+  readonly comment?: string;
+}
+
+/**
+ * Guesses the delimiter of a file, and how to skip the comments with which it starts. A header or a row may start with `#`
+ * too, as in `#ff0000,red`, so a file has comments only if such a line has another number of fields than the rows.
+ */
+export function guessDialect(lines: readonly string[]): Dialect {
+  const isFilled = (line: string): boolean => line.trim() !== '';
+  const isMarked = (line: string): boolean => line.startsWith(COMMENT);
+  const plain = { delimiter: guessDelimiter(lines.find(isFilled) ?? '') };
+  const row = lines.find((line) => isFilled(line) && !isMarked(line));
+  if (row === undefined) return plain;
+  const delimiter = guessDelimiter(row);
+  const hasOtherWidth = (line: string): boolean =>
+    countFields(line, delimiter) !== countFields(row, delimiter);
+  if (!lines.slice(0, lines.indexOf(row)).filter(isMarked).some(hasOtherWidth)) return plain;
+
+  const isComment = (line: string): boolean =>
+    isMarked(line) && (hasOtherWidth(line) || line.startsWith(`${COMMENT} `));
+  const skipLines = lines.findIndex((line) => isFilled(line) && !isComment(line));
+  // Prefer `skipLines`, because `comment` would also drop a row beyond the sample that starts with `#`.
+  const later = lines.slice(skipLines).filter(isMarked);
+  const hasLaterComments = later.length > 0 && later.every(isComment);
+  return hasLaterComments ? { delimiter, comment: COMMENT } : { delimiter, skipLines };
+}
+
+function countFields(line: string, delimiter: string): number {
+  return line.replace(/"[^"]*"/g, '').split(delimiter).length;
+}
+
+/** Returns the delimiter that is most frequent in a line, outside quotes. */
+export function guessDelimiter(line: string): string {
+  const countOf = (delimiter: string): number => countFields(line, delimiter);
+  return DELIMITERS.reduce((best, each) => (countOf(each) > countOf(best) ? each : best));
+}
+

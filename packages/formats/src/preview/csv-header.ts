@@ -1,0 +1,80 @@
+// Guesses whether the first record of a CSV file is a header, by comparing it with the rows below.
+//
+// For example, `id,,id` above `1,a,b` is a header, since a word is above a number. So is `land,2025,2026` above `Peru,7,9`.
+import { guessFromText } from './guess.ts';
+
+/** The usual spellings of null, other than an empty field. */
+export const NULLS: readonly string[] = ['NA', 'N/A', 'NULL', 'null', '\\N'];
+const COMPARED_ROWS = 1000;
+const TIME_OF_DAY = /\d:\d\d:\d\d/;
+const YEAR_OR_DAY = /^(?:1[7-9]|2[01])\d\d(?:-\d\d-\d\d)?$/;
+const INTEGER = /^\d+$/;
+
+export type Fields = readonly string[];
+
+export function looksLikeHeader(first: Fields, others: readonly Fields[]): boolean {
+  const rows = others.slice(0, COMPARED_ROWS);
+  const columns = first.map((top, at) => ({
+    top,
+    below: rows.map((fields) => fields[at] ?? '').filter(isPresent),
+  }));
+  if (columns.some(({ top, below }) => isWord(top) && areTyped(below))) return true;
+  if (first.some((field) => TIME_OF_DAY.test(field))) return false;
+
+  const typed = columns.filter(({ top }) => INTEGER.test(top) || areTyped([top]));
+  if (typed.length === 0)
+    return areDistinct(first) || !columns.some(({ top, below }) => below.includes(top));
+  // A single number such as 2000 may be a year only by chance.
+  const arePeriods =
+    typed.length > 1 &&
+    typed.every(({ top, below }) => YEAR_OR_DAY.test(top) && lacksPeriods(below));
+  return rows.length > 0 && (arePeriods || (countsColumns(first) && !rows.some(countsColumns)));
+}
+
+function lacksPeriods(fields: Fields): boolean {
+  return 2 * fields.filter((field) => YEAR_OR_DAY.test(field)).length <= fields.length;
+}
+
+/** Returns true for `0,1,2`, as pandas names columns, and for `name,1,2,3`. */
+function countsColumns(fields: Fields): boolean {
+  const numbers = fields.filter((field) => isPresent(field) && !isWord(field));
+  const start = fields.some(isWord) && numbers[0] === '1' ? 1 : 0;
+  return numbers.length >= 3 && numbers.every((field, at) => field === String(start + at));
+}
+
+function isWord(field: string): boolean {
+  return (
+    isPresent(field) &&
+    /\p{L}/u.test(field) &&
+    !TIME_OF_DAY.test(field) &&
+    !areTyped([field]) &&
+    !/^(?:[tf]|nan)$/i.test(field)
+  );
+}
+
+export function isPresent(field: string): boolean {
+  return field !== '' && !NULLS.includes(field);
+}
+
+/** Returns true if the fields have a type other than string. */
+export function areTyped(fields: Fields): boolean {
+  return !guessFromText(fields).startsWith('string');
+}
+
+export function areDistinct(fields: Fields): boolean {
+  return new Set(fields).size === fields.length;
+}
+
+/** Returns distinct names that keep their order in an object. `a,,a,2026` gives `a,column2,a_2,_2026`. */
+export function nameByPosition(header: Fields): string[] {
+  const names = new Set<string>();
+  for (const [at, field] of header.entries()) {
+    const base = field === '' ? `column${at + 1}` : field.replace(INTEGER, '_$&');
+    const isTaken = (name: string): boolean =>
+      names.has(name) || (name !== field && header.includes(name));
+    let name = base;
+    for (let copy = 2; isTaken(name); copy++) name = `${base}_${copy}`;
+    names.add(name);
+  }
+  return [...names];
+}

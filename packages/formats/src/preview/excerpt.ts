@@ -1,0 +1,86 @@
+// Holds the start of a text file in memory, so that several formats can be tried on it at the cost of one read.
+import { compressionOf, type FormatContext, type InputFile, type InputFormat, type RangeReader } from '@lisping/core';
+import { createDecoder } from '../decoder.ts';
+import { visitRecords } from './first-records.ts';
+
+const CHUNK_BYTES = 256 * 1024;
+/** A decoder may need this much input beyond the size of its output, since it decodes whole blocks. */
+const BLOCK_BYTES = 1024 * 1024;
+/** Gives each chunk of a file as a record. */
+const CHUNKS: InputFormat<Uint8Array> = {
+  name: 'chunks',
+  splittable: false,
+  open: (_, emit) => ({
+    write(chunk) {
+      emit(new Uint8Array(chunk), 0);
+      return true;
+    },
+    end() {},
+  }),
+};
+
+export interface Excerpt {
+  readonly file: InputFile;
+  /** Decompressed. They may end within a record. */
+  readonly bytes: Buffer;
+  readonly isWhole: boolean;
+}
+
+export interface Rejected {
+  readonly text: string;
+  readonly reason: string;
+}
+
+/** Reads up to `limit` bytes of a file's text. */
+export function* readExcerpt(file: InputFile, limit: number): RangeReader<Excerpt> {
+  if (compressionOf(file.path) === null) {
+    const bytes = Buffer.from(yield { start: 0, length: Math.min(file.size, limit) });
+    return { file, bytes, isWhole: file.size <= limit };
+  }
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  let isWhole = true;
+  yield* visitRecords(CHUNKS, file, {
+    chunkBytes: CHUNK_BYTES,
+    warn() {},
+    onRecord(chunk) {
+      chunks.push(chunk);
+      length += chunk.length;
+      isWhole = length <= limit;
+      return isWhole;
+    },
+    beforeRead({ start }) {
+      isWhole = start <= limit + BLOCK_BYTES;
+      return isWhole;
+    },
+  });
+  return { file, bytes: Buffer.concat(chunks, Math.min(length, limit)), isWhole };
+}
+
+/** Parses an excerpt as `tryRead()` would. A record that the excerpt cuts is neither emitted nor rejected. */
+export function visitExcerpt<R>(
+  format: InputFormat<R>,
+  { file, bytes, isWhole }: Excerpt,
+  emit: (record: R, offset: number) => void,
+  warn: FormatContext['warn'] = () => {},
+): Rejected[] {
+  const rejected: Rejected[] = [];
+  const split = { file: file.path, fileSize: Infinity, start: 0, length: Infinity };
+  const parser = format.open(split, emit, {
+    decode: createDecoder(),
+    place: file.place,
+    count() {},
+    warn,
+    reject: (record) => rejected.push(record),
+  });
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) parser.write(bytes.subarray(at, at + CHUNK_BYTES));
+  if (isWhole) parser.end();
+  return rejected;
+}
+
+/** Collects the records of `visitExcerpt`. */
+export function parseExcerpt<R>(format: InputFormat<R>, excerpt: Excerpt, warn?: FormatContext['warn']): { records: R[]; rejected: Rejected[] } {
+  const records: R[] = [];
+  const rejected = visitExcerpt(format, excerpt, (record) => records.push(record), warn);
+  return { records, rejected };
+}

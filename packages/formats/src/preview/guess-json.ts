@@ -1,0 +1,93 @@
+// Guesses the types of JSON values. Every field gets a type, since `json` holds what no other type does.
+//
+// For example, `{"a":1}` and `{"a":2,"b":true}` give the struct `{ a: 'int', b: 'boolean?' }`, and `1` and `"x"` give `json`.
+import { Numeral } from '../lines/json-numerals.ts';
+import { isRow } from '../types/convert.ts';
+import { mapOf, orNull, type Declaration } from '../types/declaration.ts';
+import type { Row } from './content.ts';
+import { guessNumeric, guessTime, noteFineTimes } from './guess.ts';
+
+/** Rare names are data from this number on, if their values are of one kind. */
+const MAP_NAMES_MIN = 32;
+/** Above this number, rare names are data whatever their values. */
+const STRUCT_NAMES_MAX = 200;
+/** A name is rare if at most this share of the objects has it. */
+const RARE_SHARE = 0.1;
+/** A deeper value is kept as `json`, since the schema of a recursive tree would be unreadable. */
+const DEPTH_MAX = 12;
+
+/** The values that some objects have, by the name of their property. */
+export interface Properties {
+  readonly objectCount: number;
+  readonly byName: ReadonlyMap<string, readonly unknown[]>;
+}
+
+/** Where values are in a record, and the list that collects the notes on them. */
+interface Place {
+  readonly path: readonly string[];
+  readonly notes: string[];
+}
+
+export function collectProperties(objects: readonly Row[]): Properties {
+  const byName = new Map<string, unknown[]>();
+  for (const object of objects)
+    for (const name of Object.keys(object)) {
+      const values = byName.get(name);
+      if (values === undefined) byName.set(name, [object[name]]);
+      else values.push(object[name]);
+    }
+  return { objectCount: objects.length, byName };
+}
+
+/** Returns true if the names are many, and rare on average, as product codes are. */
+export function areNamesData({ objectCount, byName }: Properties): boolean {
+  if (byName.size < MAP_NAMES_MIN) return false;
+  const values = [...byName.values()].flat();
+  if (values.length / byName.size > Math.max(1, RARE_SHARE * objectCount)) return false;
+  const kinds = new Set(values.filter((value) => value !== null).map(classify));
+  return kinds.size <= 1 || byName.size > STRUCT_NAMES_MAX;
+}
+
+function classify(value: unknown): string {
+  if (isNumeric(value)) return 'number';
+  return Array.isArray(value) ? 'list' : typeof value;
+}
+
+function isNumeric(value: unknown): value is number | Numeral {
+  return typeof value === 'number' || value instanceof Numeral;
+}
+
+/** Guesses the type of each property. One that some object lacks allows null. */
+export function guessFields({ objectCount, byName }: Properties, place: Place): [string, Declaration][] {
+  return [...byName].map(([name, values]) => [name, guessChild(values.length < objectCount ? [...values, null] : values, place, name)]);
+}
+
+function guessChild(values: readonly unknown[], { path, notes }: Place, name: string): Declaration {
+  const present = values.filter((value) => value !== null);
+  if (present.length === 0) return 'string?';
+  return orNull(guessPresent(present, { path: [...path, name], notes }), present.length < values.length);
+}
+
+function guessPresent(values: readonly unknown[], place: Place): Declaration {
+  if (values.every((value) => typeof value === 'boolean')) return 'boolean';
+  if (values.every((value) => typeof value === 'string')) return guessString(values, place);
+  if (values.every(isNumeric))
+    return guessNumeric(values.map((value) => (value instanceof Numeral ? value.text : String(value)))) ?? 'json';
+  if (place.path.length > DEPTH_MAX) return 'json';
+  if (values.every(Array.isArray)) return [guessChild(values.flat(), place, 'element')];
+  return values.every(isRow) ? guessObject(collectProperties(values), place) : 'json';
+}
+
+function guessString(texts: readonly string[], { path, notes }: Place): Declaration {
+  const time = guessTime(texts);
+  if (time !== undefined) return time;
+  notes.push(...noteFineTimes(path.join('.'), texts));
+  // Only an escape of JSON can spell half of a surrogate pair.
+  return texts.every((text) => text.isWellFormed()) ? 'string' : 'json';
+}
+
+function guessObject(properties: Properties, place: Place): Declaration {
+  if (properties.byName.size === 0) return 'json';
+  if (!areNamesData(properties)) return Object.fromEntries(guessFields(properties, place));
+  return mapOf('string', guessChild([...properties.byName.values()].flat(), place, 'value'));
+}

@@ -1,0 +1,80 @@
+// Guesses the call of `jsonLines()` or `json()` that reads a sample.
+import { replaceBigIntegers, type InputFormat } from '@lisping/core';
+import { MissingFields } from '../lines/json-fields.ts';
+import { jsonLines, type JsonLinesOptions } from '../lines/json-lines.ts';
+import { findRoundedNumbers } from '../lines/json-numerals.ts';
+import { HEAD_BYTES } from '../lines/json-rows.ts';
+import { json } from '../lines/json.ts';
+import { columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
+import { isRow } from '../types/convert.ts';
+import { toSchema } from './content.ts';
+import { areNamesData, collectProperties, guessFields } from './guess-json.ts';
+import { areMostlyObjects, parseJsonRecords, type JsonRecord } from './json-records.ts';
+import { guardUnread, type Candidate, type Sample } from './sample.ts';
+
+type CreateFormat = (options: JsonLinesOptions & Partial<SchemaOptions>) => InputFormat<unknown>;
+const FORMATS: Readonly<Record<'json' | 'jsonLines', CreateFormat>> = { json, jsonLines };
+
+export function guessJsonCall(sample: Sample, rowCount: number): Candidate {
+  const { format, files } = parseJsonRecords(sample);
+  const records = files.flat();
+  const values = records.map(({ value }) => value);
+  const properties = collectProperties(values.filter(isRow));
+  const show = (shown: readonly JsonRecord[]): unknown[] =>
+    shown.slice(0, rowCount).map(({ text }): unknown => JSON.parse(quoteBigIntegers(text)));
+  const [first = []] = files;
+  const hasColumns = areMostlyObjects(values) && properties.byName.size > 0;
+  // A record cannot be a map. It is read without a schema instead, unless that would change its numbers.
+  if (!hasColumns || (areNamesData(properties) && !records.some(needsExactNumbers)))
+    return {
+      ...guessUntypedCall(format, records, sample),
+      rows: show(first).map((value) => ({ value })),
+    };
+
+  const notes: string[] = [];
+  const columns = new Map(guessFields(properties, { path: [], notes }));
+  const schema = toSchema(columns);
+  const declared = columnsOf(format, { schema }) ?? [];
+  const optional = [...new Set(files.flatMap((file) => findLateFields(declared, file)))];
+  const options = {
+    ...sample.textOptions,
+    ...(optional.length > 0 && { optional }),
+    ...guardUnread(sample),
+  };
+  const rows = show(first.filter(({ value }) => isRow(value))).filter(isRow);
+  return { format, options, columns, rows, notes, reader: FORMATS[format]({ ...options, schema }) };
+}
+
+function guessUntypedCall(
+  format: keyof typeof FORMATS,
+  records: readonly JsonRecord[],
+  { textOptions }: Sample,
+): Omit<Candidate, 'rows'> {
+  const notes = ['The call has no schema, since no objects with fixed names were found.'];
+  const quotesIntegers = records.some(hasBigInteger);
+  if (quotesIntegers) notes.push('`bigints` reads integers beyond 2^53 as strings.');
+  const [rounded] = records.flatMap(({ text }) => findRoundedNumbers(quoteBigIntegers(text)));
+  if (rounded !== undefined)
+    notes.push(`It rounds numbers such as ${rounded} to the nearest double.`);
+  const options = { ...textOptions, ...(quotesIntegers && ({ bigints: 'string' } as const)) };
+  return { format, options, columns: new Map(), notes, reader: FORMATS[format](options) };
+}
+
+/** Returns the paths that the start of a file lacks. The reader warns of them, unless they are `optional`. */
+function findLateFields(columns: readonly Column[], records: readonly JsonRecord[]): string[] {
+  const missing = new MissingFields(columns, []);
+  for (const { value, offset } of records) if (offset < HEAD_BYTES) missing.add(value);
+  return missing.paths;
+}
+
+function needsExactNumbers(record: JsonRecord): boolean {
+  return hasBigInteger(record) || findRoundedNumbers(record.text).length > 0;
+}
+
+function hasBigInteger({ text }: JsonRecord): boolean {
+  return quoteBigIntegers(text) !== text;
+}
+
+function quoteBigIntegers(text: string): string {
+  return replaceBigIntegers(text, (digits) => `"${digits}"`);
+}

@@ -1,0 +1,57 @@
+// The text from which `lisping head` guesses a call, and the guess of its encoding.
+import { isUtf8 } from 'node:buffer';
+import type { InputFormat } from '@lisping/core';
+import { lines } from '../lines/lines.ts';
+import type { TextOptions } from '../text/encodings.ts';
+import type { Content } from './content.ts';
+import { parseExcerpt, type Excerpt } from './excerpt.ts';
+
+const FIRST_LINES = 1000;
+const BYTE_ORDER_MARKS = new Map([['fffe', 'utf-16le'], ['feff', 'utf-16be']]);
+
+export interface Sample {
+  /** The first is of the file whose rows are shown. */
+  readonly excerpts: readonly [Excerpt, ...Excerpt[]];
+  /** The number of files with data, including those without an excerpt. */
+  readonly fileCount: number;
+  readonly isComplete: boolean;
+  readonly textOptions: TextOptions;
+  /** The lines that show the format and the dialect. The last may be cut. */
+  readonly firstLines: readonly string[];
+}
+
+/** A call that has yet to be tested. */
+export interface Candidate extends Content {
+  /** The format that the call creates. */
+  readonly reader: InputFormat<unknown>;
+}
+
+/** @throws `LISPING_E_INPUT_NOT_TEXT` if the first file is binary. */
+export function createSample(excerpts: Sample['excerpts'], fileCount: number): Sample {
+  const textOptions = guessEncoding(excerpts);
+  const { records } = parseExcerpt(lines(textOptions), { ...excerpts[0], isWhole: true });
+  const isComplete = excerpts.length === fileCount && excerpts.every(({ isWhole }) => isWhole);
+  return { excerpts, fileCount, isComplete, textOptions, firstLines: records.slice(0, FIRST_LINES) };
+}
+
+/** Returns the option that keeps a schema from dropping a field that only the input beyond the sample has. */
+export function guardUnread({ isComplete }: Sample): { unknown?: 'fail' } {
+  return isComplete ? {} : { unknown: 'fail' };
+}
+
+/** Takes text for Western European if most of its characters beyond ASCII are invalid in UTF-8. */
+function guessEncoding(excerpts: Sample['excerpts']): TextOptions {
+  const marked = BYTE_ORDER_MARKS.get(excerpts[0].bytes.toString('hex', 0, 2));
+  if (marked !== undefined) return { encoding: marked };
+  const bytes = Buffer.concat(excerpts.map(dropCutCharacter));
+  if (isUtf8(bytes)) return {};
+  const beyondAscii = bytes.toString().replaceAll(/\p{ASCII}+/gu, '');
+  const valid = beyondAscii.replaceAll('\uFFFD', '');
+  if (2 * valid.length >= beyondAscii.length) return {};
+  // Latin-1 has only control characters in this range.
+  return { encoding: /[\x80-\x9f]/.test(bytes.toString('latin1')) ? 'windows-1252' : 'latin1' };
+}
+
+function dropCutCharacter({ bytes, isWhole }: Excerpt): Buffer {
+  return isWhole ? bytes : bytes.subarray(0, bytes.findLastIndex((byte) => byte < 0x80) + 1);
+}

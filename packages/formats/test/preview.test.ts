@@ -1,0 +1,57 @@
+// The calls that `lisping head` guesses for CSV and JSON.
+import { gzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { createSource, previewSources } from './support/preview.ts';
+
+const codes = Array.from({ length: 40 }, (_, at) => `{"a":{"sku${at}":1}}\n`).join('');
+
+test.each([
+  ['an array', '[{"a":1},{"a":"1"}]', 'json', { a: 'json' }],
+  ['a document', '\uFEFF{\n"a": {},\n"b": null\n}', 'json', { a: 'json', b: 'string?' }],
+  ['joined lines', '{"a":1}\n{"a":2}{"a":2.5}\n', 'json', { a: 'number' }],
+  ['names that are data', codes, 'jsonLines', { a: ['map', 'string', 'int'] }],
+  ['17 digits', '{"a":0.10000000000000001}', 'jsonLines', { a: 'number' }],
+  ['a late zero', `a,b\n${'1,1\n'.repeat(1500)}07,\n`, 'csv', { a: 'string', b: 'int?' }],
+  ['years', 'land,2025,2026\nPeru,7,9\n', 'csv', { land: 'string', 2025: 'int', 2026: 'int' }],
+  ['no header', 'Ann,1990\nBen,1985\n', 'csv', { column1: 'string', column2: 'int' }],
+  [
+    'repeated names',
+    '\na,a,7,"x\ny"\n1,2,3,4\n',
+    'csv',
+    { a: 'int', a_2: 'int', _7: 'int', 'x\ny': 'int' },
+  ],
+  ['short rows', 'a,b,c\n1,2,3\n1,2\n', 'csv', { a: 'int', b: 'int', c: 'int?' }],
+  ['a stray quote', 'a,b\n1,5" nail\n', 'csv', { a: 'int', b: 'string' }],
+  ['Latin-1', Buffer.from('é;b\n1;2\n', 'latin1'), 'csv', { é: 'int', b: 'int' }],
+])('reads every record of a file with %s', async (_, content, format, schema) => {
+  const found = await previewSources(createSource(content));
+  expect([found.format, found.options.schema, found.maxRejected]).toEqual([
+    format,
+    schema,
+    undefined,
+  ]);
+});
+
+test.each([
+  ['a\n1\n', 'b,a\n2,1\n'],
+  ['{"a":1}', '{"a":1,"b":2}'],
+])('finds a column that only the last file after %j has', async (early, late) => {
+  const sources = Array.from({ length: 20 }, () => createSource(early));
+  const { options } = await previewSources(
+    createSource(gzipSync(''), 'a.gz'),
+    ...sources,
+    createSource(late),
+  );
+  expect(options).toMatchObject({
+    schema: { a: 'int', b: 'int?' },
+    optional: ['b'],
+    unknown: 'fail',
+  });
+});
+
+test('stops at the budget, and does not reject the record that it cuts', async () => {
+  const text = JSON.stringify(Array.from({ length: 50 }, () => ({ a: 'x'.repeat(100_000) })));
+  const { checked, maxRejected } = await previewSources(createSource(gzipSync(text), 'a.gz'));
+  expect(checked).toEqual({ records: 41, bytes: 4 * 1024 * 1024, files: 1, isComplete: false });
+  expect(maxRejected).toBeUndefined();
+});
