@@ -3,7 +3,15 @@ import { csv } from '../csv/csv.ts';
 import type { CsvDialect } from '../csv/options.ts';
 import { toSchema, type Columns } from './content.ts';
 import { guessDialect } from './csv-dialect.ts';
-import { areDistinct, areTyped, isPresent, looksLikeHeader, nameByPosition, NULLS, type Fields } from './csv-header.ts';
+import {
+  areDistinct,
+  areTyped,
+  isPresent,
+  looksLikeHeader,
+  nameByPosition,
+  NULLS,
+  type Fields,
+} from './csv-header.ts';
 import { parseExcerpt } from './excerpt.ts';
 import { guessFromText, noteFineTimes } from './guess.ts';
 import { guardUnread, type Candidate, type Sample } from './sample.ts';
@@ -26,7 +34,9 @@ export function guessCsvCall(sample: Sample, rowCount: number): Candidate {
   const { tables, header, dialect } = layout;
   const fieldsByName = collectColumns(layout);
   const nulls = ['', ...guessNulls([...fieldsByName.values()])];
-  const optional = [...fieldsByName.keys()].filter((name) => tables.some(({ names }) => !names.includes(name)));
+  const optional = [...fieldsByName.keys()].filter((name) =>
+    tables.some(({ names }) => !names.includes(name)),
+  );
   const columns: Columns = new Map();
   const notes = [...layout.notes];
   for (const [name, fields] of fieldsByName) {
@@ -34,7 +44,11 @@ export function guessCsvCall(sample: Sample, rowCount: number): Candidate {
     const type = guessFromText(optional.includes(name) ? [...texts, null] : texts);
     // Any other type fails at a later `NA`, but a plain string would take it for text.
     columns.set(name, type === 'string' && nulls.length > 1 ? 'string?' : type);
-    if (type.startsWith('string')) notes.push(...noteFineTimes(name, texts));
+    if (!type.startsWith('string')) continue;
+    notes.push(...noteFineTimes(name, texts));
+    const ambiguous = nulls.find((text) => text !== '' && fields.includes(text));
+    if (ambiguous !== undefined)
+      notes.push(`\`nulls\` also reads ${ambiguous} as null in the text column ${name}.`);
   }
   const options = {
     header,
@@ -44,13 +58,25 @@ export function guessCsvCall(sample: Sample, rowCount: number): Candidate {
     ...guardUnread(sample),
   };
   const [shown = { names: [], rows: [] }] = tables;
-  const rows = shown.rows.slice(0, rowCount).map((fields) => Object.fromEntries(shown.names.map((name, at) => [name, fields[at] ?? ''])));
+  const rows = shown.rows
+    .slice(0, rowCount)
+    .map((fields) => Object.fromEntries(shown.names.map((name, at) => [name, fields[at] ?? ''])));
   const reader = columns.size === 0 ? csv(dialect) : csv({ ...options, schema: toSchema(columns) });
-  return { format: 'csv', options: columns.size === 0 ? { ...dialect } : options, columns, rows, notes, reader };
+  return {
+    format: 'csv',
+    options: columns.size === 0 ? { ...dialect } : options,
+    columns,
+    rows,
+    notes,
+    reader,
+  };
 }
 
 /** Returns the records of each file. Quotes are relaxed if that reads every record, and joins none. */
-function splitRecords({ excerpts, firstLines, textOptions }: Sample): { dialect: CsvDialect; files: Fields[][] } {
+function splitRecords({ excerpts, firstLines, textOptions }: Sample): {
+  dialect: CsvDialect;
+  files: Fields[][];
+} {
   const parse = (dialect: CsvDialect) => {
     const parsed = excerpts.map((excerpt) => parseExcerpt(csv(dialect), excerpt));
     const files = parsed.map(({ records }) => records).filter(({ length }) => length > 0);
@@ -60,26 +86,36 @@ function splitRecords({ excerpts, firstLines, textOptions }: Sample): { dialect:
   const strict = parse({ ...comments, ...(delimiter !== ',' && { delimiter }), ...textOptions });
   if (strict.invalid === 0) return strict;
   const relaxed = parse({ ...strict.dialect, relaxQuotes: true });
-  return relaxed.files.flat().length === strict.files.flat().length + strict.invalid ? relaxed : strict;
+  return relaxed.files.flat().length === strict.files.flat().length + strict.invalid
+    ? relaxed
+    : strict;
 }
 
 function guessLayout(sample: Sample): Layout {
   const { dialect, files } = splitRecords(sample);
   const [first = [], ...others] = files[0] ?? [];
-  const notes = dialect.skipLines === undefined ? [] : ["`skipLines` skips the comments. If their number varies, use `comment: '#'` instead."];
+  const notes =
+    dialect.skipLines === undefined
+      ? []
+      : ["`skipLines` skips the comments. If their number varies, use `comment: '#'` instead."];
   if (!looksLikeHeader(first, others)) {
     const names = nameByPosition(first.map(() => ''));
     notes.push('The first line looks like a row. If it is a header, skip it with `skipLines`.');
     return { tables: files.map((rows) => ({ names, rows })), header: false, dialect, notes };
   }
   const tables = files.map(([names = [], ...rows]) => ({ names, rows }));
-  const endInDelimiter = others.length > 0 && others.every((fields) => fields.length === first.length + 1 && fields.at(-1) === '');
+  const endInDelimiter =
+    others.length > 0 &&
+    others.every((fields) => fields.length === first.length + 1 && fields.at(-1) === '');
   // Reading by position would mix up the columns of files whose headers differ.
   const headersDiffer = tables.some(({ names }) => names.join() !== first.join());
-  if (headersDiffer || (areDistinct(first) && !endInDelimiter)) return { tables, header: true, dialect, notes };
+  if (headersDiffer || (areDistinct(first) && !endInDelimiter))
+    return { tables, header: true, dialect, notes };
 
   const names = nameByPosition(endInDelimiter ? [...first, ''] : first);
-  const reason = endInDelimiter ? 'The rows end with a delimiter, and the header does not' : 'The header repeats a name';
+  const reason = endInDelimiter
+    ? 'The rows end with a delimiter, and the header does not'
+    : 'The header repeats a name';
   return {
     tables: tables.map(({ rows }) => ({ names, rows })),
     header: false,
@@ -89,7 +125,11 @@ function guessLayout(sample: Sample): Layout {
 }
 
 /** Counts the lines up to the end of the header, whose names may have line breaks. */
-function countLinesThrough(header: Fields, lines: readonly string[], { skipLines = 0, comment }: CsvDialect): number {
+function countLinesThrough(
+  header: Fields,
+  lines: readonly string[],
+  { skipLines = 0, comment }: CsvDialect,
+): number {
   const isComment = (line: string): boolean => comment !== undefined && line.startsWith(comment);
   const start = lines.findIndex((line, at) => at >= skipLines && line !== '' && !isComment(line));
   return start + header.join().split(/\r\n?|\n/).length;
@@ -98,14 +138,20 @@ function countLinesThrough(header: Fields, lines: readonly string[], { skipLines
 /** Adds `relaxColumnCount` if some rows lack their last fields, unless it would drop the surplus fields of others. */
 function allowShortRows(layout: Layout): Layout {
   const uneven = layout.tables.flatMap(({ names, rows }) =>
-    rows.filter(({ length }) => length !== names.length).map(({ length }) => ({ length, expected: names.length })));
+    rows
+      .filter(({ length }) => length !== names.length)
+      .map(({ length }) => ({ length, expected: names.length })),
+  );
   // A line without any delimiter is more likely prose than a row.
   const areShort = uneven.every(({ length, expected }) => length > 1 && length < expected);
   if (!layout.header || uneven.length === 0 || !areShort) return layout;
   return {
     ...layout,
     dialect: { ...layout.dialect, relaxColumnCount: true },
-    notes: [...layout.notes, 'Some rows are short. `relaxColumnCount` reads their last columns as null.'],
+    notes: [
+      ...layout.notes,
+      'Some rows are short. `relaxColumnCount` reads their last columns as null.',
+    ],
   };
 }
 
@@ -113,7 +159,9 @@ function allowShortRows(layout: Layout): Layout {
 function collectColumns({ tables, dialect }: Layout): Map<string, string[]> {
   const columns = new Map<string, string[]>();
   for (const { names, rows } of tables) {
-    const accepted = rows.filter(({ length }) => length === names.length || dialect.relaxColumnCount === true);
+    const accepted = rows.filter(
+      ({ length }) => length === names.length || dialect.relaxColumnCount === true,
+    );
     for (const [at, name] of names.entries()) {
       const fields = accepted.map((row) => row[at] ?? '');
       columns.set(name, columns.get(name)?.concat(fields) ?? fields);
@@ -124,5 +172,7 @@ function collectColumns({ tables, dialect }: Layout): Map<string, string[]> {
 
 /** Returns the usual spellings of null that keep a column from having a type other than string. */
 function guessNulls(columns: readonly Fields[]): string[] {
-  return NULLS.filter((text) => columns.some((fields) => fields.includes(text) && areTyped(fields.filter(isPresent))));
+  return NULLS.filter((text) =>
+    columns.some((fields) => fields.includes(text) && areTyped(fields.filter(isPresent))),
+  );
 }

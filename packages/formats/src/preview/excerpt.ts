@@ -1,8 +1,15 @@
 // Holds the start of a text file in memory, so that several formats can be tried on it at the cost of one read.
-import { compressionOf, type FormatContext, type InputFile, type InputFormat, type RangeReader } from '@lisping/core';
+import {
+  compressionOf,
+  type FormatContext,
+  type InputFile,
+  type InputFormat,
+  type RangeReader,
+} from '@lisping/core';
 import { createDecoder } from '../decoder.ts';
 import { visitRecords } from './first-records.ts';
 
+const LF = 0x0a;
 const CHUNK_BYTES = 256 * 1024;
 /** A decoder may need this much input beyond the size of its output, since it decodes whole blocks. */
 const BLOCK_BYTES = 1024 * 1024;
@@ -57,6 +64,17 @@ export function* readExcerpt(file: InputFile, limit: number): RangeReader<Excerp
   return { file, bytes: Buffer.concat(chunks, Math.min(length, limit)), isWhole };
 }
 
+/** Cuts an excerpt after `count` lines, if it has more. */
+export function keepLines(excerpt: Excerpt, count: number): Excerpt {
+  let end = 0;
+  for (let line = 0; line < count; line++) {
+    const lineFeed = excerpt.bytes.indexOf(LF, end);
+    if (lineFeed < 0) return excerpt;
+    end = lineFeed + 1;
+  }
+  return { ...excerpt, bytes: excerpt.bytes.subarray(0, end), isWhole: false };
+}
+
 /** Parses an excerpt as `tryRead()` would. A record that the excerpt cuts is neither emitted nor rejected. */
 export function visitExcerpt<R>(
   format: InputFormat<R>,
@@ -71,15 +89,22 @@ export function visitExcerpt<R>(
     place: file.place,
     count() {},
     warn,
-    reject: (record) => rejected.push(record),
+    reject(record) {
+      rejected.push(record);
+    },
   });
-  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) parser.write(bytes.subarray(at, at + CHUNK_BYTES));
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+    parser.write(bytes.subarray(at, at + CHUNK_BYTES));
   if (isWhole) parser.end();
   return rejected;
 }
 
 /** Collects the records of `visitExcerpt`. */
-export function parseExcerpt<R>(format: InputFormat<R>, excerpt: Excerpt, warn?: FormatContext['warn']): { records: R[]; rejected: Rejected[] } {
+export function parseExcerpt<R>(
+  format: InputFormat<R>,
+  excerpt: Excerpt,
+  warn?: FormatContext['warn'],
+): { records: R[]; rejected: Rejected[] } {
   const records: R[] = [];
   const rejected = visitExcerpt(format, excerpt, (record) => records.push(record), warn);
   return { records, rejected };

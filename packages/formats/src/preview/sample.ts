@@ -4,10 +4,15 @@ import type { InputFormat } from '@lisping/core';
 import { lines } from '../lines/lines.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import type { Content } from './content.ts';
-import { parseExcerpt, type Excerpt } from './excerpt.ts';
+import { keepLines, parseExcerpt, type Excerpt } from './excerpt.ts';
 
 const FIRST_LINES = 1000;
-const BYTE_ORDER_MARKS = new Map([['fffe', 'utf-16le'], ['feff', 'utf-16be']]);
+/** More than `lisping head` can show. */
+const LINES_MAX = 120_000;
+const BYTE_ORDER_MARKS = new Map([
+  ['fffe', 'utf-16le'],
+  ['feff', 'utf-16be'],
+]);
 
 export interface Sample {
   /** The first is of the file whose rows are shown. */
@@ -29,9 +34,26 @@ export interface Candidate extends Content {
 /** @throws `LISPING_E_INPUT_NOT_TEXT` if the first file is binary. */
 export function createSample(excerpts: Sample['excerpts'], fileCount: number): Sample {
   const textOptions = guessEncoding(excerpts);
-  const { records } = parseExcerpt(lines(textOptions), { ...excerpts[0], isWhole: true });
+  const { records } = parseExcerpt(lines(textOptions), {
+    ...keepLines(excerpts[0], FIRST_LINES),
+    isWhole: true,
+  });
   const isComplete = excerpts.length === fileCount && excerpts.every(({ isWhole }) => isWhole);
-  return { excerpts, fileCount, isComplete, textOptions, firstLines: records.slice(0, FIRST_LINES) };
+  return {
+    excerpts,
+    fileCount,
+    isComplete,
+    textOptions,
+    firstLines: records.slice(0, FIRST_LINES),
+  };
+}
+
+/** Limits the lines of a sample that is incomplete anyway, since short rows cost far more per byte than long ones. */
+export function limitLines(sample: Sample): Sample {
+  if (sample.isComplete) return sample;
+  const [first, ...others] = sample.excerpts;
+  const later = others.map((excerpt) => keepLines(excerpt, LINES_MAX / sample.excerpts.length));
+  return { ...sample, excerpts: [keepLines(first, LINES_MAX), ...later] };
 }
 
 /** Returns the option that keeps a schema from dropping a field that only the input beyond the sample has. */

@@ -6,7 +6,7 @@ import { guessCsvCall } from './csv-call.ts';
 import { parseExcerpt, visitExcerpt, type Rejected } from './excerpt.ts';
 import { guessJsonCall } from './json-call.ts';
 import { looksLikeJson } from './json-records.ts';
-import type { Candidate, Sample } from './sample.ts';
+import { limitLines, type Candidate, type Sample } from './sample.ts';
 
 /** The values to suggest for `maxRejected`. If even more records are rejected, the format is taken for wrong. */
 const LIMITS = [0.01, 0.05, 0.1, 0.25, 0.5];
@@ -22,13 +22,18 @@ export function guessTextContent(sample: Sample, count: number, warn: Warn): Con
   const verdict = tryFormats(sample, count, warn);
   const content = 'content' in verdict ? verdict.content : showLines(sample, verdict.problem, warn);
   if (sample.textOptions.encoding === undefined) return content;
-  return withNote(content, 'The text is not UTF-8, and `encoding` is a guess. Check the letters beyond ASCII.');
+  return withNote(
+    content,
+    'The text is not UTF-8, and `encoding` is a guess. Check the letters beyond ASCII.',
+  );
 }
 
 function tryFormats(sample: Sample, count: number, warn: Warn): Verdict {
   if (sample.firstLines.every((line) => line.trim() === '')) return { problem: 'It has no rows.' };
-  if (looksLikeJson(sample.firstLines)) return tryCall(() => guessJsonCall(sample, count + 1), sample, warn);
-  const verdict = tryCall(() => guessCsvCall(sample, count + 1), sample, warn);
+  if (looksLikeJson(sample.firstLines))
+    return tryCall(() => guessJsonCall(sample, count + 1), sample, warn);
+  const limited = limitLines(sample);
+  const verdict = tryCall(() => guessCsvCall(limited, count + 1), limited, warn);
   return 'content' in verdict ? verdict : { problem: `${verdict.problem} ${DIRTY_CSV_HINT}` };
 }
 
@@ -48,13 +53,17 @@ function tryCall(guess: () => Candidate, sample: Sample, warn: Warn): Verdict {
 function checkCall({ reader, ...guessed }: Candidate, sample: Sample, warn: Warn): Verdict {
   const { excerpts, isComplete, fileCount } = sample;
   let accepted = 0;
-  const rejected = excerpts.flatMap((excerpt) => visitExcerpt(reader, excerpt, () => accepted++, warn));
+  const rejected = excerpts.flatMap((excerpt) =>
+    visitExcerpt(reader, excerpt, () => accepted++, warn),
+  );
   const records = accepted + rejected.length;
   const bytes = excerpts.reduce((sum, excerpt) => sum + excerpt.bytes.length, 0);
   const checked = { records, bytes, files: excerpts.length, isComplete };
   const notes = [describeChecked(checked, fileCount), ...guessed.notes];
   if ('unknown' in guessed.options)
-    notes.push("The rest may have other types or more fields. `unknown: 'fail'` stops a run at a field that the schema lacks. Remove it to read only some columns.");
+    notes.push(
+      "The rest may have other types or more fields. `unknown: 'fail'` stops a run at a field that the schema lacks. Remove it to read only some columns.",
+    );
   const content = { ...guessed, checked, notes };
   const [first] = rejected;
   if (first === undefined) return { content };
@@ -66,7 +75,10 @@ function checkCall({ reader, ...guessed }: Candidate, sample: Sample, warn: Warn
   return { content: withNote({ ...content, maxRejected }, note) };
 }
 
-function describeChecked({ records, bytes, files, isComplete }: Checked, fileCount: number): string {
+function describeChecked(
+  { records, bytes, files, isComplete }: Checked,
+  fileCount: number,
+): string {
   const start = 'The call is a guess, checked on';
   if (isComplete) return `${start} the whole input: ${plural(records, 'record')}.`;
   const place = fileCount === 1 ? 'the file' : `${files} of ${plural(fileCount, 'file')}`;
