@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import type { InputFormat } from '@lisping/core';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { expect, onTestFinished, test } from 'vitest';
-import { avro, csv, hive, lines, orc, parquet, sequenceFile, wholeFiles } from '../src/index.ts';
+import { avro, csv, hive, json, lines, orc, parquet, sequenceFile, wholeFiles } from '../src/index.ts';
 import { readFileStart, type FileStart } from '../src/preview/file-start.ts';
 import { complete } from './support/complete.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
@@ -43,6 +43,7 @@ test.each<[string, InputFormat<unknown>, Buffer]>([
     Buffer.from(`a,b\n${'1,"x\n\ny"\n'.repeat(20)}`),
   ],
   ["Hive's text", hive({ schema: { a: 'int', b: 'string' } }), Buffer.from('1\x01x\n'.repeat(20))],
+  ['JSON', json(), Buffer.from('["a,", [2],\n3] {}'.repeat(20))],
   ['Avro', avro(), testdata('avro/sales-null.avro')],
   ['a SequenceFile', sequenceFile(), testdata('sequence-file/words-block-snappy.seq')],
 ])('cuts %s between two records', (_, format, bytes) => {

@@ -11,6 +11,7 @@ import {
 import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
 import { detectFileFormat } from '../hive/file-format.ts';
+import { COMMA, isWhiteSpace, OPEN_LIST } from '../lines/json-characters.ts';
 import { footerOfFirstStripes } from '../orc/first-stripes.ts';
 import { footerOfFirstGroups } from '../parquet/first-groups.ts';
 
@@ -38,11 +39,24 @@ export function* readFileStart(
 ): RangeReader<FileStart> {
   const stored = yield* findStoredFormat(format, file);
   if (stored === 'text') return yield* firstLines(format, file, limit);
+  // With another encoding, the offsets of records may not be those of the stored bytes.
+  if (stored === 'json' && format.encoding === undefined)
+    return closeArray(yield* firstLines(format, file, limit), file);
   const length = yield* lengthOfFirstBlocks(format, stored, file, limit);
   if (length === file.size) return yield* readText(file, Infinity);
   const blocks = yield { start: 0, length };
   const footer = yield* footerOfFirstBlocks(stored, file, length);
   return { bytes: Buffer.concat([blocks, footer]), storedBytes: length };
+}
+
+/** Makes JSON that was cut before an item of its array valid: `[1, 2,` becomes `[1, 2]`. */
+function closeArray(start: FileStart, file: InputFile): FileStart {
+  const { bytes, storedBytes } = start;
+  if (storedBytes === file.size) return start;
+  const last = bytes.findLastIndex((byte) => !isWhiteSpace(byte));
+  if (bytes[last] !== COMMA && bytes[last] !== OPEN_LIST) return start;
+  const kept = bytes[last] === COMMA ? bytes.subarray(0, last) : bytes;
+  return { bytes: Buffer.concat([kept, Buffer.from(']')]), storedBytes };
 }
 
 /** Returns `text` for any format of lines, or else the name of the format that the file has. */
