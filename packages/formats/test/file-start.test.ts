@@ -6,7 +6,17 @@ import { gzipSync } from 'node:zlib';
 import type { InputFormat } from '@lisping/core';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { expect, onTestFinished, test } from 'vitest';
-import { avro, csv, hive, json, lines, orc, parquet, sequenceFile, wholeFiles } from '../src/index.ts';
+import {
+  avro,
+  csv,
+  hive,
+  json,
+  lines,
+  orc,
+  parquet,
+  sequenceFile,
+  wholeFiles,
+} from '../src/index.ts';
 import { readFileStart, type FileStart } from '../src/preview/file-start.ts';
 import { complete } from './support/complete.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { jsonLines, type Schema } from '../src/index.ts';
-import { createJsonRowReader } from '../src/lines/json-rows.ts';
+import { createJsonRowReader } from '../src/json/rows.ts';
 import { columnsOf } from '../src/schema/schema.ts';
 import { withoutRounding } from '../src/types/exact.ts';
 import { nestedTables, recordingContext } from './support/nested-rows.ts';

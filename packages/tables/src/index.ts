@@ -8,7 +8,12 @@ export { openInputTable, type InputTable, type ListFiles } from './read/input-ta
 export type { TableSource } from './read/open.ts';
 export type { TableVersion } from './lake-table.ts';
 export type { Table, TableFiles, TableKind } from './table.ts';
-export { compact, type Compaction, type CompactResult, type CompactRules } from './upkeep/compact.ts';
+export {
+  compact,
+  type Compaction,
+  type CompactResult,
+  type CompactRules,
+} from './upkeep/compact.ts';
 export type { LeftFile } from './upkeep/deletion-plan.ts';
 export { listVersions, openToChange } from './upkeep/open.ts';
 export { restore, type RestoreResult, type RestoreRules } from './upkeep/restore.ts';

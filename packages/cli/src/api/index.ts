@@ -14,5 +14,16 @@ export type { SubmitOptions, SubmitProgress } from './submit/options.ts';
 export { simulate } from './simulate/simulate.ts';
 export type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate/options.ts';
 export { compactTable, restoreTable, tableHistory, vacuumTable } from './tables/tables.ts';
-export type { CompactOptions, RestoreOptions, TableOptions, VacuumOptions } from './tables/options.ts';
-export type { CompactResult, LeftFile, RestoreResult, TableVersion, VacuumResult } from '@lisping/tables';
+export type {
+  CompactOptions,
+  RestoreOptions,
+  TableOptions,
+  VacuumOptions,
+} from './tables/options.ts';
+export type {
+  CompactResult,
+  LeftFile,
+  RestoreResult,
+  TableVersion,
+  VacuumResult,
+} from '@lisping/tables';

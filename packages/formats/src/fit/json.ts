@@ -6,9 +6,9 @@ import {
   type InputFile,
   type RangeReader,
 } from '@lisping/core';
-import { mapValuesOf } from '../lines/json-fields.ts';
-import { isWrittenAsObject } from '../lines/json-output.ts';
-import { JSON_TEXTS } from '../lines/json.ts';
+import { mapValuesOf } from '../json/fields.ts';
+import { isWrittenAsObject } from '../json/output.ts';
+import { jsonTexts } from '../json/json.ts';
 import { lines } from '../lines/lines.ts';
 import { visitRecords } from '../preview/first-records.ts';
 import type { ColumnType, Field } from '../types/column-type.ts';
@@ -85,7 +85,7 @@ function* visitObjects(
   yield* visitRecords(lines(), file, visitor);
   if (!isWholeFile || !seen.hasOtherLines || seen.isEnough) return;
   try {
-    yield* visitRecords(JSON_TEXTS, file, visitor);
+    yield* visitRecords(jsonTexts({}), file, visitor);
   } catch (error) {
     // `json()` cannot read the file, so only its lines count.
     if (!isLispingError(error) || error.code !== 'LISPING_E_RECORD') throw error;

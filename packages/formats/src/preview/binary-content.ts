@@ -23,9 +23,9 @@ const HIVE_TIMES_NOTE =
 export function* readBinaryContent(
   { path, size }: InputFile,
   read: Read,
-fileCount: number,
+  fileCount: number,
 ): RangeReader<Content | null> {
-const isWholeTable = fileCount === 1;
+  const isWholeTable = fileCount === 1;
   const head = Buffer.from(yield { start: 0, length: Math.min(size, HEAD_BYTES) }).toString(
     'latin1',
   );
@@ -63,9 +63,15 @@ const isWholeTable = fileCount === 1;
     const values = rows.flatMap(({ value }) => (typeof value === 'string' ? [value] : []));
     if (rows.every(hasEmptyKey) && looksLikeHiveText(values))
       return yield* readHiveContent(values, read);
-    return { format: 'sequenceFile', options: {}, columns: new Map(), rows, notes: ['Each record is [key, value].'] };
+    return {
+      format: 'sequenceFile',
+      options: {},
+      columns: new Map(),
+      rows,
+      notes: ['Each record is [key, value].'],
+    };
   }
-return null;
+  return null;
 }
 
 function hasEmptyKey({ key }: Row): boolean {
@@ -121,4 +127,3 @@ function sentencesOf(format: string, { widened, omitted }: TypeNotes): string[] 
     sentences.push(`A schema has no type for these columns: ${omitted.join(', ')}.${remedy}`);
   return sentences;
 }
-

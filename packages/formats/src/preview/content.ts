@@ -45,11 +45,18 @@ export function withNote(content: Content, note: string): Content {
 }
 
 export function toSchema(columns: Columns): Schema {
-  return Object.fromEntries([...columns].flatMap(([name, type]) => (type ? [[name, type] as const] : [])));
+  return Object.fromEntries(
+    [...columns].flatMap(([name, type]) => (type ? [[name, type] as const] : [])),
+  );
 }
 
 /** Keeps `count` rows of `file`, and adds the partition columns, whose types are guessed from the `paths` of all files. */
-export function toPreview(content: Content, file: InputFile, paths: readonly string[], count: number): Preview {
+export function toPreview(
+  content: Content,
+  file: InputFile,
+  paths: readonly string[],
+  count: number,
+): Preview {
   const rows = content.rows.slice(0, count);
   if (content.columns.size === 0) return { ...content, rows, columns: Object.keys(rows[0] ?? {}) };
 

@@ -43,4 +43,3 @@ export function guessDelimiter(line: string): string {
   const countOf = (delimiter: string): number => countFields(line, delimiter);
   return DELIMITERS.reduce((best, each) => (countOf(each) > countOf(best) ? each : best));
 }
-

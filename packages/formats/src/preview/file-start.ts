@@ -11,7 +11,7 @@ import {
 import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
 import { detectFileFormat } from '../hive/file-format.ts';
-import { COMMA, isWhiteSpace, OPEN_LIST } from '../lines/json-characters.ts';
+import { COMMA, isWhiteSpace, OPEN_LIST } from '../json/characters.ts';
 import { footerOfFirstStripes } from '../orc/first-stripes.ts';
 import { footerOfFirstGroups } from '../parquet/first-groups.ts';
 

@@ -1,7 +1,7 @@
 // Guesses the types of JSON values. Every field gets a type, since `json` holds what no other type does.
 //
 // For example, `{"a":1}` and `{"a":2,"b":true}` give the struct `{ a: 'int', b: 'boolean?' }`, and `1` and `"x"` give `json`.
-import { Numeral } from '../lines/json-numerals.ts';
+import { Numeral } from '../json/numerals.ts';
 import { isRow } from '../types/convert.ts';
 import { mapOf, orNull, type Declaration } from '../types/declaration.ts';
 import type { Row } from './content.ts';
@@ -58,21 +58,34 @@ function isNumeric(value: unknown): value is number | Numeral {
 }
 
 /** Guesses the type of each property. One that some object lacks allows null. */
-export function guessFields({ objectCount, byName }: Properties, place: Place): [string, Declaration][] {
-  return [...byName].map(([name, values]) => [name, guessChild(values.length < objectCount ? [...values, null] : values, place, name)]);
+export function guessFields(
+  { objectCount, byName }: Properties,
+  place: Place,
+): [string, Declaration][] {
+  return [...byName].map(([name, values]) => [
+    name,
+    guessChild(values.length < objectCount ? [...values, null] : values, place, name),
+  ]);
 }
 
 function guessChild(values: readonly unknown[], { path, notes }: Place, name: string): Declaration {
   const present = values.filter((value) => value !== null);
   if (present.length === 0) return 'string?';
-  return orNull(guessPresent(present, { path: [...path, name], notes }), present.length < values.length);
+  return orNull(
+    guessPresent(present, { path: [...path, name], notes }),
+    present.length < values.length,
+  );
 }
 
 function guessPresent(values: readonly unknown[], place: Place): Declaration {
   if (values.every((value) => typeof value === 'boolean')) return 'boolean';
   if (values.every((value) => typeof value === 'string')) return guessString(values, place);
   if (values.every(isNumeric))
-    return guessNumeric(values.map((value) => (value instanceof Numeral ? value.text : String(value)))) ?? 'json';
+    return (
+      guessNumeric(
+        values.map((value) => (value instanceof Numeral ? value.text : String(value))),
+      ) ?? 'json'
+    );
   if (place.path.length > DEPTH_MAX) return 'json';
   if (values.every(Array.isArray)) return [guessChild(values.flat(), place, 'element')];
   return values.every(isRow) ? guessObject(collectProperties(values), place) : 'json';

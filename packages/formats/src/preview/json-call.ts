@@ -1,10 +1,10 @@
 // Guesses the call of `jsonLines()` or `json()` that reads a sample.
 import { replaceBigIntegers, type InputFormat } from '@lisping/core';
-import { MissingFields } from '../lines/json-fields.ts';
-import { jsonLines, type JsonLinesOptions } from '../lines/json-lines.ts';
-import { findRoundedNumbers } from '../lines/json-numerals.ts';
-import { HEAD_BYTES } from '../lines/json-rows.ts';
-import { json } from '../lines/json.ts';
+import { MissingFields } from '../json/fields.ts';
+import { jsonLines, type JsonLinesOptions } from '../json/json-lines.ts';
+import { findRoundedNumbers } from '../json/numerals.ts';
+import { HEAD_BYTES } from '../json/rows.ts';
+import { json } from '../json/json.ts';
 import { columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
 import { isRow } from '../types/convert.ts';
 import { toSchema } from './content.ts';

@@ -1,14 +1,15 @@
 // Tells JSON from other text, and JSON Lines from the files that need `json()`, and parses the records of a sample.
 import { isLispingError, parseJson, type InputFormat } from '@lisping/core';
-import { findRoundedNumbers, parseExactly } from '../lines/json-numerals.ts';
-import { jsonTexts } from '../lines/json.ts';
+import { findRoundedNumbers, parseExactly } from '../json/numerals.ts';
+import { jsonTexts } from '../json/json.ts';
 import { lines } from '../lines/lines.ts';
 import { isRow } from '../types/convert.ts';
 import { visitExcerpt } from './excerpt.ts';
 import type { Sample } from './sample.ts';
 
 /** The start of an object or of an array, but not of a log's line such as `[2026-03-02] ready`. */
-const JSON_START = /^\s*(?:\{\s*["}]|\[\s*(?:["[\]{]|(?:-?[\d.]+(?:e[+-]?\d+)?|true|false|null)\s*(?:,|\][ \t]*(?:\n|$))))/i;
+const JSON_START =
+  /^\s*(?:\{\s*["}]|\[\s*(?:["[\]{]|(?:-?[\d.]+(?:e[+-]?\d+)?|true|false|null)\s*(?:,|\][ \t]*(?:\n|$))))/i;
 /** The first records of a file keep the spelling of their numbers, so that `1.0` gives `number`. That is too slow for all. */
 const SPELLED_BYTES = 128 * 1024;
 
@@ -38,8 +39,11 @@ function parseLines(texts: readonly string[]): unknown[] {
 }
 
 /** Prefers `jsonLines()`, whose files can be split, unless only `json()` reads all the records. */
-export function parseJsonRecords(sample: Sample): Parsed & { readonly format: 'json' | 'jsonLines' } {
-  const parseDocuments = () => ({ format: 'json', ...parseTexts(jsonTexts(sample.textOptions), sample) }) as const;
+export function parseJsonRecords(
+  sample: Sample,
+): Parsed & { readonly format: 'json' | 'jsonLines' } {
+  const parseDocuments = () =>
+    ({ format: 'json', ...parseTexts(jsonTexts(sample.textOptions), sample) }) as const;
   if (!hasRecordPerLine(parseLines(sample.firstLines))) return parseDocuments();
   const byLine = { format: 'jsonLines', ...parseTexts(lines(sample.textOptions), sample) } as const;
   if (byLine.invalidCount === 0) return byLine;

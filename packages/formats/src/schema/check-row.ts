@@ -1,6 +1,6 @@
 // Checks a row in memory against a schema, and gives its values the form that a reader would give them.
 import { describeValue, InvalidValueError } from '@lisping/core';
-import { findUnknown } from '../lines/json-unknown.ts';
+import { findUnknown } from '../json/unknown.ts';
 import type { Field } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
 import { UNKNOWN_HINT, type UnknownOption } from './unknown-fields.ts';

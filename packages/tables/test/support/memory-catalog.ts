@@ -115,7 +115,10 @@ function apply(metadata: TableMetadata, update: Instruction): void {
     // Lisping moves only the main branch.
     metadata.refs[refName] = ref;
     metadata['current-snapshot-id'] = ref['snapshot-id'];
-    metadata['snapshot-log'].push({ 'snapshot-id': ref['snapshot-id'], 'timestamp-ms': Date.now() });
+    metadata['snapshot-log'].push({
+      'snapshot-id': ref['snapshot-id'],
+      'timestamp-ms': Date.now(),
+    });
   } else if (action === 'remove-snapshots') {
     const isKept = (each: { 'snapshot-id': string | null }): boolean =>
       update['snapshot-ids'].every((id) => id !== each['snapshot-id']);

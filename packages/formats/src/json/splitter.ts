@@ -15,7 +15,7 @@ import {
   OPEN_LIST,
   OPEN_OBJECT,
   QUOTE,
-} from './json-characters.ts';
+} from './characters.ts';
 
 /** Without a limit, an unclosed string or bracket would keep the rest of the file in memory. */
 export const RECORD_MIB_MAX = 64;

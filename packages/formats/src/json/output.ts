@@ -18,7 +18,7 @@ import { isRow } from '../types/convert.ts';
 import { declareColumns } from '../types/declaration.ts';
 import { STRING } from '../types/strings.ts';
 import { printDate } from '../types/time-text.ts';
-import { compactJson } from './json-embedded.ts';
+import { compactJson } from './embedded.ts';
 
 /** Without a schema, a line is the key, or `[key, value]` if there is a value. */
 export function jsonOutput(output: OutputColumns | null): OutputFormat {

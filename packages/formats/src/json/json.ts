@@ -29,8 +29,8 @@ import {
   type JsonLinesOptions,
   type WholeJsonFile,
 } from './json-lines.ts';
-import { JsonSplitter, RECORD_MIB_MAX } from './json-splitter.ts';
-import { endingWith, type LineReader } from './line-format.ts';
+import { JsonSplitter, RECORD_MIB_MAX } from './splitter.ts';
+import { endingWith, type LineReader } from '../lines/line-format.ts';
 
 const INVALID = {
   problem: 'Invalid JSON',
@@ -83,13 +83,6 @@ export function json(options?: JsonLinesOptions & Partial<SchemaOptions>): Input
   return inputOf('json', columns, (read) => createInput(options, read, known), options);
 }
 
-/** Reads the text of each record of `json()`, without parsing it. */
-export const JSON_TEXTS: InputFormat<string> = {
-  name: 'json',
-  splittable: false,
-  open: ({ file }, emit, context) => createParser(file, context, () => ({ line: emit })),
-};
-
 function createInput(
   options: JsonLinesOptions,
   columns: readonly Column[] | null,
@@ -98,7 +91,7 @@ function createInput(
   return createFormat<unknown>(options, prepareJsonReader('json', options, columns, known));
 }
 
-/** Gives the text of each record that `json()` would parse, for `lisping head`. */
+/** Reads the text of each record of `json()`, without parsing it. */
 export function jsonTexts(options: TextOptions): InputFormat<string> {
   return createFormat<string>(options, (_, emit) => ({ line: emit }));
 }
@@ -113,7 +106,8 @@ function createFormat<R>(
   ) => LineReader,
 ): InputFormat<R> {
   const format: InputFormat<R> = {
-    ...JSON_TEXTS,
+    name: 'json',
+    splittable: false,
     open: ({ file }, emit, context) =>
       createParser(file, context, (whole) => openReader(file, emit, context, whole)),
   };

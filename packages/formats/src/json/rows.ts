@@ -10,18 +10,12 @@ import { copyOfConstant } from '../schema/vectors.ts';
 import { childrenOf, type Field, type ScalarType } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
 import { BOOLEAN, numericValueOf } from '../types/numbers.ts';
-import { hasEmbedded, quoteEmbedded } from './json-embedded.ts';
-import { MissingFields } from './json-fields.ts';
-import { JSON_ARRAY_HINT, mismatchHint } from './json-hints.ts';
-import {
-  findRoundedNumbers,
-  membersOf,
-  Numeral,
-  parseExactly,
-  PropertyName,
-} from './json-numerals.ts';
-import { createLineScanner, type Member } from './json-scanner.ts';
-import { findUnknown } from './json-unknown.ts';
+import { hasEmbedded, quoteEmbedded } from './embedded.ts';
+import { MissingFields } from './fields.ts';
+import { JSON_ARRAY_HINT, mismatchHint } from './hints.ts';
+import { findRoundedNumbers, membersOf, Numeral, parseExactly, PropertyName } from './numerals.ts';
+import { createLineScanner, type Member } from './scanner.ts';
+import { findUnknown } from './unknown.ts';
 
 /**
  * A column is reported as missing if no line within this many bytes of the file's start has it. Only the first split is

@@ -1,4 +1,4 @@
-// Reads the tokens of a line of JSON (RFC 8259), for `json-scanner.ts`.
+// Reads the tokens of a line of JSON (RFC 8259), for `scanner.ts`.
 import { detach, parseJson } from '@lisping/core';
 import {
   BACKSLASH,
@@ -11,9 +11,9 @@ import {
   OPEN_OBJECT,
   QUOTE,
   SPACE,
-} from './json-characters.ts';
-import { compactJson } from './json-embedded.ts';
-import { Numeral } from './json-numerals.ts';
+} from './characters.ts';
+import { compactJson } from './embedded.ts';
+import { Numeral } from './numerals.ts';
 
 const MINUS = 0x2d;
 const POINT = 0x2e;

@@ -32,12 +32,12 @@ import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts'
 import type { TextOptions } from '../text/encodings.ts';
 import { textFormat } from '../text/text-format.ts';
 import { roundingError } from '../types/exact.ts';
-import { INVALID_JSON_HINT, JSON_ARRAY_HINT, SEVERAL_VALUES_HINT } from './json-hints.ts';
-import { findRoundedNumbers } from './json-numerals.ts';
-import { jsonOutput } from './json-output.ts';
-import { createJsonRowReader, HEAD_BYTES } from './json-rows.ts';
-import { ShapeCache } from './json-shape.ts';
-import { lineFormat, type LineReader } from './line-format.ts';
+import { INVALID_JSON_HINT, JSON_ARRAY_HINT, SEVERAL_VALUES_HINT } from './hints.ts';
+import { findRoundedNumbers } from './numerals.ts';
+import { jsonOutput } from './output.ts';
+import { createJsonRowReader, HEAD_BYTES } from './rows.ts';
+import { ShapeCache } from './shape.ts';
+import { lineFormat, type LineReader } from '../lines/line-format.ts';
 
 /** The hint for a run that replaces its input. The usual one, `bigints: 'string'`, would write numbers back as strings. */
 const EXACT_SCHEMA_HINT =

@@ -2,7 +2,7 @@
 // `{ stops: [{ name: 'string' }] }`, the record `{"stops":[{"name":"Quay","zone":2}]}` gives `stops[].zone`.
 import type { Field, MapType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
-import { membersOf } from './json-numerals.ts';
+import { membersOf } from './numerals.ts';
 
 /** Returns the path of the first unknown property. It does not search a value of another shape than its field's. */
 export function findUnknown(

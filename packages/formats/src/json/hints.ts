@@ -5,7 +5,7 @@ import { allowNullHint, isRow } from '../types/convert.ts';
 import { BIGINT, INT, NUMBER } from '../types/numbers.ts';
 import { BYTES, STRING } from '../types/strings.ts';
 import { canWiden, widenDecimal, widerTypesOf } from '../types/widen.ts';
-import { Numeral, PropertyName } from './json-numerals.ts';
+import { Numeral, PropertyName } from './numerals.ts';
 
 export const JSON_ARRAY_HINT = 'If the file is a JSON array of records, read it with json().';
 export const SEVERAL_VALUES_HINT =

@@ -1,7 +1,7 @@
 // The fast path of JSON Lines with a schema: it reads a line straight into a row (ADR 92).
 //
 // With the schema `{ price: 'decimal(9,2)' }`, the line `{"price":1.50,"note":[]}` gives a Decimal from the digits 150,
-// and the note is only checked. The general path in `json-rows.ts` would build all values with `JSON.parse`, parse the
+// and the note is only checked. The general path in `rows.ts` would build all values with `JSON.parse`, parse the
 // line again for the exact digits, and then convert them.
 //
 // The scanner reports nothing. It declines any line that is invalid or does not fit, and leaves that to the general path.
@@ -9,8 +9,8 @@ import { detach, fromUnscaled, isLispingError } from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import { isScalar, type Field, type MapType, type ScalarType } from '../types/column-type.ts';
 import type { Conversion } from '../types/convert.ts';
-import { codeUnitsOf, JsonCursor, SHORT_DIGITS_MAX } from './json-cursor.ts';
-import { PropertyName } from './json-numerals.ts';
+import { codeUnitsOf, JsonCursor, SHORT_DIGITS_MAX } from './cursor.ts';
+import { PropertyName } from './numerals.ts';
 
 const POWERS_OF_TEN = Array.from({ length: SHORT_DIGITS_MAX + 1 }, (_, n) => Number(`1e${n}`));
 /** Limits the memory for the names that a schema lacks, which may differ in every line. */
