@@ -14,7 +14,7 @@ export {
   withSettings,
   type WithSettings,
 } from './settings.ts';
-export { CallerWatch } from './caller-watch.ts';
+export { CallerWatch } from './running/caller-watch.ts';
 export {
   type CountRequest,
   type Header,
@@ -26,23 +26,23 @@ export {
   programOf,
   type SplitRequest,
 } from './program.ts';
-export { ReadCache } from './read-cache.ts';
-export type { InputArgument, InputRequest } from './input-request.ts';
-export { inputNamesOf, validateInputs } from './bind-inputs.ts';
+export { ReadCache } from './planning/read-cache.ts';
+export type { InputArgument, InputRequest } from './inputs/input-request.ts';
+export { inputNamesOf, validateInputs } from './inputs/bind-inputs.ts';
 export {
   allFilesOf,
   pathsOf,
   type ResolvedInputs,
   resolveInputs,
   withFiltersOfTasks,
-} from './inputs.ts';
-export { countPartitions, type InputPartitions } from './skipped-partitions.ts';
-export { LocalCopies } from './local-copies.ts';
-export type { JoinSummary } from './joins/chooser.ts';
-export { type EndsLoop, stepsMax } from './pass-cursor.ts';
-export { isSource, reducesOf } from './plan.ts';
-export { bytesOf } from './splits.ts';
-export { assertPartsApply, OutputSizer } from './sizes.ts';
+} from './inputs/inputs.ts';
+export { countPartitions, type InputPartitions } from './inputs/skipped-partitions.ts';
+export { LocalCopies } from './inputs/local-copies.ts';
+export type { JoinSummary } from './planning/joins/chooser.ts';
+export { type EndsLoop, stepsMax } from './running/pass-cursor.ts';
+export { isSource, reducesOf } from './planning/plan.ts';
+export { bytesOf } from './planning/splits.ts';
+export { assertPartsApply, OutputSizer } from './planning/sizes.ts';
 export {
   type Engine,
   type OnProgress,
@@ -53,11 +53,11 @@ export {
   type RunProgress,
   type TaskPart,
 } from './engine.ts';
-export { type PassOutput, runPasses, type RunRequest } from './run-passes.ts';
-export type { PassSummary, RunSummary } from './summary.ts';
-export { asOutputFile, emptyFileOf, type EmptyFile } from './empty-file.ts';
-export { commitJob, commitOutputs, type CommitResult, commitPart } from './commit.ts';
-export { outputLayouts } from './output-layouts.ts';
+export { type PassOutput, runPasses, type RunRequest } from './running/run-passes.ts';
+export type { PassSummary, RunSummary } from './summary/summary.ts';
+export { asOutputFile, emptyFileOf, type EmptyFile } from './output/empty-file.ts';
+export { commitJob, commitOutputs, type CommitResult, commitPart } from './output/commit.ts';
+export { outputLayouts } from './output/output-layouts.ts';
 export {
   inputsOf,
   isFileList,
@@ -70,19 +70,19 @@ export {
   type Input,
   type InputStream,
   type RunInput,
-} from './memory-input.ts';
-export { DISCARDED, isDiscardable, tentativeInputsOf } from './tentative.ts';
-export type { InputProgram } from './inputs.ts';
-export { hasSkipped } from './inputs.ts';
-export { summarizeSkippedRun } from './summary.ts';
+} from './inputs/memory-input.ts';
+export { DISCARDED, isDiscardable, tentativeInputsOf } from './planning/tentative.ts';
+export type { InputProgram } from './inputs/inputs.ts';
+export { hasSkipped } from './inputs/inputs.ts';
+export { summarizeSkippedRun } from './summary/summary.ts';
 export {
   summarizeScan,
   versionsOf,
   type TableScan,
   type TableSummary,
   type TableVersions,
-} from './table-inputs.ts';
-export { openOutput, type OutputPlan, type OutputTarget } from './output-target.ts';
-export type { PassOperator } from './pass-operators.ts';
-export type { OperatorSummary } from './operator-rows.ts';
+} from './inputs/table-inputs.ts';
+export { openOutput, type OutputPlan, type OutputTarget } from './output/output-target.ts';
+export type { PassOperator } from './summary/pass-operators.ts';
+export type { OperatorSummary } from './summary/operator-rows.ts';
 export type { Compaction } from '@lisping/tables';

@@ -2,9 +2,9 @@ import { compileJobs, graph, job, type InputFormat } from '@lisping/core';
 import { csv, lines } from '@lisping/formats';
 import { FileSystems } from '@lisping/io';
 import { expect, test } from 'vitest';
-import { programOf } from './program.ts';
-import { runPasses } from './run-passes.ts';
-import { resolveSettings } from './settings.ts';
+import { programOf } from '../program.ts';
+import { runPasses } from '../running/run-passes.ts';
+import { resolveSettings } from '../settings.ts';
 
 const MIB = 1024 * 1024;
 

@@ -13,7 +13,7 @@ import {
   type SourceRef,
   type Warning,
 } from '@lisping/core';
-import type { PassPlan, PassResult } from './engine.ts';
+import type { PassPlan, PassResult } from '../engine.ts';
 
 /** The rows into and out of one operator of a dataset. In a loop, they are the sums over all rounds. */
 export interface OperatorSummary {

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import type { ProgramOutline } from '@lisping/core';
 import { createRelativizer, MEMORY, type FileRef, type WriteMode } from '@lisping/io';
-import type { ResolvedInputs } from './inputs.ts';
-import { identityOfSettings, type RunSettings } from './settings.ts';
+import type { ResolvedInputs } from '../inputs/inputs.ts';
+import { identityOfSettings, type RunSettings } from '../settings.ts';
 
 const DIGEST_LENGTH = 32;
 

@@ -7,7 +7,7 @@ import {
   type LockOptions,
   type WriteMode,
 } from '@lisping/io';
-import type { RunSettings } from './settings.ts';
+import type { RunSettings } from '../settings.ts';
 import type { TableVersions } from './table-inputs.ts';
 
 /** One source of an input: a path, glob or comma-separated list, a resolved file, or the content of a file. */

@@ -6,7 +6,7 @@ import {
   formatCount,
   type Warning,
 } from '@lisping/core';
-import type { PassPlan } from './engine.ts';
+import type { PassPlan } from '../engine.ts';
 
 const MIB = 1024 * 1024;
 /** A file is large if it would fill this many splits, and has at least `BYTES_MIN`. */

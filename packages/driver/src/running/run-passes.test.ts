@@ -2,11 +2,11 @@
 import { compileJobs, CounterSet, graph, job, LispingError, type Pipeline } from '@lisping/core';
 import { FileSystems } from '@lisping/io';
 import { expect, test } from 'vitest';
-import type { PassPlan, PassResult } from './engine.ts';
-import { resolveInputs } from './inputs.ts';
-import { programOf } from './program.ts';
+import type { PassPlan, PassResult } from '../engine.ts';
+import { resolveInputs } from '../inputs/inputs.ts';
+import { programOf } from '../program.ts';
 import { runPasses } from './run-passes.ts';
-import { resolveSettings } from './settings.ts';
+import { resolveSettings } from '../settings.ts';
 
 const named = (name: string, reduces?: number) =>
   job({ name, ...(reduces !== undefined && { reduces }), map() {}, reduce() {} });

@@ -19,7 +19,7 @@ import {
   type PassRef,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
-import type { PassResult } from './engine.ts';
+import type { PassResult } from '../engine.ts';
 
 /** The output of an intermediate pass. */
 export interface Stored extends Pick<PassResult, 'discard'> {

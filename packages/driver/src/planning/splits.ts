@@ -19,8 +19,8 @@ import {
 } from '@lisping/core';
 import { isRowFile } from '@lisping/formats';
 import type { FileRef } from '@lisping/io';
-import type { Engine, PassPlan } from './engine.ts';
-import type { Program } from './program.ts';
+import type { Engine, PassPlan } from '../engine.ts';
+import type { Program } from '../program.ts';
 import { isRemote } from './tentative.ts';
 
 type PassFile = PassPlan['files'][number];

@@ -9,8 +9,8 @@ import {
   type Counters,
   type Warning,
 } from '@lisping/core';
-import type { PassPlan } from './engine.ts';
-import type { Header, Program } from './program.ts';
+import type { PassPlan } from '../engine.ts';
+import type { Header, Program } from '../program.ts';
 
 /** About the most headers to read per input. It bounds the number of requests to a remote file system. */
 const FILES_MAX = 256;

@@ -4,8 +4,8 @@
 // undivided.
 import { isLispingError, isUrl, type ErrorCode, type PassOutline } from '@lisping/core';
 import { MEMORY, type FileRef } from '@lisping/io';
-import type { PassPlan, PassResult } from './engine.ts';
-import type { ResolvedInputs } from './inputs.ts';
+import type { PassPlan, PassResult } from '../engine.ts';
+import type { ResolvedInputs } from '../inputs/inputs.ts';
 
 /** The size above which a file may be divided. A smaller block size lowers it, and `--split-bytes` replaces it. */
 const DIVIDED_BYTES_MIN = 4 * 1024 * 1024;

@@ -12,8 +12,8 @@ import {
   type SampleSize,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
-import { inputFilesOf, type ReadRequest } from './inputs.ts';
-import type { RunSettings } from './settings.ts';
+import { inputFilesOf, type ReadRequest } from '../inputs/inputs.ts';
+import type { RunSettings } from '../settings.ts';
 
 /** What the user asked for. */
 interface SizeRequest extends ReadRequest {

@@ -26,15 +26,15 @@ import {
   type WriteMode,
 } from '@lisping/io';
 import type { Compaction, TableOutput, TableOutputOptions } from '@lisping/tables';
-import type { OutputKind } from './input-request.ts';
-import type { ResolvedInputs } from './inputs.ts';
+import type { OutputKind } from '../inputs/input-request.ts';
+import type { ResolvedInputs } from '../inputs/inputs.ts';
 import { assertDirectoryFitsMode, readsDirectory } from './old-rows/directory.ts';
 import { assertFitsMode } from './old-rows/rules.ts';
 import { traceOldRows } from './old-rows/trace.ts';
 import { outputLayouts } from './output-layouts.ts';
 import { digestRun } from './run-digest.ts';
-import type { RunSettings } from './settings.ts';
-import { isLakeScan } from './table-inputs.ts';
+import type { RunSettings } from '../settings.ts';
+import { isLakeScan } from '../inputs/table-inputs.ts';
 import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } from './update.ts';
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */

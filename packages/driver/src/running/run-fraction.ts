@@ -1,6 +1,6 @@
 // Estimates how much of a pass is done, for progress reports. For example, a pass that is halfway through its reduce
 // phase is 0.6 + 0.4 / 2 = 80% done. `PassCursor.fractionOfRun` turns that into the fraction of the whole run.
-import type { OnProgress, PassPlan } from './engine.ts';
+import type { OnProgress, PassPlan } from '../engine.ts';
 import { doesMainWork } from '@lisping/core';
 
 type PhaseProgress = Parameters<OnProgress>[0];

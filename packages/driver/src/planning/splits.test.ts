@@ -1,7 +1,7 @@
 import { compileJobs, job } from '@lisping/core';
 import { FileSystems } from '@lisping/io';
 import { expect, test } from 'vitest';
-import { programOf } from './program.ts';
+import { programOf } from '../program.ts';
 import { planMapTasks } from './splits.ts';
 
 const MIB = 1024 * 1024;

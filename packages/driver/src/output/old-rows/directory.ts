@@ -9,7 +9,7 @@ import {
   prefixesOf,
   type WriteMode,
 } from '@lisping/io';
-import type { ResolvedInputs } from '../inputs.ts';
+import type { ResolvedInputs } from '../../inputs/inputs.ts';
 import { outputLayouts } from '../output-layouts.ts';
 import { assertFitsMode, refusalError } from './rules.ts';
 import { traceOldRows } from './trace.ts';

@@ -31,9 +31,9 @@ import {
   type JoinSide,
   type PassOutline,
 } from '@lisping/core';
-import { TABLE_SHARE } from '../engine.ts';
-import { inputFilesOf } from '../inputs.ts';
-import type { PassCursor, Stored } from '../pass-cursor.ts';
+import { TABLE_SHARE } from '../../engine.ts';
+import { inputFilesOf } from '../../inputs/inputs.ts';
+import type { PassCursor, Stored } from '../../running/pass-cursor.ts';
 import { filesOf, type PlanRequest } from '../plan.ts';
 import { bytesOf } from '../splits.ts';
 import { describeSide, SMALL_BYTES, smallerFirst, type Join, type Side } from './sides.ts';

@@ -14,15 +14,15 @@ import {
   type ProgramOutline,
   type Warning,
 } from '@lisping/core';
-import type { PassPlan, PassResult } from './engine.ts';
-import { warningsWithHeaders } from './headers.ts';
-import type { JoinSummary } from './joins/chooser.ts';
+import type { PassPlan, PassResult } from '../engine.ts';
+import { warningsWithHeaders } from '../inputs/headers.ts';
+import type { JoinSummary } from '../planning/joins/chooser.ts';
 import { allRejectedWarnings, summarizeOperators, type OperatorSummary } from './operator-rows.ts';
 import { listPassOperators, type PassOperator } from './pass-operators.ts';
-import type { PlanRequest } from './plan.ts';
-import type { Header } from './program.ts';
-import { summarizeScan, type TableSummary } from './table-inputs.ts';
-import type { UpdateSummary } from './update.ts';
+import type { PlanRequest } from '../planning/plan.ts';
+import type { Header } from '../program.ts';
+import { summarizeScan, type TableSummary } from '../inputs/table-inputs.ts';
+import type { UpdateSummary } from '../output/update.ts';
 
 /** One pass of a finished run. */
 export interface PassSummary extends PassRef {

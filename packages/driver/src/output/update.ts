@@ -15,10 +15,10 @@ import {
 } from '@lisping/core';
 import { readAll, type FileRef, type FileSystem } from '@lisping/io';
 import type { TablePlan } from '@lisping/tables';
-import type { TaskPart } from './engine.ts';
-import type { ResolvedInputs } from './inputs.ts';
-import { ReevaluationRequest, type RunSettings } from './settings.ts';
-import type { LakeScan } from './table-inputs.ts';
+import type { TaskPart } from '../engine.ts';
+import type { ResolvedInputs } from '../inputs/inputs.ts';
+import { ReevaluationRequest, type RunSettings } from '../settings.ts';
+import type { LakeScan } from '../inputs/table-inputs.ts';
 
 /** How a run with `update` has treated the files of its table. */
 export interface UpdateSummary {

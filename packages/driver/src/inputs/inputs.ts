@@ -41,8 +41,8 @@ import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { mixedInputWarnings, outputWarnings, withoutLinkedCopies } from './input-warnings.ts';
 import { NewTables, type NewTable } from './new-tables.ts';
-import type { Program } from './program.ts';
-import type { RunSettings } from './settings.ts';
+import type { Program } from '../program.ts';
+import type { RunSettings } from '../settings.ts';
 import { findUnskipped, type SkippedPartitions } from './skipped-partitions.ts';
 import { TableInputs, type TableScan } from './table-inputs.ts';
 

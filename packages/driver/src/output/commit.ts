@@ -30,8 +30,8 @@ import {
   type TableCommits,
 } from '@lisping/io';
 import { asOutputFile } from './empty-file.ts';
-import type { TaskPart } from './engine.ts';
-import type { PassOutput } from './run-passes.ts';
+import type { TaskPart } from '../engine.ts';
+import type { PassOutput } from '../running/run-passes.ts';
 
 /** The number of files to commit at once. It is the default size of Node's thread pool, in which zlib runs. */
 const CONCURRENCY = 4;

@@ -2,7 +2,7 @@
 // table's schema from its files, and fail on an empty directory.
 import { partName } from '@lisping/core';
 import type { OutputFile } from '@lisping/io';
-import type { PassPlan } from './engine.ts';
+import type { PassPlan } from '../engine.ts';
 
 export interface EmptyFile {
   /** The file's path within the output. */

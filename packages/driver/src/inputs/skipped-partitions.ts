@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { isTableFile, isUrl, type InputDirectory, type SkipObstacle } from '@lisping/core';
 import { resolveLinks, toAbsolute, type FileRef, type PartitionSkipper } from '@lisping/io';
-import type { Program } from './program.ts';
+import type { Program } from '../program.ts';
 
 /** The partition directories that were skipped while listing one input. */
 export interface SkippedPartitions {

@@ -7,8 +7,8 @@
 // That result depends on how the rows are divided among the tasks. Where the choice affects the output, the chooser
 // uses an exact trial instead, whose result depends only on the rows and the limit.
 import { statisticsOf, type JoinSide, type PassOutline, type TrialQuota } from '@lisping/core';
-import type { PassResult } from '../engine.ts';
-import { storedOutput, type PassCursor, type Stored } from '../pass-cursor.ts';
+import type { PassResult } from '../../engine.ts';
+import { storedOutput, type PassCursor, type Stored } from '../../running/pass-cursor.ts';
 import { bytesOf } from '../splits.ts';
 import type { Side } from './sides.ts';
 

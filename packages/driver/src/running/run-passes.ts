@@ -15,20 +15,20 @@ import {
   type PassOutline,
   type Warning,
 } from '@lisping/core';
-import { emptyFileOf, type EmptyFile } from './empty-file.ts';
-import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from './engine.ts';
-import { sampleHeaders } from './headers.ts';
-import { withDesktopFileHint } from './input-warnings.ts';
-import { JoinChooser, type JoinSummary } from './joins/chooser.ts';
-import type { Quota } from './joins/trials.ts';
-import { planPass, type PlanRequest } from './plan.ts';
+import { emptyFileOf, type EmptyFile } from '../output/empty-file.ts';
+import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from '../engine.ts';
+import { sampleHeaders } from '../inputs/headers.ts';
+import { withDesktopFileHint } from '../inputs/input-warnings.ts';
+import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
+import type { Quota } from '../planning/joins/trials.ts';
+import { planPass, type PlanRequest } from '../planning/plan.ts';
 import { PassCursor, storedOutput, type EndsLoop, type Stored } from './pass-cursor.ts';
-import type { Program } from './program.ts';
+import type { Program } from '../program.ts';
 import { fractionOfPass } from './run-fraction.ts';
-import { assertPartsApply, OutputSizer } from './sizes.ts';
-import { summarize, type FinishedPass, type RunSummary } from './summary.ts';
-import { tentativeInputsOf } from './tentative.ts';
-import { undividedCsvWarning } from './undivided-csv.ts';
+import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
+import { summarize, type FinishedPass, type RunSummary } from '../summary/summary.ts';
+import { tentativeInputsOf } from '../planning/tentative.ts';
+import { undividedCsvWarning } from '../planning/undivided-csv.ts';
 
 export interface RunRequest extends PlanRequest {
   /** Overrides the fixed limit of `joins/chooser.ts`. Only tests set it, since it affects the output. */
