@@ -1,4 +1,4 @@
-// Runs the example job and the commands of docs/deploy/hadoop.md on a real cluster.
+// Runs the examples of docs/deploy/hadoop.md and of the README on a real cluster.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,12 +12,13 @@ import {
   type HadoopCluster,
 } from '@lisping/test-support/hadoop';
 import { blocksIn } from './markdown.ts';
+import { patternOf, searchPath, withoutFigures } from './snippets.ts';
 
-const PAGE_MS = 300_000;
 const blocks = blocksIn(join(ROOT, 'docs/deploy/hadoop.md'));
+const readme = blocksIn(join(ROOT, 'README.md'));
 const commands = blocks.filter(({ language, info }) => language === 'sh' && !info.has('yours'));
 
-// This takes half a minute, so it runs only in CI.
+// This takes a minute, so it runs only in CI.
 describe.skipIf(process.env['CI'] !== 'true' || skipReason() !== null)('on a real cluster', () => {
   let cluster: HadoopCluster;
   const home = mkdtempSync(join(tmpdir(), 'lisping-page-'));
@@ -25,34 +26,45 @@ describe.skipIf(process.env['CI'] !== 'true' || skipReason() !== null)('on a rea
   beforeAll(async () => {
     cluster = await hadoopCluster();
     symlinkSync(join(ROOT, 'node_modules'), join(home, 'node_modules'));
-    for (const { info, text } of blocks) {
+    for (const { info, text } of [...blocks, ...readme]) {
       const file = info.get('file');
       if (file !== undefined) writeFileSync(join(home, file), text);
     }
   }, STARTING_MS);
   afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-  test(
-    'the commands in docs/deploy/hadoop.md succeed',
-    () => {
-      expect(commands.length).toBeGreaterThan(1);
-      const { status, stderr } = spawnSync(
-        'sh',
-        ['-e', '-c', commands.map(({ text }) => text).join('\n')],
-        {
-          cwd: home,
-          encoding: 'utf8',
-          env: {
-            ...process.env,
-            PATH: `${join(ROOT, 'node_modules/.bin')}:${process.env['PATH'] ?? ''}`,
-            RM: cluster.resourceManager,
-            LISPING_NAMENODE: cluster.nameNode,
-            HADOOP_USER_NAME: cluster.user,
-          },
-        },
-      );
-      expect({ status, stderr: status === 0 ? '' : stderr }).toEqual({ status: 0, stderr: '' });
-    },
-    PAGE_MS,
-  );
+  /** Returns what a script prints. It must succeed. */
+  function execute(script: string, variables: Readonly<Record<string, string>>): string {
+    const PATH = searchPath(join(ROOT, 'node_modules/.bin'));
+    const env = {
+      ...process.env,
+      PATH,
+      NO_COLOR: '1',
+      HADOOP_USER_NAME: cluster.user,
+      ...variables,
+    };
+    const { status, stdout, stderr } = spawnSync('sh', ['-e', '-c', script], {
+      cwd: home,
+      encoding: 'utf8',
+      env,
+    });
+    expect(status, stderr).toBe(0);
+    return stdout;
+  }
+
+  test('the commands in docs/deploy/hadoop.md succeed', () => {
+    expect(commands.length).toBeGreaterThan(1);
+    execute(commands.map(({ text }) => text).join('\n'), {
+      RM: cluster.resourceManager,
+      LISPING_NAMENODE: cluster.nameNode,
+    });
+  });
+
+  test("the README's job prints what the README shows", () => {
+    const [script = expect.unreachable(), shown = expect.unreachable()] = readme.filter(
+      ({ info }) => info.has('hadoop'),
+    );
+    const printed = execute(script.text, { HADOOP_CONF_DIR: cluster.conf });
+    expect(withoutFigures(printed)).toMatch(patternOf(shown.text));
+  });
 });

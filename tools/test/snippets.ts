@@ -86,7 +86,8 @@ export function testPage(path: string, options: PageOptions): void {
     }
   }
 
-  test.each(blocksIn(join(ROOT, path)))('line $line: $language', { tags }, async (block) => {
+  const blocks = blocksIn(join(ROOT, path)).filter(({ info }) => !info.has('hadoop'));
+  test.each(blocks)('line $line: $language', { tags }, async (block) => {
     const { language, info } = block;
     const text = adapt(block.text);
     const file = info.get('file');
@@ -108,7 +109,7 @@ export function testPage(path: string, options: PageOptions): void {
 }
 
 /** Masks durations and simulation statistics, which vary between runs and versions. */
-function withoutFigures(text: string): string {
+export function withoutFigures(text: string): string {
   return text
     .split('\n')
     .map((line) =>
@@ -127,7 +128,7 @@ function withoutFigures(text: string): string {
 }
 
 /** Converts expected output to a pattern in which … matches any text. */
-function patternOf(text: string): RegExp {
+export function patternOf(text: string): RegExp {
   const literal = (part: string): string => part.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&');
   return new RegExp(`^${withoutFigures(text).split('…').map(literal).join('[^]*')}$`);
 }
