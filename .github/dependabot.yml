@@ -9,7 +9,9 @@ updates:
         update-types: [minor, patch]
     # docs/internals/adr/0007-pinned-tools.md says why these are held back.
     ignore:
+      - { dependency-name: '@aws-sdk/*' }
       - { dependency-name: '@oclif/*', update-types: ['version-update:semver-major'] }
+      - { dependency-name: '@smithy/*' }
       - { dependency-name: '@types/node', update-types: ['version-update:semver-major'] }
       - { dependency-name: dependency-cruiser, update-types: ['version-update:semver-major'] }
       - { dependency-name: fast-check, update-types: ['version-update:semver-major'] }
