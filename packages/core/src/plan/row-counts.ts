@@ -33,7 +33,7 @@ export class RowCounts {
   secondIn = 0;
   secondMatched = 0;
   secondBuilds = 0;
-  /** The rows that a Parquet reader has dropped for several operators at once, one of which is this. The other counts lack them. */
+  /** The rows that a reader of Parquet or ORC has dropped for several operators at once, one of which is this. The other counts lack them. */
   droppedEarly = 0;
 }
 

@@ -33,7 +33,7 @@ export interface OperatorSummary {
    */
   readonly unmatched?: readonly { readonly dataset: string; readonly rows: number | null }[];
   /**
-   * Present if a Parquet reader has dropped this many rows for several operators at once. The other counts of these
+   * Present if a reader of Parquet or ORC has dropped this many rows for several operators at once. The other counts of these
    * operators lack those rows. With `optimize: false`, all counts are exact.
    */
   readonly droppedEarly?: number;
