@@ -7,6 +7,8 @@ import { header, table, wrap } from './terminal/layout.ts';
 import type { Output } from './terminal/output.ts';
 
 const CELL_LENGTH = 60;
+/** Deeper values are elided, since printing them would overflow the stack. */
+const DEPTH_MAX = 500;
 /** The helper to print for a tagged column type: `['map', 'int']` is printed as `mapOf('int')`. */
 const HELPERS = new Map<unknown, string>([
   ['map', 'mapOf'],
@@ -75,14 +77,21 @@ function cellOf(value: unknown): string {
 
 /** Replaces the values that JSON lacks by strings. */
 export function toJson(value: unknown): unknown {
+  return convertNested(value, 0);
+}
+
+function convertNested(value: unknown, depth: number): unknown {
+  if (depth > DEPTH_MAX) return '…';
   if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value)))
     return String(value);
   if (isDecimal(value)) return value.toString();
   if (isDate(value)) return value.toISOString().replace('T00:00:00.000Z', '');
   if (value instanceof Uint8Array) return `0x${Buffer.from(value).toString('hex')}`;
-  if (Array.isArray(value)) return value.map(toJson);
+  if (Array.isArray(value)) return value.map((each) => convertNested(each, depth + 1));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, toJson(each)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, each]) => [name, convertNested(each, depth + 1)]),
+  );
 }
 
 /** Returns the source code that reads the input `name`. */

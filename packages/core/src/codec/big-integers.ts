@@ -1,9 +1,9 @@
 // Finds the integers in JSON text that a JavaScript number cannot hold exactly, and the numbers
 // that it cannot hold at all.
+import { findJsonTokens, JSON_STRING_OR_NUMBER, replaceJsonTokens } from './json-tokens.ts';
 
 /** The number of digits in 2^53. Every shorter integer is safe. */
 const DIGITS_MIN = 16;
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const BIG_EXPONENT = /\d[eE]\+?\d{3,}(?:[\s,\]}]|$)/;
 const QUOTE = 0x22;
 const POINT = 0x2e;
@@ -30,7 +30,7 @@ export function replaceBigIntegers(
   json: string,
   replace: (literal: string, offset: number) => string,
 ): string {
-  return json.replace(STRING_OR_NUMBER, (token, offset: number) => {
+  return replaceJsonTokens(json, JSON_STRING_OR_NUMBER, (token, offset) => {
     const integer = /^(-?\d+)(?:\.0+)?$/.exec(token)?.[1];
     return integer === undefined || Number.isSafeInteger(Number(integer))
       ? token
@@ -45,7 +45,9 @@ export function mayHaveBigExponent(json: string): boolean {
 
 /** Returns the first number in `json`, which must be valid JSON, that parses as ±Infinity. */
 export function findInfinity(json: string): string | undefined {
-  return json.match(STRING_OR_NUMBER)?.find((token) => Math.abs(Number(token)) === Infinity);
+  return findJsonTokens(json, JSON_STRING_OR_NUMBER).find(
+    (token) => Math.abs(Number(token)) === Infinity,
+  );
 }
 
 function isDigit(code: number): boolean {

@@ -2,14 +2,26 @@
 //
 // `JSON.parse` does not give the text of a value, so the general path turns each such value into a string first. With
 // the schema `{ a: 'json' }`, the record `{"a": [1.0, 2]}` becomes `{"a":"[1.0,2]"}`.
+import { findJsonStringEnd, findJsonTokens } from '@lisping/core';
 import { childrenOf, type Field } from '../types/column-type.ts';
+import { isWhiteSpace, QUOTE } from './characters.ts';
 
-const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|[ \t\r\n]+/g;
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},:]|[^\s"[\]{},:]+/g;
+const TOKEN = /["[\]{},:]|[^\s"[\]{},:]+/g;
 
 /** Removes the white space between the tokens of valid JSON. */
 export function compactJson(json: string): string {
-  return /[ \t\r\n]/.test(json) ? json.replace(STRING_OR_SPACE, '$1') : json;
+  if (!/[ \t\r\n]/.test(json)) return json;
+  let compact = '';
+  let copied = 0;
+  for (let at = 0; at < json.length;) {
+    const code = json.charCodeAt(at);
+    if (isWhiteSpace(code)) {
+      compact += json.slice(copied, at);
+      copied = at + 1;
+    }
+    at = code === QUOTE ? findJsonStringEnd(json, at) : at + 1;
+  }
+  return compact + json.slice(copied);
 }
 
 /** Returns whether a field has the type `json`, or contains a field that does. */
@@ -29,7 +41,7 @@ class Quoter {
   #at = 0;
 
   constructor(record: string) {
-    this.#tokens = record.match(TOKEN) ?? [];
+    this.#tokens = findJsonTokens(record, TOKEN);
   }
 
   copyStruct(fields: readonly Field[]): string {

@@ -1,4 +1,5 @@
 // Keeps what `JSON.parse` loses: the digits of numbers, and the order and the repetitions of names.
+import { findJsonTokens, JSON_STRING_OR_NUMBER } from '@lisping/core';
 import { printsAs } from '../types/exact.ts';
 
 /** A number as it is written. */
@@ -18,32 +19,35 @@ export class Numeral {
 /** The name of a property, which is text whatever the type of a map's keys. */
 export class PropertyName extends Numeral {}
 
-/** A string with the colon that makes it a name, or a number. */
-const TOKEN = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*/g;
+/** A string, a bracket, a number or a literal. */
+const TOKEN = /["[\]{}]|[\w.+-]+/g;
 
 type Member = readonly [name: string, value: unknown];
 const writtenMembers = new WeakMap<object, readonly Member[]>();
 
 /** Parses valid JSON. Each number becomes a `Numeral`, and `membersOf` gives each object as it was written. */
 export function parseExactly(json: string): unknown {
-  let names = 0;
-  // `{"a": 1, "a": "x"}` becomes `{"0:a": "n1", "1:a": "sx"}`, which `JSON.parse` keeps whole.
-  const tagged = json.replace(TOKEN, (token, text?: string, colon?: string) => {
-    if (text === undefined) return `"n${token}"`;
-    return colon === undefined ? `"s${text.slice(1)}` : `"${names++}:${text.slice(1)}:`;
-  });
-  return untag(JSON.parse(tagged));
+  // An explicit stack allows any depth. The items of an object are its names and values in turn.
+  const enclosing: unknown[][] = [];
+  let items: unknown[] = [];
+  for (const token of findJsonTokens(json, TOKEN)) {
+    if (token === '[' || token === '{') {
+      enclosing.push(items);
+      items = [];
+    } else if (token === ']' || token === '}') {
+      const closed = token === ']' ? items : createObject(items);
+      items = enclosing.pop() ?? [];
+      items.push(closed);
+    } else {
+      items.push(/^[-\d]/.test(token) ? new Numeral(token) : JSON.parse(token));
+    }
+  }
+  return items[0];
 }
 
-function untag(value: unknown): unknown {
-  if (typeof value === 'string')
-    return value.startsWith('n') ? new Numeral(value.slice(1)) : value.slice(1);
-  if (Array.isArray(value)) return value.map(untag);
-  if (typeof value !== 'object' || value === null) return value;
-  const members = Object.entries(value).map(([name, each]): Member => [
-    name.slice(name.indexOf(':') + 1),
-    untag(each),
-  ]);
+function createObject(items: readonly unknown[]): object {
+  const members: Member[] = [];
+  for (let at = 0; at < items.length; at += 2) members.push([String(items[at]), items[at + 1]]);
   const object = Object.fromEntries(members);
   writtenMembers.set(object, members);
   return object;
@@ -60,6 +64,8 @@ const MAY_BE_ROUNDED = /[\d.]{16}|e-\d{3}/i;
 /** Returns the numbers in valid JSON that would be printed with another value after `JSON.parse`. */
 export function findRoundedNumbers(json: string): string[] {
   if (!MAY_BE_ROUNDED.test(json)) return [];
-  const numerals = (json.match(TOKEN) ?? []).filter((token) => !token.startsWith('"'));
+  const numerals = findJsonTokens(json, JSON_STRING_OR_NUMBER).filter(
+    (token) => !token.startsWith('"'),
+  );
   return numerals.filter((numeral) => !printsAs(Number(numeral), numeral));
 }

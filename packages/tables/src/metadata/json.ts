@@ -1,10 +1,9 @@
 // JSON with integers of 64 bits, such as snapshot ids, which `JSON.parse` would round. Everything that a table stores
 // is untrusted, and passes a schema before it is used.
-import { errorMessage, shorten } from '@lisping/core';
+import { errorMessage, JSON_STRING_OR_NUMBER, replaceJsonTokens, shorten } from '@lisping/core';
 import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
 
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const MAY_HAVE_UNSAFE_INTEGER = /\d{16}/;
 const INTEGER = /^-?\d+$/;
 
@@ -68,7 +67,7 @@ export function parseExactJson(text: string): unknown {
   if (!MAY_HAVE_UNSAFE_INTEGER.test(text)) return JSON.parse(text);
   const quoteIfUnsafe = (token: string): string =>
     INTEGER.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token;
-  return JSON.parse(text.replace(STRING_OR_NUMBER, quoteIfUnsafe));
+  return JSON.parse(replaceJsonTokens(text, JSON_STRING_OR_NUMBER, quoteIfUnsafe));
 }
 
 /** Like `JSON.stringify`, but it writes a bigint as a number, and a Map as an object. */
