@@ -57,3 +57,10 @@ test('a surplus field of CSV is unknown', () => {
 test('the option needs a schema', () => {
   expect(() => jsonLines({ unknown: 'fail' })).toThrow('needs a "schema"');
 });
+
+test('the hint for a field beyond the header names only the option to change', () => {
+  const format = csv({ ...options, header: true, relaxColumnCount: true });
+  expect(() => readRows(format, Buffer.from('id,n\n1,2,3'))).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining("remove `unknown: 'fail'`.") }),
+  );
+});

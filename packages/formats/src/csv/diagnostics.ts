@@ -14,6 +14,8 @@ export const DELIMITER_ROWS = 2;
 /** A row of the wrong length among this many first rows gets the hint that a title may have been read as the header. */
 const TITLE_ROWS_MAX = 20;
 const TITLE_HINT = 'If there is a title above the header, skip its lines with `skipLines`.';
+const REFUSED_SURPLUS_HINT =
+  "`unknown: 'fail'` refuses a field that the header does not name. Look for an unquoted delimiter in the row.";
 const SURPLUS_HINT =
   'Check for an unquoted delimiter in a field. tryRead() rejects such rows. If the schema is meant to name only the first columns, set `relaxColumnCount: true`.';
 
@@ -95,16 +97,22 @@ export class CsvDiagnostics {
 
   /** Reports a row with the wrong number of fields. Returns only if the row is to be skipped. */
   reportWidth(expected: number, row: CsvFields, { number, offset }: RowPosition): void {
-    const { header, refusesUnknown } = this.#options;
+    const { header, refusesUnknown, relaxColumnCount } = this.#options;
     const hasSurplus = row.fields.length > expected;
     if (hasSurplus && refusesUnknown && !header)
       return this.reportUnknown(expected + 1, row, offset);
-    const removal = hasSurplus && refusesUnknown ? 'remove `unknown` and ' : '';
+    const isRefused = hasSurplus && refusesUnknown;
+    const mayHaveTitle = header && number <= TITLE_ROWS_MAX;
     const wouldWarn = header && hasSurplus;
+    const relaxing = relaxColumnCount ? '' : ' and set `relaxColumnCount: true`';
+    const remedy = isRefused
+      ? `To drop surplus fields, remove \`unknown: 'fail'\`${relaxing}.`
+      : 'To accept rows of any length, and drop their surplus fields, set `relaxColumnCount: true`.';
     const hints = [
-      ...(header && number <= TITLE_ROWS_MAX ? [TITLE_HINT] : []),
+      ...(isRefused ? [REFUSED_SURPLUS_HINT] : []),
+      ...(mayHaveTitle ? [TITLE_HINT] : []),
       delimiterHint(this.#firstLine, this.#options) ?? 'Check `delimiter`.',
-      `To accept rows of any length, and drop their surplus fields, ${removal}set \`relaxColumnCount: true\`.`,
+      remedy,
       ...(wouldWarn ? ['With --strict, that needs `--allow LISPING_W_SURPLUS_FIELDS`.'] : []),
     ];
     this.#onMalformed({
