@@ -20,6 +20,7 @@ function readerOf(schema: Schema, { rejects = false, isRewrite = false } = {}) {
     'f',
     { ...recordingContext([], rejects), isRewrite },
     () => {},
+    { kind: 'ignore' },
   );
 }
 

@@ -13,6 +13,14 @@ test.each([
   ['17 digits', '{"a":0.10000000000000001}', 'jsonLines', { a: 'number' }],
   ['a late zero', `a,b\n${'1,1\n'.repeat(1500)}07,\n`, 'csv', { a: 'string', b: 'int?' }],
   ['years', 'land,2025,2026\nPeru,7,9\n', 'csv', { land: 'string', 2025: 'int', 2026: 'int' }],
+  ['one year', 'name,2025\nx,1\ny,2\n', 'csv', { name: 'string', 2025: 'int' }],
+  ['an amount like a year', 'x,2025\ny,3100\nz,2\n', 'csv', { column1: 'string', column2: 'int' }],
+  [
+    'deep nesting',
+    `[{"a":1},{"a":${'['.repeat(20_000)}${']'.repeat(20_000)}}]`,
+    'json',
+    { a: 'json' },
+  ],
   ['no header', 'Ann,1990\nBen,1985\n', 'csv', { column1: 'string', column2: 'int' }],
   [
     'repeated names',
@@ -36,7 +44,7 @@ test.each([
   ['a\n1\n', 'b,a\n2,1\n'],
   ['{"a":1}', '{"a":1,"b":2}'],
 ])('finds a column that only the last file after %j has', async (early, late) => {
-  const sources = Array.from({ length: 20 }, () => createSource(early));
+  const sources = Array.from({ length: 70 }, () => createSource(early));
   const { options } = await previewSources(
     createSource(gzipSync(''), 'a.gz'),
     ...sources,
@@ -59,3 +67,40 @@ test(
     expect(maxRejected).toBeUndefined();
   },
 );
+
+test.each(['[{"a":2}]', '[\n{"a":2}\n]', '[]', '{\n"a":2}'])(
+  'reads JSON Lines beside %j with json()',
+  async (other) => {
+    const found = await previewSources(createSource('{"a":1}\n'.repeat(9)), createSource(other));
+    expect([found.format, found.options, found.maxRejected]).toEqual([
+      'json',
+      { schema: { a: 'int' } },
+      undefined,
+    ]);
+  },
+);
+
+test('shows and explains JSON text', async () => {
+  const { rows, notes } = await previewSources(createSource('[{"a":1e400},{"a":"x"}]'));
+  expect(rows).toEqual([{ a: '1e400' }]);
+  expect(notes.join()).toContain('in a are strings of JSON text');
+});
+
+test('does not show a rejected record', async () => {
+  const { rows } = await previewSources(createSource('a,b\n3,4,5\n1,2\n6,7\n'));
+  expect(rows).toEqual([{ a: '1', b: '2' }]);
+});
+
+test.each([
+  [12, 12],
+  [100, 64],
+])('of %i small files, checks %i', async (count, files) => {
+  const others = Array.from({ length: count - 1 }, () => createSource('a\n1\n'));
+  expect((await previewSources(createSource('a\n1\n'), ...others)).checked?.files).toBe(files);
+});
+
+test('gives a schema for one wide record', async () => {
+  const names = Array.from({ length: 40 }, (_, at) => `k${at}`);
+  const text = `{${names.map((name) => `"${name}":1`).join()}}`;
+  expect((await previewSources(createSource(text))).columns).toEqual(names);
+});

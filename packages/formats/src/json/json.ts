@@ -4,31 +4,28 @@ import {
   type Codec,
   type FormatContext,
   type InputFormat,
-  type OnRecord,
   type RecordParser,
 } from '@lisping/core';
 import { malformedError, type MalformedRecord } from '../malformed.ts';
-import { assertFormatOptions } from '../options.ts';
 import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
 import {
-  columnsOf,
   inputOf,
-  type Column,
   type DiagnosedSchema,
   type RowOf,
   type Schema,
   type SchemaOptions,
 } from '../schema/schema.ts';
-import { refusesUnknown } from '../schema/unknown-fields.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { textFormat } from '../text/text-format.ts';
 import {
-  JSON_OPTIONS,
+  checkJsonOptions,
   prepareJsonReader,
+  type Framing,
   type JsonLinesOptions,
-  type WholeJsonFile,
-} from './json-lines.ts';
+  type OpenReader,
+  type RecordType,
+} from './record-reader.ts';
 import { JsonSplitter, RECORD_MIB_MAX } from './splitter.ts';
 import { endingWith, type LineReader } from '../lines/line-format.ts';
 
@@ -75,20 +72,18 @@ export function json<const S extends DiagnosedSchema<S>>(
 ): never;
 export function json(options?: JsonLinesOptions & Partial<SchemaOptions>): InputFormat<unknown> {
   if (options === undefined) return { ...json({}), ...jsonCodec() };
-  assertFormatOptions('json', options, JSON_OPTIONS);
-  const columns = columnsOf('json', options);
-  const isClosed = refusesUnknown('json', options);
-  if (columns === null) return { ...createInput(options, null), table: UNTYPED_TEXT_TABLE };
-  const known = isClosed ? columns : undefined;
-  return inputOf('json', columns, (read) => createInput(options, read, known), options);
+  const type = checkJsonOptions('json', options);
+  if (type.kind === 'untyped') return { ...createInput(options, type), table: UNTYPED_TEXT_TABLE };
+  return inputOf(
+    'json',
+    type.columns,
+    (columns) => createInput(options, { ...type, columns }),
+    options,
+  );
 }
 
-function createInput(
-  options: JsonLinesOptions,
-  columns: readonly Column[] | null,
-  known?: readonly Column[],
-): InputFormat<unknown> {
-  return createFormat<unknown>(options, prepareJsonReader('json', options, columns, known));
+function createInput(options: JsonLinesOptions, type: RecordType): InputFormat<unknown> {
+  return createFormat(options, prepareJsonReader('json', options, type));
 }
 
 /** Reads the text of each record of `json()`, without parsing it. */
@@ -96,20 +91,12 @@ export function jsonTexts(options: TextOptions): InputFormat<string> {
   return createFormat<string>(options, (_, emit) => ({ line: emit }));
 }
 
-function createFormat<R>(
-  options: TextOptions,
-  openReader: (
-    file: string,
-    emit: OnRecord<R>,
-    context: FormatContext,
-    whole: WholeJsonFile,
-  ) => LineReader,
-): InputFormat<R> {
+function createFormat<R>(options: TextOptions, openReader: OpenReader<R>): InputFormat<R> {
   const format: InputFormat<R> = {
     name: 'json',
     splittable: false,
     open: ({ file }, emit, context) =>
-      createParser(file, context, (whole) => openReader(file, emit, context, whole)),
+      createParser(file, context, (framing) => openReader(file, emit, context, framing)),
   };
   return textFormat(format, options);
 }
@@ -117,15 +104,22 @@ function createFormat<R>(
 function createParser(
   input: string,
   context: FormatContext,
-  openReader: (whole: WholeJsonFile) => LineReader,
+  openReader: (framing: Framing) => LineReader,
 ): RecordParser {
   const fail = (reason: Omit<MalformedRecord, 'record'>, text: string): never => {
     const { line, offset } = splitter;
     throw malformedError({ ...reason, line, record: { input, offset, text } });
   };
   const reader = openReader({
+    readsWholeFile: true,
     currentLine: () => splitter.line,
-    failInvalid: (text, cause) => fail({ ...INVALID, cause }, text),
+    parse(text): unknown {
+      try {
+        return JSON.parse(text);
+      } catch (cause) {
+        return fail({ ...INVALID, cause }, text);
+      }
+    },
   });
   const splitter: JsonSplitter = new JsonSplitter({
     record(bytes, from, to) {

@@ -15,7 +15,7 @@ import { MissingFields } from './fields.ts';
 import { JSON_ARRAY_HINT, mismatchHint } from './hints.ts';
 import { findRoundedNumbers, membersOf, Numeral, parseExactly, PropertyName } from './numerals.ts';
 import { createLineScanner, type Member } from './scanner.ts';
-import { findUnknown } from './unknown.ts';
+import { findUnknown, type UnknownPolicy } from './unknown.ts';
 
 /**
  * A column is reported as missing if no line within this many bytes of the file's start has it. Only the first split is
@@ -82,11 +82,17 @@ function needsExactParse(field: Field): boolean {
 /** Matches every fraction that a double would round to an integer, and few others. */
 const NEARLY_INTEGER = /\.(?:0{7}|9{7})|\d{9}\.|\de-\d{3}/i;
 
+/** An error elides deeper values, which could overflow the stack. */
+const SHOWN_DEPTH_MAX = 32;
+
 /** Returns a value as an error shows it. */
-function shown(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(shown);
+function shown(value: unknown, depth = 0): unknown {
+  if (depth > SHOWN_DEPTH_MAX) return '…';
+  if (Array.isArray(value)) return value.map((each) => shown(each, depth + 1));
   if (isRow(value))
-    return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, shown(each)]));
+    return Object.fromEntries(
+      Object.entries(value).map(([name, each]) => [name, shown(each, depth + 1)]),
+    );
   if (!(value instanceof Numeral)) return value;
   const number = value instanceof PropertyName ? undefined : numericValueOf(value.text);
   return String(number) === value.text ? number : value.text;
@@ -103,14 +109,13 @@ export interface JsonRowReader {
 
 /**
  * Creates the reader for one file. A property that a line lacks is null, unless the file's path gives it a value.
- * With `unknown: 'fail'`, `known` is the whole schema, of which `columns` may be a part.
  */
 export function createJsonRowReader(
   columns: readonly Column[],
   input: string,
   context: FormatContext,
   onMalformed: OnMalformed,
-  known?: readonly Column[],
+  policy: UnknownPolicy,
 ): JsonRowReader {
   const members = columns.map((column) => memberOf(column, input, context));
   const missing = new MissingFields(
@@ -120,13 +125,14 @@ export function createJsonRowReader(
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const conversion = context.reject === undefined ? FROM_JSON : FROM_WELL_FORMED_JSON;
   const converters = columns.map((column) => createConverter(column, conversion));
-  const hasExactColumn = (known ?? columns).some(needsExactParse);
+  const inspected = policy.kind === 'fail' ? policy.schema : columns;
+  const hasExactColumn = inspected.some(needsExactParse);
   const isLossy = (text: string): boolean =>
     hasExactColumn ||
     mayHaveBigInteger(text) ||
     NEARLY_INTEGER.test(text) ||
     (context.isRewrite === true && findRoundedNumbers(text).length > 0);
-  const embedding = (known ?? columns).filter(hasEmbedded);
+  const embedding = inspected.filter(hasEmbedded);
   const restoreLosses = (parsed: unknown, text: string): unknown => {
     if (embedding.length > 0) return parseExactly(quoteEmbedded(text, embedding));
     return isLossy(text) ? parseExactly(text) : parsed;
@@ -137,7 +143,7 @@ export function createJsonRowReader(
     const value = whenAbsent();
     return value === undefined ? refuseRead(field, undefined) : value;
   };
-  const scanLine = createLineScanner(members, conversion, known);
+  const scanLine = createLineScanner(members, conversion, policy);
   return {
     scan(text, offset) {
       const row = scanLine(text);
@@ -159,7 +165,7 @@ export function createJsonRowReader(
         });
       }
       if (offset < HEAD_BYTES) missing.add(object);
-      const unknown = known && findUnknown(object, known);
+      const unknown = policy.kind === 'fail' ? findUnknown(object, policy.schema) : undefined;
       if (unknown !== undefined)
         return onMalformed(describeUnknown(unknown, { input, offset, text }));
       try {

@@ -11,6 +11,7 @@ import { isScalar, type Field, type MapType, type ScalarType } from '../types/co
 import type { Conversion } from '../types/convert.ts';
 import { codeUnitsOf, JsonCursor, SHORT_DIGITS_MAX } from './cursor.ts';
 import { PropertyName } from './numerals.ts';
+import type { UnknownPolicy } from './unknown.ts';
 
 const POWERS_OF_TEN = Array.from({ length: SHORT_DIGITS_MAX + 1 }, (_, n) => Number(`1e${n}`));
 /** Limits the memory for the names that a schema lacks, which may differ in every line. */
@@ -34,17 +35,17 @@ interface ScanRules extends Pick<Conversion, 'scalar'> {
 }
 
 /**
- * Returns a function that gives the row of a line, or undefined if it declines the line. If `known` is given, it
- * declines a line with any other column or field.
+ * Returns a function that gives the row of a line, or undefined if it declines the line. With the policy `fail`, it
+ * declines a line with a column or field that the schema lacks.
  */
 export function createLineScanner(
   columns: readonly Member[],
   { scalar }: Conversion,
-  known?: readonly Field[],
+  policy: UnknownPolicy,
 ): (line: string) => unknown {
-  const scanRow = objectScanner(columns, known ?? [], {
+  const scanRow = objectScanner(columns, policy.kind === 'fail' ? policy.schema : [], {
     scalar,
-    refusesUnknown: known !== undefined,
+    refusesUnknown: policy.kind === 'fail',
   });
   const cursor = new JsonCursor();
   return (line) => {

@@ -22,6 +22,8 @@ export const RECORD_MIB_MAX = 64;
 const RECORD_BYTES_MAX = RECORD_MIB_MAX * 1024 * 1024;
 /** How much of the input an error shows. */
 const EXCERPT_BYTES = 100;
+/** What an error shows if no input is left at its position. */
+const END_OF_FILE = '<end of file>';
 const BOM = [0xef, 0xbb, 0xbf];
 const PUNCTUATION = new Set([QUOTE, COMMA, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT]);
 
@@ -82,7 +84,7 @@ export class JsonSplitter implements RecordParser {
     }
     if (this.#gap !== 'top') {
       this.#locate(0);
-      this.#receiver.invalid('the file ends before the "]" of its array', '');
+      this.#receiver.invalid('the file ends before the "]" of its array', END_OF_FILE);
     }
     if (this.#record === 'word') this.#emitPieces();
   }
@@ -98,7 +100,7 @@ export class JsonSplitter implements RecordParser {
 
   #assertNoPartialBom(): void {
     if (this.#bomBytes > 0 && this.#bomBytes < BOM.length)
-      this.#receiver.invalid('expected a value', '');
+      this.#receiver.invalid('expected a value', '\uFFFD');
   }
 
   /** Takes one byte between records, or starts a record at it. Returns the position at which to continue. */

@@ -58,7 +58,7 @@ export function guessCsvCall(sample: Sample, rowCount: number): Candidate {
     ...guardUnread(sample),
   };
   const [shown = { names: [], rows: [] }] = tables;
-  const rows = shown.rows
+  const rows = selectAccepted(shown, dialect)
     .slice(0, rowCount)
     .map((fields) => Object.fromEntries(shown.names.map((name, at) => [name, fields[at] ?? ''])));
   const reader = columns.size === 0 ? csv(dialect) : csv({ ...options, schema: toSchema(columns) });
@@ -66,7 +66,8 @@ export function guessCsvCall(sample: Sample, rowCount: number): Candidate {
     format: 'csv',
     options: columns.size === 0 ? { ...dialect } : options,
     columns,
-    rows,
+    // The fields are shown as they are written.
+    show: () => rows,
     notes,
     reader,
   };
@@ -103,6 +104,10 @@ function guessLayout(sample: Sample): Layout {
     notes.push('The first line looks like a row. If it is a header, skip it with `skipLines`.');
     return { tables: files.map((rows) => ({ names, rows })), header: false, dialect, notes };
   }
+  if (first.some((name) => areTyped([name])))
+    notes.push(
+      'The first line looks like a header. If it is a row, set `header: false`, and list the columns in the order of the file, with names that are not numbers.',
+    );
   const tables = files.map(([names = [], ...rows]) => ({ names, rows }));
   const endInDelimiter =
     others.length > 0 &&
@@ -155,14 +160,17 @@ function allowShortRows(layout: Layout): Layout {
   };
 }
 
-/** Returns the fields of each column, without the rows that the reader will reject for their length. */
+/** Leaves out the rows that the reader will reject for their length. */
+function selectAccepted({ names, rows }: Table, { relaxColumnCount }: CsvDialect): Fields[] {
+  return rows.filter(({ length }) => length === names.length || relaxColumnCount === true);
+}
+
+/** Returns the fields of each column in the accepted rows. */
 function collectColumns({ tables, dialect }: Layout): Map<string, string[]> {
   const columns = new Map<string, string[]>();
-  for (const { names, rows } of tables) {
-    const accepted = rows.filter(
-      ({ length }) => length === names.length || dialect.relaxColumnCount === true,
-    );
-    for (const [at, name] of names.entries()) {
+  for (const table of tables) {
+    const accepted = selectAccepted(table, dialect);
+    for (const [at, name] of table.names.entries()) {
       const fields = accepted.map((row) => row[at] ?? '');
       columns.set(name, columns.get(name)?.concat(fields) ?? fields);
     }

@@ -12,23 +12,46 @@ const INTEGER = /^\d+$/;
 
 export type Fields = readonly string[];
 
+/** A field of the first record, and the fields below it that are not null. */
+interface Column {
+  readonly top: string;
+  readonly below: Fields;
+}
+
 export function looksLikeHeader(first: Fields, others: readonly Fields[]): boolean {
   const rows = others.slice(0, COMPARED_ROWS);
   const columns = first.map((top, at) => ({
     top,
     below: rows.map((fields) => fields[at] ?? '').filter(isPresent),
   }));
-  if (columns.some(({ top, below }) => isWord(top) && areTyped(below))) return true;
-  if (first.some((field) => TIME_OF_DAY.test(field))) return false;
+  const hasWordAboveValues = columns.some(({ top, below }) => isWord(top) && areTyped(below));
+  if (hasWordAboveValues) return true;
+  const isLogLine = first.some((field) => TIME_OF_DAY.test(field));
+  if (isLogLine) return false;
 
   const typed = columns.filter(({ top }) => INTEGER.test(top) || areTyped([top]));
-  if (typed.length === 0)
-    return areDistinct(first) || !columns.some(({ top, below }) => below.includes(top));
-  // A single number such as 2000 may be a year only by chance.
-  const arePeriods =
-    typed.length > 1 &&
-    typed.every(({ top, below }) => YEAR_OR_DAY.test(top) && lacksPeriods(below));
-  return rows.length > 0 && (arePeriods || (countsColumns(first) && !rows.some(countsColumns)));
+  const isAllText = typed.length === 0;
+  const recursBelow = columns.some(({ top, below }) => below.includes(top));
+  if (isAllText) return areDistinct(first) || !recursBelow;
+  if (rows.length === 0) return false;
+
+  // A single number such as 2000 may be a year only by chance, so it needs more evidence.
+  const isBeyondChance =
+    typed.length > 1 || (first.some(isWord) && !recursBelow && typed.every(standsOut));
+  const namesPeriods = typed.every(
+    ({ top, below }) => YEAR_OR_DAY.test(top) && lacksPeriods(below),
+  );
+  const numbersColumns = countsColumns(first) && !rows.some(countsColumns);
+  return (namesPeriods && isBeyondChance) || numbersColumns;
+}
+
+/** Returns true if several values are below the top field, and none has as many characters before its point. */
+function standsOut({ top, below }: Column): boolean {
+  return (
+    below.length > 1 &&
+    areTyped(below) &&
+    below.every((field) => field.split('.')[0]?.length !== top.length)
+  );
 }
 
 function lacksPeriods(fields: Fields): boolean {

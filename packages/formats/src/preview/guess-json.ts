@@ -42,6 +42,8 @@ export function collectProperties(objects: readonly Row[]): Properties {
 /** Returns true if the names are many, and rare on average, as product codes are. */
 export function areNamesData({ objectCount, byName }: Properties): boolean {
   if (byName.size < MAP_NAMES_MIN) return false;
+  // A single object cannot show that its names are rare.
+  if (objectCount === 1) return byName.size > STRUCT_NAMES_MAX;
   const values = [...byName.values()].flat();
   if (values.length / byName.size > Math.max(1, RARE_SHARE * objectCount)) return false;
   const kinds = new Set(values.filter((value) => value !== null).map(classify));

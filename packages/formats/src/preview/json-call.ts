@@ -1,7 +1,9 @@
 // Guesses the call of `jsonLines()` or `json()` that reads a sample.
 import { replaceBigIntegers, type InputFormat } from '@lisping/core';
+import { hasEmbedded } from '../json/embedded.ts';
 import { MissingFields } from '../json/fields.ts';
-import { jsonLines, type JsonLinesOptions } from '../json/json-lines.ts';
+import { jsonLines } from '../json/json-lines.ts';
+import type { JsonLinesOptions } from '../json/record-reader.ts';
 import { findRoundedNumbers } from '../json/numerals.ts';
 import { HEAD_BYTES } from '../json/rows.ts';
 import { json } from '../json/json.ts';
@@ -15,21 +17,15 @@ import { guardUnread, type Candidate, type Sample } from './sample.ts';
 type CreateFormat = (options: JsonLinesOptions & Partial<SchemaOptions>) => InputFormat<unknown>;
 const FORMATS: Readonly<Record<'json' | 'jsonLines', CreateFormat>> = { json, jsonLines };
 
-export function guessJsonCall(sample: Sample, rowCount: number): Candidate {
+export function guessJsonCall(sample: Sample): Candidate {
   const { format, files } = parseJsonRecords(sample);
   const records = files.flat();
   const values = records.map(({ value }) => value);
   const properties = collectProperties(values.filter(isRow));
-  const show = (shown: readonly JsonRecord[]): unknown[] =>
-    shown.slice(0, rowCount).map(({ text }): unknown => JSON.parse(quoteBigIntegers(text)));
-  const [first = []] = files;
   const hasColumns = areMostlyObjects(values) && properties.byName.size > 0;
   // A record cannot be a map. It is read without a schema instead, unless that would change its numbers.
   if (!hasColumns || (areNamesData(properties) && !records.some(needsExactNumbers)))
-    return {
-      ...guessUntypedCall(format, records, sample),
-      rows: show(first).map((value) => ({ value })),
-    };
+    return guessUntypedCall(format, records, sample);
 
   const notes: string[] = [];
   const columns = new Map(guessFields(properties, { path: [], notes }));
@@ -41,15 +37,29 @@ export function guessJsonCall(sample: Sample, rowCount: number): Candidate {
     ...(optional.length > 0 && { optional }),
     ...guardUnread(sample),
   };
-  const rows = show(first.filter(({ value }) => isRow(value))).filter(isRow);
-  return { format, options, columns, rows, notes, reader: FORMATS[format]({ ...options, schema }) };
+  return {
+    format,
+    options,
+    columns,
+    notes: [...notes, ...noteJsonTexts(declared)],
+    reader: FORMATS[format]({ ...options, schema }),
+    show: (rows) => rows.filter(isRow),
+  };
+}
+
+function noteJsonTexts(columns: readonly Column[]): string[] {
+  const names = columns.filter(hasEmbedded).map(({ name }) => name);
+  if (names.length === 0) return [];
+  return [
+    `The 'json' values in ${names.join(', ')} are strings of JSON text. Writing with \`jsonLines({ schema })\` restores the values. Output without a schema keeps them as strings.`,
+  ];
 }
 
 function guessUntypedCall(
   format: keyof typeof FORMATS,
   records: readonly JsonRecord[],
   { textOptions }: Sample,
-): Omit<Candidate, 'rows'> {
+): Candidate {
   const notes = ['The call has no schema, since no objects with fixed names were found.'];
   const quotesIntegers = records.some(hasBigInteger);
   if (quotesIntegers) notes.push('`bigints` reads integers beyond 2^53 as strings.');
@@ -57,7 +67,14 @@ function guessUntypedCall(
   if (rounded !== undefined)
     notes.push(`It rounds numbers such as ${rounded} to the nearest double.`);
   const options = { ...textOptions, ...(quotesIntegers && ({ bigints: 'string' } as const)) };
-  return { format, options, columns: new Map(), notes, reader: FORMATS[format](options) };
+  return {
+    format,
+    options,
+    columns: new Map(),
+    notes,
+    reader: FORMATS[format](options),
+    show: (values) => values.map((value) => ({ value })),
+  };
 }
 
 /** Returns the paths that the start of a file lacks. The reader warns of them, unless they are `optional`. */

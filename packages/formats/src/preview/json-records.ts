@@ -4,7 +4,7 @@ import { findRoundedNumbers, parseExactly } from '../json/numerals.ts';
 import { jsonTexts } from '../json/json.ts';
 import { lines } from '../lines/lines.ts';
 import { isRow } from '../types/convert.ts';
-import { visitExcerpt } from './excerpt.ts';
+import { visitExcerpt, type Excerpt } from './excerpt.ts';
 import type { Sample } from './sample.ts';
 
 /** The start of an object or of an array, but not of a log's line such as `[2026-03-02] ready`. */
@@ -21,8 +21,9 @@ export interface JsonRecord {
 }
 
 interface Parsed {
-  /** The valid records of each excerpt. */
-  readonly files: readonly (readonly JsonRecord[])[];
+  readonly excerpt: Excerpt;
+  /** The valid records. */
+  readonly records: readonly JsonRecord[];
   readonly invalidCount: number;
 }
 
@@ -38,22 +39,44 @@ function parseLines(texts: readonly string[]): unknown[] {
   return texts.filter((text) => text.trim() !== '').map((text) => parseJson(text));
 }
 
-/** Prefers `jsonLines()`, whose files can be split, unless only `json()` reads all the records. */
-export function parseJsonRecords(
-  sample: Sample,
-): Parsed & { readonly format: 'json' | 'jsonLines' } {
-  const parseDocuments = () =>
-    ({ format: 'json', ...parseTexts(jsonTexts(sample.textOptions), sample) }) as const;
-  if (!hasRecordPerLine(parseLines(sample.firstLines))) return parseDocuments();
-  const byLine = { format: 'jsonLines', ...parseTexts(lines(sample.textOptions), sample) } as const;
-  if (byLine.invalidCount === 0) return byLine;
+/** Returns the valid records of each excerpt. It prefers `jsonLines()`, whose files can be split, unless a file needs `json()`. */
+export function parseJsonRecords({ excerpts, firstLines, textOptions }: Sample): {
+  readonly format: 'json' | 'jsonLines';
+  readonly files: readonly (readonly JsonRecord[])[];
+} {
+  const documents = jsonTexts(textOptions);
+  const firstValues = parseLines(firstLines);
+  if (hasRecordPerLine(firstValues)) {
+    const byLine = excerpts.map((excerpt) => parseTexts(lines(textOptions), excerpt));
+    const isExpected = Array.isArray(firstValues[0]) ? Array.isArray : isRow;
+    if (!byLine.some((file) => needsDocuments(file, documents, isExpected)))
+      return { format: 'jsonLines', files: byLine.map(({ records }) => records) };
+  }
+  return {
+    format: 'json',
+    files: excerpts.map((excerpt) => parseTexts(documents, excerpt).records),
+  };
+}
+
+/** Returns true if a file is valid for `json()`, and reading it by line would lose records or reject valid text. */
+function needsDocuments(
+  byLine: Parsed,
+  documents: InputFormat<string>,
+  isExpected: (value: unknown) => boolean,
+): boolean {
+  const countExpected = ({ records }: Parsed): number =>
+    records.filter(({ value }) => isExpected(value)).length;
+  const found = countExpected(byLine);
+  const hasMisfits = found < byLine.records.length + byLine.invalidCount;
+  if (found > 0 && !hasMisfits) return false;
   try {
-    const documents = parseDocuments();
+    const parsed = parseTexts(documents, byLine.excerpt);
+    const allFit = byLine.excerpt.isWhole && countExpected(parsed) === parsed.records.length;
     // A line that is cut short may open a document that never ends, and so hide the later lines.
-    const hasMore = documents.files.flat().length > byLine.files.flat().length;
-    return documents.invalidCount === 0 && hasMore ? documents : byLine;
+    const hasMore = countExpected(parsed) > found;
+    return parsed.invalidCount === 0 && (hasMore || (hasMisfits && allFit));
   } catch (error) {
-    if (isLispingError(error) && error.code === 'LISPING_E_RECORD') return byLine;
+    if (isLispingError(error) && error.code === 'LISPING_E_RECORD') return false;
     throw error;
   }
 }
@@ -65,20 +88,16 @@ function hasRecordPerLine(values: readonly unknown[]): boolean {
   return isRow(first) || areMostlyObjects(values);
 }
 
-function parseTexts(format: InputFormat<string>, { excerpts }: Sample): Parsed {
+function parseTexts(format: InputFormat<string>, excerpt: Excerpt): Parsed {
   let invalidCount = 0;
-  const files = excerpts.map((excerpt) => {
-    const records: JsonRecord[] = [];
-    const rejected = visitExcerpt(format, excerpt, (text, offset) => {
-      if (text.trim() === '') return;
-      const value = parseRecord(text, offset);
-      if (value === undefined) invalidCount++;
-      else records.push({ text, offset, value });
-    });
-    invalidCount += rejected.length;
-    return records;
+  const records: JsonRecord[] = [];
+  const rejected = visitExcerpt(format, excerpt, (text, offset) => {
+    if (text.trim() === '') return;
+    const value = parseRecord(text, offset);
+    if (value === undefined) invalidCount++;
+    else records.push({ text, offset, value });
   });
-  return { files, invalidCount };
+  return { excerpt, records, invalidCount: invalidCount + rejected.length };
 }
 
 /** Returns undefined for invalid JSON. */

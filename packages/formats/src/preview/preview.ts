@@ -18,7 +18,11 @@ export type { Preview } from './content.ts';
 const SAMPLE_ROWS = 1000;
 /** The text to read of all files together, after decompression. More is read only for the rows to show. */
 const BUDGET_BYTES = 4 * 1024 * 1024;
-const OTHER_FILES_MAX = 7;
+/** The files after the first are read in rounds of concurrent requests. */
+const FILES_PER_ROUND = 7;
+const OTHER_FILES_MAX = 9 * FILES_PER_ROUND;
+/** A round needs this much of the budget. */
+const ROUND_BYTES_MIN = 64 * 1024;
 /** How many files without text are passed over in search of one to show. */
 const BLANK_FILES_MAX = 100;
 /** A file with more text than this is not taken for blank. */
@@ -63,7 +67,7 @@ async function readTextContent(
   others: readonly Source[],
   { count, read, warn }: { count: number; read: Read; warn: FormatContext['warn'] },
 ): Promise<Content> {
-  const later = await readExcerpts(spreadEvenly(others, OTHER_FILES_MAX), BUDGET_BYTES / 2);
+  const later = await readExcerpts(others, BUDGET_BYTES / 2);
   let limit = later.reduce((left, { bytes }) => left - bytes.length, BUDGET_BYTES);
   let rowCount = 0;
   for (;;) {
@@ -80,13 +84,31 @@ async function readTextContent(
   }
 }
 
-function readExcerpts(sources: readonly Source[], budget: number): Promise<Excerpt[]> {
-  const share = Math.floor(budget / sources.length);
-  return Promise.all(sources.map(({ file, run }) => run(readExcerpt(file, share))));
+/** Reads the starts of files while the budget lasts. Large files use it up in the first round. */
+async function readExcerpts(sources: readonly Source[], budget: number): Promise<Excerpt[]> {
+  const excerpts = new Map<Source, Excerpt>();
+  let unread = spreadEvenly(sources, OTHER_FILES_MAX);
+  let left = budget;
+  while (unread.length > 0 && left >= ROUND_BYTES_MIN) {
+    const round = spreadEvenly(unread, FILES_PER_ROUND);
+    const share = Math.floor(left / round.length);
+    const results = await Promise.all(
+      round.map(async (source) => ({
+        source,
+        excerpt: await source.run(readExcerpt(source.file, share)),
+      })),
+    );
+    for (const { source, excerpt } of results) {
+      excerpts.set(source, excerpt);
+      left -= excerpt.bytes.length;
+    }
+    unread = unread.filter((source) => !excerpts.has(source));
+  }
+  return sources.flatMap((source) => excerpts.get(source) ?? []);
 }
 
 /** Chooses up to `count` items at equal distances, including the last. */
 function spreadEvenly<T>(items: readonly T[], count: number): T[] {
-  const step = Math.ceil(items.length / count);
-  return items.filter((_, at) => (items.length - 1 - at) % step === 0);
+  const countChosen = (end: number): number => Math.floor((end * count) / items.length);
+  return items.filter((_, at) => countChosen(at + 1) > countChosen(at));
 }

@@ -26,7 +26,9 @@ export interface Sample {
 }
 
 /** A call that has yet to be tested. */
-export interface Candidate extends Content {
+export interface Candidate extends Omit<Content, 'rows'> {
+  /** Returns the rows to show, given the first records that `reader` accepts. */
+  readonly show: (records: readonly unknown[]) => Content['rows'];
   /** The format that the call creates. */
   readonly reader: InputFormat<unknown>;
 }

@@ -31,17 +31,17 @@ export function guessTextContent(sample: Sample, count: number, warn: Warn): Con
 function tryFormats(sample: Sample, count: number, warn: Warn): Verdict {
   if (sample.firstLines.every((line) => line.trim() === '')) return { problem: 'It has no rows.' };
   if (looksLikeJson(sample.firstLines))
-    return tryCall(() => guessJsonCall(sample, count + 1), sample, warn);
+    return tryCall(() => guessJsonCall(sample), sample, count + 1, warn);
   const limited = limitLines(sample);
-  const verdict = tryCall(() => guessCsvCall(limited, count + 1), limited, warn);
+  const verdict = tryCall(() => guessCsvCall(limited, count + 1), limited, count + 1, warn);
   return 'content' in verdict ? verdict : { problem: `${verdict.problem} ${DIRTY_CSV_HINT}` };
 }
 
-function tryCall(guess: () => Candidate, sample: Sample, warn: Warn): Verdict {
+function tryCall(guess: () => Candidate, sample: Sample, rowCount: number, warn: Warn): Verdict {
   // Hold the warnings back, since they do not apply if the file turns out to have another format.
   const warnings: Parameters<Warn>[] = [];
   try {
-    const verdict = checkCall(guess(), sample, (...warning) => warnings.push(warning));
+    const verdict = checkCall(guess(), sample, rowCount, (...warning) => warnings.push(warning));
     if ('content' in verdict) for (const warning of warnings) warn(...warning);
     return verdict;
   } catch (error) {
@@ -50,11 +50,25 @@ function tryCall(guess: () => Candidate, sample: Sample, warn: Warn): Verdict {
   }
 }
 
-function checkCall({ reader, ...guessed }: Candidate, sample: Sample, warn: Warn): Verdict {
+function checkCall(
+  { reader, show, ...guessed }: Candidate,
+  sample: Sample,
+  rowCount: number,
+  warn: Warn,
+): Verdict {
   const { excerpts, isComplete, fileCount } = sample;
+  const shown: unknown[] = [];
   let accepted = 0;
-  const rejected = excerpts.flatMap((excerpt) =>
-    visitExcerpt(reader, excerpt, () => accepted++, warn),
+  const rejected = excerpts.flatMap((excerpt, at) =>
+    visitExcerpt(
+      reader,
+      excerpt,
+      (record) => {
+        accepted++;
+        if (at === 0 && shown.length < rowCount) shown.push(record);
+      },
+      warn,
+    ),
   );
   const records = accepted + rejected.length;
   const bytes = excerpts.reduce((sum, excerpt) => sum + excerpt.bytes.length, 0);
@@ -64,7 +78,7 @@ function checkCall({ reader, ...guessed }: Candidate, sample: Sample, warn: Warn
     notes.push(
       "The rest may have other types or more fields. `unknown: 'fail'` stops a run at a field that the schema lacks. Remove it to read only some columns.",
     );
-  const content = { ...guessed, checked, notes };
+  const content = { ...guessed, rows: show(shown), checked, notes };
   const [first] = rejected;
   if (first === undefined) return { content };
 

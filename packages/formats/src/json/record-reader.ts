@@ -1,0 +1,217 @@
+// Turns the text of each JSON record into a value or a typed row. `json()` and `jsonLines()` share this reader and its
+// options, and differ in their `Framing`.
+import {
+  findInfinity,
+  mayHaveBigExponent,
+  mayHaveBigInteger,
+  replaceBigIntegers,
+  type FormatContext,
+  type OnRecord,
+} from '@lisping/core';
+import type { LineReader } from '../lines/line-format.ts';
+import {
+  createMalformedHandler,
+  malformedError,
+  type MalformedOption,
+  type MalformedRecord,
+  type OnMalformed,
+  skipsMalformed,
+} from '../malformed.ts';
+import { assertChoice, assertFormatOptions } from '../options.ts';
+import { columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
+import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts';
+import type { TextOptions } from '../text/encodings.ts';
+import { roundingError } from '../types/exact.ts';
+import { findRoundedNumbers } from './numerals.ts';
+import { createJsonRowReader, HEAD_BYTES } from './rows.ts';
+import { ShapeCache } from './shape.ts';
+import type { UnknownPolicy } from './unknown.ts';
+
+/** The hint for a run that replaces its input. The usual one, `bigints: 'string'`, would write numbers back as strings. */
+const EXACT_SCHEMA_HINT =
+  "Give the format a schema that declares its column as 'bigint' or as a decimal, such as 'decimal(38,18)'.";
+
+const JSON_OPTIONS: readonly string[] = [
+  'schema',
+  'optional',
+  'malformed',
+  'unknown',
+  'bigints',
+  'encoding',
+];
+
+/** The options of `jsonLines()` and `json()`. */
+export interface JsonLinesOptions extends TextOptions, MalformedOption, UnknownOption {
+  /**
+   * What to do with an integer beyond ±(2^53 - 1), which a number cannot hold exactly. `'string'`
+   * keeps its digits as a string; smaller integers remain numbers. [default: `'fail'`]
+   */
+  readonly bigints?: 'fail' | 'string';
+}
+
+/** What depends on how a format divides a file into records. */
+export interface Framing {
+  /** True if a reader always starts at the start of its file. */
+  readonly readsWholeFile: boolean;
+  /** Returns the line on which the current record starts, if the format counts lines. */
+  currentLine(): number | undefined;
+  /** Parses a record, and reports invalid JSON. Returns undefined if there is no value to emit. */
+  parse(text: string, offset: number, source: RecordSource): unknown;
+}
+
+/** One split, and where its records and errors go. */
+export interface RecordSource {
+  readonly input: string;
+  readonly emit: OnRecord<unknown>;
+  readonly context: FormatContext;
+  readonly onMalformed: OnMalformed;
+  /** True with `malformed: 'skip'`. */
+  readonly skips: boolean;
+  readonly framing: Framing;
+}
+
+interface RowType {
+  readonly kind: 'row';
+  readonly columns: readonly Column[];
+  readonly policy: UnknownPolicy;
+}
+
+export type RecordType = RowType | { readonly kind: 'untyped' };
+
+/** Creates the reader of one split. */
+export type OpenReader<R> = (
+  input: string,
+  emit: OnRecord<R>,
+  context: FormatContext,
+  framing: Framing,
+) => LineReader;
+
+/** Returns the type of the records. @throws `LISPING_E_FORMAT` for an unknown option or an invalid schema. */
+export function checkJsonOptions(
+  format: string,
+  options: JsonLinesOptions & Partial<SchemaOptions>,
+): RecordType {
+  assertFormatOptions(format, options, JSON_OPTIONS);
+  const columns = columnsOf(format, options);
+  const refuses = refusesUnknown(format, options);
+  if (columns === null) return { kind: 'untyped' };
+  return {
+    kind: 'row',
+    columns,
+    policy: refuses ? { kind: 'fail', schema: columns } : { kind: 'ignore' },
+  };
+}
+
+/** @throws `LISPING_E_FORMAT` if `malformed` or `bigints` is invalid. */
+export function prepareJsonReader(
+  format: string,
+  options: JsonLinesOptions,
+  type: RecordType,
+): OpenReader<unknown> {
+  const skips = skipsMalformed(format, options);
+  const { bigints = 'fail' } = options;
+  assertChoice(format, 'bigints', bigints, ['fail', 'string']);
+  return (input, emit, context, framing) => {
+    const onMalformed = withLine(createMalformedHandler(skips, context), framing);
+    const source = { input, emit, context, onMalformed, skips, framing };
+    return type.kind === 'row' ? readTyped(source, type) : readUntyped(source, bigints);
+  };
+}
+
+function withLine(handle: OnMalformed, framing: Framing): OnMalformed {
+  return (malformed) => handle({ ...malformed, line: framing.currentLine() });
+}
+
+function readTyped(source: RecordSource, { columns, policy }: RowType): LineReader {
+  const { input, emit, context, onMalformed, framing } = source;
+  const rows = createJsonRowReader(columns, input, context, onMalformed, policy);
+  const parseRow = (text: string, offset: number): unknown => {
+    const value = framing.parse(text, offset, source);
+    return value === undefined ? undefined : rows.read(value, text, offset);
+  };
+  // True within the first MiB of the file. A column that no line there has is reported as missing.
+  let isInHead = framing.readsWholeFile;
+  return {
+    line(text, offset) {
+      isInHead ||= offset === 0;
+      if (isInHead && offset >= HEAD_BYTES) {
+        isInHead = false;
+        rows.reportMissing(`The first MiB of ${input}`);
+      }
+      const row = rows.scan(text, offset) ?? parseRow(text, offset);
+      if (row !== undefined) emit(row, offset);
+    },
+    end() {
+      if (isInHead) rows.reportMissing(input);
+    },
+  };
+}
+
+function readUntyped(source: RecordSource, bigints: 'fail' | 'string'): LineReader {
+  const { input, emit, context, onMalformed, framing } = source;
+  // A number that cannot be read exactly is valid JSON, so `malformed: 'skip'` does not drop its line.
+  const onInexact = context.reject === undefined ? withLine(fail, framing) : onMalformed;
+  const shapes = new ShapeCache();
+  const accept = (value: unknown, text: string, offset: number): void => {
+    if (context.isRewrite === true) assertNoneRounded(input, text);
+    emit(value, offset);
+  };
+  return {
+    line(text, offset) {
+      let value = shapes.parse(text);
+      if (value !== undefined) return accept(value, text, offset);
+      value = framing.parse(text, offset, source);
+      if (value === undefined) return;
+      if (mayHaveBigInteger(text) || mayHaveBigExponent(text)) {
+        const integers: string[] = [];
+        const quoted = replaceBigIntegers(text, (literal) => {
+          integers.push(literal);
+          return `"${literal}"`;
+        });
+        const inexact = findInexact(bigints === 'fail' ? integers[0] : undefined, quoted);
+        if (inexact !== undefined) {
+          const hint = context.isRewrite === true ? EXACT_SCHEMA_HINT : inexact.hint;
+          return onInexact({ ...inexact, hint, record: { input, offset, text } });
+        }
+        if (quoted !== text) value = JSON.parse(quoted);
+      }
+      shapes.miss(text, value);
+      accept(value, text, offset);
+    },
+  };
+}
+
+/**
+ * Throws if parsing the line rounds a number, which a run that replaces the file would then write back changed. Plain
+ * integers are not checked here, because the option `bigints` covers them.
+ */
+function assertNoneRounded(file: string, line: string): void {
+  const rounded = findRoundedNumbers(line).find((numeral) => /[.e]/i.test(numeral));
+  if (rounded === undefined) return;
+  throw roundingError(file, rounded, EXACT_SCHEMA_HINT);
+}
+
+function fail(malformed: MalformedRecord): never {
+  throw malformedError(malformed);
+}
+
+/** Describes a big integer that may not become a string, or else a number in `text` that is too large. */
+function findInexact(
+  integer: string | undefined,
+  text: string,
+): Omit<MalformedRecord, 'record'> | undefined {
+  if (integer !== undefined) {
+    return {
+      problem: 'Inexact integer',
+      detail: `${integer} is too large for a number, which loses precision from 2^53 on`,
+      hint: "Set `bigints: 'string'` to read such integers as strings.",
+    };
+  }
+  const infinite = findInfinity(text);
+  if (infinite === undefined) return undefined;
+  return {
+    problem: 'Inexact number',
+    detail: `${infinite} is too large, and would become Infinity`,
+    hint: "Write it as a JSON string, or declare its column as 'json' in a schema.",
+  };
+}
