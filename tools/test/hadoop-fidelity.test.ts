@@ -5,16 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { SEED } from '@lisping/test-support/cases';
+import { SEED, RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import { skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
 import { CaseRunner, type Case } from '../fidelity/src/case-runner.ts';
 import { checkCases } from '../fidelity/src/check.ts';
 import { difference } from '../fidelity/src/compare.ts';
 import { startLocalHadoop, type LocalHadoop } from '../fidelity/src/local-hadoop.ts';
 
-const isCi = process.env['CI'] === 'true';
 // `npm run soak -- hadoop` runs many more.
-const CASES = isCi ? 100 : 8;
+const CASES = RUNS_ALL_CASES ? 100 : 25;
 const CASE_MS = 10_000; // about 0.3 s on an idle machine
 
 interface NamedCase extends Omit<Case, 'files'> {

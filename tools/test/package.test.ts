@@ -6,6 +6,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import { lispingJson, partsIn, REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
 
 const TEMPLATES = join(ROOT, 'packages/cli/templates');
@@ -81,7 +82,9 @@ describe('the tarball', () => {
 
   test('passes the smoke test', () => {
     cpSync(join(ROOT, 'tools/smoke'), join(home, 'smoke'), { recursive: true });
-    expect(run(home, 'node', 'smoke/run.mjs')).toMatch(/^\d+ passed, 0 failed$/m);
+    // tutorial.test.ts also follows the tutorial with an installed tarball.
+    const steps = RUNS_ALL_CASES ? '' : '^(?!tutorial:)';
+    expect(run(home, 'node', 'smoke/run.mjs', steps)).toMatch(/^\d+ passed, 0 failed$/m);
   });
 
   test('runs the lock service example', () => {

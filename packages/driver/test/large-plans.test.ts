@@ -21,6 +21,7 @@ import {
   type FileSystem,
 } from '@lisping/io';
 import { describe, expect, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 
 const MIB = 2 ** 20;
 const ORIGIN = 'hdfs://cluster';
@@ -148,11 +149,15 @@ describe.each([
     parts: { aggregate: 16, join: 98, sort: 49 },
   },
 ])('$title', ({ table, tasks, parts }) => {
-  test.each([
+  const programs = [
     ['aggregate', 1],
     ['join', 2],
     ['sort', 1],
-  ] as const)('%s', async (name, tables) => {
+  ] as const;
+  // Listing the small files takes most of the time, and is the same for each program.
+  const selected = RUNS_ALL_CASES || table === TERABYTE ? programs : programs.slice(0, 1);
+
+  test.each(selected)('%s', async (name, tables) => {
     const planned = await plan(PROGRAMS[name], table);
     expect(planned).toMatchObject({ tasks: tasks[name], parts: parts[name] });
     // The input is listed twice, to notice a commit in between (ADR 77).

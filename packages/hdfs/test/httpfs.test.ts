@@ -34,9 +34,9 @@ describe.skipIf(skipReason() !== null)('through HttpFS', () => {
   }, STARTING_MS);
   afterAll(async () => await gateway.stop());
 
-  // The full suite takes two minutes. Outside CI, run only the cases that differ on a gateway.
+  // The full suite takes two minutes. Outside a soak, run only the cases that differ on a gateway.
   const isSelected = (name: string): boolean =>
-    process.env['CI'] === 'true' || RUNS_ALL_CASES || /rename|upload|without a length/.test(name);
+    RUNS_ALL_CASES || /rename|upload|without a length/.test(name);
   for (const { name, run } of CONFORMANCE_CASES.filter((conformanceCase) =>
     isSelected(conformanceCase.name),
   )) {

@@ -218,6 +218,7 @@ class History {
 
 test.each(['Delta Lake', 'Iceberg'] as const)(
   '%s keeps its retained versions, and in the end nothing else',
+  { tags: 'long' },
   async (format) => {
     let checkpoints = 0;
     const property = fc.asyncProperty(

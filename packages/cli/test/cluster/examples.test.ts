@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createClient, createPrimary, createReplica, type Machine } from '@lisping/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import { createSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
 
@@ -68,7 +69,12 @@ async function runEverywhere(name: string, schedules: number, args: readonly str
   return local;
 }
 
-test.each(Object.entries(SETTINGS))('%s', async (name, { reduces, splitBytes, schedules }) => {
+// The trip planner's loop is slow on three hosts, and engines/conformance.test.ts has a shorter one.
+const SELECTED = Object.entries(SETTINGS).filter(
+  ([name]) => RUNS_ALL_CASES || name !== 'trip-planner',
+);
+
+test.each(SELECTED)('%s', async (name, { reduces, splitBytes, schedules }) => {
   const job = join(EXAMPLES, name);
   const { files } = await runEverywhere(name, schedules, [
     job,

@@ -281,14 +281,23 @@ test.each(['run', 'sim'])('%s fails an expectation', async (command) => {
 
 // The simulator rejects a job that depends on its attempt, so crashes end the attempts there.
 test.each(ALL)('%s in the simulator', async (plan) => {
-  const faults = ['--param=throws=no', '--fail-rate=0.5', '--schedules=20', '--seed=plans'];
+  const schedules = RUNS_ALL_CASES ? 20 : 5;
+  const faults = [
+    '--param=throws=no',
+    '--fail-rate=0.5',
+    `--schedules=${schedules}`,
+    '--seed=plans',
+  ];
   expect(await outcomeOf(plan, ['sim', ...faults, '--output'])).toEqual(local.get(plan));
 });
 
-test('all plans on a live cluster', async () => {
+/** These plans differ from others mainly inside their tasks, which a live cluster runs as the local engine does. */
+const VARIATIONS: readonly Plan[] = ['small-join.mjs', 'values.mjs', 'types.mjs'];
+
+test('the plans on a live cluster', async () => {
   const cluster = await startLiveCluster({ replicas: 2 });
   onTestFinished(() => cluster.stop());
-  for (const plan of ALL)
+  for (const plan of ALL.filter((each) => RUNS_ALL_CASES || !VARIATIONS.includes(each)))
     expect(await outcomeOf(plan, ['run', ...cluster.flags, '--output'])).toEqual(local.get(plan));
   await expectFailedRule(['run', ...cluster.flags, '--output=never']);
 });

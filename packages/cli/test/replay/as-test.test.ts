@@ -14,6 +14,7 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 
 const MODULES = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
@@ -117,6 +118,8 @@ const BUGS: Readonly<Record<string, Bug>> = {
   },
 };
 
+const SELECTED_BUGS = Object.entries(BUGS).filter(([, { isSlow }]) => RUNS_ALL_CASES || !isSlow);
+
 const FAULTS = [
   { at: 0, kind: 'task', target: '*', task: 'reduce-1', effect: 'throws', until: 900_000_000 },
 ];
@@ -134,7 +137,7 @@ test('the test for each kind of bug fails until the job is fixed', async () => {
   mkdirSync(sandbox.file('wrong'));
   const source = (job: string): string => `${HEAD}export default ${job};\n`;
   await Promise.all(
-    Object.entries(BUGS).map(async ([name, { wrong, command, isSlow, flags = [] }]) => {
+    SELECTED_BUGS.map(async ([name, { wrong, command, isSlow, flags = [] }]) => {
       const [job, file] = [`wrong/${name}.ts`, `wrong/test/${name}.test.ts`];
       writeFileSync(sandbox.file(job), source(isSlow ? SUM : wrong));
       const common = [job, '--input=in.txt', '--seed=s', ...flags];
@@ -150,14 +153,14 @@ test('the test for each kind of bug fails until the job is fixed', async () => {
   );
   // The same tests beside fixed jobs, so that one vitest process can run both.
   cpSync(sandbox.file('wrong'), sandbox.file('fixed'), { recursive: true });
-  for (const [name, { fixed = SUM }] of Object.entries(BUGS))
+  for (const [name, { fixed = SUM }] of SELECTED_BUGS)
     writeFileSync(sandbox.file(`fixed/${name}.ts`), source(fixed));
 
   const { output } = vitest('--no-isolate', '--reporter=json', '--outputFile=report.json');
   const report = JSON.parse(readFileSync(sandbox.file('report.json'), 'utf8')) as VitestReport;
   const resultsOf = (file: string): unknown =>
     report.testResults.find(({ name }) => name.endsWith(file))?.assertionResults;
-  for (const [name, { says }] of Object.entries(BUGS)) {
+  for (const [name, { says }] of SELECTED_BUGS) {
     const message = new RegExp(`\\(seed: 's'\\)[^]*(${says.source})[^]*?\\n +at `, says.flags);
     expect
       .soft(resultsOf(`wrong/test/${name}.test.ts`), `${name}: ${output}`)
@@ -205,35 +208,37 @@ function setCounterBug(broken: boolean): void {
   expect(node(sandbox.file('node_modules/lisping/bundle.mjs')).status).toBe(0);
 }
 
-test(
-  'the test for a bug in the protocol fails until the protocol is fixed',
-  {
-    timeout: 240_000,
-  },
-  () => {
-    sandbox = createSandbox({});
-    install();
-    setCounterBug(true);
-    const bin = sandbox.file('node_modules/lisping/bin/lisping.js');
-    const sizes = ['--replicas', '5', '--fail-rate', '0.5', '--schedules', '20', '--seed', 's'];
-    const sim = node(bin, 'sim', ...sizes, '--json');
-    const found: unknown = JSON.parse(sim.output);
-    expect(found).toMatchObject({
-      verdict: 'failed',
-      shrunk: {
-        faults: 1,
-        minimal: true,
-        without: ['passed'],
-        check: { name: 'counters-are-sums' },
-      },
-    });
-    const id = replayOf((found as { readonly shrunk: unknown }).shrunk);
-    expect(node(bin, 'replay', id, '--as-test', 'counters.test.ts').status).toBe(1);
+// This test copies every package, and bundles the executable twice.
+if (RUNS_ALL_CASES)
+  test(
+    'the test for a bug in the protocol fails until the protocol is fixed',
+    {
+      timeout: 240_000,
+    },
+    () => {
+      sandbox = createSandbox({});
+      install();
+      setCounterBug(true);
+      const bin = sandbox.file('node_modules/lisping/bin/lisping.js');
+      const sizes = ['--replicas', '5', '--fail-rate', '0.5', '--schedules', '20', '--seed', 's'];
+      const sim = node(bin, 'sim', ...sizes, '--json');
+      const found: unknown = JSON.parse(sim.output);
+      expect(found).toMatchObject({
+        verdict: 'failed',
+        shrunk: {
+          faults: 1,
+          minimal: true,
+          without: ['passed'],
+          check: { name: 'counters-are-sums' },
+        },
+      });
+      const id = replayOf((found as { readonly shrunk: unknown }).shrunk);
+      expect(node(bin, 'replay', id, '--as-test', 'counters.test.ts').status).toBe(1);
 
-    const onBroken = vitest('counters.test.ts');
-    expect(onBroken.status).toBe(1);
-    expect(onBroken.output).toContain('Counters differ from the sums over committed attempts');
-    setCounterBug(false);
-    expect(vitest('counters.test.ts').status).toBe(0);
-  },
-);
+      const onBroken = vitest('counters.test.ts');
+      expect(onBroken.status).toBe(1);
+      expect(onBroken.output).toContain('Counters differ from the sums over committed attempts');
+      setCounterBug(false);
+      expect(vitest('counters.test.ts').status).toBe(0);
+    },
+  );

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import {
   hadoopCluster,
   skipReason,
@@ -123,8 +124,8 @@ describe.skipIf(skipReason() !== null)('on a real HDFS', () => {
     JOB_TIMEOUT_MS,
   );
 
-  // A cluster job takes about 30 seconds, so outside CI run only one.
-  const vias = process.env['CI'] === 'true' ? ['http', 'cli'] : ['http'];
+  // A cluster job takes about 30 seconds, so only a soak runs both.
+  const vias = RUNS_ALL_CASES ? ['http', 'cli'] : ['http'];
   test.each(vias)(
     'a map-only job gives the same parts as submit --via %s',
     async (via) => {

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import {
   hadoopCluster,
   skipReason,
@@ -80,12 +81,14 @@ describe.skipIf(skipReason({ secure: true }) !== null)(
       sandbox.remove();
     });
 
-    test('a word count gives the bytes of a local run', async () => {
-      const result = await submit('count.ts', 'in', 'counts', '--fetch', 'counts');
-      expect(parseJson(result)).toMatchObject({ via: 'http', warnings: [] });
-      expect(sandbox.readDirectory('counts')).toEqual(sandbox.readDirectory('expected'));
-      await expectCanceledByYarn(2);
-    });
+    // The pipeline below starts with the same job.
+    if (RUNS_ALL_CASES)
+      test('a word count gives the bytes of a local run', async () => {
+        const result = await submit('count.ts', 'in', 'counts', '--fetch', 'counts');
+        expect(parseJson(result)).toMatchObject({ via: 'http', warnings: [] });
+        expect(sandbox.readDirectory('counts')).toEqual(sandbox.readDirectory('expected'));
+        await expectCanceledByYarn(2);
+      });
 
     test('a pipeline gives the bytes of a local run, with a token for each pass', async () => {
       const result = await submit('pipeline.ts', 'in/a', 'piped', '--fetch', 'piped');

@@ -7,6 +7,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { webHdfs, type Hdfs } from '@lisping/hdfs';
 import type * as Lisping from 'lisping';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import {
   hadoopCluster,
   skipReason,
@@ -85,18 +86,20 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
     expect(sandbox.readDirectory(fetched)).toEqual(sandbox.readDirectory(local));
   }
 
-  test(
-    'runs an example over HTTP, into a table that exists',
-    async () => {
-      const input = join(EXAMPLES, 'sessions/input');
-      for (const name of readdirSync(input)) {
-        await hdfs.create(`${root}/logs/${name}`, readFileSync(join(input, name)));
-      }
-      await hdfs.mkdirs(`${root}/sessions-out`, '777');
-      await expectSameResult('http', 'sessions', ['logs'], '--overwrite-partitions=written');
-    },
-    JOB_TIMEOUT_MS,
-  );
+  // The next test also commits into a table over HTTP.
+  if (RUNS_ALL_CASES)
+    test(
+      'runs an example over HTTP, into a table that exists',
+      async () => {
+        const input = join(EXAMPLES, 'sessions/input');
+        for (const name of readdirSync(input)) {
+          await hdfs.create(`${root}/logs/${name}`, readFileSync(join(input, name)));
+        }
+        await hdfs.mkdirs(`${root}/sessions-out`, '777');
+        await expectSameResult('http', 'sessions', ['logs'], '--overwrite-partitions=written');
+      },
+      JOB_TIMEOUT_MS,
+    );
 
   test(
     'merges into a named partition of a table that another program has written',

@@ -7,6 +7,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import {
   hadoopCluster,
   skipReason,
@@ -108,21 +109,23 @@ describe.skipIf(!isEnabled || skipReason() !== null)('through the hadoop command
     });
   });
 
-  test(
-    'Ctrl-C kills the job even before the command has printed the application ID',
-    { timeout: JOB_TIMEOUT_MS },
-    async () => {
-      await withFixture('early', async (fixture, submit) => {
-        const { process: child, result } = submit('slow.ts');
-        const application = await waitForApplication(fixture);
-        child.kill('SIGINT');
-        expect(await result).toMatchObject({ code: 130 });
-        expect(await applicationState(fixture, application)).toMatchObject({
-          finalStatus: 'KILLED',
+  // This test differs from the previous one only in the moment of the signal.
+  if (RUNS_ALL_CASES)
+    test(
+      'Ctrl-C kills the job even before the command has printed the application ID',
+      { timeout: JOB_TIMEOUT_MS },
+      async () => {
+        await withFixture('early', async (fixture, submit) => {
+          const { process: child, result } = submit('slow.ts');
+          const application = await waitForApplication(fixture);
+          child.kill('SIGINT');
+          expect(await result).toMatchObject({ code: 130 });
+          expect(await applicationState(fixture, application)).toMatchObject({
+            finalStatus: 'KILLED',
+          });
         });
-      });
-    },
-  );
+      },
+    );
 
   test(
     'losing the connection is not reported as a job failure',
@@ -163,20 +166,22 @@ describe.skipIf(!isEnabled || skipReason() !== null)('through the hadoop command
     },
   );
 
-  test(
-    'an external kill is not reported as a job failure',
-    { timeout: JOB_TIMEOUT_MS },
-    async () => {
-      await withFixture('killed', async (fixture, submit) => {
-        const { result } = submit('slow.ts');
-        await kill(fixture, await waitUntilRunning(fixture));
-        expect(await result).toMatchObject({ code: 4 });
-        expect(parseJson(await result)).toMatchObject({
-          error: { code: 'LISPING_E_YARN', message: expect.stringMatching(/was killed/) },
+  // failures.test.ts has the same case over HTTP.
+  if (RUNS_ALL_CASES)
+    test(
+      'an external kill is not reported as a job failure',
+      { timeout: JOB_TIMEOUT_MS },
+      async () => {
+        await withFixture('killed', async (fixture, submit) => {
+          const { result } = submit('slow.ts');
+          await kill(fixture, await waitUntilRunning(fixture));
+          expect(await result).toMatchObject({ code: 4 });
+          expect(parseJson(await result)).toMatchObject({
+            error: { code: 'LISPING_E_YARN', message: expect.stringMatching(/was killed/) },
+          });
         });
-      });
-    },
-  );
+      },
+    );
 
   interface Submit {
     (job: string, ...flags: readonly string[]): ReturnType<Sandbox['start']>;
