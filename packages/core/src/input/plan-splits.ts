@@ -3,7 +3,8 @@ import { compressionOf } from './compression.ts';
 import type { ByteRange } from './format.ts';
 import type { FilePlace } from './table-file.ts';
 
-const SLOP = 1.1; // Hadoop's SPLIT_SLOP: the last split may be 10% larger, to avoid a tiny one
+/** As in Hadoop, the last split may be 10% larger, to avoid a tiny one. */
+export const SPLIT_SLOP = 1.1;
 
 /** Hadoop's default block size, which is also used for file systems without blocks. */
 export const BLOCK_BYTES_DEFAULT: number = 128 * 1024 * 1024;
@@ -58,7 +59,7 @@ export function planSplits(
     const canSplit = ranges && compressionOf(path) === null;
     const step = splitBytes ?? blockSize;
     let start = 0;
-    while (canSplit && (size - start) / step > SLOP) {
+    while (canSplit && (size - start) / step > SPLIT_SLOP) {
       splits.push({ file, start, length: step });
       start += step;
     }

@@ -3,11 +3,12 @@
 //
 // For example, in `1,"a LF b" LF`, the first LF follows one quote and is data. The second follows two and ends the
 // record.
-import { HEADER_BYTES_MAX, type ByteRange, type RangeReader } from '@lisping/core';
+import { HEADER_BYTES_MAX, SPLIT_SLOP, type ByteRange, type RangeReader } from '@lisping/core';
 import { csvHeaderLength } from './header.ts';
 import type { CheckedCsvOptions } from './options.ts';
 
-const CHUNK_BYTES = 4 * 1024 * 1024;
+const SKIP_CHUNK_BYTES = 4 * 1024 * 1024;
+const SEARCH_CHUNK_BYTES = 4096;
 const LF = 0x0a;
 
 /** Whether every quote of a file opens or closes a field, unless the job fails. */
@@ -22,30 +23,60 @@ export function* scanSplits(
   size: number,
   splitBytes: number,
 ): RangeReader<ByteRange[]> {
-  const quote = options.quote === false ? -1 : options.quote.charCodeAt(0);
-  const starts = [0];
-  const hasMore = (): boolean => size - starts.at(-1)! > splitBytes * 1.1;
-  let at = hasMore()
-    ? (csvHeaderLength(options, yield { start: 0, length: HEADER_BYTES_MAX }) ?? size)
-    : size;
-  let quotes = 0; // only its parity is exact
-  while (at < size && hasMore()) {
-    const before = starts.at(-1)! + splitBytes - at;
-    const bytes = yield { start: at, length: before > 0 ? Math.min(before, CHUNK_BYTES) : 4096 };
-    let used = before > 0 ? bytes.length : 0;
-    if (before > 0 && quote >= 0) quotes += parityOf(bytes, quote);
-    while (used < bytes.length) {
-      const byte = bytes[used++];
-      if (byte === quote) quotes++;
-      if (byte !== LF || quotes % 2 === 1) continue;
-      if (at + used < size) starts.push(at + used);
-      break;
-    }
-    at += used;
+  const isLastSplit = (start: number): boolean => size - start <= splitBytes * SPLIT_SLOP;
+  if (isLastSplit(0)) return [{ start: 0, length: size }];
+
+  const head = yield { start: 0, length: HEADER_BYTES_MAX };
+  const scanner = new RecordScanner(options, csvHeaderLength(options, head) ?? size, size);
+  const starts: number[] = [];
+  let nextStart = 0;
+  while (nextStart < size) {
+    starts.push(nextStart);
+    if (isLastSplit(nextStart)) break;
+    yield* scanner.skipAhead(nextStart + splitBytes);
+    nextStart = yield* scanner.findRecordEnd();
   }
   // A split begins with the LF before its first record.
   const cuts = starts.map((start) => Math.max(0, start - 1));
   return cuts.map((start, index) => ({ start, length: (cuts[index + 1] ?? size) - start }));
+}
+
+/** Moves forward through a file from the start of a record, and tracks whether it is within a quoted field. */
+class RecordScanner {
+  readonly #quote: number | null;
+  readonly #fileSize: number;
+  #offset: number;
+  #isQuoted = false;
+
+  constructor({ quote }: CheckedCsvOptions, offset: number, fileSize: number) {
+    this.#quote = quote === false ? null : quote.charCodeAt(0);
+    this.#offset = offset;
+    this.#fileSize = fileSize;
+  }
+
+  /** Moves to an offset within the file, unless the scanner is already past it. */
+  *skipAhead(target: number): RangeReader<void> {
+    while (this.#offset < target) {
+      const length = Math.min(target - this.#offset, SKIP_CHUNK_BYTES);
+      const bytes = yield { start: this.#offset, length };
+      if (this.#quote !== null && parityOf(bytes, this.#quote) === 1)
+        this.#isQuoted = !this.#isQuoted;
+      this.#offset += bytes.length;
+    }
+  }
+
+  /** Moves past the next LF outside quotes, or else to the end of the file. Returns the new offset. */
+  *findRecordEnd(): RangeReader<number> {
+    while (this.#offset < this.#fileSize) {
+      const bytes = yield { start: this.#offset, length: SEARCH_CHUNK_BYTES };
+      for (const byte of bytes) {
+        this.#offset++;
+        if (byte === this.#quote) this.#isQuoted = !this.#isQuoted;
+        if (byte === LF && !this.#isQuoted) return this.#offset;
+      }
+    }
+    return this.#offset;
+  }
 }
 
 /** Returns 1 if a byte occurs an odd number of times, and 0 otherwise. */
