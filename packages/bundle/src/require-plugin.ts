@@ -22,7 +22,7 @@ require.resolve = (name) => (require(name), name);`.replaceAll(/\n */g, ' ');
  * For `require('./locale/' + name)`, esbuild bundles the directory, but finds a file only by its full
  * name. This passes the other names to the banner's `require`, and keeps all source positions.
  */
-export function reportGlobMisses(code: string): string {
+export function redirectGlobMisses(code: string): string {
   return code.replace(
     /throw new Error\("Module not found in bundle: " ?\+ ?(\w+)\)/,
     (statement, name: string) => `return require(${name})`.padEnd(statement.length),

@@ -43,7 +43,7 @@ export function convertBounds(
   const physical = bits === 32 ? Int32Array.from(ends, Number) : BigInt64Array.from(ends);
   const values = vectorValues(element, type, physical);
   if (values === null) return null;
-  const [min, max] = Array.from(values, (end) => type.frozen?.thaw(end as never) ?? end); // a vector holds frozen values
+  const [min, max] = Array.from(values, (end) => type.pageForm?.fromPage(end as never) ?? end); // a vector holds the page form
   return { min, max, mayBeNull };
 }
 

@@ -49,7 +49,7 @@ export class RowSelector {
       const at = columns.findIndex(({ declared }) => declared?.field.name === test.column);
       const { type, isNullable = false } = columns[at]?.declared?.field ?? {};
       if (type?.kind !== 'scalar') return [];
-      return [new ColumnFilter(test, { at, isNullable, thaw: type.frozen?.thaw })];
+      return [new ColumnFilter(test, { at, isNullable, fromPage: type.pageForm?.fromPage })];
     });
   }
 
@@ -97,7 +97,7 @@ interface TestedColumn {
   /** The position among the columns that are read. */
   readonly at: number;
   readonly isNullable: boolean;
-  readonly thaw: ((frozen: never) => unknown) | undefined;
+  readonly fromPage: ((held: never) => unknown) | undefined;
 }
 
 /** One test, with its credit and its verdicts on the current dictionary or page. */
@@ -152,12 +152,12 @@ class ColumnFilter {
   }
 
   #judgeValue(values: ArrayLike<unknown>, index: number): number {
-    const { isNullable, thaw } = this.column;
+    const { isNullable, fromPage } = this.column;
     // A null that the schema forbids must be reported.
     if (index < 0 && !isNullable) return KEEP;
     const stored = index < 0 ? null : values[index];
     const verdict = this.#judge(
-      stored === null || thaw === undefined ? stored : thaw(stored as never),
+      stored === null || fromPage === undefined ? stored : fromPage(stored as never),
     );
     this.#credit -= verdict === 'unknown' ? COST.perException : COST.perCall;
     return verdict === 'rejects' ? DROP : KEEP;

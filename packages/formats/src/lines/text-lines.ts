@@ -20,53 +20,59 @@ export function createTextLines(
   return createLineSplitter(split.start, end, (block) => emitLines(block, split, onLine, context));
 }
 
+/**
+ * Emits the lines of a block, and returns false once a line starts beyond the split. A position named `…Char` is in the
+ * decoded text, `…Byte` in the block's bytes, and `…Offset` in the file.
+ */
 function emitLines(
   block: LineBlock,
   split: OpenSplit,
   onLine: OnLine,
   context: FormatContext,
 ): boolean {
-  const { bytes, from, to, base } = block;
-  const end = split.start + split.length;
-  const text = context.decode(bytes, from, to);
-  const isOneBytePerUnit = text.length === to - from;
+  const { bytes } = block;
+  const splitEndOffset = split.start + split.length;
+  const text = context.decode(bytes, block.from, block.to);
+  const isOneBytePerChar = text.length === block.to - block.from;
   const hasReplacement = text.includes(REPLACEMENT);
-  let nextLf = find(text, '\n', 0);
-  let nextCr = find(text, '\r', 0);
-  let byteAt = from;
-  let offset = block.firstOffset;
-  for (let at = 0; at < text.length;) {
-    if (offset > end) return false;
-    const stop = Math.min(nextLf, nextCr, text.length);
-    const isCrLf = nextLf === nextCr + 1 && stop === nextCr;
-    const next = stop === text.length ? stop : stop + (isCrLf ? 2 : 1);
-    const line = text.slice(at, stop);
-    const byteStop = isOneBytePerUnit ? byteAt + stop - at : byteEnd(block, byteAt, text[stop]);
+  let lfChar = findChar(text, '\n', 0);
+  let crChar = findChar(text, '\r', 0);
+  let startByte = block.from;
+  let fileOffset = block.firstOffset;
+  for (let startChar = 0; startChar < text.length;) {
+    if (fileOffset > splitEndOffset) return false;
+    const endChar = Math.min(lfChar, crChar, text.length);
+    const isCrLf = lfChar === crChar + 1 && endChar === crChar;
+    const nextStartChar = endChar === text.length ? endChar : endChar + (isCrLf ? 2 : 1);
+    const line = text.slice(startChar, endChar);
+    const endByte = isOneBytePerChar
+      ? startByte + endChar - startChar
+      : findEndByte(block, startByte, text[endChar]);
     if (
       hasReplacement &&
       line.includes(REPLACEMENT) &&
-      isInvalid(context, bytes, byteAt, byteStop)
+      isInvalid(context, bytes, startByte, endByte)
     ) {
-      reportInvalidText(context, 'lines', split.file, offset);
+      reportInvalidText(context, 'lines', split.file, fileOffset);
     }
-    onLine(line, offset);
-    if (nextLf < next) nextLf = find(text, '\n', next);
-    if (nextCr < next) nextCr = find(text, '\r', next);
-    byteAt = byteStop + next - stop;
-    at = next;
-    offset = base + byteAt;
+    onLine(line, fileOffset);
+    if (lfChar < nextStartChar) lfChar = findChar(text, '\n', nextStartChar);
+    if (crChar < nextStartChar) crChar = findChar(text, '\r', nextStartChar);
+    startByte = endByte + nextStartChar - endChar;
+    startChar = nextStartChar;
+    fileOffset = block.base + startByte;
   }
   return true;
 }
 
 /** Returns the position of `char`, or else one that is not adjacent to any position in the text. */
-function find(text: string, char: string, from: number): number {
+function findChar(text: string, char: string, from: number): number {
   const at = text.indexOf(char, from);
   return at < 0 ? text.length + 1 : at;
 }
 
 /** Returns the byte position of the line's terminator, or the end of the block if it has none. */
-function byteEnd(block: LineBlock, from: number, terminator: string | undefined): number {
+function findEndByte(block: LineBlock, from: number, terminator: string | undefined): number {
   if (terminator === undefined) return block.to;
   return block.bytes.indexOf(terminator.charCodeAt(0), from);
 }

@@ -166,7 +166,10 @@ function openEntries(part: Part | AbsentPart, source: StripeSource): NextPage<En
 
 function toEntries({ vector, storedValueAt: stored }: ScalarRows, part: Part): Entries {
   if (vector === null || !fitsSchema(part, vector.hasNulls)) return { stored, typed: null };
-  return { stored, typed: lookUp(vector.indexes, vector.values, wantedType(part)?.frozen?.thaw) };
+  return {
+    stored,
+    typed: lookUp(vector.indexes, vector.values, wantedType(part)?.pageForm?.fromPage),
+  };
 }
 
 function fitsSchema({ field }: Part, hasNulls: boolean): boolean {

@@ -94,7 +94,7 @@ export function typedConstantsBelow(
 
 /**
  * Converts the minimum and maximum that a lake table records for a file's columns from text to values. It leaves out a
- * range whose type is not ordered, or whose ends do not fit that type.
+ * range whose type allows no skipping, or whose ends do not fit that type.
  */
 export function typedRangesBelow(
   columns: readonly Field[],
@@ -103,7 +103,7 @@ export function typedRangesBelow(
   const typed = new Map<string, ColumnRange<unknown>>();
   for (const [name, range] of ranges ?? []) {
     const column = columns.find((each) => each.name === name);
-    if (column === undefined || !isScalar(column) || !column.type.isOrdered) continue;
+    if (column === undefined || !isScalar(column) || !column.type.canSkipByRange) continue;
     const min = parsePartitionValue(column, range.min);
     const max = parsePartitionValue(column, range.max);
     if (min === undefined || max === undefined) continue;

@@ -48,7 +48,7 @@ function fitScalar(part: ScalarPart, type: ScalarType): Part | null {
     converted.set(page.values, values);
     pages.push({ values, indexes: page.indexes });
   }
-  return { ...part, pages, convert: type.frozen?.thaw };
+  return { ...part, pages, convert: type.pageForm?.fromPage };
 }
 
 /** Fits the item of a list or a map. */
