@@ -1,5 +1,6 @@
 // The exports of @lisping/dataset.
-export { desc, fromRows, outputs, read, tryRead } from './api/dataset.ts';
+export { desc, outputs } from './api/dataset.ts';
+export { fromRows, read, tryRead } from './api/sources.ts';
 export { sideFile, type SideFile } from './api/side-file.ts';
 export type { Aggregator, Aggregators } from './api/aggregate-types.ts';
 export type { RejectedRecord, RejectedRow } from './logical/rejected.ts';
