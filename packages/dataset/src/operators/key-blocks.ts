@@ -27,11 +27,12 @@ import type { Aggregation } from '../logical/expressions.ts';
 import type { Totals } from './aggregate.ts';
 import { createAggregate } from './aggregators.ts';
 import { asWriter, SEPARATOR_BYTE, textOf } from './encoding.ts';
-import { addingToTable, createTotalsFold, packingOf, type TotalsFold } from './folds.ts';
+import { addingToTable } from './folds.ts';
 import type { Grouping } from './grouping.ts';
 import { canonicalScalar } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
 import type { Emit, MapSide, Shuffle } from './task.ts';
+import { createTotalsFold, packingOf, type TotalsFold } from './totals.ts';
 
 type Wire = ReturnType<typeof wireOf>;
 
@@ -101,7 +102,7 @@ export function aggregateInBlocks(
     foldsEncodedValues: true,
     openReduce(push, { report }) {
       const finish = (key: string | number, totals: Totals): void => {
-        const values = valuesOf(key, fold.formOf(totals) ?? '');
+        const values = valuesOf(key, fold.formOf(totals));
         for (const result of fold.resultsOf(totals)) values.push(result);
         operator.pass(toRow(values), push);
       };
