@@ -11,7 +11,7 @@
 //
 // Terms:
 // - Side: one of the two datasets. Above, `sales` is the side `left`, and `shops` is the side `other`.
-// - Broadcast table: the hash table that each map task builds from one side. "Table" has no other meaning in this file.
+// - Broadcast table: the hash table that each map task builds from one side. "Table" has no other meaning here.
 // - Trial: the extra pass that tries to store one side. Each map task stops at a quota. The driver abandons the trial
 //   if the side exceeds the limit, and may then try the opposite side.
 // - Quick trial: a trial whose tasks also stop early, if their first rows predict that the side will exceed the limit.
@@ -25,7 +25,6 @@
 //   the splits or on counters: it writes the whole side if its table fits, and otherwise nothing.
 import {
   BLOCK_BYTES_DEFAULT,
-  oppositeOf,
   type FixedLimit,
   type InputOutline,
   type JoinSide,
@@ -33,11 +32,13 @@ import {
 } from '@lisping/core';
 import { TABLE_SHARE } from '../../engine.ts';
 import { inputFilesOf } from '../../inputs/inputs.ts';
-import type { PassCursor, Stored } from '../../running/pass-cursor.ts';
+import type { PassCursor } from '../../running/pass-cursor.ts';
 import { filesOf, type PlanRequest } from '../plan.ts';
 import { bytesOf } from '../splits.ts';
-import { describeSide, SMALL_BYTES, smallerFirst, type Join, type Side } from './sides.ts';
-import { RunEnded, Trials, type Abandoned, type RunAuxiliary, type TrialLimits } from './trials.ts';
+import { canBroadcast, rankCandidates, type Candidate, type Fit } from './candidates.ts';
+import { HostLimitSearch } from './host-limit-search.ts';
+import { describeSide, smallerFirst, type Join, type Side } from './sides.ts';
+import { RunEnded, Trials, type RunAuxiliary } from './trials.ts';
 
 /** The strategy with which a join has run. A join in a loop has one summary for each round. */
 export interface JoinSummary {
@@ -58,57 +59,12 @@ export interface Choice {
 }
 
 const MIB = 1024 * 1024;
-/** A side whose input exceeds this many times the host limit gets no trial, unless one of its steps may drop rows. */
-const HOPELESS_RATIO = 8;
-/** The share of the limit that a quick trial collects before its tasks predict the size of the whole side. */
-const QUICK_SHARE = 1 / 64;
-/** Shuffling a byte of input takes about as long as building this many bytes of a broadcast table. */
-const SHUFFLE_COST = 8;
-/** Shuffling a side takes about as long as building its broadcast table in this many tasks. */
-const FREE_BUILDS = 4;
-/** About the least memory that a row takes in a broadcast table. In a Bloom filter, a row takes about 4 bytes. */
-const ROW_BYTES_MIN = 128;
-/**
- * A Bloom filter is about 32 times smaller than a broadcast table, so a side of up to 32 times the host limit can still
- * supply one.
- */
-const FILTER_RATIO = ROW_BYTES_MIN / 4;
-/**
- * The largest side that may supply a Bloom filter, measured as a broadcast table. A filter has at most 16 MiB, so with
- * more keys it would have too many false positives.
- */
-const FILTER_LIMIT_MAX = 4096 * MIB;
-/**
- * Storing a side for a Bloom filter costs a pass, which pays only if there is enough to filter. Unless the side's own
- * steps may drop rows, the opposite side's input must be at least this many times as large.
- */
-const FILTERED_RATIO_MIN = 2;
-/** A loop repeats an abandoned trial only once the side's input has shrunk to this fraction of its size then. */
-const RETRY_SHARE = 1 / 2;
 /** The most parts that a broadcast sends to the tasks, each as a side file. A side with more parts is merged first. */
 const SIDE_FILES_MAX = 32;
 /** The fixed limit. The joins of a chain such as `a.join(b).join(c)` share it equally. */
 const FIXED_TABLE_BYTES = 64 * MIB;
 /** A side with more input than this gets no exact trial, since each of its many tasks might collect the whole limit. */
 const EXACT_TRIAL_BYTES_MAX = 512 * MIB;
-
-/** A side that may be broadcast or supply a Bloom filter. Both limits apply to its size as a broadcast table. */
-interface Candidate extends Side {
-  /** The host limit, up to which the side may be broadcast. */
-  readonly tableLimit: number;
-  /** The size up to which the side may supply a filter, or 0 if a filter is impossible or not worth its cost. */
-  readonly filterLimit: number;
-}
-
-/**
- * A stored side, and whether a task has room for its broadcast table or only for its Bloom filter. If the table fits
- * but the kind of join does not allow broadcasting this side, the side supplies a filter.
- */
-interface Fit {
-  readonly side: JoinSide;
-  readonly rows: Stored;
-  readonly fits: 'table' | 'filter';
-}
 
 export interface ChooserOptions {
   /** Without the optimizer, every join is a plain shuffle. */
@@ -127,12 +83,9 @@ export class JoinChooser {
   readonly #request: PlanRequest;
   readonly #options: ChooserOptions;
   readonly #trials: Trials;
-  /** False once a trial has returned missing or partial counters. Only an exact trial can succeed after that. */
-  #hasCounters = true;
+  readonly #hostSearch: HostLimitSearch;
   /** The size in memory of the latest table or filter of each join, by the index of its pass. */
   readonly #builtBytes = new Map<number, number>();
-  /** The input size of each side that was too large, so that a loop does not repeat the trial in every round. */
-  readonly #abandoned = new Map<string, number>();
   /** The joins whose table fits the fixed limit, and is therefore broadcast on every host. */
   readonly #fixedJoins = new Set<number>();
   /**
@@ -146,6 +99,7 @@ export class JoinChooser {
     this.#request = request;
     this.#options = options;
     this.#trials = new Trials(cursor, options.run);
+    this.#hostSearch = new HostLimitSearch(cursor, this.#trials, options.hasCheapPasses);
   }
 
   /**
@@ -229,91 +183,12 @@ export class JoinChooser {
   async #findFit(join: Join): Promise<Fit | null> {
     if (!this.#options.isOptimized) return null;
     const candidates = this.#candidatesOf(join);
-    if (join.fixed === null) return await this.#fitHostLimit(join, candidates);
+    if (join.fixed === null) return await this.#hostSearch.findTableOrFilter(join, candidates);
     const fit = await this.#fitFixedLimit(join, join.fixed, candidates);
-    const source = this.#filterSourceAmong(candidates);
-    if (fit !== null || source === undefined) return fit;
+    if (fit !== null) return fit;
     // No side can be broadcast, so try a Bloom filter. It drops only rows without a match, so the output is the same
     // whether or not a host uses one. A broadcast could change the output, so use a filter even if the table fits here.
-    const stored = await this.#storeForFilter(join, source);
-    return stored && { ...stored, fits: 'filter' };
-  }
-
-  /** Looks for a side whose table fits the host limit, or else for one whose filter does. */
-  async #fitHostLimit(join: Join, candidates: readonly Candidate[]): Promise<Fit | null> {
-    const doubtful: Candidate[] = [];
-    for (const side of candidates.filter((each) => this.#mayFitTable(each))) {
-      const outcome = await this.#tryQuickly(join, side);
-      if (isStored(outcome)) return { side: side.name, rows: outcome, fits: 'table' };
-      if (outcome === 'doubtful') doubtful.push(side);
-    }
-    const fit = await this.#fitAfterQuickTrials(join, candidates, doubtful);
-    if (fit?.fits !== 'table')
-      for (const side of doubtful) this.#abandoned.set(this.#keyOf(side, 'table'), side.bytes);
-    return fit;
-  }
-
-  /** Gives each `doubtful` side a full trial, and stores one side for a filter in case no table fits. */
-  async #fitAfterQuickTrials(
-    join: Join,
-    candidates: readonly Candidate[],
-    doubtful: readonly Candidate[],
-  ): Promise<Fit | null> {
-    const source = this.#filterSourceAmong(candidates);
-    let filter: Fit | null = null;
-    for (const side of candidates) {
-      if (side === source) {
-        // This trial stores the whole side, so it also shows whether its table fits.
-        filter = await this.#storeForFilter(join, side);
-        if (filter?.fits === 'table') return filter;
-        continue;
-      }
-      // Once one side supplies a filter, a trial of the opposite side pays only if that side can be broadcast.
-      const mayGain = filter === null || canBroadcast(join, side.name);
-      if (!mayGain || !doubtful.includes(side)) continue;
-      const outcome = await this.#measure(join, side, 'table', { bytes: side.tableLimit });
-      if (isStored(outcome)) return { side: side.name, rows: outcome, fits: 'table' };
-    }
-    return filter;
-  }
-
-  /** Returns the stored rows of a side if an earlier pass or a quick trial shows that its broadcast table fits. */
-  async #tryQuickly(join: Join, side: Candidate): Promise<Stored | Abandoned> {
-    if (side.stored?.tableBytes !== undefined) return side.stored;
-    if (!this.#options.hasCheapPasses) return 'doubtful';
-    const bytes = side.tableLimit;
-    // Stopping early saves little on a small side, so collect at least `SMALL_BYTES`, or half the limit if that is
-    // less.
-    const judgedAfterBytes = Math.max(bytes * QUICK_SHARE, Math.min(bytes / 2, SMALL_BYTES));
-    return await this.#measure(join, side, 'table', { bytes, judgedAfterBytes });
-  }
-
-  /** Stores the rows of a side, unless they are too many even for a filter. The shuffle then reads those rows. */
-  async #storeForFilter(join: Join, side: Candidate): Promise<Fit | null> {
-    const { name, stored, tableLimit, filterLimit } = side;
-    const judgedAfterBytes = this.#options.hasCheapPasses ? tableLimit : undefined;
-    const rows =
-      stored ??
-      (await this.#measure(join, side, 'filter', { bytes: filterLimit, judgedAfterBytes }));
-    if (!isStored(rows)) return null;
-    // Register the rows, so that the cursor deletes them if the other side is broadcast after all.
-    this.#cursor.store(join.trial.index, rows);
-    const fitsTable = (rows.tableBytes ?? Infinity) <= tableLimit;
-    return { side: name, rows, fits: fitsTable ? 'table' : 'filter' };
-  }
-
-  /** Runs a trial of a side, and remembers a failure so that the trial is not repeated in vain. */
-  async #measure(
-    join: Join,
-    side: Side,
-    goal: Fit['fits'],
-    limits: TrialLimits,
-  ): Promise<Stored | Abandoned> {
-    if (!this.#hasCounters) return 'unmeasured';
-    const outcome = await this.#trials.measure(join.trial, side, limits);
-    if (outcome === 'unmeasured') this.#hasCounters = false;
-    if (outcome === 'too large') this.#abandoned.set(this.#keyOf(side, goal), side.bytes);
-    return outcome;
+    return await this.#hostSearch.findFilter(join, candidates);
   }
 
   /**
@@ -375,29 +250,8 @@ export class JoinChooser {
     const describe = (name: JoinSide): Side =>
       describeSide(join, name, this.#cursor, this.#request);
     const sides = { left: describe('left'), other: describe('other') };
-    return smallerFirst(join, (name) => sides[name].bytes).map((name) => {
-      const side = sides[name];
-      const opposite = sides[oppositeOf(name)];
-      const tableLimit = this.#hostLimitFor(opposite);
-      const isWorthStoring =
-        opposite.bytes >= side.bytes * (side.mayDropRows ? 1 : FILTERED_RATIO_MIN);
-      const canFilter = isWorthStoring && join.filteringSides.includes(name);
-      const filterLimit = canFilter ? Math.min(tableLimit * FILTER_RATIO, FILTER_LIMIT_MAX) : 0;
-      return { ...side, tableLimit, filterLimit };
-    });
-  }
-
-  /**
-   * Returns the host limit, given the side that would be streamed past the table: the size of the largest table that
-   * fits in the memory of that side's tasks, and is faster to broadcast than to shuffle.
-   */
-  #hostLimitFor({ inputs, bytes, tasks }: Side): number {
-    const free = (this.#options.taskMemoryBytes ?? 0) * TABLE_SHARE - this.#bytesBuiltBy(inputs);
-    // Every task builds the whole table, so a broadcast of a table of size T costs `tasks * T`. A shuffle of both sides
-    // costs `SHUFFLE_COST * bytes + FREE_BUILDS * T`. `worthwhile` is the T at which the two costs are equal.
-    const worthwhile =
-      tasks <= FREE_BUILDS ? Infinity : (SHUFFLE_COST * bytes) / (tasks - FREE_BUILDS);
-    return Math.min(free, Math.max(worthwhile, SMALL_BYTES));
+    const roomBytes = (this.#options.taskMemoryBytes ?? 0) * TABLE_SHARE;
+    return rankCandidates(join, sides, ({ inputs }) => roomBytes - this.#bytesBuiltBy(inputs));
   }
 
   /** Returns the most memory that the tables and filters chosen so far take in a map task of any of these inputs. */
@@ -408,48 +262,4 @@ export class JoinChooser {
         .reduce((sum, { join }) => sum + (this.#builtBytes.get(join) ?? 0), 0);
     return Math.max(0, ...inputs.map(builtBy));
   }
-
-  /** Returns false if a side's table is known or expected to exceed the host limit, or if nothing can measure it. */
-  #mayFitTable(side: Candidate): boolean {
-    const { bytes, stored, mayDropRows, tableLimit } = side;
-    if (tableLimit <= 0 || !this.#hasCounters) return false;
-    if (stored?.tableBytes !== undefined) return stored.tableBytes <= tableLimit;
-    return (
-      !this.#wasTooLarge(side, 'table') && (mayDropRows || bytes <= HOPELESS_RATIO * tableLimit)
-    );
-  }
-
-  /** Returns the first side whose keys may fit a filter, if there is one. */
-  #filterSourceAmong(candidates: readonly Candidate[]): Candidate | undefined {
-    return candidates.find((side) => {
-      const { bytes, stored, mayDropRows, filterLimit } = side;
-      if (filterLimit <= 0 || !this.#hasCounters) return false;
-      if (stored === undefined)
-        return !this.#wasTooLarge(side, 'filter') && (mayDropRows || bytes <= filterLimit);
-      // `records` is also 0 if the engine has reported no counters, so 0 does not prove that the side is small.
-      return stored.records > 0 && stored.records * ROW_BYTES_MIN <= filterLimit;
-    });
-  }
-
-  /** Returns true if an earlier trial found the side too large, and its input has not shrunk enough to try again. */
-  #wasTooLarge(side: Side, goal: Fit['fits']): boolean {
-    const bytesThen = this.#abandoned.get(this.#keyOf(side, goal));
-    return bytesThen !== undefined && side.bytes > bytesThen * RETRY_SHARE;
-  }
-
-  #keyOf({ name }: Side, goal: Fit['fits']): string {
-    return `${this.#cursor.outline.index} ${name} ${goal}`;
-  }
-}
-
-/**
- * Returns true if the kind of join allows broadcasting `side`. A left join, for example, must emit the left rows that
- * have no match, and a task that sees only a part of the other side cannot tell which those are.
- */
-function canBroadcast({ isSymmetric }: Join, side: JoinSide): boolean {
-  return side === 'other' || isSymmetric;
-}
-
-function isStored(outcome: Stored | Abandoned): outcome is Stored {
-  return typeof outcome === 'object';
 }
