@@ -57,20 +57,25 @@ interface CompactOptions extends CompactRules, Pick<CommitOptions, 'signal' | 'b
 }
 
 /**
- * Merges the small files of a table, or only those in one `directory`.
+ * Merges the small files of a table.
  *
  * @throws `LISPING_E_TABLE_FORMAT` if Lisping cannot read or write all of the table, or the errors of `copyRows`.
  */
-export async function compact(
+export async function compact(kept: KeptTable, options: CompactOptions): Promise<CompactResult> {
+  const table = await loadCurrent(kept);
+  const result = await mergeSmallFiles(kept, table, table.files, options);
+  return { ...result, warnings: [...table.warnings, ...result.warnings] };
+}
+
+/** Merges the small files among `candidates`. The result has only the warnings of its commits. */
+async function mergeSmallFiles(
   kept: KeptTable,
+  table: WritableTable,
+  candidates: readonly DataFile[],
   options: CompactOptions,
-  directory?: string,
 ): Promise<CompactResult> {
   const { targetBytes = TARGET_BYTES_DEFAULT, dryRun = false } = options;
-  const table = await loadCurrent(kept);
-  const isCandidate = ({ location }: DataFile): boolean =>
-    directory === undefined || location.startsWith(`${directory}/`);
-  const small = table.files.filter((file) => isSmall(file, targetBytes) && isCandidate(file));
+  const small = candidates.filter((file) => isSmall(file, targetBytes));
   const mergeable = small.filter((file) => file.partition !== null && !file.hasEmptyPartitionValue);
   const partitions = groupByPartition(mergeable, targetBytes);
   const groups = partitions.flat();
@@ -80,7 +85,7 @@ export async function compact(
     partitions: partitions.length,
     skippedFiles: small.length - mergeable.length,
     commit: noCommit(table),
-    warnings: directory === undefined ? table.warnings : [],
+    warnings: [],
   };
   if (groups.length === 0) return planned;
   const compaction = await planCompaction(kept, table, groups, options);
@@ -88,13 +93,15 @@ export async function compact(
 
   await assertCanCommit(kept.files, table);
   const commit = await options.copyRows(compaction);
-  const { location: written, warnings } = compaction.committer;
-  const merged = { ...planned, commit, warnings: [...planned.warnings, ...warnings] };
+  const { location: directory, warnings } = compaction.committer;
+  const merged = { ...planned, commit, warnings };
   if (groups.length === partitions.length) return merged;
 
   // A partition has got several files. They may be small again, for example if most of the old bytes were footers or
   // deleted rows. Merging those now leaves nothing for a second call.
-  const again = await compact(kept, options, written);
+  const current = await loadCurrent(kept);
+  const written = current.files.filter(({ location }) => location.startsWith(`${directory}/`));
+  const again = await mergeSmallFiles(kept, current, written, options);
   if (again.files.length === 0) return merged;
   const addedFiles = commit.addedFiles - again.commit.removedFiles + again.commit.addedFiles;
   return {
