@@ -183,7 +183,7 @@ async function runScenario(scenario: Scenario, planted: PlantedFault): Promise<v
     'reader',
     { ...NO_FAULTS, pauses: scenario.readerPauses },
     async (files, processes) => {
-      const found = await findFiles(files, toLocation(TABLE), { recursive: true, processes });
+      const found = await findFiles(files, toLocation(TABLE), { depth: 'all', processes });
       readable.push(await contentsOf(files, found));
     },
   );

@@ -86,7 +86,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
       return forward();
     });
     const through = await connect(env);
-    const find = () => findFiles(through, toLocation(root), { recursive: true });
+    const find = () => findFiles(through, toLocation(root), { depth: 'all' });
     expect(await find()).toMatchObject(await Promise.all(names.map(fileOf)));
     expect(lines.filter((line) => line.includes('day'))).toEqual([]);
 
@@ -115,7 +115,7 @@ describe.skipIf(lacksSeaweedFs())('on SeaweedFS', () => {
   test('skips a directory whose objects another client has deleted', async () => {
     for (const name of ['a/1', 'b/1']) await put(name, 'x');
     await server.fetch(`${key}/a/1`, { method: 'DELETE' });
-    const found = await findFiles(files, toLocation(root), { recursive: true });
+    const found = await findFiles(files, toLocation(root), { depth: 'all' });
     expect(found.map(({ location }) => location)).toEqual([`${root}/b/1`]);
   });
 

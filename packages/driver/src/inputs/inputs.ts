@@ -206,8 +206,8 @@ class InputSearch {
       const readers = passes.flatMap(({ inputs }) =>
         inputs.filter(({ origin }) => origin?.input === name),
       );
-      const hasPartitions = readers.some((reader) => reader.hasPartitions);
-      const recursive = this.#request.settings.recursive || (hasPartitions && 'partitions');
+      const defaultDepth = readers.some((reader) => reader.hasPartitions) ? 'partitions' : 'top';
+      const depth = this.#request.settings.recursive ? 'all' : defaultDepth;
       await finder.prefetch(this.#locationsOf(sources));
       const outline = readers.find(({ partitionFilter }) => partitionFilter)?.partitionFilter;
       const filter = filterPartitions && outline && { ...outline, input: name, filterPartitions };
@@ -219,7 +219,7 @@ class InputSearch {
       };
       const find = (skipper?: PartitionSkipper): Promise<FileRef[]> =>
         this.#findFiles(sources, (list) =>
-          findInList(list, scanTable, (paths) => finder.find(paths, { recursive, skipper })),
+          findInList(list, scanTable, (paths) => finder.find(paths, { depth, skipper })),
         );
       if (filter !== undefined) {
         const found = await findUnskipped(filter, { find, withoutCopies });

@@ -232,7 +232,7 @@ class Doctor {
     if (inputs.length > 0) {
       const onNotice = (text: string): void => this.#options.onEvent({ kind: 'note', text });
       await check('input', ['namenode'], () =>
-        checkInputPaths(hdfs, inputs, paths, { recursive, onNotice }),
+        checkInputPaths(hdfs, inputs, paths, { depth: recursive ? 'all' : 'top', onNotice }),
       );
     }
     if (output !== null) {

@@ -215,7 +215,9 @@ describe('where Lisping departs from Hadoop', () => {
   });
 
   const found = async (pattern: string, recursive = false): Promise<string[]> =>
-    (await findFiles(localFileSystem, toLocation(pattern), { recursive })).map(({ path }) => path);
+    (
+      await findFiles(localFileSystem, toLocation(pattern), { depth: recursive ? 'all' : 'top' })
+    ).map(({ path }) => path);
 
   it.each([
     ['t/**/*.log', ['t/a.log', 't/x/b.log', 't/x/y/c.log']],

@@ -62,7 +62,7 @@ test.each([
   const finder = new InputFinder(files);
   await finder.prefetch(given);
   for (const _pass of [1, 2]) {
-    const found = await finder.find(given.join(), { recursive: true });
+    const found = await finder.find(given.join(), { depth: 'all' });
     expect(found.map(({ path }) => path)).toEqual(TABLE);
   }
   expect(new Set(seen.requests).size).toBe(seen.requests.length);
@@ -75,7 +75,7 @@ test('reports the first directory that fails, and not the fastest', async () => 
     if (request === 'list /t/day=11') await setImmediate();
     if (/^list .*day=1[15]$/.test(request)) throw new Error(request);
   });
-  await expect(findFiles(files, toLocation(`${MEMORY}/t`), { recursive: true })).rejects.toThrow(
+  await expect(findFiles(files, toLocation(`${MEMORY}/t`), { depth: 'all' })).rejects.toThrow(
     'day=11',
   );
 });
@@ -84,7 +84,7 @@ test('lists no skipped partition, and asks about each depth once per search', as
   const { files, seen } = await remoteWith(TABLE);
   const batches: number[] = [];
   const found = await findFiles(files, toLocation(`${MEMORY}/t`), {
-    recursive: 'partitions',
+    depth: 'partitions',
     skipper: {
       async rejects(directories) {
         batches.push(directories.length);
@@ -114,7 +114,7 @@ test('reports progress only in a long listing, also while one request is pending
     });
     const notices: string[] = [];
     const onNotice = (message: string): void => void notices.push(message);
-    const finding = findFiles(files, toLocation(`${MEMORY}/t`), { recursive: true, onNotice });
+    const finding = findFiles(files, toLocation(`${MEMORY}/t`), { depth: 'all', onNotice });
     await vi.advanceTimersByTimeAsync(2 * delayMs);
     await finding;
     return notices;

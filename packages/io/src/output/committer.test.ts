@@ -108,9 +108,7 @@ describe('the mode `written`', () => {
     const options = { ...written('day'), onNotice: (text: string) => notices.push(text) };
     await commit(restricted, OUT, { 'day=1/part-00000': 'new' }, options);
     expect(notices).toEqual([expect.stringContaining('old files remain')]);
-    expect(await findFiles(files, toLocation(OUT), { recursive: true })).toMatchObject([
-      { size: 3 },
-    ]);
+    expect(await findFiles(files, toLocation(OUT), { depth: 'all' })).toMatchObject([{ size: 3 }]);
   });
 
   test('replaces a member without partitions whole, even by no rows', async () => {
@@ -296,7 +294,7 @@ describe('a reader', () => {
   const TABLE = { _SUCCESS: '', 'day=a/part-00000': '1', 'day=b/part-00000': '10' };
   const MOVED = { 'day=b/part-00000': '5', 'day=c/part-00000': '5' };
   const sizes = async (through: FileSystem, options?: LockOptions) =>
-    (await findFiles(through, toLocation(OUT), { ...options, recursive: true })).map(
+    (await findFiles(through, toLocation(OUT), { ...options, depth: 'all' })).map(
       ({ size }) => size,
     );
 
@@ -386,7 +384,7 @@ describe('table formats', () => {
   ])('refuses to read or write in a table with %s', async (marker, message) => {
     await createTree(files, OUT, treeWith(marker, 'data/day=1/part-00000'));
     for (const path of ['', '/data', '/data/day=1/part-00000', '/*/*/part-*', '/..', '/../*/data'])
-      await expect(findFiles(files, toLocation(OUT + path), { recursive: true })).rejects.toThrow(
+      await expect(findFiles(files, toLocation(OUT + path), { depth: 'all' })).rejects.toThrow(
         message,
       );
     for (const path of ['', '/data', '/data/day=1', '/data/day=2', '/new/out'])
@@ -403,7 +401,7 @@ describe('table formats', () => {
   ])('takes %s for a file of a transactional Hive table: %s', async (path, isRefused) => {
     await createTree(files, OUT, treeWith(path));
     for (const input of [OUT, `${OUT}/${path}`]) {
-      const found = await findFiles(files, toLocation(input), { recursive: true }).catch(errorCode);
+      const found = await findFiles(files, toLocation(input), { depth: 'all' }).catch(errorCode);
       expect(found).toEqual(isRefused ? 'LISPING_E_TABLE_FORMAT' : [expect.anything()]);
     }
   });

@@ -79,7 +79,7 @@ export async function reading(
     onSkipped: (location) => void skipped.add(location),
   };
   const findAgain = async (which: 'unskipped' | 'all'): Promise<FileRef[]> => {
-    const walk = { recursive: true, skipper: which === 'all' ? undefined : skipper };
+    const walk = { depth: 'all', skipper: which === 'all' ? undefined : skipper } as const;
     return await findFiles(files, toLocation(path), { ...options, ...walk }).catch(
       (error: unknown) => {
         if (errorCode(error).endsWith('_MISSING')) return [];
@@ -220,7 +220,7 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     expect(await files.status(`${out}/_SUCCESS`)).toBeNull();
     for (const path of ['', '/day=1', '/day=*/part-*', '/day=1/part-00000', '/day=9'])
       await expect(
-        findFiles(files, toLocation(out + path), { ...options, recursive: true }),
+        findFiles(files, toLocation(out + path), { ...options, depth: 'all' }),
       ).rejects.toEqual(hasCode('LISPING_E_TABLE_INCOMPLETE'));
     await commit(
       files,

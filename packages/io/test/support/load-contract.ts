@@ -80,7 +80,7 @@ export function testLoads(withFileSystem: WithFileSystem): void {
   for (const marker of ['_spark_metadata/0', 'day=02/delta_0000001_0000001_0000/bucket_00000'])
     it(`refuses a table with ${marker}`, { ...TABLE, [marker]: 'x' }, async (files, out) => {
       const refused = hasCode('LISPING_E_TABLE_FORMAT');
-      await expect(findFiles(files, toLocation(out), { recursive: 'partitions' })).rejects.toEqual(
+      await expect(findFiles(files, toLocation(out), { depth: 'partitions' })).rejects.toEqual(
         refused,
       );
       await expect(stage(files, out, {}, written)).rejects.toEqual(refused);
