@@ -1,5 +1,5 @@
 // Adapts the format of a `read`, so that its records are counted once, however many branches read them.
-import { adaptParsers, counterOf, RowCounts, type InputFormat } from '@lisping/core';
+import { adaptParsers, counterOf, type InputFormat, type RowCounts } from '@lisping/core';
 import type { Source } from '../planner/pass.ts';
 import { countingRejected } from './row-counter.ts';
 
