@@ -6,8 +6,8 @@ import {
   LispingError,
   type CompiledProgram,
 } from '@lisping/core';
+import { unwrapTranspiled } from '@lisping/host';
 import { displayPath } from './display-path.ts';
-import { unwrapTranspiled } from './evaluate.ts';
 
 /** Compiles an export, or only the passes that one member of its `outputs()` needs. */
 type Compile = (exported: unknown, member?: string) => Promise<CompiledProgram>;

@@ -1,15 +1,10 @@
 // Compiles and evaluates a job file on one thread, for `sim` and `check`. They start their tasks
 // synchronously, so they cannot wait for `JobFactory.instantiate`.
 import { passAt, type CompiledProgram } from '@lisping/core';
-import { Evaluation, withOwnDeclarations } from '@lisping/host';
+import { Evaluation, unwrapTranspiled, withOwnDeclarations } from '@lisping/host';
 import { loadAnalyzer, type PlanningOptions } from '../load-analyzer.ts';
 import type { RunningCopy } from './bundle.ts';
-import {
-  importDefault,
-  compileDefaultExport,
-  evaluationError,
-  unwrapTranspiled,
-} from './evaluate.ts';
+import { importDefault, compileDefaultExport, evaluationError } from './evaluate.ts';
 import { withJobDirectory } from './job-directory.ts';
 import { compileJobModule, writeSynchronousModule, type JobModule } from './job-module.ts';
 import {

@@ -7,7 +7,13 @@ import {
   notAJobError,
   type CompiledProgram,
 } from '@lisping/core';
-import { compileExport, watchCallbacks, type Watchers } from '@lisping/host';
+import {
+  compileExport,
+  defaultOf,
+  unwrapTranspiled,
+  watchCallbacks,
+  type Watchers,
+} from '@lisping/host';
 import { describeNativeCode, NATIVE_CODE_HINT } from '../native-code.ts';
 import type { RunningCopy } from './bundle.ts';
 import { displayPath } from './display-path.ts';
@@ -79,21 +85,6 @@ export function trackGlobals(): () => void {
 
 export async function importDefault(url: string): Promise<unknown> {
   return defaultOf(await import(url));
-}
-
-function defaultOf(module: unknown): unknown {
-  return typeof module === 'object' && module !== null && 'default' in module
-    ? module.default
-    : undefined;
-}
-
-/** A job that tsc compiled to CommonJS has its export at `default.default`. */
-export function unwrapTranspiled(exported: unknown): unknown {
-  return isTranspiled(exported) ? defaultOf(exported) : exported;
-}
-
-function isTranspiled(exported: unknown): boolean {
-  return typeof exported === 'object' && exported !== null && '__esModule' in exported;
 }
 
 /** Rewords Node's link error for an external module, whose exports esbuild cannot check. */

@@ -27,17 +27,26 @@ export interface PreparedJob {
   remove(): void;
 }
 
+interface JobOptions extends Partial<Omit<StreamingOptions, 'outline'>> {
+  /** The name of the job file. */
+  readonly name?: string;
+  /** The text of other files, by their names. */
+  readonly siblings?: Readonly<Record<string, string>>;
+}
+
 const jobApi = new URL('../../../cli/dist/job.js', import.meta.url).href;
 
-/** Bundles `source`. The plan is made from `shape`, a stub job with the same structure. */
+/** Bundles `source`, with `siblings` beside it. The plan is made from `shape`, a stub job with the same structure. */
 export async function prepareJob(
   source: string,
   shape: AnyJob,
-  options: Partial<Omit<StreamingOptions, 'outline'>> = {},
+  { name = 'job.ts', siblings = {}, ...options }: JobOptions = {},
 ): Promise<PreparedJob> {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-children-'));
-  const file = join(directory, 'job.ts');
+  const file = join(directory, name);
   writeFileSync(file, source);
+  for (const [sibling, text] of Object.entries(siblings))
+    writeFileSync(join(directory, sibling), text);
   const { code } = await bundleForHadoop({ file, jobApi });
   const plan = planStreaming({
     outline: outlinePass(asOnlyPass(shape)),
