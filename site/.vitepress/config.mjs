@@ -5,7 +5,7 @@ import { copyPages, sidebar } from './pages.mjs';
 
 export default defineConfig({
   title: 'Lisping',
-  description: 'The documentation of Lisping',
+  description: 'Lisping is MapReduce that you can test before you ship it.',
   srcDir: copyPages(),
   outDir: 'dist',
   cacheDir: 'node_modules/.cache',

@@ -2,6 +2,7 @@
 import { BaseCommand } from '../../packages/cli/dist/base-command.js';
 import { COMMANDS } from '../../packages/cli/dist/commands/index.js';
 import { EXIT_CODES } from './errors.mjs';
+import { sortByGroup } from '../../packages/cli/dist/flags/groups.js';
 import { escapeMarkdown } from './escape.mjs';
 
 const ENVIRONMENT = {
@@ -51,7 +52,7 @@ function formatRow(syntax, { summary, description, required, multiple }) {
 /** One table for each of oclif's help groups. */
 function formatFlags(flags = {}) {
   const groups = new Map();
-  for (const [name, flag] of Object.entries(flags)) {
+  for (const [name, flag] of Object.entries(sortByGroup(flags))) {
     if (flag.hidden) continue;
     const group = flag.helpGroup === undefined ? 'flag' : `${flag.helpGroup.toLowerCase()} flag`;
     const names = `${flag.char ? `-${flag.char}, ` : ''}--${flag.allowNo ? '[no-]' : ''}${name}`;

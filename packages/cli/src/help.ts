@@ -1,7 +1,8 @@
 // Groups the commands in oclif's generated help, and connects that help to --json, NO_COLOR and our exit codes.
 import { stripVTControlCharacters } from 'node:util';
-import { Help, type Hook, type Interfaces } from '@oclif/core';
+import { Help, type Command, type Hook, type Interfaces } from '@oclif/core';
 import { normalizeArgv } from '@oclif/core/help';
+import { sortByGroup } from './flags/groups.ts';
 import { unknownCommandError } from './flags/parse-errors.ts';
 import { usageError } from './usage-error.ts';
 import { hasFlag, runToExit } from './lifecycle.ts';
@@ -44,6 +45,10 @@ export default class LispingHelp extends Help {
       const rows = ids.map((id) => [id.replace(':', ' ').padEnd(width), this.#summaryOf(id)]);
       this.log(`${this.section(title, this.renderList(rows, { indentation: 2 }))}\n`);
     }
+  }
+
+  protected override formatCommand(command: Command.Loadable): string {
+    return super.formatCommand({ ...command, flags: sortByGroup(command.flags) });
   }
 
   #summaryOf(id: string): string | undefined {

@@ -1,4 +1,4 @@
-// Resolves the JOB argument of the command line to a file.
+// Resolves the PROGRAM argument of the command line to a file.
 import { accessSync, constants, statSync, type Stats } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import { LispingError } from '@lisping/core';

@@ -1,23 +1,23 @@
 // `lisping check`: tests the properties that a job needs to give one result on any cluster.
 import { BaseCommand } from '../base-command.ts';
 import { checkFlags } from '../flags/check.ts';
-import { jobArg } from '../flags/common.ts';
+import { programArg } from '../flags/common.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class CheckCommand extends BaseCommand {
   static override summary = 'Find bugs in a program that would only show on a cluster';
-  static override usage = 'check JOB [--input PATH]... [FLAGS]';
-  static override description = `Runs the TypeScript compiler on the job file, and then tests the program on its input. No output is written.
+  static override usage = 'check PROGRAM [--input PATH]... [FLAGS]';
+  static override description = `Runs the TypeScript compiler on the program, and then tests it on its input. No output is written.
 
 A dataset program runs once while its functions are audited. They must give one result for a row, leave it unchanged, keep no state, have no side effects, and not depend on the clock, the host or random numbers. The summary lists the rows that reached each function.
 
 A job() runs many times on a sample. Its output must also not depend on the order of values, the splits, or how often the combiner runs. A failure is minimized to the fewest records that show it.
 
-Exit codes: 0 passed, 1 failed or inconclusive, 2 invalid usage, job file or path, 130 interrupted.`;
+Exit codes: 0 passed, 1 failed or inconclusive, 2 invalid usage, program or path, 130 interrupted.`;
 
   static override examples = [
-    { description: 'Check a job on its input', command: 'lisping check job.ts --input books' },
+    { description: 'Check a program on its input', command: 'lisping check job.ts --input books' },
     {
       description: 'Pass a parameter, and see the balance of 32 reduce tasks',
       command: 'lisping check grep.ts --input logs --param pattern=GET --reduces 32',
@@ -32,13 +32,13 @@ Exit codes: 0 passed, 1 failed or inconclusive, 2 invalid usage, job file or pat
     },
   ];
 
-  static override args = { job: jobArg };
+  static override args = { program: programArg };
 
   static override flags = checkFlags;
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(CheckCommand);
     const { runCheck } = await import('../handlers/check/check.ts');
-    return await runCheck(args.job, flags, this.argv, io);
+    return await runCheck(args.program, flags, this.argv, io);
   }
 }

@@ -1,7 +1,8 @@
 // `lisping doctor`: checks that a Hadoop cluster can run a job.
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
-import { clusterFlags, inputFlag, JOB_DESCRIPTION, toClusterOptions } from '../flags/common.ts';
+import { clusterFlags, inputFlag, PROGRAM_DESCRIPTION, toClusterOptions } from '../flags/common.ts';
+import { OUTPUT } from '../flags/groups.ts';
 import { settingFlags, toSettingOptions } from '../flags/settings.ts';
 import { nonEmptyFlag, stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -9,12 +10,12 @@ import type { Outcome } from '../outcome.ts';
 
 export class DoctorCommand extends BaseCommand {
   static override summary = "Check a Hadoop cluster's prerequisites";
-  static override usage = 'doctor [JOB] [FLAGS]';
-  static override description = `Checks this machine, the job file, HDFS, YARN and any configured Hive metastore, and suggests a fix for each problem.
+  static override usage = 'doctor [PROGRAM] [FLAGS]';
+  static override description = `Checks this machine, the program, HDFS, YARN and any configured Hive metastore, and suggests a fix for each problem.
 
 The last check submits a trial job with one map task, to verify that the nodes have Node.js and the Hadoop Streaming jar. It takes about 30 seconds. Its files in HDFS are deleted afterward.
 
-The first failed check sets the exit code: 0 none failed, 1 the trial job failed, 2 invalid job file or configuration, 4 HDFS, YARN or network error, 130 interrupted.`;
+The first failed check sets the exit code: 0 none failed, 1 the trial job failed, 2 invalid program or configuration, 4 HDFS, YARN or network error, 130 interrupted.`;
 
   static override examples = [
     {
@@ -22,17 +23,18 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
       command: 'lisping doctor --resource-manager http://rm:8088',
     },
     {
-      description: 'Also check a job and its paths',
+      description: 'Also check a program and its paths',
       command: 'lisping doctor word-count.ts --input /books --output counts',
     },
   ];
 
-  static override args = { job: stringArg({ description: JOB_DESCRIPTION }) };
+  static override args = { program: stringArg({ description: PROGRAM_DESCRIPTION }) };
 
   static override flags = {
     input: inputFlag('Check that this input exists in HDFS'),
     recursive: settingFlags.recursive,
     output: nonEmptyFlag({
+      ...OUTPUT,
       helpValue: 'PATH',
       summary: 'Check that this output directory can be created in HDFS',
     }),
@@ -53,6 +55,6 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
       output: flags.output ?? null,
       trial: !flags['no-trial'],
     };
-    return await runDoctor(args.job, toSettingOptions(flags), options, io);
+    return await runDoctor(args.program, toSettingOptions(flags), options, io);
   }
 }

@@ -1,17 +1,17 @@
 // `lisping explain`: prints the passes of a program without running them.
 import { BaseCommand } from '../base-command.ts';
 import { checkFlags } from '../flags/check.ts';
-import { jobArg } from '../flags/common.ts';
+import { programArg } from '../flags/common.ts';
 import { settingFlags, toSettingOptions } from '../flags/settings.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class ExplainCommand extends BaseCommand {
   static override summary = 'Show the passes that a program compiles to';
-  static override usage = 'explain JOB [--input PATH]... [FLAGS]';
+  static override usage = 'explain PROGRAM [--input PATH]... [FLAGS]';
   static override description = `Prints each pass with its inputs, the operators in its map and reduce tasks, and its shuffle key. Progress, summaries and errors use the same numbers and names. With --input, it also lists the files of each input, and the parts of the output. It reads no data.
 
-Exit codes: 0 success, 2 invalid usage, job file or path.`;
+Exit codes: 0 success, 2 invalid usage, program or path.`;
 
   static override examples = [
     { description: 'Show the passes', command: 'lisping explain delays.ts' },
@@ -21,7 +21,7 @@ Exit codes: 0 success, 2 invalid usage, job file or path.`;
     },
   ];
 
-  static override args = { job: jobArg };
+  static override args = { program: programArg };
 
   static override flags = {
     input: checkFlags.input,
@@ -38,6 +38,6 @@ Exit codes: 0 success, 2 invalid usage, job file or path.`;
     const { args, flags } = await this.parse(ExplainCommand);
     const { explainJob } = await import('../handlers/explain.ts');
     const { input = [], namenode: nameNode } = flags;
-    return await explainJob(args.job, { input, nameNode, ...toSettingOptions(flags) }, io);
+    return await explainJob(args.program, { input, nameNode, ...toSettingOptions(flags) }, io);
   }
 }

@@ -1,6 +1,7 @@
 // `lisping head`: shows the first rows of a data file and the call that reads it, or the first rows of a program.
 import { BaseCommand } from '../base-command.ts';
 import { inputFlag, namenodeFlag } from '../flags/common.ts';
+import { PROGRAM } from '../flags/groups.ts';
 import { settingFlags, toSettingOptions } from '../flags/settings.ts';
 import { integerFlag, nonEmptyFlag, stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -8,14 +9,14 @@ import type { Outcome } from '../outcome.ts';
 
 export class HeadCommand extends BaseCommand {
   static override summary = 'Show the first rows of a data file or of a program';
-  static override usage = 'head PATH|JOB [-n N] [FLAGS]';
+  static override usage = 'head PATH|PROGRAM [-n N] [FLAGS]';
   static override description = `For a data file, it also prints the call that reads it. It recognizes Parquet, ORC, Avro, SequenceFiles, CSV, JSON and JSON Lines by their content, also if the text is compressed. It reads only the start of the file, which for Parquet means the footer and at least one whole row group. For CSV and JSON, the call is a guess, which is checked on up to 4 MiB of text from up to 64 files.
 
-The argument is a job file if it ends in .ts, .mts, .js or .mjs, or with --input, --export, --param, --file or --env. The program runs on this machine, and stops once it has enough rows. The passes before a shuffle run completely. Nothing is written, and a job() shows its keys and values.
+The argument is a program if it ends in .ts, .mts, .js or .mjs, or with --input, --export, --param, --file or --env. The program runs on this machine, and stops once it has enough rows. The passes before a shuffle run completely. Nothing is written, and a job() shows its keys and values.
 
 With --json, bigints, decimals, NaN and infinities are strings, and bytes are hexadecimal.
 
-Exit codes: 0 success, 1 a value cannot be read or the job failed, 2 invalid usage, path or format, 4 corrupt file, or file system error.`;
+Exit codes: 0 success, 1 a value cannot be read or the program failed, 2 invalid usage, path or format, 4 corrupt file, or file system error.`;
 
   static override examples = [
     { description: 'Show a local file', command: 'lisping head orders.csv.gz' },
@@ -33,7 +34,7 @@ Exit codes: 0 success, 1 a value cannot be read or the job failed, 2 invalid usa
     path: stringArg({
       required: true,
       description:
-        'Job file, or the path or URL of data. A directory or a quoted glob shows the rows of its first file that is not empty',
+        'A program, or the path or URL of data. A directory or a quoted glob shows the rows of its first file that is not empty',
     }),
   };
 
@@ -49,6 +50,7 @@ Exit codes: 0 success, 1 a value cannot be read or the job failed, 2 invalid usa
     recursive: settingFlags.recursive,
     input: inputFlag('Input of the program, as for "lisping run"'),
     export: nonEmptyFlag({
+      ...PROGRAM,
       helpValue: 'NAME',
       summary: 'Named export, or member of outputs(), to show [default: the default export]',
     }),

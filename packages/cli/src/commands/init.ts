@@ -6,7 +6,7 @@ import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class InitCommand extends BaseCommand {
-  static override summary = 'Create a project with a job, sample input and tests';
+  static override summary = 'Create a project with a program, sample input and tests';
   static override usage = 'init DIR [--template NAME] [FLAGS]';
   static override description = `The project depends on vendor/lisping.tgz, a copy of this Lisping, so anyone can install it with "npm install". The templates are:
 
@@ -29,7 +29,7 @@ Exit codes: 0 created, 2 invalid usage or DIR is not empty, 4 disk error, 130 in
 
   static override flags = {
     template: Flags.option({ options: ['dataset', 'job'] as const })({
-      summary: 'The job to start from [default: dataset]',
+      summary: 'The program to start from [default: dataset]',
     }),
   };
 

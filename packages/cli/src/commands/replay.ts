@@ -7,10 +7,10 @@ import type { Outcome } from '../outcome.ts';
 
 export class ReplayCommand extends BaseCommand {
   static override summary = 'Reproduce a simulated schedule, event for event';
-  static override usage = 'replay ID [JOB] [FLAGS]';
-  static override description = `A replay ID records the options, the seed or the list of faults, and hashes of the job, the input and Lisping's protocol code. The replay is refused if any of these has changed.
+  static override usage = 'replay ID [PROGRAM] [FLAGS]';
+  static override description = `A replay ID records the options, the seed or the list of faults, and hashes of the program, the input and Lisping's protocol code. The replay is refused if any of these has changed.
 
-An ID cannot choose the code that runs: you name the job file, and you pass again any variable that controls Node or other programs, such as NODE_ENV.
+An ID cannot choose the code that runs: you name the program, and you pass again any variable that controls Node or other tools, such as NODE_ENV.
 
 The exit codes are those of "lisping sim".`;
 
@@ -31,8 +31,8 @@ The exit codes are those of "lisping sim".`;
       required: true,
       description: 'Replay ID printed by "lisping sim", or a file that contains one',
     }),
-    job: stringArg({
-      description: 'Job file. Omit it only if the ID is for a built-in job',
+    program: stringArg({
+      description: "The program's file. Omit it only if the ID is for a built-in program",
     }),
   };
 
@@ -42,6 +42,6 @@ The exit codes are those of "lisping sim".`;
     const { args, flags } = await this.parse(ReplayCommand);
     const { replayCall } = await import('../handlers/sim/arguments.ts');
     const { runSimulation } = await import('../handlers/sim/run-simulation.ts');
-    return await runSimulation(replayCall(args.id, args.job, flags), io);
+    return await runSimulation(replayCall(args.id, args.program, flags), io);
   }
 }

@@ -1,6 +1,6 @@
 // `lisping sim`: runs a job on a simulated cluster with injected faults.
 import { BaseCommand } from '../base-command.ts';
-import { JOB_DESCRIPTION } from '../flags/common.ts';
+import { PROGRAM_DESCRIPTION } from '../flags/common.ts';
 import { simFlags, type SimFlags } from '../flags/sim.ts';
 import { stringArg } from '../flags/types.ts';
 import { usageError } from '../usage-error.ts';
@@ -9,12 +9,12 @@ import type { Outcome } from '../outcome.ts';
 
 export class SimCommand extends BaseCommand {
   static override summary = 'Test a program on a simulated cluster with injected faults';
-  static override usage = 'sim [JOB] [FLAGS]';
-  static override description = `Runs the job on a deterministic simulation of a cluster, compares its output with a sequential run, and checks the protocol's invariants. One such run, with all its passes, is called a schedule. A failing schedule is minimized and printed with an ID for "lisping replay". Of a dataset's input that is too large for memory, only the start is simulated.
+  static override usage = 'sim [PROGRAM] [FLAGS]';
+  static override description = `Runs the program on a deterministic simulation of a cluster, compares its output with a sequential run, and checks the protocol's invariants. One such run, with all its passes, is called a schedule. A failing schedule is minimized and printed with an ID for "lisping replay". Of a dataset's input that is too large for memory, only the start is simulated.
 
 It then tests, as "lisping check" does, that the output does not depend on the order of values, the splits, the combiner, retries or state.
 
-Exit codes: 0 passed, 1 the job failed, an invariant was violated or the result is inconclusive, 2 invalid usage, job file or path, 3 the job did not finish in time, 130 interrupted.`;
+Exit codes: 0 passed, 1 the program failed, an invariant was violated or the result is inconclusive, 2 invalid usage, program or path, 3 the program did not finish in time, 130 interrupted.`;
 
   static override examples = [
     {
@@ -22,7 +22,7 @@ Exit codes: 0 passed, 1 the job failed, an invariant was violated or the result 
       command: 'lisping sim --replicas 50 --fail-rate 0.1',
     },
     {
-      description: 'Test your job under faults of every kind',
+      description: 'Test your program under faults of every kind',
       command: 'lisping sim job.ts --input books --faults swarm --schedules 1000',
     },
     {
@@ -32,7 +32,9 @@ Exit codes: 0 passed, 1 the job failed, an invariant was violated or the result 
   ];
 
   static override args = {
-    job: stringArg({ description: `${JOB_DESCRIPTION} [default: the built-in word count]` }),
+    program: stringArg({
+      description: `${PROGRAM_DESCRIPTION} [default: the built-in word count]`,
+    }),
   };
 
   static override flags = simFlags;
@@ -40,10 +42,10 @@ Exit codes: 0 passed, 1 the job failed, an invariant was violated or the result 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags, raw } = await this.parse(SimCommand);
     const passed = raw.flatMap((token) => (token.type === 'flag' ? [`--${token.flag}`] : []));
-    rejectConflicts(args.job === undefined ? passed : ['JOB', ...passed], flags);
+    rejectConflicts(args.program === undefined ? passed : ['PROGRAM', ...passed], flags);
     const { simCall } = await import('../handlers/sim/arguments.ts');
     const { runSimulation } = await import('../handlers/sim/run-simulation.ts');
-    return await runSimulation(simCall(args.job, flags), io);
+    return await runSimulation(simCall(args.program, flags), io);
   }
 }
 

@@ -6,11 +6,12 @@ import {
   HDFS_HELP,
   compressFlag,
   inputFlag,
-  jobArg,
+  programArg,
   overwriteFlags,
   toClusterOptions,
   toOverwriteOptions,
 } from '../flags/common.ts';
+import { OUTPUT, TUNING } from '../flags/groups.ts';
 import { settingFlags, toSettingOptions } from '../flags/settings.ts';
 import { nonEmptyFlag, sizeOrZeroFlag } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
@@ -18,12 +19,12 @@ import type { Outcome } from '../outcome.ts';
 
 export class SubmitCommand extends BaseCommand {
   static override summary = 'Run a program on a Hadoop cluster';
-  static override usage = 'submit JOB --input PATH... --output PATH [FLAGS]';
-  static override description = `Bundles the job, runs it with Hadoop Streaming and waits for it to finish. Ctrl-C asks whether to kill the job on the cluster.
+  static override usage = 'submit PROGRAM --input PATH... --output PATH [FLAGS]';
+  static override description = `Bundles the program, runs it with Hadoop Streaming and waits for it to finish. Ctrl-C asks whether to kill it on the cluster.
 
 ${HDFS_HELP}
 
-Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configuration, 4 HDFS, S3, YARN or network error, 130 interrupted.`;
+Exit codes: 0 success, 1 the program failed, 2 invalid usage, program or configuration, 4 HDFS, S3, YARN or network error, 130 interrupted.`;
 
   static override examples = [
     {
@@ -42,13 +43,14 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
     },
   ];
 
-  static override args = { job: jobArg };
+  static override args = { program: programArg };
 
   static override flags = {
     input: inputFlag(
       'Input file, directory, table, glob or comma-separated list; in HDFS, s3:// or table://',
     ),
     output: nonEmptyFlag({
+      ...OUTPUT,
       required: true,
       helpValue: 'PATH',
       summary:
@@ -56,14 +58,17 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
     }),
     ...overwriteFlags,
     fetch: nonEmptyFlag({
+      ...OUTPUT,
       helpValue: 'DIR',
       summary: 'Also download the output to this new local directory',
     }),
     compress: compressFlag(),
     resume: Flags.boolean({
+      ...OUTPUT,
       summary: 'Continue a run into the same output that has failed or lost its client',
     }),
     'local-bytes': sizeOrZeroFlag({
+      ...TUNING,
       summary:
         'Run a pass of a dataset on this machine if it reads at most this much, and is not the first. 0 runs all on YARN [default: 32 MiB]',
     }),
@@ -85,6 +90,6 @@ Exit codes: 0 success, 1 the job failed, 2 invalid usage, job file or configurat
       localBytes: flags['local-bytes'],
       ...toClusterOptions(flags),
     };
-    return await submitJob(args.job, options, io);
+    return await submitJob(args.program, options, io);
   }
 }

@@ -1,5 +1,6 @@
 // The flags and arguments of the commands that run or use a live cluster.
 import { Args, Flags } from '@oclif/core';
+import { GLOBAL } from './groups.ts';
 import { nonEmptyFlag, parser } from './types.ts';
 import { usageError } from '../usage-error.ts';
 
@@ -36,7 +37,7 @@ export function dataDirFlag(summary: string) {
 
 /** Replaces the global `--json`, whose help promises a single object. */
 export function jsonLinesFlag(summary = 'Log to stdout, one JSON object per line') {
-  return Flags.boolean({ summary, helpGroup: 'GLOBAL' });
+  return Flags.boolean({ summary, ...GLOBAL });
 }
 
 export const logLevelFlag = Flags.option({ options: ['debug', 'info', 'warn', 'error'] as const })({

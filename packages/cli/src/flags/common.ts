@@ -3,6 +3,7 @@ import type { OverwriteOptions } from '@lisping/io';
 import { Flags, type Interfaces } from '@oclif/core';
 import type { ClusterOptions } from '../api/submit/options.ts';
 import { usageError } from '../usage-error.ts';
+import { CLUSTER, DEBUGGING, INPUT, OUTPUT, TABLE, TUNING } from './groups.ts';
 import {
   integerFlag,
   memoryFlag,
@@ -15,15 +16,17 @@ import {
   toRecord,
 } from './types.ts';
 
-export const JOB_DESCRIPTION = 'Job file (.ts, .mts, .js or .mjs), or a directory with a job.ts';
+export const PROGRAM_DESCRIPTION =
+  "The program's file (.ts, .mts, .js or .mjs), or a directory with a job.ts";
 
-export const jobArg = stringArg({ description: JOB_DESCRIPTION, required: true });
+export const programArg = stringArg({ description: PROGRAM_DESCRIPTION, required: true });
 
 export function inputFlag(summary: string) {
-  return nonEmptyFlag({ ...REPEATABLE, helpValue: 'PATH', summary });
+  return nonEmptyFlag({ ...INPUT, ...REPEATABLE, helpValue: 'PATH', summary });
 }
 
 export const compressFlag = Flags.option({
+  ...OUTPUT,
   options: ['gzip'] as const,
   helpValue: 'gzip',
   summary: 'Compress the part files of text, as part-00000.gz and so on',
@@ -42,31 +45,39 @@ const partitionsFlag = Flags.custom<string>({
 /** The flags for an output that exists. */
 export const overwriteFlags = {
   overwrite: Flags.boolean({
-    summary: 'Replace an existing output directory without partitions, once the job has succeeded',
+    ...OUTPUT,
+    summary:
+      'Replace an existing output directory without partitions, once the program has succeeded',
   }),
   'overwrite-partitions': partitionsFlag({
+    ...TABLE,
     ...REPEATABLE,
     helpValue: 'PARTITION|written|all',
     summary:
       'Load into a table. A path such as day=2026-03-01, which can be repeated: replace exactly that partition, and fail at a row for any other; written: replace the partitions that get rows; all: replace the whole table',
   }),
   'overwrite-schema': Flags.boolean({
+    ...TABLE,
     summary:
       'With --overwrite-partitions all, let a run that reads the table drop or retype its columns',
   }),
   append: nonEmptyFlag({
+    ...TABLE,
     helpValue: 'NAME',
     summary:
       'Add the rows to a Delta Lake or Iceberg table, unless it already has a change with this name',
   }),
   update: Flags.boolean({
+    ...TABLE,
     summary:
       'Give a table that the program reads its new rows. Delta Lake and Iceberg keep the files without a change',
   }),
   'add-columns': Flags.boolean({
+    ...TABLE,
     summary: "Add the output's new nullable columns and fields to a Delta Lake or Iceberg table",
   }),
   delta: Flags.boolean({
+    ...TABLE,
     summary: 'Create the output as a Delta Lake table, if it does not exist',
   }),
 };
@@ -101,18 +112,15 @@ export const tableArg = stringArg({
 export const sampleFlag = Flags.option({
   options: ['all'] as const,
   helpValue: 'all',
-  summary: "Test the job's properties on the whole input, in memory [default: a sample by key]",
+  summary: "Test the program's properties on the whole input, in memory [default: a sample by key]",
 });
 
-const NAMENODE = {
+export const namenodeFlag = nonEmptyFlag({
+  ...CLUSTER,
   helpValue: 'URL',
   summary:
     'NameNode web address, such as http://HOST:9870; separate HA NameNodes with commas [default: $LISPING_NAMENODE, or from $HADOOP_CONF_DIR]',
-};
-
-export const namenodeFlag = nonEmptyFlag(NAMENODE);
-
-export const CLUSTER = { helpGroup: 'CLUSTER' } as const;
+});
 
 /** The flags that select a Hadoop cluster and the way to submit to it. */
 export const clusterFlags = {
@@ -122,7 +130,7 @@ export const clusterFlags = {
     summary:
       'ResourceManager web address, such as http://HOST:8088; separate HA ResourceManagers with commas [default: from $HADOOP_CONF_DIR]',
   }),
-  namenode: nonEmptyFlag({ ...CLUSTER, ...NAMENODE }),
+  namenode: namenodeFlag,
   via: Flags.option({ options: ['http', 'cli'] as const })({
     ...CLUSTER,
     helpValue: 'http|cli',
@@ -132,7 +140,7 @@ export const clusterFlags = {
   property: nameValueFlag({
     ...CLUSTER,
     ...REPEATABLE,
-    summary: 'Set a Hadoop property for the job, like hadoop -D',
+    summary: 'Set a Hadoop property, like hadoop -D',
   }),
   'ship-node': Flags.boolean({
     ...CLUSTER,
@@ -155,15 +163,15 @@ export function toClusterOptions(
 
 /** The flags that control what `sim` and `replay` report about a schedule. */
 export const reportFlags = {
-  checks: Flags.boolean({ helpGroup: 'OUTPUT', summary: 'List every check by name' }),
+  checks: Flags.boolean({ ...DEBUGGING, summary: 'List every check by name' }),
   trace: nonEmptyFlag({
-    helpGroup: 'OUTPUT',
+    ...DEBUGGING,
     helpValue: 'FILE',
     summary:
       "Write the schedule's events as JSON Lines, or as a Perfetto trace if FILE ends in .json",
   }),
   report: nonEmptyFlag({
-    helpGroup: 'OUTPUT',
+    ...DEBUGGING,
     helpValue: 'FILE',
     summary: 'Write an interactive HTML report of the schedule',
   }),
@@ -186,12 +194,14 @@ Exit codes: 0 success, 2 invalid usage or local path, 4 HDFS or network error, 1
 /** The threads and the memory of a run on this machine. */
 export const localResourceFlags = {
   workers: integerFlag({
+    ...TUNING,
     min: 1,
     max: 1024,
     helpValue: 'N',
     summary: 'Number of tasks to run at a time [default: the available cores, if memory allows]',
   }),
   'max-memory': memoryFlag({
+    ...TUNING,
     summary:
       'Limit for the buffers of all workers together, in MiB or with a unit; more data spills to disk [default: 512, if memory allows]',
   }),

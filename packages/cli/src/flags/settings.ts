@@ -2,21 +2,25 @@
 import { MAX_PARTS } from '@lisping/core';
 import type { SettingOptions } from '@lisping/driver';
 import { Flags, type Interfaces } from '@oclif/core';
+import { INPUT, OUTPUT, PROGRAM, TUNING } from './groups.ts';
 import { integerFlag, nameValueFlag, REPEATABLE, sizeFlag, toRecord } from './types.ts';
 
 /** The flags that configure a job, wherever it runs. */
 export const settingFlags = {
   recursive: Flags.boolean({
+    ...INPUT,
     summary: 'Also read the subdirectories of input directories, to any depth',
   }),
   reduces: integerFlag({
+    ...TUNING,
     min: 0,
     max: MAX_PARTS,
     helpValue: 'R',
     summary:
-      'Number of reduce tasks in each pass, and so of parts, unless the job sets its own [default: 1, or for a dataset one per 256 MiB that the pass reads, and more for a small output]',
+      'Number of reduce tasks in each pass, and so of parts, unless the program sets its own [default: 1, or for a dataset one per 256 MiB that the pass reads, and more for a small output]',
   }),
   parts: integerFlag({
+    ...OUTPUT,
     min: 1,
     max: MAX_PARTS,
     helpValue: 'N',
@@ -24,27 +28,37 @@ export const settingFlags = {
       "Number of parts of a dataset's output, whatever its other passes have [default: about one per 64 MiB of rows up to 16, or one per 256 MiB if that is more]",
   }),
   'split-bytes': sizeFlag({
+    ...TUNING,
     summary:
       'Input split size, in bytes or with a unit: KB, MB, GB and TB are powers of 1,024, like KiB and MiB [default: 128 MiB; for a job() in HDFS, the block size; a dataset may choose less if its output stays the same]',
   }),
-  param: nameValueFlag({ ...REPEATABLE, summary: 'Set a value for context.parameter(NAME)' }),
+  param: nameValueFlag({
+    ...PROGRAM,
+    ...REPEATABLE,
+    summary: 'Set a value for context.parameter(NAME)',
+  }),
   file: nameValueFlag({
+    ...PROGRAM,
     ...REPEATABLE,
     helpValue: 'NAME=PATH',
     summary: 'Ship a side file to every task, for context.file(NAME)',
   }),
   env: nameValueFlag({
+    ...PROGRAM,
     ...REPEATABLE,
     summary: 'Set an environment variable for the tasks [default: TZ=UTC]',
   }),
   'no-optimize': Flags.boolean({
+    ...TUNING,
     summary:
       'Read all columns, rows and partitions of a dataset, and shuffle every join that does not ask for a broadcast',
   }),
   strict: Flags.boolean({
+    ...PROGRAM,
     summary: 'Fail, and write no output, if a warning says that the output may be wrong',
   }),
   allow: Flags.string({
+    ...PROGRAM,
     ...REPEATABLE,
     helpValue: 'CODE',
     summary: 'Keep the warning with this code from failing --strict',

@@ -69,7 +69,7 @@ function checkNodeVersion(): Check {
 
 async function checkJob(path: string | undefined, options: PlannerOptions): Promise<Check> {
   const name = 'job';
-  if (path === undefined) return { name, state: 'skipped', message: 'No JOB argument given' };
+  if (path === undefined) return { name, state: 'skipped', message: 'No PROGRAM argument given' };
   enterTimeZone(options.settings.env);
   const planner = new Planner();
   try {

@@ -1,6 +1,9 @@
 // Help, version, shell completion, and the modules that are loaded at startup.
 import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '@lisping/test-support/cli';
 import { afterAll, expect, test } from 'vitest';
+import { COMMANDS } from '../../src/commands/index.ts';
 import { parseJson, createSandbox } from '../support/lisping.ts';
 
 const sandbox = createSandbox({});
@@ -24,6 +27,29 @@ test.each([
   expect(result).toMatchObject({ code: 0, stderr: '' });
   expect(result.stdout).toContain(expected);
   expect(result.stdout).not.toMatch(/^.{81}/m);
+});
+
+test('the help, the README, the packages and the site describe Lisping in the same sentence', async () => {
+  const textOf = (path: string) => readFileSync(join(ROOT, path), 'utf8');
+  const [sentence] = (await sandbox.lisping('--help')).stdout.split('\n');
+  expect(textOf('README.md')).toContain(`\n\n${sentence}`);
+  expect(textOf('site/.vitepress/config.mjs')).toContain(`description: '${sentence}'`);
+  for (const path of ['package.json', 'packages/cli/package.json'])
+    expect(JSON.parse(textOf(path))).toHaveProperty('description', sentence);
+});
+
+test.each(Object.entries(COMMANDS))('%s has at most 10 flags under one heading', (_, command) => {
+  const flags = Object.values<{ helpGroup?: string }>(command.flags ?? {});
+  const groups = flags.map(({ helpGroup }) => helpGroup);
+  for (const group of new Set(groups))
+    expect(groups.filter((other) => other === group).length).toBeLessThanOrEqual(10);
+});
+
+test('the help of run orders its groups of flags, and has one term for the program', async () => {
+  const { stdout } = await sandbox.lisping('run', '--help');
+  const groups = stdout.match(/^\w+(?= FLAGS$)/gm);
+  expect(groups?.join(' ')).toBe('INPUT OUTPUT TABLE PROGRAM DEBUGGING TUNING CLUSTER GLOBAL');
+  expect(stdout).not.toMatch(/\bjob\b(?!\.ts|\(\))/i);
 });
 
 test.each(['version', '--version', '-v'])('%s prints the version', async (arg) => {

@@ -45,7 +45,7 @@ const CASES: readonly (readonly [args: string, message: RegExp, hint?: RegExp])[
     /--fail-rate cannot be used with --faults/,
     /Remove one/,
   ],
-  ['run --input a --output b', /Missing required argument JOB/],
+  ['run --input a --output b', /Missing required argument PROGRAM/],
   ['replay', /Missing required argument ID/],
   ['smi job.ts', /Unknown command "smi"/, /Did you mean "sim"\?/],
   ['help rnu', /Unknown command "rnu"/, /Did you mean "run"\?/],

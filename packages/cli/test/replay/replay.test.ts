@@ -159,7 +159,7 @@ describe('lisping replay', () => {
     expect(await replay(id, 'wc.ts', '--anyway')).toMatchObject({ verdict: 'passed' });
   });
 
-  it('rejects a JOB for the built-in job, and an unknown ID format', async () => {
+  it('rejects a PROGRAM for the built-in job, and an unknown ID format', async () => {
     const id = await builtInJobId();
     expect(await replay(id, 'wc.ts')).toMatchObject({
       error: {

@@ -65,7 +65,7 @@ test('the job that an id names is not loaded', async () => {
   expect(existsSync(sandbox.file('marker'))).toBe(false);
 });
 
-test('the command for a missing JOB can be pasted into a shell', async () => {
+test('the command for a missing PROGRAM can be pasted into a shell', async () => {
   const { replay } = parseJson(await sandbox.lisping('sim', ...SIM, '--json', '--', ODD_NAME));
   const { stderr } = await sandbox.lisping('replay', String(replay));
   expect(runPrinted(stderr)).toMatchObject({ code: 'LISPING_E_JOB_THREW' });
@@ -157,7 +157,7 @@ test.each<[string, Partial<ReplayRecord>, string[]?]>([
   'a hostile %s cannot control the terminal',
   async (_, changes, args = ['throws.ts', '--anyway']) => {
     const { stdout, stderr } = await sandbox.lisping('replay', edited(changes), ...args);
-    expect(stdout + stderr).toMatch(/forged| JOB\n/);
+    expect(stdout + stderr).toMatch(/forged| PROGRAM\n/);
     expect(stdout + stderr).not.toMatch(/(?!\n)\p{Cc}|^forged/mu);
   },
 );

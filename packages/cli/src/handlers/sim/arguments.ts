@@ -85,7 +85,7 @@ export function replayCall(
   const recorded = record.job;
   if (file === undefined && recorded !== null) {
     // The hint asks the user to check the recorded path. One with invisible characters could deceive, so it is omitted.
-    const path = /^\P{C}+$/u.test(recorded.path) ? recorded.path : 'JOB';
+    const path = /^\P{C}+$/u.test(recorded.path) ? recorded.path : 'PROGRAM';
     let command = replayCommandLine(id, path, flags);
     for (const flag of ['as-test', 'trace', 'report'] as const)
       if (flags[flag] !== undefined) command += ` --${flag} ${shellQuote(flags[flag])}`;
