@@ -22,6 +22,7 @@ const INTRODUCTION = `# The methods of datasets
 
 A program begins with [\`read\`](lisping.job.md#read), [\`tryRead\`](lisping.job.md#tryread) or [\`fromRows\`](lisping.job.md#fromrows), and exports a dataset
 or [\`outputs\`](lisping.job.md#outputs). [The guide](../guide/datasets.md) introduces the methods. \`?\` marks what is optional.
+In an example, each \`// =>\` shows one row of the result, in no particular order.
 
 Joins and lookups take the option \`broadcast\`. With \`true\`, every task loads the other dataset into memory, and with \`false\`, both are shuffled. By default,
 [Lisping chooses](../guide/speed.md#joins).`;
@@ -101,8 +102,7 @@ function describe(declarations) {
   const comments = declarations.flatMap(({ jsDoc = [] }) =>
     jsDoc.map(({ comment }) => ts.getTextOfJSDocComment(comment)),
   );
-  const examples = examplesOf(declarations);
-  return [...comments, ...(examples.length > 0 ? [codeBlock(examples.join('\n'))] : [])];
+  return [...comments, ...examplesOf(declarations).map(codeBlock)];
 }
 
 function examplesOf(declarations) {

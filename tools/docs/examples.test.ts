@@ -13,8 +13,6 @@ import type { Machine } from 'lisping/sim';
 import 'lisping/vitest';
 declare global {
   const sales: Dataset<{ id: number; shop: string; product: number; amount: number }>;
-  const products: Dataset<{ id: number; brand: string }>;
-  const shops: Dataset<{ id: string; town: string }>;
   const orders: Dataset<{ customer: number; day: string; total: Decimal; page: string }>;
   const customers: Dataset<{ id: number }>;
   const events: Dataset<{ at: string }>;

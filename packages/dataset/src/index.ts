@@ -2,19 +2,19 @@
 export { desc, outputs } from './api/dataset.ts';
 export { fromRows, read, tryRead } from './api/sources.ts';
 export { sideFile, type SideFile } from './api/side-file.ts';
-export type { Aggregator, Aggregators } from './api/aggregate-types.ts';
+export type { Aggregator, Aggregators, Results } from './api/aggregate-types.ts';
 export type { RejectedRecord, RejectedRow } from './logical/rejected.ts';
-export type { Descending, Key, SortKey } from './api/key-types.ts';
+export type { Descending, Key, SortKey, Numeric, Scalar } from './api/key-types.ts';
+export type { JobContext, RowContext } from './api/context-types.ts';
 export type {
   Dataset,
   Groups,
-  JobContext,
   JoinOptions,
   Output,
   RejectionOptions,
-  RowContext,
   Separated,
   Sorted,
   SortedGroups,
 } from './api/types.ts';
 export type { WindowColumn, WindowFunctions } from './api/window-types.ts';
+export type { WithLookup } from './api/lookup-types.ts';

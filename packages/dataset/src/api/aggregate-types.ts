@@ -67,8 +67,8 @@ export interface Aggregators<T, Empty> {
   count(where?: (row: T) => boolean): Aggregator<number>;
   /**
    * The exact sum, in the type of the values, or the number 0 if there are none. A sum of fractional
-   * numbers is rounded once. A sum of safe integers is an error if it would be rounded, and so are NaN and
-   * infinities. Safe integers may be mixed with bigints and Decimals.
+   * numbers is rounded once. A sum of safe integers that would be rounded fails the run with `LISPING_E_SUM`. NaN and
+   * infinities fail it with `LISPING_E_VALUE`. Safe integers may be mixed with bigints and Decimals.
    *
    * For Decimals, pass `decimal(0)` as `zero`. The sum is then always a Decimal, also if there are no values.
    *

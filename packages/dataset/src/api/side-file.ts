@@ -9,7 +9,7 @@ import {
 import { callError, currentCall, type MethodCall } from '../logical/call.ts';
 import { TASK_FILES, type TaskFiles } from '../logical/task-files.ts';
 import { asFunction, expectArgument } from './arguments.ts';
-import type { RowContext } from './types.ts';
+import type { RowContext } from './context-types.ts';
 
 /** The result of `sideFile()`. */
 export interface SideFile<T> {

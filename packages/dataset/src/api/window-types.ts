@@ -33,35 +33,55 @@ export interface WindowFunctions<T> {
    * The position of the row in its group, from 1.
    *
    * @example
-   * orders.groupBy('customer').sortBy('day').window((w) => ({ n: w.rowNumber() }));
+   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 5 }, { shop: 1, amount: 8 }]);
+   * sales.groupBy('shop').sortBy('amount').window((w) => ({ n: w.rowNumber() }));
+   * // => { shop: 1, amount: 5, n: 1 }
+   * // => { shop: 1, amount: 5, n: 2 }
+   * // => { shop: 1, amount: 8, n: 3 }
    */
   rowNumber(): WindowColumn<number>;
   /**
    * The position of the first row with the same sort key, as in 1, 1, 3.
    *
    * @example
-   * orders.groupBy('customer').sortBy(desc('total')).window((w) => ({ place: w.rank() }));
+   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 5 }, { shop: 1, amount: 8 }]);
+   * sales.groupBy('shop').sortBy('amount').window((w) => ({ rank: w.rank() }));
+   * // => { shop: 1, amount: 5, rank: 1 }
+   * // => { shop: 1, amount: 5, rank: 1 }
+   * // => { shop: 1, amount: 8, rank: 3 }
    */
   rank(): WindowColumn<number>;
   /**
    * The position of the row's sort key among the distinct ones, as in 1, 1, 2.
    *
    * @example
-   * orders.groupBy('customer').sortBy('day').window((w) => ({ nthDay: w.denseRank() }));
+   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 5 }, { shop: 1, amount: 8 }]);
+   * sales.groupBy('shop').sortBy('amount').window((w) => ({ rank: w.denseRank() }));
+   * // => { shop: 1, amount: 5, rank: 1 }
+   * // => { shop: 1, amount: 5, rank: 1 }
+   * // => { shop: 1, amount: 8, rank: 2 }
    */
   denseRank(): WindowColumn<number>;
   /**
    * The value of the row that is `offset` rows earlier, or null if there is none. The default `offset` is 1.
    *
    * @example
-   * orders.groupBy('customer').sortBy('day').window((w) => ({ previous: w.lag('day') }));
+   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 8 }, { shop: 2, amount: 6 }]);
+   * sales.groupBy('shop').sortBy('amount').window((w) => ({ previous: w.lag('amount') }));
+   * // => { shop: 1, amount: 5, previous: null }
+   * // => { shop: 1, amount: 8, previous: 5 }
+   * // => { shop: 2, amount: 6, previous: null }
    */
   lag<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
   /**
    * The value of the row that is `offset` rows later, or null if there is none. The default `offset` is 1.
    *
    * @example
-   * orders.groupBy('customer').sortBy('day').window((w) => ({ next: w.lead('day') }));
+   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 8 }, { shop: 2, amount: 6 }]);
+   * sales.groupBy('shop').sortBy('amount').window((w) => ({ next: w.lead('amount') }));
+   * // => { shop: 1, amount: 5, next: 8 }
+   * // => { shop: 1, amount: 8, next: null }
+   * // => { shop: 2, amount: 6, next: null }
    */
   lead<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
   /**
@@ -69,7 +89,11 @@ export interface WindowFunctions<T> {
    * sort key are left out, as with `ROWS UNBOUNDED PRECEDING` in SQL. With `decimal(0)` as `zero`, it is always a Decimal.
    *
    * @example
-   * orders.groupBy('customer').sortBy('day').window((w) => ({ soFar: w.sum('total') }));
+   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 5 }, { shop: 1, amount: 8 }]);
+   * sales.groupBy('shop').sortBy('amount').window((w) => ({ soFar: w.sum('amount') }));
+   * // => { shop: 1, amount: 5, soFar: 5 }
+   * // => { shop: 1, amount: 5, soFar: 10 }
+   * // => { shop: 1, amount: 8, soFar: 18 }
    */
   sum<V extends Value<T, Numeric | null>, Zero extends Decimal & TypeOf<T, V> = never>(
     value: V,

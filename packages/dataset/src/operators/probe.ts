@@ -5,7 +5,7 @@
 // `price`, so it would reject every row there. In `shop=a`, it accesses `price`, which aborts the call with the outcome
 // `unknown`, and the partition must be read.
 import { isDate, type ColumnRange, type ProgramHost, type SkipObstacle } from '@lisping/core';
-import type { RowContext } from '../api/types.ts';
+import type { RowContext } from '../api/context-types.ts';
 import type { RowFunction } from '../logical/expressions.ts';
 import { TASK_FILES } from '../logical/task-files.ts';
 import type { Choices } from './choices.ts';
