@@ -80,6 +80,13 @@ describe('the tarball', () => {
     expect(files).not.toContain('node_modules/vitest/');
   });
 
+  test('exports the types that a project with `declaration: true` has to name', () => {
+    cpSync(join(ROOT, 'tools/test/testdata/inferred-exports.ts'), join(home, 'inferred.ts'));
+    const options = '--strict --declaration --emitDeclarationOnly --module nodenext --skipLibCheck';
+    run(home, tsc, ...options.split(' '), 'inferred.ts');
+    expect(readFileSync(join(home, 'inferred.d.ts'), 'utf8')).not.toContain('@lisping/');
+  });
+
   test('passes the smoke test', () => {
     cpSync(join(ROOT, 'tools/smoke'), join(home, 'smoke'), { recursive: true });
     // tutorial.test.ts also follows the tutorial with an installed tarball.

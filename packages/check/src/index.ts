@@ -8,6 +8,9 @@ export type {
   Counterexample,
   PropertyName,
   PropertyResult,
+  CheckedFunction,
+  CheckedPass,
+  Skew,
 } from './result.ts';
 export { checkTypes } from './types/check-types.ts';
 export { sharedStateWarnings } from './shared-state.ts';

@@ -86,3 +86,4 @@ export { openOutput, type OutputPlan, type OutputTarget } from './output/output-
 export type { PassOperator } from './summary/pass-operators.ts';
 export type { OperatorSummary } from './summary/operator-rows.ts';
 export type { Compaction } from '@lisping/tables';
+export type { UpdateSummary } from './output/update.ts';

@@ -15,3 +15,5 @@ export { readHeaders } from './submit/headers.ts';
 export { buildProgram } from './streaming/program.ts';
 export { runDelegatedTask, type DelegatedTask } from './streaming/task.ts';
 export { jobCounters } from './submit/output/counters.ts';
+export type { HdfsPart } from './submit/output/parts.ts';
+export type { Via } from './submit/route.ts';

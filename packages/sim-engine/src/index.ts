@@ -1,5 +1,5 @@
 // The public API of @lisping/sim-engine.
-export { describeJobTime } from './job-time.ts';
+export { describeJobTime, type JobTime } from './job-time.ts';
 export {
   type Recording,
   type ShrunkReply,
@@ -7,6 +7,8 @@ export {
   type SimProgress,
   type SimReply,
   type SimRequest,
+  type CheckedInput,
+  type ShrunkInput,
 } from './messages.ts';
 export { readWhole } from './inputs.ts';
 export { pathArgument, replayCommand } from './replay/command.ts';

@@ -154,7 +154,7 @@ export interface SimReply extends Omit<
 }
 
 /** How far the test of the properties has come. */
-interface CheckedInput extends Pick<CheckResult['sample'], 'share' | 'isWhole'> {
+export interface CheckedInput extends Pick<CheckResult['sample'], 'share' | 'isWhole'> {
   /** The functions of a dataset that no row reached. */
   readonly unreached: CheckResult['functions'];
   /** An error that a sample may have caused. It has left records or passes untested. */
@@ -167,7 +167,7 @@ export interface ShrunkReply {
   readonly faults: number;
   /** The number of events in the minimized schedule. */
   readonly events: number;
-  /** The id for `lisping replay ID JOB`. */
+  /** The id for `lisping replay ID PROGRAM`. */
   readonly replay: string;
   /** The list of faults. */
   readonly schedule: readonly Fault[];
@@ -198,7 +198,7 @@ export interface ShrunkReply {
 }
 
 /** The input that remains after minimization. */
-interface ShrunkInput {
+export interface ShrunkInput {
   /** The number of records that remain. In most text formats, a record is a line. */
   readonly lines: number;
   /** The number of records in the original input. */

@@ -6,7 +6,7 @@ export { TableOutput, type TablePlan, type TableOutputOptions } from './write/ou
 export { assertReadsTable } from './read/check-format.ts';
 export { openInputTable, type InputTable, type ListFiles } from './read/input-table.ts';
 export type { TableSource } from './read/open.ts';
-export type { TableVersion } from './lake-table.ts';
+export type { TableVersion, RetainedVersion } from './lake-table.ts';
 export type { Table, TableFiles, TableKind } from './table.ts';
 export {
   compact,

@@ -12,7 +12,12 @@ export { run } from './run.ts';
 export { submit } from './submit/submit.ts';
 export type { SubmitOptions, SubmitProgress } from './submit/options.ts';
 export { simulate } from './simulate/simulate.ts';
-export type { SimulateOptions, SimulateProgress, SimulateResult } from './simulate/options.ts';
+export type {
+  SimulateOptions,
+  SimulateProgress,
+  SimulateResult,
+  FailingSchedule,
+} from './simulate/options.ts';
 export { compactTable, restoreTable, tableHistory, vacuumTable } from './tables/tables.ts';
 export type {
   CompactOptions,
@@ -27,3 +32,27 @@ export type {
   TableVersion,
   VacuumResult,
 } from '@lisping/tables';
+
+// The types of the members of results and errors.
+export type { CheckedFunction, CheckedPass, PropertyName, Skew } from '@lisping/check';
+export type {
+  PassRef,
+  PassRole,
+  ProgramKind,
+  RecordRef,
+  Result,
+  SourceRef,
+  WarningCode,
+} from '@lisping/core';
+export type { JoinSummary, PassSummary, TableSummary, UpdateSummary } from '@lisping/driver';
+export type { HdfsPart, Via } from '@lisping/hadoop-bridge';
+export type {
+  MetastoreChanges,
+  Part,
+  PartitionChanges,
+  ReplacedDirectory,
+  TableCommit,
+} from '@lisping/io';
+export type { Check, TaskTotals, TimelineLine } from '@lisping/sim';
+export type { CheckedInput, JobTime, ShrunkInput, ShrunkReply } from '@lisping/sim-engine';
+export type { RetainedVersion, TableKind } from '@lisping/tables';

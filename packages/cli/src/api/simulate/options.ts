@@ -91,7 +91,7 @@ export interface SimulateResult extends Pick<
   readonly replicas: number;
   /** The real time that the simulation took. */
   readonly wallMilliseconds: number;
-  /** The id for `lisping replay ID JOB`. For a job object, pass the job's file and `--anyway`. */
+  /** The id for `lisping replay ID PROGRAM`. For a job object, pass the job's file and `--anyway`. */
   readonly replay: string;
   /** The first schedule that failed. */
   readonly failing?: FailingSchedule | undefined;
@@ -104,13 +104,16 @@ export interface SimulateResult extends Pick<
 }
 
 /** A schedule that failed, before it was minimized. */
-interface FailingSchedule extends Omit<NonNullable<SimReply['failing']>, 'schedule' | 'faults'> {
+export interface FailingSchedule extends Omit<
+  NonNullable<SimReply['failing']>,
+  'schedule' | 'faults'
+> {
   /** Counted from 1. */
   readonly number: number;
   /** The number of faults in `schedule`. */
   readonly faults: number;
   /** Pass it as `faults`, together with `knobs` and `seed`, to reproduce the failure. */
   readonly schedule: readonly Fault[];
-  /** The id for `lisping replay ID JOB`. */
+  /** The id for `lisping replay ID PROGRAM`. */
   readonly replay: string;
 }
