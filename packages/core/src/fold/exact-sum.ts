@@ -94,7 +94,7 @@ function round(total: ExactTotal): number {
 
 /**
  * Adds finite numbers exactly and rounds once at the end, so the result does not depend on the
- * order of values. Use it instead of `sum` for fractions.
+ * order of values. Use it instead of `sum` for fractions. The algorithm is that of Shewchuk (1997), as in Python's `math.fsum`.
  *
  * As a job's `combine`, it passes opaque accumulators to `reduce`. Call `exactSum(values)` there to
  * get the number.

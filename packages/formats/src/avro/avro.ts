@@ -59,7 +59,7 @@ export function avro<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,
 ): InputFormat<RowOf<S>>;
 export function avro<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
-/** An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
 export function avro<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & MalformedOption,
 ): never;

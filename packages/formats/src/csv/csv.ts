@@ -91,7 +91,7 @@ export function csv<const C extends string>(
 export function csv(
   options?: CsvDialect & { readonly header?: false },
 ): InputFormat<string[]> & OutputFormat;
-/** An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
 export function csv<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & CsvTableOptions & CsvDialect,
 ): never;

@@ -41,7 +41,7 @@ interface HiveOptions<S extends Schema = Schema> extends SchemaOptions<S>, Malfo
  * read('sales', hive({ schema: { id: 'bigint?', seen: 'datetime?', dt: 'string' }, timeZone: 'America/New_York' }));
  */
 export function hive<const S extends Schema>(options: HiveOptions<S>): Table<S>;
-/** An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
 export function hive<const S extends DiagnosedSchema<S>>(
   options: Omit<HiveOptions, 'schema' | 'optional'> & {
     readonly schema: S;

@@ -47,7 +47,7 @@ export function jsonLines<const S extends Schema>(
 export function jsonLines<T = unknown>(
   options?: JsonLinesOptions,
 ): InputFormat<T> & OutputFormat<T>;
-/** An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
 export function jsonLines<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & Omit<
       JsonLinesOptions,

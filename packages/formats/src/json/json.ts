@@ -63,7 +63,7 @@ export function json<const S extends Schema>(
   options: SchemaOptions<S> & Omit<JsonLinesOptions, 'bigints'>,
 ): InputFormat<RowOf<S>>;
 export function json<T = unknown>(options?: JsonLinesOptions): InputFormat<T>;
-/** An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
 export function json<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & Omit<
       JsonLinesOptions,

@@ -45,7 +45,13 @@ import type { OutputColumns } from './write-row.ts';
  */
 export type Schema = Readonly<Record<string, Declaration>>;
 
-/** The type of the rows that have a schema. */
+/**
+ * The type of the rows that have a schema.
+ *
+ * @example
+ * const schema = { id: 'int', shop: 'string?' } as const;
+ * type Sale = RowOf<typeof schema>; // { id: number; shop: string | null }
+ */
 export type RowOf<S extends Schema> = { -readonly [C in keyof S]: ValueOf<S[C]> } & {}; // `& {}` makes errors show the plain row
 
 /** A format that reads and writes the rows of a schema. */

@@ -52,7 +52,7 @@ export interface MetastoreChanges {
 export interface TableCommits {
   /** Present if the output is one Delta Lake or Iceberg table. */
   readonly commit?: TableCommit | undefined;
-  /** Present if the members of `outputs()` are such tables: the commit to each, by its name. */
+  /** Present if the members of `outputs()` are Delta Lake or Iceberg tables: the commit to each, by its name. */
   readonly commits?: Readonly<Record<string, TableCommit>> | undefined;
   /** Present if the output is a Hive table, by its name. */
   readonly metastore?: MetastoreChanges | undefined;

@@ -6,25 +6,25 @@ import { plural } from '@lisping/core';
 import { LIVE_SHUFFLE_TIMEOUT, type Microseconds, type Timing } from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
 
-/** Overrides for one schedule. An absent knob keeps its default. Times are in microseconds. */
+/** Overrides for one schedule. An absent knob keeps its default, or is off if it has none. Times are in microseconds. */
 export interface Knobs {
-  /** The maximum length of any list in one message. */
+  /** The maximum length of any list in one message. [default: 128] */
   readonly page?: number | undefined;
-  /** The number of attempts that each replica can run concurrently. */
+  /** The number of attempts that each replica can run concurrently. [default: 2] */
   readonly slots?: number | undefined;
-  /** Shrinks the cluster to at most this many replicas, so that reduces outnumber the slots. */
+  /** Shrinks the cluster to at most this many replicas, so that reduces outnumber the slots. [default: no limit] */
   readonly maxReplicas?: number | undefined;
-  /** The maximum number of concurrent fetch requests of one reduce. */
+  /** The maximum number of concurrent fetch requests of one reduce. [default: 5] */
   readonly fetchesInFlight?: number | undefined;
-  /** The interval between a replica's heartbeats. */
+  /** The interval between a replica's heartbeats. [default: 1,000,000] */
   readonly heartbeat?: Microseconds | undefined;
-  /** The number of failed attempts at one task after which the job fails. */
+  /** The number of failed attempts at one task after which the job fails. [default: 4] */
   readonly attemptsPerTask?: number | undefined;
-  /** The minimum network latency. */
+  /** The minimum network latency. [default: 300] */
   readonly latency?: Microseconds | undefined;
-  /** The maximum random addition to `latency`. */
+  /** The maximum random addition to `latency`. [default: 1,200] */
   readonly jitter?: Microseconds | undefined;
-  /** Lengthens every transfer of segments or of a part. */
+  /** Lengthens every transfer of segments or of a part. [default: 0] */
   readonly extraTransferTime?: Microseconds | undefined;
   /** Passes every control message through the wire codec. */
   readonly roundTripsMessages?: true | undefined;

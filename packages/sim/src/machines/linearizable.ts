@@ -35,7 +35,10 @@ export interface ClientOperation<Input, Output> {
 export interface SequentialModel<State, Input, Output> {
   /** The state before the first operation. */
   readonly initial: State;
-  /** The next state, or null if `output` is impossible in `state`. Must not mutate `state`. */
+  /**
+   * The next state, or null if `output` is impossible in `state`. Must not mutate `state`. `output` is undefined for a call
+   * that got no response, whose effect the model must then apply without checking the output.
+   */
   after(state: State, input: Input, output: Output | undefined): State | null;
   /**
    * Names the object that a call uses, if there are many independent ones, such as the keys of a store. `initial` and
