@@ -65,7 +65,7 @@ export const lineCount = job({
   combine: sum,
   reduce: (line, counts, emit) => emit(line, sum(counts)),
 });
-export const passes = lisping.pipeline(lineCount);
+export const passes = lisping.pipeline([lineCount]);
 
 export const rows = await run(totals, { input: 'in' });
 export const members = await run(report, { input: 'in' });

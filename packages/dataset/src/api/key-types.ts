@@ -90,12 +90,3 @@ export type SortKey = Scalar | Descending | readonly SortKey[];
 export type Order<T> = (
   Column<T, OrderedKey> | Descending<Column<T, OrderedKey>> | ((row: T) => SortKey)
 )[];
-
-/** The name of a column of `T` that holds a `V`. It wraps `Column`, so that errors list the names and not the alias. */
-export type Name<T, V = Key> = Listed<Column<T, V> & string>;
-/** A column, a function of the row, or a list of columns. */
-export type JoinKey<T> = Listed<Name<T> | ((row: T) => Key) | readonly Name<T>[] | PairHint<T>>;
-/** The only name that the pairs of a join have. It exists to appear in the error about any other. */
-type PairHint<T> = T extends readonly [unknown, unknown]
-  ? 'The rows are pairs, which have no columns: use lookup(), which gives flat rows, or map() them first'
-  : never;
