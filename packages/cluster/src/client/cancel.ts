@@ -56,7 +56,7 @@ export async function latestKnown(
   signal: AbortSignal | undefined,
 ): Promise<number> {
   for (const [pass, job] of [...passes.entries()].reverse()) {
-    connection.driver.call('attach', job);
+    connection.runner.call('attach', job);
     const status = await connection.waitFor(
       (event) => (event.kind === 'job-status' && event.job === job ? event.status : undefined),
       signal,
@@ -73,7 +73,7 @@ async function cancelPasses(
   signal: AbortSignal | undefined,
 ): Promise<Cancellation | null> {
   // Attach first, because the primary would accept the cancellation of an unknown job.
-  connection.driver.call('attach', passes[0]!);
+  connection.runner.call('attach', passes[0]!);
   const first = await connection.waitFor(
     (event) => (event.kind === 'job-status' ? event : undefined),
     signal,
@@ -102,6 +102,6 @@ export async function requestCancel(
 ): Promise<Ending> {
   const ending = (): Ending | undefined =>
     ENDINGS[connection.statuses.get(job)?.status ?? 'unknown'];
-  connection.driver.call('cancel', job, since);
+  connection.runner.call('cancel', job, since);
   return ending() ?? (await connection.waitFor(ending, signal));
 }

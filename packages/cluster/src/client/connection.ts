@@ -13,7 +13,7 @@ import {
   type JobStatus,
 } from '@lisping/protocol';
 import { PRIMARY, randomNodeId } from '../transport/address.ts';
-import { Driver, type HostEffect } from '../transport/driver.ts';
+import { MachineRunner, type HostEffect } from '../transport/machine-runner.ts';
 import { isTransient } from '../transport/errors.ts';
 import { HttpClient } from '../transport/http.ts';
 import { connectToPrimary, type Link } from '../transport/links.ts';
@@ -47,10 +47,10 @@ const RETRY_DELAY_SECONDS = 0.25;
 
 export class Connection {
   /**
-   * The state machine. Read its state directly, but call its methods through `driver`, which performs their effects.
+   * The state machine. Read its state directly, but call its methods through `runner`, which performs their effects.
    */
   readonly client: Client;
-  readonly driver: Driver<Client>;
+  readonly runner: MachineRunner<Client>;
   readonly api: PrimaryApi;
   /** The latest response about each job. */
   readonly statuses: Map<JobId, JobStatus> = new Map();
@@ -88,7 +88,7 @@ export class Connection {
     this.#http = new HttpClient(secret);
     this.api = new PrimaryApi(this.#http, endpoint);
     this.client = createClient(machine);
-    this.driver = new Driver(this.client, {
+    this.runner = new MachineRunner(this.client, {
       role: 'client',
       options: machine,
       send: (_to, message) => this.#link.send(message),
@@ -125,7 +125,7 @@ export class Connection {
       },
       onMessage: (message) => {
         this.#silentSeconds = 0;
-        this.driver.call('receive', PRIMARY, message);
+        this.runner.call('receive', PRIMARY, message);
         if (message.kind !== 'job-status') return;
         this.statuses.set(message.job, message);
         this.#emit(message);
@@ -147,7 +147,7 @@ export class Connection {
         this.#refusal ?? new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message),
       );
     }, 1000);
-    this.driver.call('start');
+    this.runner.call('start');
   }
 
   /** Whether the connection has given up for good. Every wait then throws the reason. */
@@ -192,7 +192,7 @@ export class Connection {
 
   close(): void {
     clearInterval(this.#watchdog);
-    this.driver.stop();
+    this.runner.stop();
     this.#link.close();
     this.#http.close();
   }
@@ -242,7 +242,7 @@ export async function withConnection<T>(
  */
 export function readStatus(options: ConnectionOptions): Promise<ClusterStatus> {
   return withConnection(options, (connection) => {
-    connection.driver.call('requestStatus');
+    connection.runner.call('requestStatus');
     return connection.waitFor(
       (event) => (event.kind === 'status-received' ? event.status : undefined),
       options.signal,

@@ -17,7 +17,7 @@ import { syncDirectory } from '../disk.ts';
 import { formatNodeId, PRIMARY, reachableEndpoint } from '../transport/address.ts';
 import { logListening, type Daemon } from '../transport/daemon.ts';
 import { openDataDirectory, type DataDirectory } from '../transport/data-directory.ts';
-import { Driver, type HostEffect } from '../transport/driver.ts';
+import { MachineRunner, type HostEffect } from '../transport/machine-runner.ts';
 import { acceptLinks, type LinkServer } from '../transport/links.ts';
 import { throttledWarning, type Logger } from '../transport/log.ts';
 import { createSecretIfMissing, readSecret } from '../transport/secret.ts';
@@ -129,7 +129,7 @@ async function serve(
       return { kind: 'store', status: await stores.outputs.perform(effect.operation) };
     }
     if (effect.kind === 'step-down') {
-      driver.stop();
+      runner.stop();
       finish(stepDownError(effect, journal.problem, directory.path));
       return null;
     }
@@ -148,7 +148,7 @@ async function serve(
   const machine = createPrimary(machineOptions);
   const attempts = new AttemptLog(machine);
   const running = (): readonly JobSpec[] | null => (machine.epoch === 0 ? null : machine.jobs());
-  const driver = new Driver(machine, {
+  const runner = new MachineRunner(machine, {
     role: 'primary',
     options: machineOptions,
     send(to, message) {
@@ -171,7 +171,7 @@ async function serve(
         );
       }
       attempts.received(from, message);
-      driver.call('receive', from, message);
+      runner.call('receive', from, message);
     },
   });
   const routes = [
@@ -181,7 +181,7 @@ async function serve(
   ];
   const { listen } = options;
   const server = await startServer({ listen, secret, log, routes, onUpgrade: links.onUpgrade });
-  driver.call('start');
+  runner.call('start');
 
   const sweeper = setInterval(
     () => void track(applyRetention(stores, runStores, running(), retentionMs, log)),
@@ -190,7 +190,7 @@ async function serve(
   const stopped = finished.then(async (error) => {
     clearInterval(sweeper);
     await server.close(error === undefined ? DRAIN_MS : 0);
-    driver.stop();
+    runner.stop();
     await Promise.allSettled(working);
     directory.close();
     if (error !== undefined) throw error;

@@ -24,7 +24,7 @@ import { removeWithRetry } from '../disk.ts';
 import { formatNodeId, PRIMARY, randomNodeId } from '../transport/address.ts';
 import { logListening, type Daemon } from '../transport/daemon.ts';
 import { openDataDirectory, type DataDirectory } from '../transport/data-directory.ts';
-import { Driver, type HostEffect } from '../transport/driver.ts';
+import { MachineRunner, type HostEffect } from '../transport/machine-runner.ts';
 import { isTransient } from '../transport/errors.ts';
 import { HttpClient } from '../transport/http.ts';
 import { connectToPrimary, type Link } from '../transport/links.ts';
@@ -184,7 +184,7 @@ class ReplicaDaemon implements Daemon {
   /** The deletions in progress. */
   readonly #cleanups = new Set<Promise<void>>();
   /** Null until the first connection to the primary, which determines the replica's endpoint. */
-  #machine: { readonly replica: Replica; readonly driver: Driver<Replica> } | null = null;
+  #machine: { readonly replica: Replica; readonly runner: MachineRunner<Replica> } | null = null;
   #hasConnected = false;
   #isConnected = false;
   /** When each kind of failure to connect was last logged. */
@@ -214,7 +214,7 @@ class ReplicaDaemon implements Daemon {
       timeoutSeconds: options.taskTimeoutSeconds,
       log: options.log,
       onProgress: (attempt, fraction) =>
-        this.#machine?.driver.call('reportProgress', attempt, fraction),
+        this.#machine?.runner.call('reportProgress', attempt, fraction),
     };
     this.#link = connectToPrimary({
       role: 'replica',
@@ -225,7 +225,7 @@ class ReplicaDaemon implements Daemon {
       secret,
       onUp: (link) => void this.#onUp(link).catch((error: unknown) => this.#fail(error)),
       onDown: (error) => this.#onDown(error),
-      onMessage: (message) => this.#machine?.driver.call('receive', PRIMARY, message),
+      onMessage: (message) => this.#machine?.runner.call('receive', PRIMARY, message),
     });
     this.stopped = new Promise((resolve) =>
       signal.addEventListener('abort', () => resolve(this.#shutDown())),
@@ -239,7 +239,7 @@ class ReplicaDaemon implements Daemon {
       { event: 'draining', attempts: this.#attempts.size },
       'Draining: waiting for running attempts',
     );
-    this.#machine?.driver.call('drain');
+    this.#machine?.runner.call('drain');
     this.#host.processes.drain();
     const deadline = performance.now() + drainTimeoutSeconds * 1000;
     this.#drainTimer = setInterval(() => {
@@ -278,15 +278,15 @@ class ReplicaDaemon implements Daemon {
       outputs: recovered,
     };
     const replica = createReplica(options);
-    const driver = new Driver(replica, {
+    const runner = new MachineRunner(replica, {
       role: 'replica',
       options,
       send: (_to, message) => this.#link.send(message),
       perform: (effect) => this.#perform(effect),
       onError: (error) => this.#fail(error),
     });
-    this.#machine = { replica, driver };
-    driver.call('start');
+    this.#machine = { replica, runner };
+    runner.call('start');
     // The probe only adds a warning, so a primary that goes away meanwhile is of no concern.
     const failure = await this.#host.primary
       .probe(identity.node, endpoint, this.#ended.signal)
@@ -366,7 +366,7 @@ class ReplicaDaemon implements Daemon {
 
   async #shutDown(): Promise<void> {
     clearInterval(this.#drainTimer);
-    this.#machine?.driver.stop();
+    this.#machine?.runner.stop();
     this.#link.close();
     this.#host.processes.drain();
     for (const { workspace } of this.#attempts.values()) this.#cleanUp(workspace.remove());

@@ -1,4 +1,4 @@
-// Tests that the driver fulfills a host's duties.
+// Tests that the runner fulfills a host's duties.
 import {
   effectId,
   epoch,
@@ -9,14 +9,14 @@ import {
 } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { PRIMARY } from './address.ts';
-import { Driver, type DriverOptions } from './driver.ts';
+import { MachineRunner, type MachineRunnerOptions } from './machine-runner.ts';
 
 const message: Message = { kind: 'epoch-notice', epoch: epoch(1), incarnation: incarnation(0) };
 const SEND: Effect = { kind: 'send', to: PRIMARY, message };
 const LIST: Effect = { kind: 'journal-list', effect: effectId(1) };
 
 /** Drives a machine that emits `effects` when it starts, and notes every call and effect. */
-function drive(effects: Effect[], host: Partial<DriverOptions> = {}) {
+function drive(effects: Effect[], host: Partial<MachineRunnerOptions> = {}) {
   const events: string[] = [];
   let startedAt = 0;
   const machine: Machine = {
@@ -29,22 +29,22 @@ function drive(effects: Effect[], host: Partial<DriverOptions> = {}) {
     timer: (now, timer) => void events.push(`timer ${timer} ${now - startedAt >= 20_000}`),
     completed: (_now, effect, result) => void events.push(`completed ${effect} ${result.kind}`),
   };
-  const driver: Driver<Machine> = new Driver(machine, {
+  const runner: MachineRunner<Machine> = new MachineRunner(machine, {
     role: 'primary',
     options: {},
     send() {
       events.push('send');
-      driver.call('receive', PRIMARY, message);
+      runner.call('receive', PRIMARY, message);
     },
     async perform({ kind }) {
       events.push(kind);
-      if (kind === 'step-down') driver.stop();
+      if (kind === 'step-down') runner.stop();
       return { kind: 'journal-failed' };
     },
     onError: (error) => events.push(String(error)),
     ...host,
   });
-  driver.call('start');
+  runner.call('start');
   return events;
 }
 

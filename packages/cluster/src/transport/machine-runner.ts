@@ -1,21 +1,21 @@
 // Runs a state machine of core on the real clock, and fulfills the duties that effects.ts gives a
 // host: one call at a time, effects in order, and no call after the end.
 //
-// If LISPING_RECORD names a directory, each driver writes a file of JSON Lines there: first
+// If LISPING_RECORD names a directory, each runner writes a file of JSON Lines there: first
 // `{ role, options }`, then `{ method, args, effects }` for every call into the machine.
 //
 // A state machine does no I/O. Each call leaves a list of effects, such as "send this message" or "set this timer". The
-// driver starts them, and passes their results back as further calls.
+// runner starts them, and passes their results back as further calls.
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@lisping/core';
 import type { Effect, EffectResult, Machine, Message, NodeId, TimerId } from '@lisping/protocol';
 
-/** The effects that the driver leaves to its owner. */
+/** The effects that the runner leaves to its owner. */
 export type HostEffect = Exclude<Effect, { kind: 'send' | 'set-timer' | 'cancel-timer' }>;
 
-export interface DriverOptions {
+export interface MachineRunnerOptions {
   readonly role: 'primary' | 'replica' | 'client';
   /** The options with which the machine was created, for the recording. */
   readonly options: object;
@@ -25,7 +25,7 @@ export interface DriverOptions {
    * the attempt was abandoned.
    */
   readonly perform: (effect: HostEffect) => Promise<EffectResult | null> | void;
-  /** Called at most once, if the machine or `perform` throws. The driver has then stopped. */
+  /** Called at most once, if the machine or `perform` throws. The runner has then stopped. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -40,20 +40,20 @@ function now(): number {
  * Drives one state machine.
  *
  * @example
- * const driver = new Driver(createClient(options), { role: 'client', options, send, perform, onError });
- * driver.call('start');
- * driver.call('receive', PRIMARY, message);
+ * const runner = new MachineRunner(createClient(options), { role: 'client', options, send, perform, onError });
+ * runner.call('start');
+ * runner.call('receive', PRIMARY, message);
  */
-export class Driver<M extends Machine> {
+export class MachineRunner<M extends Machine> {
   readonly #machine: M;
-  readonly #host: DriverOptions;
+  readonly #host: MachineRunnerOptions;
   readonly #timers = new Map<TimerId, NodeJS.Timeout>();
   /** The running call, followed by the calls that were made while its effects were started. */
   readonly #calls: { method: keyof M; args: readonly unknown[] }[] = [];
   readonly #recording: string | undefined;
   #isStopped = false;
 
-  constructor(machine: M, host: DriverOptions) {
+  constructor(machine: M, host: MachineRunnerOptions) {
     this.#machine = machine;
     this.#host = host;
     const directory = process.env['LISPING_RECORD'];
