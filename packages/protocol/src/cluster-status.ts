@@ -2,6 +2,19 @@
 import type { AttemptId, Endpoint, Epoch, JobId, Microseconds, NodeId } from './ids.ts';
 import type { JobProgress, JobState, TaskCounters, TaskError } from './plan.ts';
 
+/** The states in which the scoreboard shows a replica. */
+export const REPLICA_STATES = [
+  'joining',
+  'idle',
+  'mapping',
+  'shuffling',
+  'reducing',
+  'draining',
+  'suspect',
+  'lost',
+  'newer-epoch',
+] as const;
+
 /** What holds up a job. */
 export interface WaitReason {
   readonly kind:
@@ -17,16 +30,7 @@ export interface ScoreboardEntry {
   readonly id: NodeId;
   readonly endpoint: Endpoint;
   /** `newer-epoch`: the replica knew a later state of the primary than the one that was restored. */
-  readonly state:
-    | 'joining'
-    | 'idle'
-    | 'mapping'
-    | 'shuffling'
-    | 'reducing'
-    | 'draining'
-    | 'suspect'
-    | 'lost'
-    | 'newer-epoch';
+  readonly state: (typeof REPLICA_STATES)[number];
   readonly slots: number;
   /** The number of live attempts on the replica. */
   readonly running: number;

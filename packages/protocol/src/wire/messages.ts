@@ -2,7 +2,7 @@
 // of each value. Whether a message fits the receiver's state is for the state machine to check.
 import { MAX_PARTS } from '@lisping/core';
 import * as v from 'valibot';
-import type { ClusterStatus, WaitReason } from '../cluster-status.ts';
+import { REPLICA_STATES, type ClusterStatus, type WaitReason } from '../cluster-status.ts';
 import type { Timing } from '../config.ts';
 import type {
   ClientRequest,
@@ -164,17 +164,7 @@ const clusterStatus: Schema<ClusterStatus> = exact(
       v.object({
         id: nodeIdSchema,
         endpoint: text(4096),
-        state: v.picklist([
-          'joining',
-          'idle',
-          'mapping',
-          'shuffling',
-          'reducing',
-          'draining',
-          'suspect',
-          'lost',
-          'newer-epoch',
-        ]),
+        state: v.picklist(REPLICA_STATES),
         slots: natural,
         running: natural,
         mapOutputs: natural,

@@ -1,4 +1,5 @@
 // Renders a snapshot of a cluster in Prometheus's text format.
+import { REPLICA_STATES } from '@lisping/protocol';
 import type { ClusterSnapshot, ClusterView, JobView } from '@lisping/report';
 import { Gauge, Registry } from 'prom-client';
 
@@ -6,18 +7,6 @@ type Sample = readonly [labels: Readonly<Record<string, string>>, value: number]
 type AddGauge = (name: string, help: string, samples: readonly Sample[]) => void;
 
 export const METRICS_CONTENT_TYPE: string = Registry.PROMETHEUS_CONTENT_TYPE;
-
-const REPLICA_STATES = [
-  'joining',
-  'idle',
-  'mapping',
-  'shuffling',
-  'reducing',
-  'draining',
-  'suspect',
-  'lost',
-  'newer-epoch',
-];
 
 /** Returns the metrics. While the primary is unreachable, they are only `lisping_up 0`, rather than outdated values. */
 export function formatMetrics({ status, error }: ClusterSnapshot): Promise<string> {
