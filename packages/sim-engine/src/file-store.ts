@@ -3,8 +3,8 @@
 import type { InputBytes } from '@lisping/core';
 import { isSource, type PassPlan, type ResolvedInputs, type TaskPart } from '@lisping/driver';
 import type { FileRef, FileSystems } from '@lisping/io';
-import { SIDE_FILE_PREFIX } from './inputs.ts';
 import type { PreparedSimulation } from './prepare.ts';
+import { sideFileName } from './single-pass.ts';
 
 export class FileStore {
   readonly inputs: ResolvedInputs;
@@ -19,8 +19,8 @@ export class FileStore {
     for (const { name, blockSize, ...input } of inputs) {
       const file = { ...this.#add(input), ...(blockSize !== undefined && { blockSize }) };
       const known = files.get(name);
-      if (name.startsWith(SIDE_FILE_PREFIX))
-        this.earlierOutputs[name.slice(SIDE_FILE_PREFIX.length)] = file;
+      const sideFile = sideFileName(name);
+      if (sideFile !== null) this.earlierOutputs[sideFile] = file;
       else if (known === undefined) files.set(name, [file]);
       else known.push(file);
     }

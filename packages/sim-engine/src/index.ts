@@ -10,7 +10,7 @@ export {
   type CheckedInput,
   type ShrunkInput,
 } from './messages.ts';
-export { readWhole } from './inputs.ts';
+export { readWhole } from './read-input.ts';
 export { pathArgument, replayCommand } from './replay/command.ts';
 export { decodeReplayId, encodeReplayId, printableReplayId } from './replay/id.ts';
 export { type ReplayRecord } from './replay/record.ts';

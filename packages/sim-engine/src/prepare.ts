@@ -23,9 +23,11 @@ import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { ReplayRecord } from './replay/record.ts';
 import { recordedVariables } from './replay/variables.ts';
 import { contentHash } from './files/content-hash.ts';
-import { alone, inputMismatch, prepareInputs, type PreparedInputs } from './inputs.ts';
+import { prepareInputs, type PreparedInputs } from './inputs.ts';
 import type { SimProgress, SimRequest } from './messages.ts';
 import { programOf, replayOf, type Replay } from './subject.ts';
+import { inputMismatch } from './replay/recorded-files.ts';
+import { alone } from './single-pass.ts';
 
 export interface PreparedSimulation extends EvaluatedProgram, PreparedInputs {
   readonly fileSystems: FileSystems;
@@ -90,10 +92,12 @@ export async function withInputs(
     request.inputs.length > 0 || replay?.record.inputs.length ? undefined : reference;
   const files = await prepareInputs(
     { ...request, inputs: defaults?.inputs ?? request.inputs },
-    evaluated.compiled,
-    program,
-    fileSystems,
-    (message) => onProgress?.({ kind: 'notice', message }),
+    {
+      compiled: evaluated.compiled,
+      program,
+      fileSystems,
+      onNotice: (message) => onProgress?.({ kind: 'notice', message }),
+    },
   );
   if (replay !== undefined && !replay.anyway && defaults === undefined)
     assertSameInputs(request, replay, files);

@@ -10,7 +10,8 @@ import {
 import { encodeReplayId } from './replay/id.ts';
 import type { ReplayRecord } from './replay/record.ts';
 import type { PassesResult } from './engine.ts';
-import { inputsAlone, staysInFile } from './inputs.ts';
+import { staysInFile } from './read-input.ts';
+import { inputsAlone } from './single-pass.ts';
 import { faultList, inputRecord } from './replay/record-run.ts';
 import type { ShrunkReply } from './messages.ts';
 

@@ -4,7 +4,7 @@ import { identifyingChanges } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from '../faults.ts';
 import { contentHash } from '../files/content-hash.ts';
-import type { SimInput } from '../inputs.ts';
+import type { SimInput } from '../read-input.ts';
 import type { PreparedSimulation } from '../prepare.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';

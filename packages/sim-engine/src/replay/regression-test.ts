@@ -2,7 +2,8 @@
 // and not a trace hash, so it stays meaningful after the protocol or the job changes.
 import { reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
-import { inputsAlone, staysInFile } from '../inputs.ts';
+import { staysInFile } from '../read-input.ts';
+import { inputsAlone } from '../single-pass.ts';
 import type { PreparedSimulation } from '../prepare.ts';
 import type { SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
