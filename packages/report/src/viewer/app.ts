@@ -5,12 +5,11 @@
  * simulated (`lisping sim`) or real (`lisping run`). A record is one event of a run, identified by its index.
  */
 import { plural } from '@lisping/core/strings';
-import { updateHeader, header, isDark, legend, nextTheme, runPicker, tabBar } from './controls.ts';
+import { updateHeader, header, isDark, nextTheme, runPicker, tabBar } from './controls.ts';
 import { compareView } from './compare.ts';
 import { countersView } from './counters.ts';
 import { Diagram } from './diagram.ts';
 import { button, h } from '../page/dom.ts';
-import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
 import { laneOrder } from './lanes.ts';
 import { bindShortcuts, helpDialog, type Shortcut } from './shortcuts.ts';
@@ -35,22 +34,30 @@ import {
   type Tab,
   type View,
 } from './view.ts';
+import { toolBar, updateToolBar } from './tool-bar.ts';
 
-/** A real run with fewer task slots than this has room for tall lanes anyway, so it gets no "tall lanes" checkbox. */
-const CROWDED_SLOTS = 20;
+/** How much of the run is shown on each side of a time that a link points to. */
+const LINK_MARGIN_MICROSECONDS = 1_500_000;
+
+/** The components and event lists of one run. */
+interface RunComponents {
+  readonly run: Run;
+  readonly diagram: Diagram;
+  readonly overview: Overview;
+  readonly states: NodeStates;
+  /** The event list without and with internal events, such as heartbeats. */
+  readonly shortList: Listed;
+  readonly fullList: Listed;
+}
 
 export class App {
   readonly #report: Report;
   readonly #runs: readonly Run[];
   #view: View;
-  #shownRun: Run | null = null;
-  #diagram: Diagram | null = null;
-  #overview: Overview | null = null;
-  #states: NodeStates | null = null;
+  /** Null until the first paint. */
+  #shown: RunComponents | null = null;
   /** The records that match the search, or null if no text is searched for. */
   #matches: Uint32Array | null = null;
-  /** The two versions of the event list: index 0 omits internal events, such as heartbeats, and index 1 has them. */
-  #lists: readonly Listed[] = [];
   #searched = '';
   #isPaintScheduled = false;
 
@@ -145,8 +152,8 @@ export class App {
     return run;
   }
 
-  get #listed(): Listed {
-    return this.#lists[Number(this.#view.showsInternal)]!;
+  get #listed(): Listed | undefined {
+    return this.#view.showsInternal ? this.#shown?.fullList : this.#shown?.shortList;
   }
 
   /**
@@ -183,7 +190,7 @@ export class App {
   #paint(): void {
     const view = this.#view;
     const run = this.#run;
-    if (this.#shownRun !== run) this.#build();
+    if (this.#shown?.run !== run) this.#shown = this.#build(run);
     this.#searchFor(view.query);
     document.documentElement.dataset['tab'] = view.tab;
     for (const tab of this.#tabs.children) {
@@ -195,51 +202,52 @@ export class App {
     }
     // These two tabs describe the whole report, not the selected run.
     updateHeader(this.#report, view.tab === 'problems' || view.tab === 'counters' ? null : run);
-    this.#paintMain();
-    this.#graph.show(view.tab === 'problems' ? -1 : run.pass);
-    this.#paintSidePanel();
+    this.#paintMain(this.#shown);
+    this.#graph.show(view.tab === 'problems' ? null : run.pass);
+    this.#paintSidePanel(this.#shown);
     this.#paintPrintout();
     const hash = hashOf(this.#view, run);
     if (location.hash !== hash) history.replaceState(null, '', hash);
   }
 
   /** Creates the components for the selected run. */
-  #build(): void {
-    const run = this.#run;
-    this.#shownRun = run;
+  #build(run: Run): RunComponents {
     this.#searched = '';
     this.#matches = null;
-    this.#lists = [listedRecords(run, false), listedRecords(run, true)];
-    this.#states = new NodeStates(run, this.#report.lease);
     const onSpan = (from: number, to: number): void => this.#change(spanWithin(run, from, to));
     const label = `${run.title}: ${plural(run.count, 'trace entry', 'trace entries')} on ${plural(run.nodes.length - 1, 'node')} over ${(run.end / 1e6).toFixed(1)} seconds. Use the arrow keys to step through events.`;
-    this.#diagram = new Diagram(run, label, {
+    const diagram = new Diagram(run, label, {
       onSelect: (record, node) => this.#select(record, node === 0 ? undefined : node),
       onSpan,
     });
-    this.#overview = new Overview(run, onSpan);
+    const overview = new Overview(run, onSpan);
     this.#banner.replaceChildren(
       ...failureBanner(this.#report, run, () => this.#change({ tab: 'problems' })),
     );
     this.#main.replaceChildren();
+    return {
+      run,
+      diagram,
+      overview,
+      states: new NodeStates(run, this.#report.lease),
+      shortList: listedRecords(run, false),
+      fullList: listedRecords(run, true),
+    };
   }
 
-  #paintMain(): void {
+  #paintMain(shown: RunComponents): void {
     const view = this.#view;
     const main = this.#main;
-    const diagram = this.#diagram;
-    const overview = this.#overview;
+    const { diagram, overview } = shown;
     const matches = this.#matches;
-    const isDiagram = view.tab === 'timeline' || view.tab === 'scoreboard';
+    const isDiagram = hasDiagram(view.tab);
     const key = isDiagram ? view.tab : `${view.tab} ${view.run} ${isDark()}`;
     if (main.dataset['shown'] !== key || main.childElementCount === 0) {
       main.dataset['shown'] = key;
-      main.replaceChildren(...this.#mainContent());
+      main.replaceChildren(...this.#mainContent(shown));
     }
-    if (!isDiagram || diagram === null || overview === null) return;
-    for (const box of main.querySelectorAll('input')) {
-      box.checked = isLayer(box.name) ? view.layers[box.name] : view.isTall;
-    }
+    if (!isDiagram) return;
+    updateToolBar(main, view);
     const palette = readPalette();
     const { from, to, record, node, layers, isTall } = view;
     const mode = view.tab === 'timeline' ? 'work' : 'scoreboard';
@@ -248,88 +256,70 @@ export class App {
     overview.show({ from, to, record, matches, palette });
   }
 
-  #mainContent(): HTMLElement[] {
-    const view = this.#view;
+  #mainContent({ run, diagram, overview }: RunComponents): HTMLElement[] {
     const report = this.#report;
-    const diagram = this.#diagram;
-    const overview = this.#overview;
-    const events = {
-      onTime: (at: number, name: string): void => {
-        const run = this.#run;
-        const record = Math.min(
-          run.count - 1,
-          lowerBound(run.count, (i) => run.at[i] ?? 0, at),
-        );
-        const node = run.nodes.indexOf(name);
-        const span = spanWithin(run, at - 1_500_000, at + 1_500_000);
-        this.#change({ tab: 'timeline', ...span });
-        this.#select(record, node > 0 ? node : undefined);
-      },
-    };
-    if (view.tab === 'problems') {
-      const onTime = (at: number, name: string): void => {
-        this.#change({ run: firstRun(this.#runs, report.verdict) });
-        events.onTime(at, name);
-      };
-      return [problemsView(report, { onTime })];
+    const { tab } = this.#view;
+    switch (tab) {
+      case 'problems': {
+        const onTime = (at: number, name: string): void => {
+          this.#change({ run: firstRun(this.#runs, report.verdict) });
+          this.#showTime(at, name);
+        };
+        return [problemsView(report, { onTime })];
+      }
+      case 'counters':
+        return [countersView(this.#runs, report.operators)];
+      case 'summary':
+        return [summaryView(report, run, { onTime: (at, name) => this.#showTime(at, name) })];
+      case 'compare':
+        return [compareView(this.#runs, readPalette())];
+      case 'timeline':
+      case 'scoreboard': {
+        const tools = toolBar(tab, run, {
+          onLayer: (name, isShown) =>
+            this.#change({ layers: { ...this.#view.layers, [name]: isShown } }),
+          onTall: (isTall) => this.#change({ isTall }),
+          onZoom: (factor) => this.#zoom(factor),
+          onFit: () => this.#showWholeRun(),
+        });
+        return [overview.element, diagram.element, tools];
+      }
     }
-    if (view.tab === 'counters') return [countersView(this.#runs, this.#report.operators)];
-    if (view.tab === 'summary') return [summaryView(report, this.#run, events)];
-    if (view.tab === 'compare') return [compareView(this.#runs, readPalette())];
-    if (diagram === null || overview === null) return [];
-    return [overview.element, diagram.element, this.#toolBar(view.tab)];
   }
 
-  #toolBar(tab: Tab): HTMLElement {
-    const box = (
-      name: string,
-      label: string,
-      onChange: (checked: boolean) => void,
-    ): HTMLElement => {
-      const input = h('input', { type: 'checkbox', name });
-      input.addEventListener('change', () => onChange(input.checked));
-      return h('label', {}, input, label);
-    };
-    const layer = (name: keyof Layers): HTMLElement =>
-      box(name, name, (checked) =>
-        this.#change({ layers: { ...this.#view.layers, [name]: checked } }),
-      );
-    const layers =
-      tab === 'timeline' && !this.#isReal
-        ? (['tasks', 'messages', 'heartbeats', 'fetches'] as const).map(layer)
-        : [];
-    return h(
-      'div',
-      { class: 'toolbar' },
-      legend(tab === 'timeline' ? 'work' : 'scoreboard', this.#run),
-      h(
-        'div',
-        { class: 'controls' },
-        ...layers,
-        this.#isReal && this.#run.nodes.length * this.#run.slots < CROWDED_SLOTS
-          ? ''
-          : box('tall', 'tall lanes', (isTall) => this.#change({ isTall })),
-        button('−', 'Zoom out (−)', () => this.#zoom(2)),
-        button('+', 'Zoom in (+)', () => this.#zoom(0.5)),
-        button('Fit', 'Show the whole run (0)', () => this.#zoom(Infinity)),
-      ),
-    );
-  }
-
-  #paintSidePanel(): void {
-    const view = this.#view;
+  /** Opens the timeline around a time, and selects the first record from then on. */
+  #showTime(at: number, nodeName: string): void {
     const run = this.#run;
-    const states = this.#states;
-    const isShown = view.tab === 'timeline' || view.tab === 'scoreboard';
-    this.#side.hidden = !isShown;
-    if (!isShown || states === null) return;
-    const { record, node } = view;
+    const record = Math.min(
+      run.count - 1,
+      lowerBound(run.count, (i) => run.at[i] ?? 0, at),
+    );
+    const node = run.nodes.indexOf(nodeName);
+    const span = spanWithin(run, at - LINK_MARGIN_MICROSECONDS, at + LINK_MARGIN_MICROSECONDS);
+    this.#change({ tab: 'timeline', ...span });
+    this.#select(record, node > 0 ? node : undefined);
+  }
+
+  #paintSidePanel(shown: RunComponents): void {
+    this.#side.hidden = !hasDiagram(this.#view.tab);
+    if (this.#side.hidden) return;
+    this.#paintDetails(shown);
+    this.#paintEventList(shown);
+  }
+
+  #paintDetails({ run, states }: RunComponents): void {
+    const { record, node } = this.#view;
     this.#details.replaceChildren(
       recordPanel(run, record, { onRecord: (other) => this.#select(other) }),
       ...(this.#isReal
         ? realPanels(run, node, record)
         : [nodePanel(run, node, record, states.after(node, record))]),
     );
+  }
+
+  #paintEventList({ run, shortList, fullList }: RunComponents): void {
+    const view = this.#view;
+    const { record, node } = view;
     const list = view.list === 'matches' && this.#matches === null ? 'all' : view.list;
     const pick = (name: View['list'], label: string): HTMLElement => {
       const element = button(label, '', () => this.#change({ list: name }));
@@ -348,12 +338,12 @@ export class App {
     // A search finds internal events too.
     const recordsOf = ({ all, ofNode }: Listed): Uint32Array =>
       ({ all, node: ofNode[node], matches: this.#matches })[list] ?? all;
-    const [few = 0, every = 0] = this.#lists.map((each) => recordsOf(each).length);
-    const count = plural(every - few, 'internal entry', 'internal entries');
+    const internalRecords = recordsOf(fullList).length - recordsOf(shortList).length;
+    const count = plural(internalRecords, 'internal entry', 'internal entries');
     this.#internal.checked = view.showsInternal;
     this.#internalCount.textContent = `show ${count}`;
     this.#internal.parentElement?.toggleAttribute('hidden', list === 'matches');
-    this.#list.show(run, recordsOf(this.#listed), record);
+    this.#list.show(run, recordsOf(view.showsInternal ? fullList : shortList), record);
   }
 
   #searchFor(query: string): void {
@@ -370,30 +360,30 @@ export class App {
   /** A printout has no tabs, so it shows the problems and the summary below the diagram. */
   #paintPrintout(): void {
     document.querySelector('.print-only')?.remove();
-    const isDiagram = this.#view.tab === 'timeline' || this.#view.tab === 'scoreboard';
-    if (!isDiagram || !matchMedia('print').matches) return;
+    if (!hasDiagram(this.#view.tab) || !matchMedia('print').matches) return;
     const events = { onTime: () => {} };
     const views = [problemsView(this.#report, events)];
     if (!this.#isReal) views.push(summaryView(this.#report, this.#run, events));
     document.body.append(h('div', { class: 'print-only' }, ...views));
   }
 
-  /**
-   * Multiplies the visible time range by `factor`, around the selection if it is visible. Infinity shows the whole run.
-   */
+  #showWholeRun(): void {
+    this.#change(spanWithin(this.#run, 0, this.#run.end * 1.02));
+  }
+
+  /** Multiplies the visible time range by `factor`, around the selection if it is visible. */
   #zoom(factor: number): void {
     const run = this.#run;
     const view = this.#view;
     const at = run.at[view.record] ?? 0;
     const middle = at >= view.from && at <= view.to ? at : (view.from + view.to) / 2;
-    if (factor === Infinity) return this.#change(spanWithin(run, 0, run.end * 1.02));
     this.#change(
       spanWithin(run, middle - (middle - view.from) * factor, middle + (view.to - middle) * factor),
     );
   }
 
   #step(by: 1 | -1, { shiftKey }: KeyboardEvent): void {
-    for (let left = shiftKey ? 10 : 1; left > 0; left--) this.#stepIn(this.#listed.all, by);
+    for (let left = shiftKey ? 10 : 1; left > 0; left--) this.#stepIn(this.#listed?.all, by);
   }
 
   /** Selects the next or previous record of `list`, relative to the selection. */
@@ -444,7 +434,7 @@ export class App {
       about,
       run,
     });
-    const node = (): Uint32Array | undefined => this.#listed.ofNode[this.#view.node];
+    const node = (): Uint32Array | undefined => this.#listed?.ofNode[this.#view.node];
     const faultKeys = [
       key('f', 'f', 'next fault', () => this.#stepFault(1)),
       key('F', 'F', 'previous fault', () => this.#stepFault(-1)),
@@ -471,7 +461,7 @@ export class App {
       key('End', 'End', 'last event', () => this.#select(this.#run.count - 1)),
       key('+ =', '+', 'zoom in', () => this.#zoom(0.5)),
       key('-', '−', 'zoom out', () => this.#zoom(2)),
-      key('0', '0', 'whole run', () => this.#zoom(Infinity)),
+      key('0', '0', 'whole run', () => this.#showWholeRun()),
       key('1 2 3 4 5 6', '1–6', 'switch tabs', ({ key: name }) => this.#toTab(Number(name) - 1)),
       key('t', 't', 'theme', () => this.#cycleTheme()),
       key('?', '?', 'this help', () => this.#help.showModal()),
@@ -497,6 +487,6 @@ export class App {
   }
 }
 
-function isLayer(name: string): name is keyof Layers {
-  return name === 'tasks' || name === 'messages' || name === 'heartbeats' || name === 'fetches';
+function hasDiagram(tab: Tab): boolean {
+  return tab === 'timeline' || tab === 'scoreboard';
 }
