@@ -31,25 +31,14 @@ import {
   STORE,
   SUCCESSOR,
 } from './nodes.ts';
-import {
-  convergenceBound,
-  extraTransferBound,
-  journalOpenTime,
-  locationLogReadTime,
-  makespanBound,
-  partitionedBound,
-  recoveryDelay,
-  ShuffleProgress,
-  sourcesAtRisk,
-  type RemainingWork,
-} from './deadline.ts';
+import { journalOpenTime, recoveryDelay, ShuffleProgress } from './deadline.ts';
 import { ClientHost } from './client-host.ts';
 import { ROUND_TRIP } from './codec.ts';
 import { ClusterTargets } from './faults/targets.ts';
 import { FaultInjector } from '../faults/injector.ts';
 import type { Fault, FaultKind } from './faults/fault.ts';
-import { longestDuration, ScheduleStats, type HostContext, type HostListener } from './context.ts';
-import { chooseMinority, deadlineFactor, NO_MINORITY, type Minority } from './liveness-mode.ts';
+import { ScheduleStats, type HostContext, type HostListener } from './context.ts';
+import { chooseMinority, NO_MINORITY, type Minority } from './liveness-mode.ts';
 import { Journal } from './primary/journal.ts';
 import { Network } from '../kernel/network.ts';
 import type { ClusterEvent, MapReduce, Observer } from './protocol.ts';
@@ -58,13 +47,14 @@ import { PrimaryHost } from './primary/host.ts';
 import { Process, type Host } from '../kernel/process.ts';
 import { EVENT } from '../kernel/event-queue.ts';
 import { ReplicaHost } from './replica/host.ts';
-import type { ClusterConfig } from './config.ts';
+import { isPartitioned, type ClusterConfig } from './config.ts';
 import { StoreHost } from './store/host.ts';
 import { Dispatcher } from '../kernel/dispatch.ts';
 import type { WorkloadPort } from './workload-port.ts';
 import { World, type Controller } from '../kernel/world.ts';
 import type { CrashPoint } from '../faults/crash-point.ts';
 import { INTEREST_FILTER, type Arena } from './arena.ts';
+import { WorkEstimator } from './work-estimator.ts';
 
 export interface ScheduleOptions {
   readonly work: WorkloadPort;
@@ -110,6 +100,17 @@ export interface ScheduleOutcome {
   readonly diagnosis: string;
 }
 
+type Phase =
+  | { readonly kind: 'faults' }
+  | {
+      readonly kind: 'healed';
+      readonly healedAt: Microseconds;
+      /** The time that the jobs are allowed after healing. */
+      readonly timeAllowed: Microseconds;
+      /** The time by which all jobs must have finished. Progress may postpone it. */
+      deadline: Microseconds;
+    };
+
 /** How often to check whether cleanup is complete, or whether a paused client has resumed. */
 const POLL_INTERVAL: Microseconds = 100_000;
 /**
@@ -142,15 +143,11 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   private readonly completions = new Map<JobId, JobCompletion>();
   private completedAt: Microseconds = 0;
   private end: ScheduleOutcome['end'] = 'stopped';
-  private healedAt: Microseconds = 0;
-  /** The time that the jobs are allowed after healing, or null before healing. */
-  private timeAllowed: Microseconds | null = null;
-  /** The time by which all jobs must have finished. Set by healing, and postponed by progress. */
-  private deadline: Microseconds = 0;
+  private phase: Phase = { kind: 'faults' };
+  private readonly estimator: WorkEstimator;
   private readonly shuffleProgress = new ShuffleProgress();
   private forcedRestarts = 0;
-  /** The maximum number of events. */
-  private limit = 0;
+  private maxEvents = 0;
 
   constructor(options: ScheduleOptions) {
     this.options = options;
@@ -195,6 +192,13 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
         work,
       }),
     );
+    this.estimator = new WorkEstimator(context, {
+      hosts: this.replicaHosts,
+      slots,
+      store: this.store,
+      faults: options.faults,
+      minority: this.minority,
+    });
     this.queueStartup(new Draws(seed, 'arrivals'));
   }
 
@@ -257,7 +261,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   /** Runs the schedule to its end. */
   run(observers: readonly Observer[]): ScheduleOutcome {
     this.begin(observers);
-    this.world.run(this.limit);
+    this.world.run(this.maxEvents);
     return this.outcome();
   }
 
@@ -266,14 +270,14 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     const { world } = this;
     world.dispatcher = new Dispatcher<MapReduce>(observers, INTEREST_FILTER);
     for (const observer of world.dispatcher.subscribers('begin')) observer.begin(this);
-    this.limit = this.options.eventLimit + this.faultPhaseEvents();
+    this.maxEvents = this.options.eventLimit + this.faultPhaseEvents();
   }
 
   /** Handles one event. Returns false if the run is over. */
   step(): boolean {
     const { world } = this;
     const before = world.events;
-    world.run(Math.min(before + 1, this.limit));
+    world.run(Math.min(before + 1, this.maxEvents));
     return !world.stopped && world.events > before;
   }
 
@@ -353,17 +357,12 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
 
   /** Under a permanent partition, restarts the deadline if a reduce holds more segments than ever before. */
   fetched(attempt: AttemptId, maps: number): void {
-    const { timeAllowed, world } = this;
-    if (!this.isPartitioned || timeAllowed === null) return;
+    const { phase, world } = this;
+    if (!isPartitioned(this.options.config) || phase.kind === 'faults') return;
     if (!this.shuffleProgress.record(attempt, maps)) return;
-    this.deadline = world.now + timeAllowed;
+    phase.deadline = world.now + phase.timeAllowed;
     for (const observer of world.dispatcher.subscribers('progressed'))
       observer.progressed(world.now);
-  }
-
-  /** Whether the replicas are divided into groups that can never fetch from each other. */
-  private get isPartitioned(): boolean {
-    return this.options.config.replicaGroups > 1;
   }
 
   get allJobsCompleted(): boolean {
@@ -381,7 +380,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   }
 
   private get healed(): boolean {
-    return this.timeAllowed !== null;
+    return this.phase.kind === 'healed';
   }
 
   private primariesUp(): number {
@@ -402,13 +401,13 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     if (!world.process(CLIENT).up) this.forceRestart(CLIENT);
     const anyReplica = this.replicaHosts.some((_, index) => world.process(replicaNode(index)).up);
     if (!anyReplica) this.forceRestart(replicaNode(0));
-    this.healedAt = now;
-    this.timeAllowed = this.bound();
+    const timeAllowed = this.estimator.timeAllowed();
+    const deadline = now + timeAllowed;
+    this.phase = { kind: 'healed', healedAt: now, timeAllowed, deadline };
     for (const observer of world.dispatcher.subscribers('healed')) {
-      observer.healed(now, this.timeAllowed);
+      observer.healed(now, timeAllowed);
     }
-    this.deadline = now + this.timeAllowed;
-    world.queue.add(this.deadline + 1, EVENT.poll, CLIENT);
+    world.queue.add(deadline + 1, EVENT.poll, CLIENT);
     if (this.allJobsCompleted) this.poll(now);
   }
 
@@ -427,20 +426,20 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
 
   /** Ends the run if the deadline has passed, or if the jobs and their cleanup are complete. */
   private poll(now: Microseconds): void {
-    const { world } = this;
+    const { world, phase } = this;
     if (world.stopped) return;
-    if (!this.healed) {
+    if (phase.kind === 'faults') {
       this.faults.skipPending();
       return this.heal(now);
     }
     if (!this.allJobsCompleted) {
-      if (now > this.deadline) return this.finish('stuck');
-      return void world.queue.add(this.deadline + 1, EVENT.poll, CLIENT);
+      if (now > phase.deadline) return this.finish('stuck');
+      return void world.queue.add(phase.deadline + 1, EVENT.poll, CLIENT);
     }
     // In liveness mode, some replicas are still faulty. They must recover before they can delete their data.
     this.faults.healAll();
     const cleanupTime = recoveryDelay(this.timing, this.options.config) + this.timing.maxStoreDelay;
-    const late = now > Math.max(this.completedAt, this.healedAt) + cleanupTime;
+    const late = now > Math.max(this.completedAt, phase.healedAt) + cleanupTime;
     if (late || !this.hasLeftovers()) return this.finish('converged');
     world.queue.add(now + POLL_INTERVAL, EVENT.poll, CLIENT);
   }
@@ -478,75 +477,10 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     this.world.stopped = true;
   }
 
-  // ------------------------------------------------------------------ deadline
-
-  /** The time allowed for the jobs (L1), if the cluster heals now. */
-  private bound(): Microseconds {
-    const { config } = this.options;
-    const usual = convergenceBound(this.timing, config, this.remainingMakespan());
-    const bound = usual * deadlineFactor(this.minority);
-    return this.isPartitioned
-      ? partitionedBound(this.timing, config, bound, this.mostMaps())
-      : bound;
-  }
-
-  /** An upper bound on the time that the remaining work takes without further faults. */
-  private remainingMakespan(): Microseconds {
-    const { makespan, tasks = [], slots } = this.remainingWork();
-    if (makespan !== undefined) return makespan;
-    const { config } = this.options;
-    const { map, reduce } = config;
-    const maps = this.mostMaps();
-    const transfers = {
-      map: extraTransferBound(config, 0),
-      // `partitionedBound` adds the transfers of one reduce, since each reduce makes progress.
-      reduce: this.isPartitioned ? 0 : extraTransferBound(config, maps),
-    };
-    const durations = (kind: 'map' | 'reduce'): Microseconds[] =>
-      tasks
-        .filter(({ attempt }) => attempt.kind === kind)
-        .map(
-          ({ attempt, bytes }) =>
-            longestDuration(this.context, kind === 'map' ? map : reduce, bytes, attempt) +
-            transfers[kind],
-        );
-    const reduces = durations('reduce');
-    return (
-      makespanBound(durations('map'), reduces, slots) +
-      locationLogReadTime(reduces.length === 0 ? 0 : maps, this.timing, config)
-    );
-  }
-
-  /** The number of maps of the largest job. */
-  private mostMaps(): number {
-    const { work } = this.options;
-    return Math.max(...work.jobs.map(({ spec }) => work.plan(spec).splits.length));
-  }
-
-  private remainingWork(): RemainingWork {
-    const { faults, replicas, config } = this.options;
-    const indices = [...this.replicaHosts.keys()];
-    const up = indices.filter((index) => {
-      const process = this.world.process(replicaNode(index));
-      return process.up && !this.minority.replicas.has(process.name);
-    });
-    const atRisk = sourcesAtRisk(faults, replicas, this.now - config.fetchTimeout);
-    // Under a permanent partition, every map may have to run again on another replica.
-    const sources = this.isPartitioned ? [] : up.filter((index) => !atRisk.has(index));
-    return this.options.work.remaining({
-      held: ({ job }) => {
-        const maps = new Set<number>();
-        for (const index of sources) this.replicaHosts[index]?.disk.addIntact(job, maps);
-        return maps;
-      },
-      store: this.store,
-      slots: up.length * this.slots,
-      now: this.now,
-    });
-  }
+  // ------------------------------------------------------------------ diagnosis
 
   private diagnose(): string {
-    const { maps, reduces, slots } = this.remainingWork();
+    const { maps, reduces, slots } = this.estimator.remainingWork();
     const primaries = [PRIMARY, SUCCESSOR]
       .map((node) => this.world.process(node))
       .filter((process) => process.up)

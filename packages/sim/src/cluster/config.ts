@@ -82,3 +82,8 @@ export function dataTransferTime(config: ClusterConfig, bytes: number): Microsec
 export function maxStepDuration(step: StepDuration, bytes: number): Microseconds {
   return step.base + step.jitter + Math.ceil(bytes / step.bytesPerMicrosecond);
 }
+
+/** Whether the replicas are divided into groups that can never fetch from each other. */
+export function isPartitioned(config: ClusterConfig): boolean {
+  return config.replicaGroups > 1;
+}

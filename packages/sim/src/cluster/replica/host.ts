@@ -10,11 +10,8 @@ import {
   sameAttempt,
   type AttemptId,
   type Effect,
-  type EffectResult,
   type Fetch,
-  type FetchStatus,
   type Machine,
-  type MapOutputLocation,
   type Microseconds,
   type Replica,
   type RunMap,
@@ -42,6 +39,7 @@ import { faultedDuration, taskFaultError, ReplicaFaults } from './task-faults.ts
 import { AttemptDir, isExecuting } from './attempt-dir.ts';
 import { triggeredCrashPoint, type CrashPoint } from '../../faults/crash-point.ts';
 import { sizeOfPart } from '../task-result.ts';
+import { allFetched, consumedOutputs, corruptFetch, fetchKey, verifySegment } from './segments.ts';
 
 export interface ReplicaHostOptions {
   readonly slots: number;
@@ -149,7 +147,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const working = duration * process.slowdown;
     const { syncWindow } = this.context.config;
     const syncing = slowDiskDelay(this.faults.slowDisks, now + working, syncWindow);
-    this.run(now, process, operation, working + syncing);
+    this.scheduleExecution(now, process, operation, working + syncing);
   }
 
   private beginReduce(now: Microseconds, process: ClusterProcess, effect: RunReduce): void {
@@ -157,17 +155,17 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const operation = this.begin(now, process, effect, attempt, attemptKey(attempt));
     const bytes = operation.workspace?.fetchedBytes ?? 0;
     const duration = taskDuration(this.context, this.context.config.reduce, bytes, attempt);
-    this.run(now, process, operation, duration * process.slowdown);
+    this.scheduleExecution(now, process, operation, duration * process.slowdown);
   }
 
   /**
    * Schedules the end of a task execution. An active task fault changes its duration and result.
    */
-  private run(
+  private scheduleExecution(
     now: Microseconds,
     process: ClusterProcess,
     operation: ClusterOperation,
-    normalDuration: number,
+    normalDuration: Microseconds,
   ): void {
     const { world, config } = this.context;
     const { request } = operation;
@@ -193,7 +191,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   private beginUpload(now: Microseconds, process: ClusterProcess, effect: Store): void {
     const { operation: storeOperation } = effect;
     assert(storeOperation.kind === 'upload', 'the only store operation of a replica is an upload');
-    const dir = this.find(storeOperation.attempt);
+    const dir = this.findDir(storeOperation.attempt);
     const operation = requestStore(this.context, now, process, effect, dir?.part ?? null);
     this.attach(operation, storeOperation.attempt);
   }
@@ -211,7 +209,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   }
 
   private attach(operation: ClusterOperation, attempt: AttemptId): void {
-    let dir = this.find(attempt);
+    let dir = this.findDir(attempt);
     if (dir === null) {
       dir = new AttemptDir<ClusterOperation>(attempt);
       this.dirs = this.dirs.concat([dir]);
@@ -222,13 +220,13 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     dir.add(operation);
   }
 
-  private find(attempt: AttemptId): AttemptDir<ClusterOperation> | null {
+  private findDir(attempt: AttemptId): AttemptDir<ClusterOperation> | null {
     for (const dir of this.dirs) if (sameAttempt(dir.attempt, attempt)) return dir;
     return null;
   }
 
   private abandon(attempt: AttemptId): void {
-    const dir = this.find(attempt);
+    const dir = this.findDir(attempt);
     if (dir === null) return;
     dir.close();
     this.removeDir(dir);
@@ -254,7 +252,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
         this.context.stats.computeTime += now - operation.issued;
         return this.finishReduce(now, operation, request);
       case 'fetch':
-        return this.accept(operation, request, this.lookUp(request));
+        return this.acceptSegments(operation, request, this.lookUp(request));
       case 'store':
       case 'plan':
       case 'journal-list':
@@ -300,9 +298,9 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     let crashPoint: CrashPoint | null = null;
     const error = result.error === null ? null : work.taskError(result.error);
     if (error !== null) operation.result = { kind: 'failed', error };
-    else if (this.faults.diskFull) return this.diskFull(operation);
+    else if (this.faults.diskFull) return this.failWithFullDisk(operation);
     else if (part !== null) this.keepPart(operation, part, counters);
-    else crashPoint = this.store(operation, new StoredMapOutput(attempt, result));
+    else crashPoint = this.writeMapOutput(operation, new StoredMapOutput(attempt, result));
     if (crashPoint?.fault.when === 'before') return crashPoint.trigger();
     this.notifyExecuted(now, operation, {
       attempt,
@@ -318,7 +316,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   }
 
   /** Writes a map output to disk. Returns the crash point that this write triggers, if any. */
-  private store(operation: ClusterOperation, output: StoredMapOutput): CrashPoint | null {
+  private writeMapOutput(operation: ClusterOperation, output: StoredMapOutput): CrashPoint | null {
     const { crashPoints } = this.faults;
     const crashPoint =
       crashPoints.length === 0 || this.isCrashing ? null : triggeredCrashPoint(crashPoints);
@@ -340,7 +338,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const { part, counters } = result;
     const error = result.error === null ? null : work.taskError(result.error);
     if (error !== null) operation.result = { kind: 'failed', error };
-    else if (this.faults.diskFull) return this.diskFull(operation);
+    else if (this.faults.diskFull) return this.failWithFullDisk(operation);
     else if (part !== null) this.keepPart(operation, part, counters);
     this.notifyExecuted(now, operation, {
       attempt,
@@ -354,7 +352,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     });
   }
 
-  private diskFull(operation: ClusterOperation): void {
+  private failWithFullDisk(operation: ClusterOperation): void {
     if (!this.isCrashing) this.context.stats.endedAttempts++;
     operation.result = { kind: 'disk-full' };
   }
@@ -434,21 +432,22 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     assert(request.kind === 'fetch', 'the response is to a store request or a fetch');
     assert(payload !== null && typeof payload !== 'string', 'a fetch response carries map outputs');
     if (this.faults.corruptsReads) operation.result = corruptFetch(payload);
-    else this.accept(operation, request, payload);
+    else this.acceptSegments(operation, request, payload);
   }
 
   /** Verifies the fetched segments and adds the intact ones to the attempt's directory. */
-  private accept(
+  private acceptSegments(
     operation: ClusterOperation,
     request: Fetch,
     found: readonly (StoredMapOutput | null)[],
   ): void {
-    if (this.faults.diskFull) return this.diskFull(operation);
+    if (this.faults.diskFull) return this.failWithFullDisk(operation);
     const { locations, partition } = request;
     let allIntact = true;
     for (let i = 0; i < locations.length; i++) {
       const output = found[i] ?? null;
-      if (output === null || statusOf(locations[i], output, partition) !== 'ok') allIntact = false;
+      if (output === null || verifySegment(locations[i], output, partition) !== 'ok')
+        allIntact = false;
       else operation.workspace?.keep(output, output.sizeOf(partition));
     }
     this.context.listener.fetched(request.attempt, operation.workspace?.fetchedMaps ?? 0);
@@ -456,7 +455,9 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
       ? allFetched(locations.length)
       : {
           kind: 'fetched',
-          statuses: locations.map((location, i) => statusOf(location, found[i] ?? null, partition)),
+          statuses: locations.map((location, i) =>
+            verifySegment(location, found[i] ?? null, partition),
+          ),
         };
   }
 
@@ -472,27 +473,34 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
    * intact or torn, without ever having reported it.
    */
   died(now: Microseconds, process: ClusterProcess): void {
-    const loss = process.diskAfterCrash;
     this.isCrashing = true;
-    const { crashes, config, stats } = this.context;
+    const { stats } = this.context;
     stats.endedAttempts += this.dirs.length;
     for (const dir of this.dirs) {
       if (dir.attempt.kind === 'map') stats.mapsLost++;
       else stats.reducesLost++;
-      for (const operation of dir.operations) {
-        const written = operation.open && operation.due - now < config.syncWindow;
-        if (operation.request.kind !== 'run-map' || !written || operation.taskFault !== null)
-          continue;
-        if (loss === 'unsynced-lost') continue;
-        const survives = loss === 'torn' || crashes.perMille(500, operation.key);
-        if (!survives) continue;
-        this.finishMap(now, operation, operation.request);
-        if (loss === 'torn') this.disk.find(operation.request.attempt)?.tear(operation.key);
-      }
+      for (const operation of dir.operations) this.keepUnsyncedOutput(now, process, operation);
       dir.close();
     }
     this.dirs = [];
     this.isCrashing = false;
+  }
+
+  /** Leaves the output of a map in its sync window on disk, if the crash spares it. */
+  private keepUnsyncedOutput(
+    now: Microseconds,
+    { diskAfterCrash }: ClusterProcess,
+    operation: ClusterOperation,
+  ): void {
+    const { crashes, config } = this.context;
+    const { request, key } = operation;
+    if (request.kind !== 'run-map' || operation.taskFault !== null) return;
+    const isSyncing = operation.open && operation.due - now < config.syncWindow;
+    if (!isSyncing || diskAfterCrash === 'unsynced-lost') return;
+    const survives = diskAfterCrash === 'torn' || crashes.perMille(500, key);
+    if (!survives) return;
+    this.finishMap(now, operation, request);
+    if (diskAfterCrash === 'torn') this.disk.find(request.attempt)?.tear(key);
   }
 }
 
@@ -507,52 +515,3 @@ function advanceProgress(operation: ClusterOperation, now: Microseconds): void {
 
 /** The duration of a fetch from the replica's own disk. */
 const LOCAL_FETCH_TIME: Microseconds = 1_000;
-
-/** Verifies one fetched segment against the checksum in its location. */
-function statusOf(
-  location: MapOutputLocation | undefined,
-  output: StoredMapOutput | null,
-  partition: number,
-): FetchStatus {
-  if (location === undefined || output === null || partition >= output.checksums.length) {
-    return 'missing';
-  }
-  if (output.corruptPartitions?.has(partition) === true) return 'corrupt';
-  return output.checksums[partition] === location.checksum ? 'ok' : 'corrupt';
-}
-
-/** The result of a fetch under reader-side corruption: every segment fails its checksum. */
-function corruptFetch(found: readonly (StoredMapOutput | null)[]): Fetched {
-  const statuses = found.map((output) => (output === null ? 'missing' : 'corrupt'));
-  return { kind: 'fetched', statuses };
-}
-
-type Fetched = Extract<EffectResult, { kind: 'fetched' }>;
-
-/** Shared, immutable results of fully successful fetches, indexed by the number of segments. */
-const ALL_FETCHED: Fetched[] = [];
-
-function allFetched(count: number): Fetched {
-  return (ALL_FETCHED[count] ??= {
-    kind: 'fetched',
-    statuses: new Array<FetchStatus>(count).fill('ok'),
-  });
-}
-
-/** Looks up a reduce's sources in its directory. `consumed` has a null for each missing one. */
-function consumedOutputs(
-  { workspace }: ClusterOperation,
-  { attempt, sources }: RunReduce,
-): { outputs: StoredMapOutput[]; consumed: (StoredMapOutput | null)[] } {
-  const consumed = sources.map((source) => {
-    const output = workspace?.find(source.attempt) ?? null;
-    return output !== null && attempt.task < output.checksums.length ? output : null;
-  });
-  return { outputs: consumed.filter((output) => output !== null), consumed };
-}
-
-function fetchKey({ attempt, from, locations }: Fetch): number {
-  let key = mixKey(attemptKey(attempt), from);
-  for (const { map, version } of locations) key = mixKey(key, map * 64 + version);
-  return key;
-}

@@ -1,0 +1,101 @@
+/** Finds the work that remains in a running cluster, and applies the bounds of `deadline.ts` to it. */
+import type { Microseconds } from '@lisping/protocol';
+import { replicaNode } from './nodes.ts';
+import {
+  convergenceBound,
+  extraTransferBound,
+  locationLogReadTime,
+  makespanBound,
+  partitionedBound,
+  sourcesAtRisk,
+  type RemainingWork,
+} from './deadline.ts';
+import type { Fault } from './faults/fault.ts';
+import { longestDuration, type HostContext } from './context.ts';
+import { deadlineFactor, type Minority } from './liveness-mode.ts';
+import type { ReplicaHost } from './replica/host.ts';
+import type { StoreHost } from './store/host.ts';
+import { isPartitioned } from './config.ts';
+
+interface ClusterParts {
+  readonly hosts: readonly ReplicaHost[];
+  /** The slots of each replica. */
+  readonly slots: number;
+  readonly store: StoreHost['store'];
+  readonly faults: readonly Fault[];
+  readonly minority: Minority;
+}
+
+export class WorkEstimator {
+  private readonly context: HostContext;
+  private readonly cluster: ClusterParts;
+
+  constructor(context: HostContext, cluster: ClusterParts) {
+    this.context = context;
+    this.cluster = cluster;
+  }
+
+  /** The time allowed for the jobs (L1), if the cluster heals now. */
+  timeAllowed(): Microseconds {
+    const { config, timing } = this.context;
+    const usual = convergenceBound(timing, config, this.remainingMakespan());
+    const bound = usual * deadlineFactor(this.cluster.minority);
+    return isPartitioned(config) ? partitionedBound(timing, config, bound, this.mostMaps()) : bound;
+  }
+
+  /** An upper bound on the time that the remaining work takes without further faults. */
+  private remainingMakespan(): Microseconds {
+    const { makespan, tasks = [], slots } = this.remainingWork();
+    if (makespan !== undefined) return makespan;
+    const { config, timing } = this.context;
+    const { map, reduce } = config;
+    const maps = this.mostMaps();
+    const transfers = {
+      map: extraTransferBound(config, 0),
+      // `partitionedBound` adds the transfers of one reduce, since each reduce makes progress.
+      reduce: isPartitioned(config) ? 0 : extraTransferBound(config, maps),
+    };
+    const durations = (kind: 'map' | 'reduce'): Microseconds[] =>
+      tasks
+        .filter(({ attempt }) => attempt.kind === kind)
+        .map(
+          ({ attempt, bytes }) =>
+            longestDuration(this.context, kind === 'map' ? map : reduce, bytes, attempt) +
+            transfers[kind],
+        );
+    const reduces = durations('reduce');
+    return (
+      makespanBound(durations('map'), reduces, slots) +
+      locationLogReadTime(reduces.length === 0 ? 0 : maps, timing, config)
+    );
+  }
+
+  /** The number of maps of the largest job. */
+  private mostMaps(): number {
+    const { work } = this.context;
+    return Math.max(...work.jobs.map(({ spec }) => work.plan(spec).splits.length));
+  }
+
+  remainingWork(): RemainingWork {
+    const { world, config, work } = this.context;
+    const { faults, hosts, minority, store, slots } = this.cluster;
+    const indices = [...hosts.keys()];
+    const up = indices.filter((index) => {
+      const process = world.process(replicaNode(index));
+      return process.up && !minority.replicas.has(process.name);
+    });
+    const atRisk = sourcesAtRisk(faults, hosts.length, world.now - config.fetchTimeout);
+    // Under a permanent partition, every map may have to run again on another replica.
+    const sources = isPartitioned(config) ? [] : up.filter((index) => !atRisk.has(index));
+    return work.remaining({
+      held: ({ job }) => {
+        const maps = new Set<number>();
+        for (const index of sources) hosts[index]?.disk.addIntact(job, maps);
+        return maps;
+      },
+      store,
+      slots: up.length * slots,
+      now: world.now,
+    });
+  }
+}
