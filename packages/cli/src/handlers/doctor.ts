@@ -4,7 +4,7 @@ import { isLispingError, LispingError, plural } from '@lisping/core';
 import { resolveSettings, type SettingOptions } from '@lisping/driver';
 import { checkCluster, type Check, type DoctorOptions } from '@lisping/hadoop-bridge';
 import { probeMetastore } from '@lisping/metastore';
-import { Planner, type PlannerOptions } from '@lisping/runtime';
+import { JobEvaluator, type JobEvaluatorOptions } from '@lisping/runtime';
 import { prepareJob, reportSubmitEvents } from '../api/submit/prepare.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { interrupted, type Outcome } from '../outcome.ts';
@@ -67,19 +67,19 @@ function checkNodeVersion(): Check {
   return { name: 'node', state: 'failed', message, error };
 }
 
-async function checkJob(path: string | undefined, options: PlannerOptions): Promise<Check> {
+async function checkJob(path: string | undefined, options: JobEvaluatorOptions): Promise<Check> {
   const name = 'job';
   if (path === undefined) return { name, state: 'skipped', message: 'No PROGRAM argument given' };
   enterTimeZone(options.settings.env);
-  const planner = new Planner();
+  const evaluator = new JobEvaluator();
   try {
-    const { outline, bundle } = await prepareJob(planner, path, options);
+    const { outline, bundle } = await prepareJob(evaluator, path, options);
     const names = outline.passes.map((pass) => pass.name).join(' + ');
     return { name, state: 'ok', message: `${names} (${formatBytes(bundle.code.length)} bundled)` };
   } catch (error) {
     return toFailedCheck(name, error);
   } finally {
-    await planner.close();
+    await evaluator.close();
   }
 }
 

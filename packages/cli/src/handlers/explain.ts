@@ -24,7 +24,7 @@ import {
   type WithSettings,
 } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
-import { Planner, type PlannedJob } from '@lisping/runtime';
+import { JobEvaluator, type EvaluatedJob } from '@lisping/runtime';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -107,7 +107,7 @@ function explainObstacle(
 }
 
 async function findInputs(
-  { connect, locator }: PlannedJob,
+  { connect, locator }: EvaluatedJob,
   options: Explain,
   io: CommandIO,
 ): Promise<ResolvedInputs> {
@@ -190,16 +190,19 @@ async function evaluateOutline(
   path: string,
   options: Explain,
   io: CommandIO,
-): Promise<PlannedJob & { readonly inputs: ResolvedInputs | null }> {
-  const planner = new Planner();
+): Promise<EvaluatedJob & { readonly inputs: ResolvedInputs | null }> {
+  const evaluator = new JobEvaluator();
   try {
-    const job = await planner.evaluate(path, RUNNING_COPY, { ...options, jobOutput: io.jobOutput });
+    const job = await evaluator.evaluate(path, RUNNING_COPY, {
+      ...options,
+      jobOutput: io.jobOutput,
+    });
     return {
       ...job,
       inputs: options.input.length === 0 ? null : await findInputs(job, options, io),
     };
   } finally {
-    await planner.close();
+    await evaluator.close();
   }
 }
 

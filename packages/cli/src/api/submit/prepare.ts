@@ -8,9 +8,9 @@ import { hdfsEnvironment } from '@lisping/hdfs';
 import { jobEnvironment, otherTimeZone } from '@lisping/host';
 import {
   timeZoneWarning,
-  type PlannedJob,
-  type Planner,
-  type PlannerOptions,
+  type EvaluatedJob,
+  type JobEvaluator,
+  type JobEvaluatorOptions,
 } from '@lisping/runtime';
 import { parseServerUrls } from '../options/server-url.ts';
 import { usageError } from '../../usage-error.ts';
@@ -46,25 +46,25 @@ export function clusterOptions(options: ClusterOptions, environment = process.en
   };
 }
 
-interface PreparedJob extends PlannedJob {
+interface PreparedJob extends EvaluatedJob {
   readonly bundle: PortableBundle;
 }
 
 /**
  * Evaluates and bundles a job without contacting the cluster.
  *
- * @throws LISPING_E_USAGE if the job has a `final` function, and the errors of `Planner.evaluate`.
+ * @throws LISPING_E_USAGE if the job has a `final` function, and the errors of `JobEvaluator.evaluate`.
  */
 export async function prepareJob(
-  planner: Planner,
+  evaluator: JobEvaluator,
   path: string,
-  options: PlannerOptions,
+  options: JobEvaluatorOptions,
 ): Promise<PreparedJob> {
-  const planned = await planner.evaluate(path, RUNNING_COPY, options);
+  const evaluated = await evaluator.evaluate(path, RUNNING_COPY, options);
   const {
     file,
     outline: { passes },
-  } = planned;
+  } = evaluated;
   reducesOf(passes, options.settings.reduces); // throws if the flag does not fit the job
   const withFinal = passes.find(({ hasFinal }) => hasFinal);
   if (withFinal !== undefined) {
@@ -77,7 +77,7 @@ export async function prepareJob(
   // from the separate modules behind `lisping/job` instead.
   const bundle = await bundleForHadoop({ file, jobApi: import.meta.resolve('lisping/job') });
   const warnings = [...bundle.warnings, ...timeZoneWarnings(options.settings)];
-  return { ...planned, bundle: { ...bundle, warnings } };
+  return { ...evaluated, bundle: { ...bundle, warnings } };
 }
 
 /**
@@ -94,7 +94,7 @@ function timeZoneWarnings({ env }: RunSettings): Warning[] {
 
 /** Returns how small passes run on this machine, unless its time zone could change their output. */
 export function localPasses(
-  { localEngine }: PlannedJob,
+  { localEngine }: EvaluatedJob,
   { localBytes = LOCAL_BYTES_DEFAULT, settings }: WithSettings<SubmitOptions>,
 ): LocalPasses | undefined {
   return timeZoneWarnings(settings).length > 0

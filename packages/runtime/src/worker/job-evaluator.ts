@@ -16,24 +16,24 @@ import type { OnTaskEvent, WorkerRequest } from '../task/messages.ts';
 import { Pool, type TaskWorker } from './pool.ts';
 import { TaskThread } from './task-thread.ts';
 
-export interface PlannerOptions {
+export interface JobEvaluatorOptions {
   readonly settings: RunSettings;
   /** Receives what the job file prints. */
   readonly jobOutput: NodeJS.WritableStream;
 }
 
-/** A job file that a planner has evaluated. */
-export interface PlannedJob extends Pick<JobModule, 'file' | 'warnings'> {
+/** A job file that an evaluator has evaluated. */
+export interface EvaluatedJob extends Pick<JobModule, 'file' | 'warnings'> {
   readonly outline: ProgramOutline;
   readonly locator: SourceLocator;
-  /** Returns the program, which reads remote files from `files` until the planner is closed. */
+  /** Returns the program, which reads remote files from `files` until the evaluator is closed. */
   readonly connect: (files: FileSystem) => Program;
-  /** Returns an engine that runs tasks in the planner's worker. Call `connect` first. */
+  /** Returns an engine that runs tasks in the evaluator's worker. Call `connect` first. */
   readonly localEngine: (options: ClientEngineOptions) => Engine;
 }
 
 /** Owns the worker thread of one job file. Always close it. */
-export class Planner {
+export class JobEvaluator {
   #worker: TaskWorker | undefined;
   /** Holds the files of the tasks, if any have run. */
   #workspace: string | undefined;
@@ -41,7 +41,11 @@ export class Planner {
   #previous: Promise<unknown> = Promise.resolve();
 
   /** Call it once. Throws the errors of `compileJobModule` and `JobFactory.instantiate`. */
-  evaluate(path: string, running: RunningCopy, options: PlannerOptions): Promise<PlannedJob> {
+  evaluate(
+    path: string,
+    running: RunningCopy,
+    options: JobEvaluatorOptions,
+  ): Promise<EvaluatedJob> {
     const { settings, jobOutput } = options;
     let connected: FileSystem | undefined;
     const files = new FileSystems(async () => {
