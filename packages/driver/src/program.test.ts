@@ -20,7 +20,9 @@ function setUp(input: InputFormat<unknown>, content: string) {
     yield* memory.read(file, range);
   };
   const pass = { job: job({ input, map() {} }), inputs: [{ origin: { input: '' } }] };
-  const both = graph(['a', 'b'].map((directory) => ({ ...pass, directory })));
+  const both = graph(
+    ['a', 'b'].map((directory) => ({ ...pass, destination: { kind: 'output', directory } })),
+  );
   return { program: programOf(compileJobs(both), { read }), files, seen };
 }
 

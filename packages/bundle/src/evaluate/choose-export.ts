@@ -27,7 +27,10 @@ export async function compileNamedExport(
   const main = all.has('default')
     ? await compile(unwrapTranspiled(all.get('default')), name)
     : null;
-  const members = main?.passes.flatMap(({ links }) => links.directory || []) ?? [];
+  const members =
+    main?.passes.flatMap(({ links: { destination } }) =>
+      destination.kind === 'output' && destination.directory !== '' ? destination.directory : [],
+    ) ?? [];
   if (main !== null && members.some((directory) => isInOutput(directory, name))) return main;
 
   // An exported function is tried last. It may be a helper such as `totals(rows)`, whose result is a member that is

@@ -54,7 +54,7 @@ export async function explainJob(
   enterTimeZone(options.settings.env);
   const { outline, locator, warnings, inputs } = await evaluateOutline(path, options, io);
   const { passes } = outline;
-  const reduces = explainReduces(outline, inputs, options);
+  const parts = predictParts(outline, inputs, options);
   const explanation: Explanation = {
     job: outline.facts.name,
     inputs: [...(inputs?.files ?? [])].map(([name, files]) => {
@@ -82,7 +82,7 @@ export async function explainJob(
       };
     }),
     passes: passes.map((pass) => ({
-      ...explainPass(visiblePass(pass), reduces[pass.index]!, locator),
+      ...explainPass(visiblePass(pass), parts.get(pass.index) ?? null, locator),
       mayBroadcast: mayBroadcast(outline, pass),
     })),
     loops: passes.flatMap(({ index: last, loops = [] }) =>
@@ -129,26 +129,32 @@ async function findInputs(
   }
 }
 
-/** Returns the reduce tasks of each pass that writes an output, or -1 if only a run can tell. */
-function explainReduces(
+/** Returns the number of parts of each pass that writes an output, by its index. It is null if only a run can tell. */
+function predictParts(
   program: ProgramOutline,
   inputs: ResolvedInputs | null,
   { settings }: Explain,
-): number[] {
+): Map<number, number | null> {
   const { reduces, parts } = settings;
   assertPartsApply(program, settings);
   const sizer = new OutputSizer({ inputs: inputs ?? { files: new Map() }, settings });
-  const fixed = reducesOf(program.passes, reduces, -1);
-  return program.passes.map((pass) => {
-    if (pass.directory === null) sizer.notePass(pass, undefined);
+  const reduceTasks = reducesOf(program.passes, reduces);
+  const predict = (pass: PassOutline): number | null => {
     const isSized = pass.reduces === null && pass.independentOfSplits;
     if (parts !== null && (isSized || !pass.hasReduce)) return parts;
-    // A broadcast join has no reduce tasks, so its number of parts depends on the input's splits.
-    if (mayBroadcast(program, pass)) return -1;
-    if (!isSized || inputs === null) return fixed[pass.index] ?? -1;
+    // Without reduce tasks, as in a broadcast join, the number of parts depends on the input's splits.
+    if (reduceTasks[pass.index] === 0 || mayBroadcast(program, pass)) return null;
+    if (!isSized) return reduceTasks[pass.index] ?? null;
+    if (inputs === null) return reduces;
     const estimate = sizer.partsOf(pass);
-    return estimate === 1 || reduces !== null ? estimate : -1;
-  });
+    return estimate === 1 || reduces !== null ? estimate : null;
+  };
+  const predicted = new Map<number, number | null>();
+  for (const pass of program.passes) {
+    if (pass.destination.kind === 'output') predicted.set(pass.index, predict(pass));
+    else sizer.notePass(pass, undefined);
+  }
+  return predicted;
 }
 
 function mayBroadcast(program: ProgramOutline, { join }: PassOutline): boolean {
@@ -157,10 +163,10 @@ function mayBroadcast(program: ProgramOutline, { join }: PassOutline): boolean {
 
 function explainPass(
   pass: PassOutline,
-  reduces: number,
+  parts: number | null,
   locator: SourceLocator,
 ): Omit<ExplainedPass, 'mayBroadcast'> {
-  const { index, name, inputs, directory, operators, sideFiles } = pass;
+  const { index, name, inputs, destination, operators, sideFiles } = pass;
   const located = ({ text, side, site, needsAllColumns: cause }: OperatorRef) => ({
     text,
     side,
@@ -180,9 +186,9 @@ function explainPass(
     reduce: operators?.reduce.map(located) ?? reducing,
     maySample: pass.sample !== undefined,
     output:
-      directory === null
-        ? null
-        : { directory, format: operators?.format ?? null, parts: reduces > 0 ? reduces : null },
+      destination.kind === 'output'
+        ? { directory: destination.directory, format: operators?.format ?? null, parts }
+        : null,
   };
 }
 

@@ -66,8 +66,10 @@ export function passGraph(
   return [
     ...inputs.map((name) => data(name || 'input', [])),
     ...nodes,
-    ...passes.flatMap(({ index, directory }) =>
-      directory === null ? [] : [data(directory || 'output', [nodeOf(index)])],
+    ...passes.flatMap(({ index, destination }) =>
+      destination.kind === 'output'
+        ? [data(destination.directory || 'output', [nodeOf(index)])]
+        : [],
     ),
   ];
 }

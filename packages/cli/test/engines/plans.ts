@@ -57,7 +57,7 @@ const totals = job({
   map() {},
   reduce: (user, values, emit) => emit(user, cityAndTotal(values).join(' ')),
 });
-export default graph([{ job: totals, inputs, directory: '' }]);`,
+export default graph([{ job: totals, inputs, destination: { kind: 'output', directory: '' } }]);`,
 
   'diamond.mjs': `${SHARED}
 const join = job({ name: 'join', map() {}, reduce: (user, values, emit) => emit(...cityAndTotal(values)) });
@@ -78,8 +78,8 @@ const shares = job({
 export default graph([
   { job: join, inputs },
   { job: summing('by-city', (city) => city), inputs: [{ origin: { pass: 0 } }] },
-  { job: summing('all', () => 'all', 1), inputs: [{ origin: { pass: 0 } }], directory: null },
-  { job: shares, inputs: [{ origin: { pass: 1 } }, { origin: { pass: 2 } }], sideFiles: { all: 2 }, directory: 'shares' },
+  { job: summing('all', () => 'all', 1), inputs: [{ origin: { pass: 0 } }] },
+  { job: shares, inputs: [{ origin: { pass: 1 } }, { origin: { pass: 2 } }], sideFiles: { all: 2 }, destination: { kind: 'output', directory: 'shares' } },
 ]);`,
 
   // Each round moves the totals to the next user in the alphabet. `--env` sets the number of rounds. The rows carry

@@ -83,7 +83,8 @@ export function pipeline(jobs: readonly AnyJob[], ...none: []): Pipeline {
     passes.map((job, pass) => ({
       job,
       inputs: [{ origin: pass === 0 ? { input: '' } : { pass: pass - 1 } }],
-      directory: pass === passes.length - 1 ? '' : null,
+      destination:
+        pass === passes.length - 1 ? { kind: 'output', directory: '' } : { kind: 'intermediate' },
     })),
   );
 }

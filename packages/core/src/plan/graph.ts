@@ -2,7 +2,7 @@
 // `pipeline()` builds a chain, and a single job is a graph of one pass.
 import { assert } from '../errors/assert.ts';
 import type { AnyJob, Mapper } from '../job/any-job.ts';
-import type { Origin, PassLinks } from './pass.ts';
+import type { Origin, PassDestination, PassLinks } from './pass.ts';
 
 /** A job with its links to the other passes of its program. */
 export interface CompiledPass extends AnyJob {
@@ -25,12 +25,12 @@ export interface PassDefinition extends Partial<Omit<PassLinks, 'index' | 'origi
 }
 
 /**
- * Links passes into a pipeline, which runs them in the given order. A pass without a `directory` is intermediate.
+ * Links passes into a pipeline, which runs them in the given order. A pass without a `destination` is intermediate.
  *
  * @example
  * graph([
  *   { job: count, inputs: [{ origin: { input: 'books' } }] },
- *   { job: rank, inputs: [{ origin: { pass: 0 } }], directory: '' },
+ *   { job: rank, inputs: [{ origin: { pass: 0 } }], destination: { kind: 'output', directory: '' } },
  * ]);
  */
 export function graph(definitions: readonly PassDefinition[]): Pipeline {
@@ -47,7 +47,10 @@ export function linkPasses(definitions: readonly PassDefinition[]): CompiledPass
     ];
     const isStored = (index: number): boolean => {
       const writer = passes[index]?.links;
-      return writer?.directory === null && (index < links.index || writer.role !== 'main');
+      return (
+        writer?.destination.kind === 'intermediate' &&
+        (index < links.index || writer.role !== 'main')
+      );
     };
     assert(read.every(isStored), 'a pass reads only earlier, intermediate passes');
   }
@@ -56,13 +59,17 @@ export function linkPasses(definitions: readonly PassDefinition[]): CompiledPass
 
 /** Returns a single job as the only pass of its program. */
 export function asOnlyPass(job: AnyJob): CompiledPass {
-  return linkPass({ job, inputs: [{ origin: { input: '' } }], directory: '' }, 0);
+  return linkPass(
+    { job, inputs: [{ origin: { input: '' } }], destination: { kind: 'output', directory: '' } },
+    0,
+  );
 }
 
 function linkPass({ job, inputs, ...given }: PassDefinition, index: number): CompiledPass {
-  const { role = 'main', mainIndex = index, sideFiles = {}, directory = null } = given;
+  const { role = 'main', mainIndex = index, sideFiles = {} } = given;
+  const destination: PassDestination = given.destination ?? { kind: 'intermediate' };
   const origins = inputs.map(({ origin }) => origin);
-  const links = { ...given, index, role, mainIndex, origins, sideFiles, directory };
+  const links = { ...given, index, role, mainIndex, origins, sideFiles, destination };
   const mappers = inputs.map(({ mapper = job }) => mapperOf(mapper));
   return Object.freeze({ ...job, ...mappers[0], links, ...(inputs.length > 1 && { mappers }) });
 }

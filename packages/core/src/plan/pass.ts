@@ -44,20 +44,23 @@ export interface PassLinks {
   readonly sample?: number | undefined;
   /** The indexes of the passes whose output this pass reads as side files, by name. See `sideFileOfPart`. */
   readonly sideFiles: Readonly<Record<string, number>>;
-  /** The directory of the parts, relative to the run's output: '' is the root. Null for an intermediate pass. */
-  readonly directory: string | null;
-  /** The columns whose `column=value` directories divide `directory`, outermost first. */
+  readonly destination: PassDestination;
+  /** The columns whose `column=value` directories divide the output, outermost first. */
   readonly partitionBy?: readonly PartitionColumn[] | undefined;
-  /**
-   * True for the search of an `--update`: the pass that finds the files with changed rows. Its output is their paths
-   * within the table, which the driver reads.
-   */
-  readonly isSearch?: true;
   /** The loops that end with this pass, innermost first. */
   readonly loops?: readonly PassLoop[] | undefined;
   /** The dataset operators that the pass was compiled from. Absent for a hand-written job. */
   readonly operators?: PassOperators | undefined;
 }
+
+/** Where the parts of a pass go. */
+export type PassDestination =
+  /** Later passes read the parts. */
+  | { readonly kind: 'intermediate' }
+  /** The driver reads the parts. They list the files in which an `--update` changes rows, by their paths in the table. */
+  | { readonly kind: 'search' }
+  /** The parts are committed to `directory`, which is relative to the run's output: '' is the root. */
+  | { readonly kind: 'output'; readonly directory: string };
 
 /** Where a pass gets one of its inputs: from the run's input with this name, or from an earlier pass. */
 export type Origin =

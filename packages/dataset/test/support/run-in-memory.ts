@@ -148,8 +148,10 @@ export async function runInMemory(
       analysis: instructionsIn(parameters).analysis,
     });
     const job = passAt(loaded, plan.index);
-    const reduces = plan.directory === null ? (job.reduces ?? parallelism) : plan.reduces;
-    if (plan.directory !== null && reduces === 0) mapOnly.push(plan.directory);
+    const reduces =
+      plan.destination.kind !== 'output' ? (job.reduces ?? parallelism) : plan.reduces;
+    if (plan.destination.kind === 'output' && reduces === 0)
+      mapOnly.push(plan.destination.directory);
     const sides = Object.entries(plan.sideFiles).map(
       ([name, file]) => [name, file.location] as const,
     );
@@ -234,7 +236,9 @@ export async function runInMemory(
   });
   committed.sort(([a], [b]) => (a < b ? -1 : 1));
   /** The directories that a join writes at once. */
-  const joined = planned.passes.flatMap(({ links }) => (links.join ? (links.directory ?? []) : []));
+  const joined = planned.passes.flatMap(({ links: { join, destination } }) =>
+    join && destination.kind === 'output' ? destination.directory : [],
+  );
   return {
     parts: Object.fromEntries(committed),
     mapOnly,

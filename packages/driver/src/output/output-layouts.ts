@@ -4,9 +4,16 @@ import type { OutputLayout } from '@lisping/io';
 
 /** Describes the directories that the passes of a program write. */
 export function outputLayouts(passes: readonly PassOutline[]): OutputLayout[] {
-  return passes.flatMap(({ directory, partitionBy = [], fileSchema, kind }) =>
-    directory === null
+  return passes.flatMap(({ destination, partitionBy = [], fileSchema, kind }) =>
+    destination.kind !== 'output'
       ? []
-      : [{ directory, partitionBy, schema: fileSchema, isOfJob: kind === 'job' }],
+      : [
+          {
+            directory: destination.directory,
+            partitionBy,
+            schema: fileSchema,
+            isOfJob: kind === 'job',
+          },
+        ],
   );
 }

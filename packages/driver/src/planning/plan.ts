@@ -46,20 +46,16 @@ export function isSource({ location }: FileRef): boolean {
 
 /**
  * Returns the number of reduce tasks of each pass. `wanted` is the value of `--reduces`, which applies only to passes
- * that do not set `reduces`. `sized` is the default for a pass of a dataset (`independentOfSplits`), which the caller
- * derives from the size of the data.
+ * that do not set `reduces`.
  *
  * @throws `LISPING_E_USAGE` if `wanted` is positive for a single map-only job, or is 0 for a pass of a dataset that
  * does not set `reduces`.
  */
-export function reducesOf(
-  passes: readonly PassOutline[],
-  wanted: number | null,
-  sized = 1,
-): number[] {
-  return passes.map((pass) => reducesOfPass(pass, passes, wanted, sized));
+export function reducesOf(passes: readonly PassOutline[], wanted: number | null): number[] {
+  return passes.map((pass) => reducesOfPass(pass, passes, wanted, 1));
 }
 
+/** `sized` is the default for a pass of a dataset (`independentOfSplits`), derived from the size of the data. */
 function reducesOfPass(
   { name, reduces, hasReduce, independentOfSplits }: PassOutline,
   passes: readonly PassOutline[],
@@ -114,9 +110,10 @@ export async function planPass(
   const allFiles = outline.inputs.flatMap((each, input) =>
     cursor.isActive(each) ? filesOf(each, cursor, request).map((file) => ({ ...file, input })) : [],
   );
-  const isOutput = outline.directory !== null;
+  const { destination } = outline;
+  const isOutput = destination.kind === 'output';
   const limit = isOutput ? request.limit : undefined;
-  const target = isOutput ? request.output?.targets?.[outline.directory] : undefined;
+  const target = isOutput ? request.output?.targets?.[destination.directory] : undefined;
   const isRewritten = ({ origin }: InputOutline): boolean =>
     request.output?.rewrittenInputs.some((name) => name === origin?.input) ?? false;
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;

@@ -73,7 +73,7 @@ export async function planMapTasks(
   const files = withoutEmptyParts(allFiles, outline.inputs);
   // A map-only pass must keep its rows in input order, whatever the size of a split.
   const keepsOrder = !outline.hasReduce;
-  const mapsWriteOutput = !outline.hasReduce && outline.directory !== null;
+  const mapsWriteOutput = !outline.hasReduce && outline.destination.kind === 'output';
   if (mapsWriteOutput) {
     // Each task writes a part, which must not depend on the engine or on the block size of the input.
     const taskBytes = requested ?? inputBytesPerPart(files);

@@ -21,7 +21,9 @@ interface Case {
 async function warningsOf(given: Case) {
   const { input = csv(), path = 't.csv', size = 1024 * MIB, parallelism, strict = false } = given;
   const pass = { job: job({ input, map() {} }), inputs: [{ origin: { input: '' } }] };
-  const both = graph(['a', 'b'].map((directory) => ({ ...pass, directory })));
+  const both = graph(
+    ['a', 'b'].map((directory) => ({ ...pass, destination: { kind: 'output', directory } })),
+  );
   const file = { path, location: `hdfs:///${path}`, size, version: '' };
   const { summary } = await runPasses(
     programOf(compileJobs(both), new FileSystems(() => expect.unreachable())),

@@ -15,7 +15,12 @@ const DIAMOND = graph([
   { job: named('top'), inputs: [{ origin: { input: '' } }] },
   { job: named('left', 1), inputs: [{ origin: { pass: 0 } }] },
   { job: named('right'), inputs: [{ origin: { pass: 0 } }] },
-  { job: named('end'), inputs: [{ origin: { pass: 2 } }], sideFiles: { left: 1 }, directory: '' },
+  {
+    job: named('end'),
+    inputs: [{ origin: { pass: 2 } }],
+    sideFiles: { left: 1 },
+    destination: { kind: 'output', directory: '' },
+  },
 ]);
 
 async function run(passes: Pipeline, onPass: (plan: PassPlan) => Partial<PassResult>) {
@@ -69,7 +74,11 @@ test('a loop reads the previous round, and deletes those before it', async () =>
       inputs: [{ origin: { pass: 0, carried: 2 } }, { origin: { pass: 1 } }],
       loops: [{ first: 2, next: 2, changes: null, rounds: 3, site: '' }],
     },
-    { job: named('end'), inputs: [{ origin: { pass: 2 } }], directory: '' },
+    {
+      job: named('end'),
+      inputs: [{ origin: { pass: 2 } }],
+      destination: { kind: 'output', directory: '' },
+    },
   ]);
   const events: string[] = [];
   await run(loop, ({ step, files }) => {

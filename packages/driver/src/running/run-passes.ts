@@ -154,7 +154,8 @@ class Run {
         if (result.parts === null) return false;
         // A search is the pass of `--update` that lists the files to rewrite. A resumed run must read that list again,
         // so the list is not given to the cursor, which would delete it.
-        if (outline.isSearch) await this.#request.output?.changedFiles?.readSearch(result.parts);
+        if (outline.destination.kind === 'search')
+          await this.#request.output?.changedFiles?.readSearch(result.parts);
         else stored = this.#keep(outline, { ...result, parts: result.parts });
       }
       await cursor.advance(stored, this.#request.endsLoop);
@@ -164,9 +165,10 @@ class Run {
 
   /** Records the output of the pass that has just run. Returns that output if the pass is intermediate. */
   #keep(outline: PassOutline, result: PassResult & Pick<PassOutput, 'parts'>): Stored | undefined {
-    const { index, directory, writesArchives } = outline;
+    const { index, destination, writesArchives } = outline;
     const step = this.#cursor.step - 1;
-    if (directory !== null) {
+    if (destination.kind === 'output') {
+      const { directory } = destination;
       const emptyFile = emptyFileOf(
         { ...outline, target: this.#request.output?.targets?.[directory] },
         directory,

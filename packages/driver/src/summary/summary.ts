@@ -256,7 +256,7 @@ function emptyOutputWarnings(
 ): Warning[] {
   const isEmpty = ({ result }: FinishedPass): boolean => recordsWritten(result.counters) === 0;
   const firstEmpty = finished.find(isEmpty);
-  const outputs = finished.filter(({ plan }) => plan.directory !== null);
+  const outputs = finished.filter(({ plan }) => plan.destination.kind === 'output');
   if (firstEmpty === undefined || !outputs.every(isEmpty)) return [];
   if (kind === 'job')
     return [inPass(emptyOutputWarning(firstEmpty.result.counters), firstEmpty.plan)];

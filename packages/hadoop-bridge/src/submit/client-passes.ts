@@ -72,14 +72,14 @@ export class ClientPasses implements ClientRunner {
     return { application: null, counters };
   }
 
-  #destinationOf({ directory, writesArchives }: PassPlan, target: string): PartDestination {
+  #destinationOf({ destination, writesArchives }: PassPlan, target: string): PartDestination {
     const { files, namingOf, s3Of, stop } = this.#options;
-    const isOutput = directory !== null;
+    const isOutput = destination.kind === 'output';
     return {
       writesArchives,
-      naming: isOutput ? namingOf(directory) : DEFAULT_NAMING,
+      naming: isOutput ? namingOf(destination.directory) : DEFAULT_NAMING,
       create: (name, content) => files.create(childOf(target, name), content),
-      s3: isOutput ? s3Of(directory) : null,
+      s3: isOutput ? s3Of(destination.directory) : null,
       signal: stop,
     };
   }

@@ -177,7 +177,8 @@ export class HadoopEngine implements YarnRunner {
 
   async #streamingJob(plan: PassPlan, output: string): Promise<StreamingJob> {
     const { program, bundle, launcher, hdfs, fileSystems, memory, node, queue } = this.#options;
-    const { index, reduces, parameters, environment, directory, writesArchives } = plan;
+    const { index, reduces, parameters, environment, destination, writesArchives } = plan;
+    const isOutput = destination.kind === 'output';
     const input = await this.#inputOf(plan);
     const { manifest, files } = input;
     const sideFiles = await prepareSideFiles(fileSystems, plan.sideFiles);
@@ -185,9 +186,9 @@ export class HadoopEngine implements YarnRunner {
       node === null ? 'node' : SHIPPED_NODE,
       `--max-old-space-size=${heapMb}`,
     ];
-    const s3Output = directory === null ? undefined : this.#options.s3Of(directory)?.directory;
+    const s3Output = isOutput ? this.#options.s3Of(destination.directory)?.directory : undefined;
     const inS3 = [s3Output ?? '', ...plan.files.map(({ location }) => location)].filter(isS3);
-    const naming = directory === null ? DEFAULT_NAMING : this.#options.namingOf(directory);
+    const naming = isOutput ? this.#options.namingOf(destination.directory) : DEFAULT_NAMING;
     // Tasks write their own files where Hadoop's output format cannot: it writes one file per task to HDFS,
     // names the file after Hadoop's own task number, and adds no format suffix.
     const writesFiles =
@@ -217,7 +218,7 @@ export class HadoopEngine implements YarnRunner {
       s3Output,
       ...(usesHdfs && { hdfs: this.#options.taskHdfs }),
     });
-    const marksSuccess = directory === null || this.#options.marksSuccess;
+    const marksSuccess = !isOutput || this.#options.marksSuccess;
     return {
       ...streaming,
       name: plan.jobName,

@@ -49,7 +49,11 @@ const LOOP = graph([
     inputs: [{ origin: { pass: 0, carried: 2 } }, { origin: { pass: 1 } }],
     loops: [{ first: 2, next: 2, changes: null, rounds: 3, site: '' }],
   },
-  { job: named('end'), inputs: [{ origin: { pass: 2 } }], directory: '' },
+  {
+    job: named('end'),
+    inputs: [{ origin: { pass: 2 } }],
+    destination: { kind: 'output', directory: '' },
+  },
 ]);
 const RESULT = 'end(round(round(round(initial(x) invariant(x)) invariant(x)) invariant(x)))';
 

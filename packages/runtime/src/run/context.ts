@@ -75,5 +75,5 @@ export function resultsOf(
 
 /** Whether the tasks of a pass must record their output pairs, in the files of `resultsPath`. */
 export function capturesResults({ returnsPairs }: EngineContext, plan: PassPlan): boolean {
-  return plan.hasFinal || (returnsPairs && plan.directory !== null);
+  return plan.hasFinal || (returnsPairs && plan.destination.kind === 'output');
 }

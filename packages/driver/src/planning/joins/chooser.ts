@@ -200,7 +200,7 @@ export class JoinChooser {
     { share, exactTrial }: FixedLimit<PassOutline>,
     candidates: readonly Candidate[],
   ): Promise<Fit | null> {
-    const { index, directory } = this.#cursor.outline;
+    const { index, destination } = this.#cursor.outline;
     const limitBytes = share * (this.#options.fixedTableBytes ?? FIXED_TABLE_BYTES);
     const tryExactly = async (side: JoinSide, bytes: number): Promise<Fit | null> => {
       const rows = await this.#trials.measureExactly(exactTrial, side, bytes);
@@ -220,7 +220,7 @@ export class JoinChooser {
     // Neither side fits the fixed limit. Unless this join writes the output, its rows now pass through a later shuffle
     // on every host. The strategy then cannot affect the output, so the host limit applies.
     const smaller = candidates.find(({ name }) => name === sides[0]);
-    if (directory !== null || smaller === undefined || smaller.tableLimit <= limitBytes)
+    if (destination.kind === 'output' || smaller === undefined || smaller.tableLimit <= limitBytes)
       return null;
     return await tryExactly(smaller.name, smaller.tableLimit);
   }
