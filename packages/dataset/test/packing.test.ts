@@ -4,7 +4,11 @@ import { expect, test } from 'vitest';
 import { read } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
-const fileOf = (path: string, text: string) => ({ path, place: 't/', bytes: Buffer.from(text) });
+const fileOf = (path: string, text: string) => ({
+  path,
+  base: { directory: 't/' },
+  bytes: Buffer.from(text),
+});
 const numbers = (count: number) =>
   Array.from({ length: count }, (_, n) => fileOf(`t/${n}`, `${n}\n`));
 

@@ -13,7 +13,7 @@ async function separate(
   text = '',
   splitBytes: number | null = null,
 ) {
-  const file = { path: 'data/t/a', place: 'data/t/', bytes: Buffer.from(text) };
+  const file = { path: 'data/t/a', base: { directory: 'data/t/' }, bytes: Buffer.from(text) };
   const { parts, summary } = await runInMemory(
     outputs({ rows, rejected }),
     { t: [file] },

@@ -29,7 +29,7 @@ const schema = { ...STORED, part: 'int' } as const;
 const load = (name: string): Buffer =>
   readFileSync(new URL(`../testdata/skipping/${name}`, import.meta.url));
 const inPartitions = (...files: Uint8Array[]): InputBytes[] =>
-  files.map((bytes, part) => ({ path: `t/part=${part}/file`, place: 't/', bytes }));
+  files.map((bytes, part) => ({ path: `t/part=${part}/file`, base: { directory: 't/' }, bytes }));
 
 function write(format: OutputFormat<never>, rows: readonly Row[]): Buffer {
   const part = format.openOutput();
@@ -56,7 +56,7 @@ function writePartitions(format: OutputFormat<never>): InputBytes[] {
   );
 }
 
-function placeInTable(types: Record<string, string>, part: string): TableFile {
+function describeTableFile(types: Record<string, string>, part: string): TableFile {
   const columns = Object.entries(types).map(([name, type]) => ({
     name,
     type: type.replace('?', ''),
@@ -77,7 +77,13 @@ const SOURCES = {
   zone: [hive({ schema: { ...schema, at: 'datetime' } }), inPartitions(load('zone.parquet'))],
   deleted: [
     parquet({ schema }),
-    [{ path: 't/file', bytes: PLAIN, place: { ...placeInTable(schema, '0'), deletedRows } }],
+    [
+      {
+        path: 't/file',
+        bytes: PLAIN,
+        base: { table: { ...describeTableFile(schema, '0'), deletedRows } },
+      },
+    ],
   ],
   orc: [orc({ schema }), inPartitions(load('plain.orc'))],
   own: [parquet({ schema }), writePartitions(parquet({ schema: STORED }))],
@@ -164,12 +170,12 @@ test.each<[Source, number]>([
 );
 
 test('a partition of type CHAR is judged with its padding', async () => {
-  const place = placeInTable({ id: 'int', part: 'char(2)' }, 'a');
+  const table = describeTableFile({ id: 'int', part: 'char(2)' }, 'a');
   const rows = read('t', hive({ schema: { id: 'int', part: 'string' } }));
   const program = rows.filter(({ id, part }) => part === 'a ' && id === 8);
   const { parts } = await runInMemory(
     program,
-    { t: [{ path: 't/file', bytes: PLAIN, place }] },
+    { t: [{ path: 't/file', bytes: PLAIN, base: { table } }] },
     { optimize: true },
   );
   expect(Object.values(parts).join('')).toBe('{"id":8,"part":"a "}\n');

@@ -152,8 +152,8 @@ describe('times', () => {
       visits: [{ day: new Date('1500-03-01') }],
     });
     const columns = [{ name: 'since', storedNames: ['since'], type: 'day', isNullable: true }];
-    const place = { root: '', columns, constants: {}, ignoresFileCalendar: true };
-    const { rows } = read(parquet({ schema: { since: 'day' } }), file, { place });
+    const table = { root: '', columns, constants: {}, ignoresFileCalendar: true };
+    const { rows } = read(parquet({ schema: { since: 'day' } }), file, { base: { table } });
     expect(rows[0]).toEqual({ since: '0000-12-30' });
   });
 
@@ -256,7 +256,7 @@ describe('text', () => {
 
   test("each line after the header is in the split where it starts, in the table's layout", () => {
     const text = Buffer.from('title\nname|score\r\n\na\\|é\\n|1|surplus\r\nNULL|300\rb|2');
-    const place = {
+    const table = {
       root: '',
       constants: {},
       columns: [
@@ -267,7 +267,7 @@ describe('text', () => {
     } as const;
     const format = hive({ schema: { score: 'int?', name: 'string?' } });
     for (let splitBytes = 1; splitBytes <= text.length; splitBytes++) {
-      const splits = readSplits(format, text, splitBytes, 100, { place });
+      const splits = readSplits(format, text, splitBytes, 100, { base: { table } });
       const values = allRecords(splits).flatMap(([{ name, score }]) => [name, score]);
       expect(values).toEqual(['', null, 'a|é\n', 1, null, null, 'b', 2]);
       for (const { split, records } of splits) {

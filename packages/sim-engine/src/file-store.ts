@@ -37,21 +37,21 @@ export class FileStore {
     const hasSeveralInputs = plan.inputs.length > 1;
     return plan.files
       .filter((file) => hasSeveralInputs || !isSource(file))
-      .map(({ path, place, location, input }) => ({
+      .map(({ path, base, location, input }) => ({
         path,
-        place,
+        base,
         ...(this.#contents.get(location) ?? { bytes: new Uint8Array(0) }),
         ...(hasSeveralInputs && { input }),
       }));
   }
 
   /** Stores a file, and returns its reference. That has the compressed size, by which the driver plans splits. */
-  #add({ path, place, bytes, compressedSize }: InputBytes): FileRef {
+  #add({ path, base, bytes, compressedSize }: InputBytes): FileRef {
     const file = this.#memory.add(path, bytes);
     this.#contents.set(file.location, {
       bytes,
       ...(compressedSize !== undefined && { compressedSize }),
     });
-    return { ...file, ...(place && { place }), size: compressedSize ?? file.size };
+    return { ...file, ...(base && { base }), size: compressedSize ?? file.size };
   }
 }

@@ -50,10 +50,10 @@ export async function readInputsWithinBudget(
         inputs.push(await readInput(name, file, fileSystems));
         continue;
       }
-      const { path, place, blockSize, size } = file;
+      const { path, base, blockSize, size } = file;
       const start = starts.get(file);
       if (start !== undefined)
-        inputs.push({ ...contentOf(path, start), place, name, isEmbedded: false, blockSize });
+        inputs.push({ ...contentOf(path, start), base, name, isEmbedded: false, blockSize });
       missingBytes += size - (start?.storedBytes ?? 0);
     }
   }
@@ -62,11 +62,11 @@ export async function readInputsWithinBudget(
 }
 
 async function readInput(name: string, file: FileRef, fileSystems: FileSystems): Promise<SimInput> {
-  const { path, place, blockSize } = file;
+  const { path, base, blockSize } = file;
   const isEmbedded = fileSystems.memory.holds(file);
   const bytes = await readAll(fileSystems, file);
   const content = isEmbedded ? { path, bytes } : decompressed(path, bytes);
-  return { ...content, place, name, isEmbedded, blockSize };
+  return { ...content, base, name, isEmbedded, blockSize };
 }
 
 export function contentOf(

@@ -26,7 +26,7 @@ export interface FileFilter {
 
 /** The part of a table that the filters leave to read. */
 export interface TableFiles {
-  /** Each has a `TableFile` as its place, so a task never reads the table's metadata. */
+  /** Each has a `base.table`, so a task never reads the table's metadata. */
   readonly files: readonly FileRef[];
   /** The number of files that a lake table lists, and that the filters reject. */
   readonly skippedFiles: number;
@@ -47,5 +47,5 @@ export function rootPathOf({ root }: Table): string {
 /** Describes a partition to a `FileFilter`. */
 export function describePartition(table: Table, constants: ColumnTexts): InputDirectory {
   const root = rootPathOf(table);
-  return { path: root, place: { root, columns: [], constants } };
+  return { path: root, base: { table: { root, columns: [], constants } } };
 }

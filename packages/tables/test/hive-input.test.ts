@@ -2,7 +2,6 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { isTableFile } from '@lisping/core';
 import { hive, type Schema } from '@lisping/formats';
 import { findConsistently, localFileSystem, toLocation } from '@lisping/io';
 import { expect, onTestFinished, test } from 'vitest';
@@ -69,7 +68,7 @@ function onlyDay(dt: string): FileFilter {
   return {
     comparedColumns: [],
     rejects: async (items) =>
-      items.map(({ place }) => isTableFile(place) && place.constants['dt'] !== dt),
+      items.map(({ base }) => base?.table !== undefined && base.table.constants['dt'] !== dt),
   };
 }
 

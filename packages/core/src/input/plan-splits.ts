@@ -1,7 +1,7 @@
 // Divides input files into splits and numbers them exactly as Hadoop's FileInputFormat does.
 import { compressionOf } from './compression.ts';
 import type { ByteRange } from './format.ts';
-import type { FilePlace } from './table-file.ts';
+import type { FileBase } from './table-file.ts';
 
 /** As in Hadoop, the last split may be 10% larger, to avoid a tiny one. */
 export const SPLIT_SLOP = 1.1;
@@ -15,8 +15,8 @@ export interface InputFile {
   readonly size: number;
   /** Absent if the file system has no blocks. */
   readonly blockSize?: number;
-  /** The file's metadata from its lake table, or else the input directory that the user has named. */
-  readonly place?: FilePlace;
+  /** The input directory or the table in which the file was found. */
+  readonly base?: FileBase;
   /** The index of the pass's input that the file belongs to. [default: 0] */
   readonly input?: number | undefined;
 }

@@ -52,11 +52,18 @@ export interface TextLayout {
   readonly headerLines: number;
 }
 
-/**
- * Where an input file belongs. A file of a lake table has a `TableFile`. A plain file has the start of its path that
- * the user has named as the input, with a final `/`: `sales/` for `sales/day=1/a.csv` under `--input sales`.
- */
-export type FilePlace = string | TableFile;
+/** What an input file was found in: a directory that the user has named, or a table. */
+export type FileBase =
+  | {
+      /** The start of the file's path, with a final `/`: `sales/` for `sales/day=1/a.csv` under `--input sales`. */
+      readonly directory: string;
+      readonly table?: undefined;
+    }
+  | {
+      /** The table's metadata about the file. */
+      readonly table: TableFile;
+      readonly directory?: undefined;
+    };
 
 /** The values of a column in one file, apart from null, lie between `min` and `max` inclusive. */
 export interface ColumnRange<T = string> {
@@ -84,12 +91,8 @@ export interface TableTarget {
   readonly alphabet?: 'ascii' | 'unicode';
 }
 
-export function isTableFile(place: FilePlace | undefined): place is TableFile {
-  return typeof place === 'object';
-}
-
-/** Returns a file's path without the directories of its place, so that it is the same on every host. */
-export function relativePathOf(path: string, place: FilePlace = ''): string {
-  const root = isTableFile(place) ? place.root : place;
+/** Returns a file's path without the directories of its base, so that it is the same on every host. */
+export function relativePathOf(path: string, base?: FileBase): string {
+  const root = base?.table?.root ?? base?.directory ?? '';
   return path.startsWith(root) ? path.slice(root.length) : path;
 }

@@ -1,6 +1,6 @@
 // The `context` argument of a job's functions.
 import type { WarningCode } from '../errors/warnings.ts';
-import type { FilePlace } from '../input/table-file.ts';
+import type { FileBase } from '../input/table-file.ts';
 
 /** The location of the record being mapped. */
 export interface InputPosition {
@@ -87,5 +87,5 @@ export interface MapContext extends Context {
   /** The location of the current record. */
   readonly input: InputPosition;
   /** @internal Returns the current file's metadata from its lake table, or else its input directory. */
-  readonly place?: () => FilePlace | undefined;
+  readonly base?: () => FileBase | undefined;
 }

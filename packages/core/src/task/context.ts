@@ -105,7 +105,7 @@ export function createMapContext(
   counters: CounterSet,
   failures: FailureTracker,
   position: () => InputPosition,
-  internals?: Pick<MapContext, 'skipRest' | 'place' | 'bytesRead' | 'totalsSink'>,
+  internals?: Pick<MapContext, 'skipRest' | 'base' | 'bytesRead' | 'totalsSink'>,
 ): MapContext {
   return {
     ...commonContext('map', config, counters, failures),

@@ -93,7 +93,7 @@ function separating<R>(
     const { onRow, onRejected } = receiversOf(emit, () =>
       context.count(counterOf('inputRecords'), 1),
     );
-    const file = relativePathOf(path, context.place);
+    const file = relativePathOf(path, context.base);
     const reject: typeof context.reject = ({ offset, text, reason }) => {
       context.count(counterOf('rejectedRecords'), 1);
       context.reject?.({ offset, text, reason }); // see `warningOfRejected`

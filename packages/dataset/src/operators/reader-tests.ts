@@ -99,8 +99,7 @@ export class ReaderTests {
       const rangeTest: RangeTest = {
         columns,
         rejectsAll: (ranges) => {
-          const constants =
-            format.table?.constantsBelow({ path, place: context.place }) ?? new Map();
+          const constants = format.table?.constantsBelow({ path, base: context.base }) ?? new Map();
           return this.#dropsAllRows({ constants, ranges });
         },
         onSkipped(rows) {

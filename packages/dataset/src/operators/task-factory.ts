@@ -58,7 +58,7 @@ export class TaskFactory {
       place() {
         if (reader === undefined) return { file: null, offset: null };
         const { file, offset } = reader.input;
-        return { file: relativePathOf(file, reader.place?.()), offset };
+        return { file: relativePathOf(file, reader.base?.()), offset };
       },
       memoryBytes: context.memoryBytes ?? this.#options.host.memoryBytes,
       warn: context.warn,

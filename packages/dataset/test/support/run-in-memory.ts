@@ -201,7 +201,7 @@ export async function runInMemory(
   const add = (file: string | InputBytes): FileRef =>
     typeof file === 'string'
       ? store(new Bytes(file))
-      : { ...store(new Bytes(file.bytes)), path: file.path, place: file.place ?? '' };
+      : { ...store(new Bytes(file.bytes)), path: file.path, base: file.base ?? { directory: '' } };
   const given = Object.entries(inputs).map(([name, texts]) => [name, texts.map(add)] as const);
   const request = {
     inputs: { bound: new Map(), files: new Map(given), sideFiles: {} },

@@ -1,13 +1,6 @@
 // Warns of inputs that may hold other files than the user expects.
 import { basename } from 'node:path';
-import {
-  createWarning,
-  isLispingError,
-  isTableFile,
-  isUrl,
-  splitPathList,
-  type Warning,
-} from '@lisping/core';
+import { createWarning, isLispingError, isUrl, splitPathList, type Warning } from '@lisping/core';
 import {
   contains,
   LocationResolver,
@@ -34,7 +27,7 @@ export function withoutLinkedCopies(
     if (memory.holds(file)) return at;
     const resolved = isUrl(file.location) ? file.location : resolver.resolve(file.location);
     // Two partitions of a Hive table may have one directory, and each has its rows.
-    return isTableFile(file.place) ? JSON.stringify([resolved, file.place.constants]) : resolved;
+    return file.base?.table ? JSON.stringify([resolved, file.base.table.constants]) : resolved;
   };
   const identities = files.map(identify);
   const chosen = new Map<string | number, FileRef>();

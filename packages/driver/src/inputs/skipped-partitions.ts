@@ -1,7 +1,7 @@
 // Finds the files of an input, without the `column=value` directories that the program's filters reject. For example,
 // with `filter((row) => row.year === 2026)`, the directory `sales/year=2025` is skipped without being listed.
 import { posix } from 'node:path';
-import { isTableFile, isUrl, type InputDirectory, type SkipObstacle } from '@lisping/core';
+import { isUrl, type InputDirectory, type SkipObstacle } from '@lisping/core';
 import { resolveLinks, toAbsolute, type FileRef, type PartitionSkipper } from '@lisping/io';
 import type { Program } from '../program.ts';
 
@@ -84,8 +84,10 @@ export async function findUnskipped(
   return { unskipped, partitions };
 }
 
-function isBehindLink({ location, place }: FileRef): boolean {
-  return !isTableFile(place) && !isUrl(location) && resolveLinks(location) !== toAbsolute(location);
+function isBehindLink({ location, base }: FileRef): boolean {
+  return (
+    base?.table === undefined && !isUrl(location) && resolveLinks(location) !== toAbsolute(location)
+  );
 }
 
 /** The partitions of one input. */
@@ -107,7 +109,7 @@ export function countPartitions(
 ): InputPartitions {
   const locations = skipped.find((each) => each.input === input)?.locations ?? [];
   const directories = new Set(
-    files.filter(({ place }) => !isTableFile(place)).map(({ path }) => posix.dirname(path)),
+    files.filter(({ base }) => base?.table === undefined).map(({ path }) => posix.dirname(path)),
   );
   return {
     read: [...directories].filter((directory) => directory.includes('=')).length,

@@ -28,11 +28,13 @@ export function digestRun(run: DigestedRun, root: string): string | null {
   const hash = createHash('sha256');
   hash.update(JSON.stringify([programHash, identityOfSettings(settings), mode]));
   for (const [name, files] of byInput) {
-    for (const { location, size, version, place } of files) {
+    for (const { location, size, version, base } of files) {
       const isStream = version === '';
       if (isStream || location.startsWith(MEMORY)) return null;
       if (relativize(location) === null)
-        hash.update(JSON.stringify([name, location, size, version, place]));
+        hash.update(
+          JSON.stringify([name, location, size, version, base?.table ?? base?.directory]),
+        );
     }
   }
   return hash.digest('hex').slice(0, DIGEST_LENGTH);

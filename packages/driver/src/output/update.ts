@@ -137,6 +137,6 @@ export class ChangedFiles {
   }
 }
 
-function pathInTable({ path, place }: FileRef): string {
-  return relativePathOf(path, place);
+function pathInTable({ path, base }: FileRef): string {
+  return relativePathOf(path, base);
 }

@@ -3,7 +3,7 @@ import {
   compressionOf,
   planSplits,
   type ByteRange,
-  type FilePlace,
+  type FileBase,
   type FormatContext,
   type InputFormat,
   type RangeReader,
@@ -26,8 +26,8 @@ import { openSequenceFile, openTextStream, readTextSplit, type SplitRead } from 
 import { createTimeRule } from './times.ts';
 
 export function hiveInput(read: HiveRead): ColumnsInput {
-  const columnsAt = (place: FilePlace | undefined): Column[] =>
-    read.columns.map((column) => withStringLengths(column, place));
+  const columnsAt = (base: FileBase | undefined): Column[] =>
+    read.columns.map((column) => withStringLengths(column, base));
   return {
     name: 'hive',
     splittable: true,
@@ -46,7 +46,7 @@ export function hiveInput(read: HiveRead): ColumnsInput {
       // Hive compresses only text as a whole, and a stream cannot be read by ranges.
       const isStream = compressionOf(split.file) !== null || split.fileSize === Infinity;
       const task = { split, emit, context: withEncodingHint(context) };
-      const ofFile = { ...read, columns: columnsAt(context.place) };
+      const ofFile = { ...read, columns: columnsAt(context.base) };
       return isStream ? openTextStream(ofFile, task) : createRangeParser(readSplit(ofFile, task));
     },
   };

@@ -20,8 +20,8 @@ import { assertNotString, isInstant, localTimeError, missingZoneError } from './
 
 export function createOrcDialect({ schema, columns, timeZone }: HiveRead): OrcDialect {
   return {
-    renameColumns(root, file, { place }) {
-      const stored = listStoredColumns(schema, file, place);
+    renameColumns(root, file, { base }) {
+      const stored = listStoredColumns(schema, file, base);
       const hasNames = !areUnnamed(root.fields.map(({ name }) => name));
       const fields = hasNames ? root.fields : nameByPosition(root, stored, file);
       if (stored.source === 'metastore') {

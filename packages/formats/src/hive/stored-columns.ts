@@ -1,6 +1,6 @@
 // The columns of a file that does not name them, such as text. They are the table's columns in their order, without
 // those of its partitions. For a table that is read by its path, the schema stands for the table.
-import { isTableFile, type FilePlace, type TableColumn } from '@lisping/core';
+import type { FileBase, TableColumn } from '@lisping/core';
 import { assertOrderIsKnown } from '../schema/column-order.ts';
 import { lookUpName, type ColumnName } from '../schema/names.ts';
 import { partitionsOf } from '../schema/partitions.ts';
@@ -22,12 +22,13 @@ export const LIST_ALL_COLUMNS_HINT =
 export function listStoredColumns(
   schema: readonly Column[],
   file: string,
-  place: FilePlace | undefined,
+  base: FileBase | undefined,
 ): StoredColumns {
-  const partitions = partitionsOf(file, place);
+  const partitions = partitionsOf(file, base);
   const isStored = ({ name }: TableColumn): boolean =>
     lookUpName(partitions, { name, ignoresCase: true }) === undefined;
-  if (isTableFile(place)) return { columns: place.columns.filter(isStored), source: 'metastore' };
+  if (base?.table !== undefined)
+    return { columns: base.table.columns.filter(isStored), source: 'metastore' };
   return { columns: schema.map(asTableColumn).filter(isStored), source: 'schema' };
 }
 

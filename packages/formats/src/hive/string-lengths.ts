@@ -1,6 +1,6 @@
 // Gives strings the lengths of Hive's CHAR(n) and VARCHAR(n), which only the metastore knows. The formats differ: for a
 // CHAR(4), ORC stores `ab` with two spaces, and Parquet without. Hive and Spark show both with the spaces.
-import type { FilePlace } from '@lisping/core';
+import type { FileBase } from '@lisping/core';
 import { findTableField } from '../schema/read-row.ts';
 import type { Column } from '../schema/schema.ts';
 import { mapLeaves } from '../types/column-type.ts';
@@ -25,10 +25,10 @@ export function createLengthEnforcer(type: string): ((text: string) => string) |
 }
 
 /** Returns a column whose strings are read with the lengths that they have in the file's table. */
-export function withStringLengths(column: Column, place: FilePlace | undefined): Column {
+export function withStringLengths(column: Column, base: FileBase | undefined): Column {
   return mapLeaves(column, (leaf) => {
     if (leaf.type !== STRING) return leaf.type;
-    const enforce = createLengthEnforcer(findTableField({ ...column, ...leaf }, place)?.type ?? '');
+    const enforce = createLengthEnforcer(findTableField({ ...column, ...leaf }, base)?.type ?? '');
     if (enforce === undefined) return STRING;
     return {
       ...STRING,

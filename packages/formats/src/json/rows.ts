@@ -185,13 +185,13 @@ export function createJsonRowReader(
 function memberOf(
   column: Column,
   input: string,
-  { place }: FormatContext,
+  { base }: FormatContext,
 ): Member & { isInPath: boolean } {
-  const constant = partitionValue(column, input, place);
+  const constant = partitionValue(column, input, base);
   return {
     field: column,
     isInPath: constant !== undefined,
-    isRead: !isOverridden(column, input, place),
+    isRead: !isOverridden(column, input, base),
     whenAbsent() {
       if (constant !== undefined) return copyOfConstant(column, constant);
       return column.isNullable ? null : undefined;

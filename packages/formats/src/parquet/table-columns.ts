@@ -2,7 +2,7 @@
 // columns without rewriting its files, so it identifies a column by a field id or by a name that never changes.
 //
 // For example, if the file calls field 2 `cost` and the lake table now calls it `price`, the column is read as `price`.
-import { isTableFile, type FilePlace, type TableColumn } from '@lisping/core';
+import type { TableColumn, TableFile } from '@lisping/core';
 import { shapeOf, type ColumnNode } from './values.ts';
 
 const UUID_BYTES = 16;
@@ -11,22 +11,22 @@ interface AppliedColumns {
   /** The file's columns, in their order. */
   readonly nodes: readonly ColumnNode[];
   /** The file's metadata from its lake table, with a constant added for each column that the file lacks. */
-  readonly place: FilePlace | undefined;
+  readonly table: TableFile | undefined;
 }
 
-/** Returns the columns and the place unchanged unless the file is in a table. */
+/** Returns the columns unchanged unless the file is in a table. */
 export function applyTableColumns(
   nodes: readonly ColumnNode[],
-  place: FilePlace | undefined,
+  table: TableFile | undefined,
 ): AppliedColumns {
-  if (!isTableFile(place)) return { nodes, place };
+  if (table === undefined) return { nodes, table };
   const hasIds = nodes.some(({ element }) => element.field_id !== undefined);
-  if (!hasIds && place.columns.every(({ storedNames }) => storedNames === undefined))
+  if (!hasIds && table.columns.every(({ storedNames }) => storedNames === undefined))
     throw new Error('it has no field ids, and its table has no name mapping');
-  const { renamed, absent } = new Renamer(hasIds).renameFields(nodes, place.columns);
+  const { renamed, absent } = new Renamer(hasIds).renameFields(nodes, table.columns);
   const defaults = absent.map(({ name, initialValue = null }) => [name, initialValue] as const);
-  const constants = { ...Object.fromEntries(defaults), ...place.constants };
-  return { nodes: renamed, place: { ...place, constants } };
+  const constants = { ...Object.fromEntries(defaults), ...table.constants };
+  return { nodes: renamed, table: { ...table, constants } };
 }
 
 class Renamer {

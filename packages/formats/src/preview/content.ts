@@ -65,7 +65,7 @@ export function toPreview(
   if (paths.length > 1 && content.checked === undefined)
     notes.push('Only one file was read. The others may have nulls or more columns.');
   const partitions = paths.map((path) => partitionsOf(path));
-  const inPath = [...partitionsOf(file.path, file.place)].flatMap(([name, { overridesFile }]) =>
+  const inPath = [...partitionsOf(file.path, file.base)].flatMap(([name, { overridesFile }]) =>
     overridesFile || !columns.has(name) ? [name] : [],
   );
   for (const name of inPath)
@@ -77,7 +77,7 @@ export function toPreview(
 
   const constants = (columnsOf(content.format, { schema }) ?? [])
     .filter(({ name }) => inPath.includes(name))
-    .map((column) => [column.name, partitionValue(column, file.path, file.place)] as const);
+    .map((column) => [column.name, partitionValue(column, file.path, file.base)] as const);
   return {
     ...shown,
     options: { ...content.options, schema },

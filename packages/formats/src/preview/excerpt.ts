@@ -86,7 +86,7 @@ export function visitExcerpt<R>(
   const split = { file: file.path, fileSize: Infinity, start: 0, length: Infinity };
   const parser = format.open(split, emit, {
     decode: createDecoder(),
-    place: file.place,
+    base: file.base,
     count() {},
     warn,
     reject(record) {

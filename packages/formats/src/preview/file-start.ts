@@ -109,7 +109,7 @@ function* firstLines(
 /** Returns null unless a whole record precedes the last one. */
 function startOfLastRecord(
   format: InputFormat<unknown>,
-  { path, place }: InputFile,
+  { path, base }: InputFile,
   bytes: Uint8Array,
 ): number | null {
   let records = 0;
@@ -119,7 +119,7 @@ function startOfLastRecord(
     last = offset;
   };
   const split = { file: path, fileSize: Infinity, start: 0, length: Infinity };
-  const context = { decode: createDecoder(), place, count() {}, warn() {} };
+  const context = { decode: createDecoder(), base, count() {}, warn() {} };
   try {
     const parser = format.open(split, onRecord, context);
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES)

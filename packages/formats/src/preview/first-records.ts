@@ -64,7 +64,7 @@ interface RecordVisitor<R> extends Pick<FormatContext, 'warn'> {
 /** Decompresses and parses a file from its start, until it ends or the visitor has seen enough. */
 export function* visitRecords<R>(
   format: InputFormat<R>,
-  { path, size, place }: InputFile,
+  { path, size, base }: InputFile,
   visitor: RecordVisitor<R>,
 ): RangeReader<void> {
   const { chunkBytes, warn } = visitor;
@@ -75,7 +75,7 @@ export function* visitRecords<R>(
     (record) => {
       if (!visitor.onRecord(record)) throw ENOUGH;
     },
-    { decode: createDecoder(), place, count() {}, warn },
+    { decode: createDecoder(), base, count() {}, warn },
   );
   const parser = compression === null ? inner : createDecompressingParser(path, compression, inner);
   try {

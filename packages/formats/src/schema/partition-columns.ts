@@ -25,7 +25,7 @@ export const UNTYPED_TEXT_TABLE: TableInput = {
 };
 
 function addingColumns<R>(emit: OnRecord<R>, file: string, context: FormatContext): OnRecord<R> {
-  const partitions = [...partitionsOf(file, context.place)];
+  const partitions = [...partitionsOf(file, context.base)];
   if (partitions.length === 0) return emit;
   return (record, offset) => {
     if (isRow(record)) {

@@ -6,9 +6,8 @@ import {
   InvalidValueError,
   isDate,
   isDecimal,
-  isTableFile,
   type ColumnRange,
-  type FilePlace,
+  type FileBase,
   type InputDirectory,
   type PartitionColumn,
 } from '@lisping/core';
@@ -38,16 +37,16 @@ export interface Partition {
 }
 
 /**
- * Returns the values that the directories of a file, or its lake table, give to columns. `place` is the file's metadata
- * from that table, or else the input directory that the user has named. If several directories below the input name one
- * column, the outermost counts, so that a directory can be skipped without a look inside.
+ * Returns the values that the directories of a file, or its lake table, give to columns. If several directories below
+ * the input name one column, the outermost counts, so that a directory can be skipped without a look inside.
  */
-export function partitionsOf(path: string, place: FilePlace = ''): Map<string, Partition> {
-  if (isTableFile(place)) {
-    const constants = Object.entries(place.constants);
+export function partitionsOf(path: string, base?: FileBase): Map<string, Partition> {
+  if (base?.table !== undefined) {
+    const constants = Object.entries(base.table.constants);
     return new Map(constants.map(([column, text]) => [column, { text, overridesFile: true }]));
   }
-  const baseDepth = place.split('/').length - 1; // each of its directories ends with a slash
+  const directory = base?.directory ?? '';
+  const baseDepth = directory.split('/').length - 1; // each of its directories ends with a slash
   const partitions = new Map<string, Partition>();
   for (const [depth, name] of path.split('/').slice(0, -1).entries()) {
     const parsed = parsePartitionName(name);
@@ -61,15 +60,15 @@ export function partitionsOf(path: string, place: FilePlace = ''): Map<string, P
 export function isOverridden(
   column: ColumnName,
   path: string,
-  place: FilePlace | undefined,
+  base: FileBase | undefined,
 ): boolean {
-  return lookUpName(overridingTexts({ path, place }), column) !== undefined;
+  return lookUpName(overridingTexts({ path, base }), column) !== undefined;
 }
 
 /** Returns the values, as text, that replace those in the files below a directory. */
-export function overridingTexts({ path, place }: InputDirectory): Map<string, string | null> {
+export function overridingTexts({ path, base }: InputDirectory): Map<string, string | null> {
   return new Map(
-    [...partitionsOf(path, place)].flatMap(([column, { text, overridesFile }]) =>
+    [...partitionsOf(path, base)].flatMap(([column, { text, overridesFile }]) =>
       overridesFile ? [[column, text]] : [],
     ),
   );

@@ -1,10 +1,9 @@
 // What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
 import {
-  isTableFile,
   LispingError,
   recordText,
   shorten,
-  type FilePlace,
+  type FileBase,
   type FormatContext,
   type TableColumn,
 } from '@lisping/core';
@@ -20,17 +19,13 @@ import type { Column } from './schema.ts';
  *
  * @throws `LISPING_E_RECORD` if it does not fit the column.
  */
-export function partitionValue(
-  column: Column,
-  file: string,
-  place: FilePlace | undefined,
-): unknown {
-  const text = lookUpName(partitionsOf(file, place), column)?.text;
+export function partitionValue(column: Column, file: string, base: FileBase | undefined): unknown {
+  const text = lookUpName(partitionsOf(file, base), column)?.text;
   if (text === undefined) return undefined;
   const value = parsePartitionValue(column, text);
   if (value !== undefined) return value;
   const { problem, hint } = describeMismatch(column, text);
-  const where = isTableFile(place) ? `in all rows of ${file}` : `in the path ${file}`;
+  const where = base?.table ? `in all rows of ${file}` : `in the path ${file}`;
   throw new LispingError('LISPING_E_RECORD', `${problem} ${where}`, { hint });
 }
 
@@ -43,8 +38,8 @@ export function locateColumn(
   { input, names, all = names }: FileColumns,
   context: FormatContext,
 ): { index: number; constant: unknown } {
-  const index = isOverridden(column, input, context.place) ? -1 : names.indexOf(column.name);
-  const constant = index < 0 ? partitionValue(column, input, context.place) : null;
+  const index = isOverridden(column, input, context.base) ? -1 : names.indexOf(column.name);
+  const constant = index < 0 ? partitionValue(column, input, context.base) : null;
   if (constant === undefined) reportMissing(column, input, all, context);
   return { index, constant: constant ?? null };
 }
@@ -68,7 +63,7 @@ export function reportMissing(
   context: FormatContext,
 ): void {
   const { path: name, isNullable } = column;
-  if (findTableField(column, context.place)?.mustBeStored === true) {
+  if (findTableField(column, context.base)?.mustBeStored === true) {
     const message = `${file} has no column "${name}", and Lisping does not apply the default or the alias in its table's Avro schema`;
     const hint =
       "Leave the column out. Or read the table's directory by its path, list the column in `optional`, and fill it in map().";
@@ -79,7 +74,7 @@ export function reportMissing(
       "Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type.";
     throw missingColumnError(name, file, found, remedy);
   }
-  if (mayBeAbsent(column, context.place)) return;
+  if (mayBeAbsent(column, context.base)) return;
   context.warn('LISPING_W_MISSING_COLUMN.schema', () => {
     const remedy =
       suggestMatch(column, found) ??
@@ -98,8 +93,8 @@ function suggestMatch({ name }: Column, found: readonly string[]): string | unde
 }
 
 /** Returns true if a file may lack a nullable column or field without a warning. */
-export function mayBeAbsent(column: Column, place: FilePlace | undefined): boolean {
-  const inTable = findTableField(column, place);
+export function mayBeAbsent(column: Column, base: FileBase | undefined): boolean {
+  const inTable = findTableField(column, base);
   // If the table has the column, the file is from before that column was added.
   return inTable === undefined
     ? column.optional.includes(column.path)
@@ -109,7 +104,7 @@ export function mayBeAbsent(column: Column, place: FilePlace | undefined): boole
 /** Returns the column or the nested field that the file's table has at a column's `path`. */
 export function findTableField(
   { path, ignoresCase = false }: Column,
-  place: FilePlace | undefined,
+  base: FileBase | undefined,
 ): TableColumn | undefined {
   const search = (field: TableColumn, at: string): TableColumn[] => {
     if (findName([at], { name: path, ignoresCase }) !== undefined) return [field];
@@ -117,8 +112,7 @@ export function findTableField(
       field.type === 'list' ? `${at}[]` : `${at}.${name}`;
     return field.children?.flatMap((child) => search(child, pathOf(child))) ?? [];
   };
-  if (!isTableFile(place)) return undefined;
-  return place.columns.flatMap((column) => search(column, column.name))[0];
+  return base?.table?.columns.flatMap((column) => search(column, column.name))[0];
 }
 
 export function missingColumnError(

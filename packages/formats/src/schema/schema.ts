@@ -5,7 +5,7 @@ import {
   WHOLE,
   withOverrides,
   type ColumnsOfSchema,
-  type FilePlace,
+  type FileBase,
   type FormatContext,
   type InputFormat,
   type OnRecord,
@@ -127,7 +127,7 @@ export function tableOf(
 /** A format that reads some columns of a schema. */
 export interface ColumnsInput extends InputFormat<unknown> {
   /** Returns the columns as they are read from one file, if that depends on its table. */
-  readonly columnsAt?: (place: FilePlace | undefined) => readonly Column[];
+  readonly columnsAt?: (base: FileBase | undefined) => readonly Column[];
 }
 
 /** The input half of `tableOf`. `schema` has the columns before any `select`. */
@@ -157,7 +157,7 @@ export function inputOf(
     prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
     typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
     constantsBelow: (directory) =>
-      typedConstantsBelow(own.columnsAt?.(directory.place) ?? columns, directory),
+      typedConstantsBelow(own.columnsAt?.(directory.base) ?? columns, directory),
     rangesBelow: (directory) => typedRangesBelow(columns, directory),
     createRowChecker: () => createRowChecker(schema, columns, options),
   };

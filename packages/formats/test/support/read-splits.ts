@@ -3,7 +3,7 @@ import {
   decodeUtf8,
   headerOf,
   planSplits,
-  type FilePlace,
+  type FileBase,
   type FormatContext,
   type InputFormat,
   type Split,
@@ -22,7 +22,7 @@ export interface SplitRead<R> {
 
 export interface ReadOptions {
   readonly path?: string;
-  readonly place?: FilePlace;
+  readonly base?: FileBase;
   /** Lets a format scan the file for its splits. */
   readonly scans?: boolean;
 }
@@ -33,7 +33,7 @@ export function readSplits<R>(
   bytes: Uint8Array,
   splitBytes: number,
   chunkBytes: number,
-  { path = 'f', place, scans = false }: ReadOptions = {},
+  { path = 'f', base, scans = false }: ReadOptions = {},
 ): SplitRead<R>[] {
   const file = { path, size: bytes.length };
   const scan = scans
@@ -44,12 +44,12 @@ export function readSplits<R>(
     step = scan!.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
   const splitting = step?.done ? step.value : format.splittable;
   const splits = planSplits([file], splitBytes, () => splitting).sort((a, b) => a.start - b.start);
-  return splits.map((split) => readSplit(format, { file: path, place }, bytes, split, chunkBytes));
+  return splits.map((split) => readSplit(format, { file: path, base }, bytes, split, chunkBytes));
 }
 
 function readSplit<R>(
   format: InputFormat<R>,
-  { file, place }: { file: string; place: FilePlace | undefined },
+  { file, base }: { file: string; base: FileBase | undefined },
   bytes: Uint8Array,
   split: Split,
   chunkBytes: number,
@@ -59,7 +59,7 @@ function readSplit<R>(
   const warnings: string[] = [];
   const context: FormatContext = {
     decode: decodeUtf8,
-    place,
+    base,
     header: split.start > 0 ? headerOf(format, file, bytes) : undefined,
     warn: (code, describe) => warnings.push(`${code}: ${describe().message}`),
     count(counter: string, n: number) {

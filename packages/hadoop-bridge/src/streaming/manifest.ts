@@ -2,11 +2,11 @@
 // has one line of JSON per map task, with the files and byte ranges of that task's split. Hadoop gives each mapper one
 // line, and the mapper reads those ranges itself.
 import {
-  PlacePacker,
-  unpackPlace,
-  type PackedPlace,
+  BasePacker,
+  unpackBase,
+  type PackedBase,
   type TaskSlices,
-  type WithPlace,
+  type WithBase,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { ByteStream } from './standard-input.ts';
@@ -23,12 +23,12 @@ export interface ManifestLine {
  */
 interface PackedLine {
   readonly task: number;
-  readonly slices: TaskSlices<WithPlace<FileRef, PackedPlace>>;
-  readonly tables: PlacePacker['tables'];
+  readonly slices: TaskSlices<WithBase<FileRef, PackedBase>>;
+  readonly tables: BasePacker['tables'];
 }
 
 function packLine({ task, slices }: ManifestLine): PackedLine {
-  const packer = new PlacePacker();
+  const packer = new BasePacker();
   return { task, slices: mapFiles(slices, (file) => packer.pack(file)), tables: packer.tables };
 }
 
@@ -54,5 +54,5 @@ export function readManifestLine(input: ByteStream): ManifestLine {
   for (let chunk = input.next(); chunk !== null; chunk = input.next()) chunks.push(chunk.slice());
   const text = Buffer.concat(chunks).toString();
   const { task, slices, tables } = JSON.parse(text.slice(text.indexOf('\t') + 1)) as PackedLine; // written by encodeManifest
-  return { task, slices: mapFiles(slices, (file) => unpackPlace(file, tables)) };
+  return { task, slices: mapFiles(slices, (file) => unpackBase(file, tables)) };
 }

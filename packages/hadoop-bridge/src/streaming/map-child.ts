@@ -5,7 +5,7 @@
 import {
   createStreamingMapTask,
   type Counters,
-  type FilePlace,
+  type FileBase,
   type FormatContext,
   type MapConfig,
   type MapInput,
@@ -40,7 +40,7 @@ export interface MapChild {
    * Where the file lies in its table: the directory that the input path names, or what a lake table's metadata says
    * about the file.
    */
-  readonly place?: FilePlace | undefined;
+  readonly base?: FileBase | undefined;
   /** The split that the task's line of the manifest describes. Absent if Hadoop sends the records. */
   readonly direct?: DirectSplit | undefined;
   readonly input: ByteStream;
@@ -97,7 +97,7 @@ interface CountingInput extends MapInput {
  * Presents the `offset TAB line` records on standard input as the task's split, and counts them, so that the client can
  * check that none was lost.
  */
-function numberedLines({ config: { job, file }, header, place, input }: MapChild): CountingInput {
+function numberedLines({ config: { job, file }, header, base, input }: MapChild): CountingInput {
   const format = inputFormatOf(job);
   const openNumbered = format.openNumbered?.bind(format);
   if (openNumbered === undefined)
@@ -106,7 +106,7 @@ function numberedLines({ config: { job, file }, header, place, input }: MapChild
   let countedByFormat = null as number | null;
   let lines = 0;
   return {
-    place,
+    base,
     open(record, taskContext) {
       const context: FormatContext = {
         ...taskContext,

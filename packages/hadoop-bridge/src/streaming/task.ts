@@ -77,7 +77,7 @@ export function runTask(options: Task): ChildResult {
       return runMapChild({
         ...common,
         header,
-        place: file.place,
+        base: file.base,
         direct,
         config: { ...config, file: path },
       });

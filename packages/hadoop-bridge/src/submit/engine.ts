@@ -7,7 +7,6 @@
 import {
   compressionOf,
   isLispingError,
-  isTableFile,
   LispingError,
   slicesOf,
   type InputFile,
@@ -253,7 +252,7 @@ export class HadoopEngine implements YarnRunner {
     const needsManifest =
       modeOf(plan) === 'manifest' ||
       hasAmbiguousPaths(files) ||
-      files.some(({ path, place }) => isS3(path) || isTableFile(place));
+      files.some(({ path, base }) => isS3(path) || base?.table !== undefined);
     const direct = needsManifest ? null : await this.#tryDirectInput(input, plan.step);
     return direct ?? { ...input, manifest: await this.#writeManifest(plan) };
   }
@@ -322,9 +321,9 @@ type PlannedInput = Omit<StreamingInput, 'files'> & Pick<PassPlan, 'files'>;
 /** Returns true if a path belongs to several inputs or base paths. A mapper knows only the path of its file. */
 function hasAmbiguousPaths(files: PassPlan['files']): boolean {
   const fileOfPath = new Map(files.map((file) => [file.path, file]));
-  return files.some(({ path, place, input }) => {
+  return files.some(({ path, base, input }) => {
     const other = fileOfPath.get(path);
-    return other?.input !== input || other.place !== place;
+    return other?.input !== input || other.base?.directory !== base?.directory;
   });
 }
 
@@ -339,13 +338,14 @@ function modeOf({ inputs, splits }: PassPlan): InputMode {
  * alone does not give them. `onHadoop` has the files of the plan, with the paths that Hadoop's tasks see.
  */
 function aliasesOf(plan: PassPlan, onHadoop: readonly InputFile[]): ChildSettings['aliases'] {
-  const aliases = plan.files.flatMap(({ path, place, input }, at) => {
+  const aliases = plan.files.flatMap(({ path, base, input }, at) => {
     const hadoopPath = onHadoop[at]?.path ?? path;
     // Omit the base path where possible, since there may be very many files. A `job()` needs the base path only
     // if it has `column=value` directories.
-    const usesBase = typeof place === 'string' && (plan.kind === 'dataset' || place.includes('='));
+    const usesBase =
+      base?.directory !== undefined && (plan.kind === 'dataset' || base.directory.includes('='));
     if (path === hadoopPath && !usesBase && input === 0) return [];
-    return [[hadoopPath, { path, ...(usesBase && { place }), input }] as const];
+    return [[hadoopPath, { path, ...(usesBase && { base }), input }] as const];
   });
   return Object.fromEntries(aliases);
 }

@@ -81,7 +81,7 @@ export function readSplit<T>(
     let at = start;
     const result = map({
       start,
-      place: file.place,
+      base: file.base,
       open: (record, context) =>
         openParser(format, file, split, record, { ...context, header, willRead }),
       next() {

@@ -43,11 +43,11 @@ class FileClient {
     return id;
   }
 
-  /** Omits the local files, which a task reads itself, and each file's `place`, which can be large. */
+  /** Omits the local files, which a task reads itself, and each file's `base`, which can be large. */
   readonly prefetch: Prefetch = (all) => {
     const slices = all
       .filter(({ file }) => isUrl(file.location))
-      .map(({ file: { place: _place, ...file }, range }) => ({ file, range }));
+      .map(({ file: { base: _base, ...file }, range }) => ({ file, range }));
     this.#send({ kind: 'prefetch', slices });
   };
 

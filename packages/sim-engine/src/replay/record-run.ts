@@ -53,14 +53,14 @@ export function recordOf(
 
 export function inputRecord({
   path,
-  place,
+  base,
   bytes,
   name,
   isEmbedded,
   limit,
 }: SimInput): ReplayRecord['inputs'][number] {
   const content = isEmbedded && { content: Buffer.from(bytes).toString('base64') };
-  const origin = { ...(name !== '' && { name }), ...(place && { place }) };
+  const origin = { ...(name !== '' && { name }), ...(base && { base }) };
   return { path, hash: contentHash(bytes), ...content, ...origin, ...(limit && { limit }) };
 }
 

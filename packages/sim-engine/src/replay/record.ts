@@ -1,15 +1,15 @@
 // The content of a replay id: everything that a schedule depends on, by value or by hash.
 import {
   canUnpack,
-  isPackedPlace,
+  isPackedBase,
   isTableColumns,
   LispingError,
   MAX_PARTS,
-  PlacePacker,
+  BasePacker,
   shorten,
-  unpackPlace,
-  type FilePlace,
-  type PackedPlace,
+  unpackBase,
+  type FileBase,
+  type PackedBase,
   type TableColumn,
 } from '@lisping/core';
 import type { IdentifyingSettings } from '@lisping/driver';
@@ -29,8 +29,8 @@ interface ReplayInput extends HashedFile {
   readonly content?: string | undefined;
   /** The input of the program that it belongs to, if those have names. */
   readonly name?: string | undefined;
-  /** Where the file belongs: its entry in a lake table, or the start of its path that the user named as the input. */
-  readonly place?: FilePlace | undefined;
+  /** The input directory or the table in which the file was found. */
+  readonly base?: FileBase | undefined;
   /** Present if only the start of the file was read, with this limit. `hash` is then that of the start. */
   readonly limit?: number | undefined;
 }
@@ -89,7 +89,7 @@ const Base64 = v.pipe(v.string(), v.regex(/^[A-Za-z0-9+/]*={0,2}$/));
 const Input = v.object({
   ...File.entries,
   name: v.optional(v.string()),
-  place: v.optional(v.custom<PackedPlace>(isPackedPlace)),
+  base: v.optional(v.custom<PackedBase>(isPackedBase)),
   limit: v.optional(Positive),
   content: v.optional(Base64),
 });
@@ -159,13 +159,13 @@ const Schema: v.GenericSchema<unknown, ReplayRecord> = v.pipe(
   ),
   v.transform(({ inputs, tables, ...record }) => ({
     ...record,
-    inputs: inputs.map((input) => unpackPlace(input, tables)),
+    inputs: inputs.map((input) => unpackBase(input, tables)),
   })),
 );
 
 /** Returns a record in the form that `parseReplayRecord` takes, in which each table's columns appear once. */
 export function packRecord(record: ReplayRecord): object {
-  const packer = new PlacePacker();
+  const packer = new BasePacker();
   const inputs = record.inputs.map((input) => packer.pack(input));
   return { ...record, inputs, tables: packer.tables };
 }

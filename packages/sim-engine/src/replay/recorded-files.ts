@@ -29,13 +29,13 @@ export function assertReplayable(
 }
 
 export async function readRecordedInput(
-  { path, place, hash, content, limit, name = '' }: ReplayRecord['inputs'][number],
+  { path, base, hash, content, limit, name = '' }: ReplayRecord['inputs'][number],
   compiled: CompiledProgram,
   fileSystems: FileSystems,
 ): Promise<SimInput> {
   if (content !== undefined) {
     const bytes = new Uint8Array(Buffer.from(content, 'base64'));
-    return { path, place, name, isEmbedded: true, bytes };
+    return { path, base, name, isEmbedded: true, bytes };
   }
   if (!isRegularFile(path)) {
     const message = `The replay id names the input ${JSON.stringify(path)}, which is missing or not a regular file`;
@@ -43,13 +43,13 @@ export async function readRecordedInput(
       hint: 'Run the command in the directory where the id was created, or pass `--input PATH`. For a file in HDFS or S3, pass its URL.',
     });
   }
-  const file = { ...localFile(path, path), ...(place && { place }) };
+  const file = { ...localFile(path, path), ...(base && { base }) };
   const input =
     limit === undefined
       ? readWhole(path)
       : contentOf(path, await readStart(formatOfInput(compiled, name), file, limit, fileSystems));
   if (contentHash(input.bytes) !== hash) throw recordedFileMismatch(path, '--input PATH');
-  return { ...input, place, name, isEmbedded: false };
+  return { ...input, base, name, isEmbedded: false };
 }
 
 /** A replay reads a side file at its recorded path, unless the user names another. */

@@ -145,7 +145,7 @@ function mapRecords(
   let last: Place = { file: run.splits[task]?.file ?? 0, offset: 0 };
   const position = { file: pathOf(run, last.file), offset: 0 };
   const context = Object.assign(createContext(run, 'map', task, position), {
-    place: () => run.inputs[last.file]?.place,
+    base: () => run.inputs[last.file]?.base,
   });
   const emitAt =
     (place: Place) =>

@@ -125,14 +125,14 @@ function contains({ start, length }: Split, offset: number): boolean {
 
 function readFile(
   job: AnyJob,
-  { path, place, bytes }: InputBytes,
+  { path, base, bytes }: InputBytes,
   context = FORMAT_CONTEXT,
 ): OracleRecord[] {
   const records: OracleRecord[] = [];
   const parser = inputFormatOf(job).open(
     { file: path, fileSize: bytes.length, start: 0, length: bytes.length },
     (record, offset) => records.push({ record, offset }),
-    { ...context, place },
+    { ...context, base },
   );
   for (let range; (range = parser.nextRange?.());)
     parser.write(bytes.subarray(range.start, range.start + range.length));

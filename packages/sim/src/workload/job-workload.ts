@@ -296,13 +296,13 @@ export class JobWorkload {
   }
 
   private bytesOf(job: AnyJob, slice: FileSlice<InputBytes>): MapInput {
-    const { path, place, bytes } = slice.file;
+    const { path, base, bytes } = slice.file;
     const { start, length } = slice.range;
     const range = { file: path, fileSize: bytes.length, start, length };
     let at = start;
     return {
       start,
-      place,
+      base,
       open(record, context) {
         const format = inputFormatOf(job);
         const header =

@@ -31,7 +31,7 @@ import { createRefuse, type HiveTable } from './table.ts';
 export interface HiveDirectory {
   readonly location: string;
   /** What all its files share. */
-  readonly place: TableFile;
+  readonly metadata: TableFile;
 }
 
 /** The directories of a table that the filters leave to read. */
@@ -46,8 +46,8 @@ export async function selectDirectories(
   filter?: FileFilter,
 ): Promise<HiveSelection> {
   if (table.partitionColumns.length === 0) {
-    const place = describeFiles(table, { ...table.definition, values: [] });
-    return { directories: [{ location: table.root, place }] };
+    const metadata = describeFiles(table, { ...table.definition, values: [] });
+    return { directories: [{ location: table.root, metadata }] };
   }
   const names = await listPartitionNames(metastore, table);
   const isRejected = await filter?.rejects(
@@ -81,7 +81,7 @@ export async function fetchDirectories(
   const partitions = await metastore.getPartitions(table.name, names);
   partitions.sort((a, b) => compareStrings(a.values.join('\0'), b.values.join('\0')));
   return partitions.map((partition) => ({
-    place: describeFiles(table, partition),
+    metadata: describeFiles(table, partition),
     location: resolveUrl(partition.storage.location, table.root),
   }));
 }
@@ -110,9 +110,9 @@ function describeFiles(table: HiveTable, partition: MetastorePartition): TableFi
     ...partition.properties,
   };
   const format = identifyFormat(storage, properties, refuse);
-  const place = { root: rootPathOf(table), columns, constants: toConstants(table, values) };
-  if (format !== 'text' && format !== 'SequenceFile') return place;
-  return { ...place, textLayout: parseTextLayout(properties, refuse) };
+  const metadata = { root: rootPathOf(table), columns, constants: toConstants(table, values) };
+  if (format !== 'text' && format !== 'SequenceFile') return metadata;
+  return { ...metadata, textLayout: parseTextLayout(properties, refuse) };
 }
 
 /** Lists the selected directories, with their subdirectories, and without hidden and empty files. */
@@ -122,8 +122,10 @@ export async function listDirectories(
   { directories, partitions }: HiveSelection,
 ): Promise<TableFiles> {
   const listings = await requestAll(directories, ({ location }) => finder.findBelow(location));
-  const files = directories.flatMap(({ place }, at): FileRef[] =>
-    (listings[at] ?? []).filter(({ size }) => size > 0).map((file) => ({ ...file, place })),
+  const files = directories.flatMap(({ metadata }, at): FileRef[] =>
+    (listings[at] ?? [])
+      .filter(({ size }) => size > 0)
+      .map((file) => ({ ...file, base: { table: metadata } })),
   );
   const missing = directories.filter((_, at) => listings[at] === null);
   const warnings = [

@@ -35,14 +35,14 @@ export function createFileScanner(
   return async ({ location, constants, readDeletedRows }) => {
     const deletedRows = (await readDeletedRows?.()) ?? '';
     budget.charge(deletedRows, location);
-    const place: TableFile = {
+    const metadata: TableFile = {
       root: rootPathOf(table),
       columns: table.columns,
       constants,
       ...(deletedRows !== '' && { deletedRows }),
       ...(table.kind === 'Iceberg' && { ignoresFileCalendar: true }),
     };
-    return { ...(await findFile(files, location)), place };
+    return { ...(await findFile(files, location)), base: { table: metadata } };
   };
 }
 

@@ -17,7 +17,7 @@ import type { EmitRange, CollectorContext, Collector } from './collector.ts';
 import { createMapContext } from '../context.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
 import { surplusEmitError } from '../../errors/surplus-arguments.ts';
-import type { FilePlace } from '../../input/table-file.ts';
+import type { FileBase } from '../../input/table-file.ts';
 import { instructionsIn, type Counters } from '../../plan/exchange.ts';
 
 /** The result of a map attempt. */
@@ -39,10 +39,10 @@ export interface MapTask {
   /** Calls the job's `mapSetup`. */
   start(): void;
   /**
-   * Sets the file of the records that follow. `place` is the file's metadata from its lake table, or else its input
+   * Sets the file of the records that follow. `base` is the file's metadata from its lake table, or else its input
    * directory. `start` is the byte offset at which reading begins.
    */
-  beginFile(path: string, place: FilePlace | undefined, start?: number): void;
+  beginFile(path: string, base: FileBase | undefined, start?: number): void;
   /** Maps one record. */
   readonly record: OnRecord<unknown>;
   /** Whether the job has asked to skip the rest of the split. `record` then does nothing. */
@@ -81,7 +81,7 @@ export function beginMapTask(
 ): MapTask {
   const { job, decode = decodeUtf8 } = config;
   let { file } = config;
-  let place: FilePlace | undefined;
+  let base: FileBase | undefined;
   const counters = new CounterSet();
   let current: unknown;
   const currentText = (): string => recordText(current);
@@ -100,7 +100,7 @@ export function beginMapTask(
   const context = createMapContext(config, counters, failures, inputPosition, {
     skipRest,
     bytesRead,
-    place: () => place,
+    base: () => base,
     totalsSink: () => collector.totalsSink,
   });
   const collector: Collector = createCollector(config, { counters, position, failures, context });
@@ -139,11 +139,11 @@ export function beginMapTask(
     start() {
       if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));
     },
-    beginFile(path, base, start = 0) {
+    beginFile(path, fileBase, start = 0) {
       bytesOfEarlierFiles = bytesRead();
       fileStart = start;
       file = position.input = path;
-      place = base;
+      base = fileBase;
       position.offset = 0;
       current = undefined;
     },

@@ -44,7 +44,7 @@ export function* readTextSplit(read: HiveRead, task: SplitRead): RangeReader<voi
 /** Opens a parser for text that the host decompresses as a stream. */
 export function openTextStream(read: HiveRead, task: SplitRead): RecordParser {
   const { split, context } = task;
-  const { headerLines } = findTextLayout(context.place);
+  const { headerLines } = findTextLayout(context.base);
   return lines().open(split, createLineHandler(read, task, headerLines), context);
 }
 
@@ -82,7 +82,7 @@ function createLineHandler(
 
 /** Returns how many lines of the file's header do not start before the split. Only a tiny split starts within a header. */
 function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<number> {
-  let left = findTextLayout(context.place).headerLines;
+  let left = findTextLayout(context.base).headerLines;
   if (left === 0 || split.start === 0) return left;
   const before = { ...split, start: 0, length: split.start - 1 };
   const silent = { ...context, count() {}, warn() {} };

@@ -1,10 +1,9 @@
 // Makes rows of the lines of a text file or a SequenceFile, as Hive's LazySimpleSerDe does.
 import {
-  isTableFile,
   LispingError,
   plural,
   shorten,
-  type FilePlace,
+  type FileBase,
   type FormatContext,
   type TextLayout,
 } from '@lisping/core';
@@ -26,8 +25,8 @@ import { createFindEnd, DEFAULT_TEXT_LAYOUT, type FindEnd } from './delimiters.t
 import { createFieldParser, SurplusFieldsError, type FieldSource } from './fields.ts';
 import { chooseShortcut, NO_SHORTCUT } from './shortcuts.ts';
 
-export function findTextLayout(place: FilePlace | undefined): TextLayout {
-  return (isTableFile(place) ? place.textLayout : undefined) ?? DEFAULT_TEXT_LAYOUT;
+export function findTextLayout(base: FileBase | undefined): TextLayout {
+  return base?.table?.textLayout ?? DEFAULT_TEXT_LAYOUT;
 }
 
 /** Parses the lines of one split. It finds the bounds of all fields, and parses only those that are read. */
@@ -47,9 +46,9 @@ export class RowParser implements FieldSource {
 
   constructor({ schema, columns, skipsMalformed }: HiveRead, file: string, context: FormatContext) {
     this.file = file;
-    this.layout = findTextLayout(context.place);
+    this.layout = findTextLayout(context.base);
     this.#context = context;
-    this.#stored = listStoredColumns(schema, file, context.place);
+    this.#stored = listStoredColumns(schema, file, context.base);
     assertReadableByPosition(this.#stored, file);
     this.allowsSurplus = this.#stored.source === 'metastore';
     this.#onMalformed = createMalformedHandler(skipsMalformed, context);
@@ -108,7 +107,7 @@ export class RowParser implements FieldSource {
     const shortcut = isScalar(column)
       ? chooseShortcut(stored.type, column.type, this.layout)
       : NO_SHORTCUT;
-    const warnsIfAbsent = column.isNullable && !mayBeAbsent(column, this.#context.place);
+    const warnsIfAbsent = column.isNullable && !mayBeAbsent(column, this.#context.base);
     const { nullText } = this.layout;
     const starts = this.#starts;
     return (line) => {

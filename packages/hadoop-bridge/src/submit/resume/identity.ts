@@ -1,6 +1,6 @@
 // Describes everything that determines the output of a run, so that `--resume` can say what has changed.
 import { sha256Of } from '@lisping/bundle';
-import { formatCount, isTableFile, type TableTarget } from '@lisping/core';
+import { formatCount, type TableTarget } from '@lisping/core';
 import { identityOfSettings, type ResolvedInputs, type RunSettings } from '@lisping/driver';
 import type { FileRef } from '@lisping/io';
 
@@ -35,7 +35,7 @@ export function identityOf(run: RunDescription): RunIdentity {
     identity[`--file ${name}`] = digestOfFile(file);
   for (const [name, files] of run.inputs.files) {
     const suffix = name === '' ? '' : ` of "${name}"`;
-    for (const file of files.filter(({ place }) => !isTableFile(place))) {
+    for (const file of files.filter(({ base }) => base?.table === undefined)) {
       // An input may name a file several times.
       const key = `the input file ${file.path}${suffix}`;
       identity[key] = digestOf([identity[key], digestOfFile(file)]);
@@ -58,12 +58,16 @@ export function identityOf(run: RunDescription): RunIdentity {
   return identity;
 }
 
-function describeTableFile({ location, version, place }: FileRef): unknown[] {
-  return [location, version, isTableFile(place) && [place.constants, place.textLayout]];
+function describeTableFile({ location, version, base }: FileRef): unknown[] {
+  return [
+    location,
+    version,
+    base?.table !== undefined && [base.table.constants, base.table.textLayout],
+  ];
 }
 
-function digestOfFile({ location, size, version, place }: FileRef): string {
-  return digestOf([location, size, version, place]);
+function digestOfFile({ location, size, version, base }: FileRef): string {
+  return digestOf([location, size, version, base?.directory]);
 }
 
 /**

@@ -1,22 +1,22 @@
-// Serializes the places of many input files. A file's place is either the input directory that the user has named, or
+// Serializes the bases of many input files. A file's base is either the input directory that the user has named, or
 // the file's metadata from its lake table, which includes the table's columns. JSON would repeat those columns for each
 // file, so they are listed once: all files of the first table get `columns: 0`, an index into that list.
-import { isTableFile, type FilePlace, type TableColumn, type TableFile } from './table-file.ts';
+import type { FileBase, TableColumn, TableFile } from './table-file.ts';
 
 type Columns = readonly TableColumn[];
 
-/** A place whose `columns` is an index into a list. */
-export type PackedPlace = string | (Omit<TableFile, 'columns'> & { readonly columns: number });
+/** The `directory` of a base, or its `table` with `columns` as an index into a list. */
+export type PackedBase = string | (Omit<TableFile, 'columns'> & { readonly columns: number });
 
-interface Placed<Place> {
-  readonly place?: Place | undefined;
+interface HasBase<Base> {
+  readonly base?: Base | undefined;
 }
 
-/** A file whose place has another type. */
-export type WithPlace<File, Place> = Omit<File, 'place'> & { readonly place?: Place };
+/** A file whose base has another type. */
+export type WithBase<File, Base> = Omit<File, 'base'> & { readonly base?: Base };
 
-/** Packs the places of files, and collects the columns of their tables. */
-export class PlacePacker {
+/** Packs the bases of files, and collects the columns of their tables. */
+export class BasePacker {
   readonly #tables: Columns[] = [];
 
   /** The columns of each table, or undefined if no file so far belongs to a table. */
@@ -24,32 +24,35 @@ export class PlacePacker {
     return this.#tables.length === 0 ? undefined : this.#tables;
   }
 
-  pack<File extends Placed<FilePlace>>({ place, ...file }: File): WithPlace<File, PackedPlace> {
-    if (!isTableFile(place)) return place === undefined ? file : { ...file, place };
-    if (!this.#tables.includes(place.columns)) this.#tables.push(place.columns);
-    return { ...file, place: { ...place, columns: this.#tables.indexOf(place.columns) } };
+  pack<File extends HasBase<FileBase>>({ base, ...file }: File): WithBase<File, PackedBase> {
+    if (base === undefined) return file;
+    if (base.table === undefined) return { ...file, base: base.directory };
+    const { columns } = base.table;
+    if (!this.#tables.includes(columns)) this.#tables.push(columns);
+    return { ...file, base: { ...base.table, columns: this.#tables.indexOf(columns) } };
   }
 }
 
-/** Reverses `PlacePacker.pack`. The file must satisfy `canUnpack`. */
-export function unpackPlace<File extends Placed<PackedPlace>>(
-  { place, ...file }: File,
+/** Reverses `BasePacker.pack`. The file must satisfy `canUnpack`. */
+export function unpackBase<File extends HasBase<PackedBase>>(
+  { base, ...file }: File,
   tables: readonly Columns[] = [],
-): WithPlace<File, FilePlace> {
-  if (typeof place !== 'object') return place === undefined ? file : { ...file, place };
-  return { ...file, place: { ...place, columns: tables[place.columns] ?? [] } };
+): WithBase<File, FileBase> {
+  if (base === undefined) return file;
+  if (typeof base === 'string') return { ...file, base: { directory: base } };
+  return { ...file, base: { table: { ...base, columns: tables[base.columns] ?? [] } } };
 }
 
 /** Returns true if each of the files refers only to columns that `tables` has. */
 export function canUnpack(
-  files: readonly Placed<PackedPlace>[],
+  files: readonly HasBase<PackedBase>[],
   tables: readonly Columns[] = [],
 ): boolean {
-  return files.every(({ place }) => typeof place !== 'object' || place.columns in tables);
+  return files.every(({ base }) => typeof base !== 'object' || base.columns in tables);
 }
 
-/** Validates the result of `PlacePacker.pack`, after it was parsed from untrusted JSON. */
-export function isPackedPlace(value: unknown): value is PackedPlace {
+/** Validates the result of `BasePacker.pack`, after it was parsed from untrusted JSON. */
+export function isPackedBase(value: unknown): value is PackedBase {
   if (typeof value === 'string') return true;
   const { root, columns, constants, deletedRows = '', textLayout } = propertiesOf(value);
   const isText = (text: unknown): boolean => text === null || typeof text === 'string';
@@ -79,7 +82,7 @@ function isTextLayout(value: unknown): boolean {
 /** The most levels of nested columns, which bounds the recursion on untrusted input. */
 const DEPTH_MAX = 200;
 
-/** Validates one item of `PlacePacker.tables`, after it was parsed from untrusted JSON. */
+/** Validates one item of `BasePacker.tables`, after it was parsed from untrusted JSON. */
 export function isTableColumns(value: unknown, depth = 0): value is Columns {
   return Array.isArray(value) && depth < DEPTH_MAX && value.every((each) => isColumn(each, depth));
 }
