@@ -35,7 +35,7 @@ export function alone(pass: CompiledPass): ProgramOutline {
     mainIndex: 0,
     inputs,
     sideFiles: {},
-    directory: '',
+    destination: { kind: 'output', directory: '' },
     loops: [],
     operators: undefined,
   };

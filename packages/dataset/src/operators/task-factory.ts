@@ -13,7 +13,7 @@ import {
   type RowCodec,
   type Statistic,
 } from '@lisping/core';
-import type { RowContext } from '../api/types.ts';
+import type { RowContext } from '../api/context-types.ts';
 import { callError, type MethodCall } from '../logical/call.ts';
 import { TASK_FILES, type TaskFiles } from '../logical/task-files.ts';
 import type { FusedStep, Pass } from '../planner/pass.ts';
