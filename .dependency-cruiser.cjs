@@ -60,7 +60,7 @@ const datasetStages = {
   logical: [],
   rules: ['logical/'],
   planner: ['logical/'],
-  operators: ['logical/', 'planner/pass\\.ts', 'api/types\\.ts'],
+  operators: ['logical/', 'planner/pass\\.ts', 'api/(context-)?types\\.ts'],
 };
 const datasetRules = Object.entries(datasetStages).map(([folder, allowed]) => ({
   name: `dataset-${folder}-stage`,

@@ -1,6 +1,5 @@
 // The text from which `lisping head` guesses a call, and the guess of its encoding.
-import { isUtf8 } from 'node:buffer';
-import type { InputFormat } from '@lisping/core';
+import { isValidUtf8, type InputFormat } from '@lisping/core';
 import { lines } from '../lines/lines.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import type { Content } from './content.ts';
@@ -68,7 +67,7 @@ function guessEncoding(excerpts: Sample['excerpts']): TextOptions {
   const marked = BYTE_ORDER_MARKS.get(excerpts[0].bytes.toString('hex', 0, 2));
   if (marked !== undefined) return { encoding: marked };
   const bytes = Buffer.concat(excerpts.map(dropCutCharacter));
-  if (isUtf8(bytes)) return {};
+  if (isValidUtf8(bytes, 0, bytes.length)) return {};
   const beyondAscii = bytes.toString().replaceAll(/\p{ASCII}+/gu, '');
   const valid = beyondAscii.replaceAll('\uFFFD', '');
   if (2 * valid.length >= beyondAscii.length) return {};

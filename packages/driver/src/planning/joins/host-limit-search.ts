@@ -99,7 +99,7 @@ export class HostLimitSearch {
     return { side: name, rows, fits: fitsTable ? 'table' : 'filter' };
   }
 
-  /** Runs a trial of a side, and remembers a failure so that the trial is not repeated in vain. */
+  /** Runs a trial of a side, and remembers a failure so that the trial is not repeated. */
   async #measure(
     join: Join,
     side: Side,
