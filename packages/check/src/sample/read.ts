@@ -63,7 +63,7 @@ export function readRecords(
   reader: Reader,
   files: readonly FileRef[],
   budget: Budget & { readonly files: number },
-  onShare: (share: number) => void,
+  onProgress: (fraction: number) => void,
 ): SampleRead {
   const { job } = reader;
   if (job.source !== null)
@@ -76,9 +76,10 @@ export function readRecords(
   );
   const sampleReads = new Map<FileRef, SampleRead>();
   divide(budget, bySize, (file, share) => {
-    onShare(sampleReads.size / bySize.length);
-    sampleReads.set(file, readFile(reader, file, share));
-    return sampleReads.get(file)!;
+    onProgress(sampleReads.size / bySize.length);
+    const sampleRead = readFile(reader, file, share);
+    sampleReads.set(file, sampleRead);
+    return sampleRead;
   });
   const all = concatenate(files.flatMap((file) => sampleReads.get(file) ?? []));
   return { ...all, isWhole: all.isWhole && bySize.length === files.length };
@@ -126,27 +127,50 @@ function concatenate(sampleReads: readonly SampleRead[]): SampleRead {
   };
 }
 
+/** Where a parser can start: as in a compressed file, as in lines, or as in Parquet and in CSV with quoted line breaks. */
+type ParserStart = 'file start' | 'any offset' | 'planned offsets';
+
+function findParserStart(job: AnyJob, { path }: FileRef): ParserStart {
+  const format = inputFormatOf(job);
+  if (compressionOf(path) !== null) return 'file start';
+  if (format.splittable) return format.planSplits ? 'planned offsets' : 'any offset';
+  return format.csv?.scanSplits ? 'planned offsets' : 'file start';
+}
+
 function readFile(reader: Reader, file: FileRef, share: Budget): SampleRead {
   const { size } = file;
-  const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
-  const format = inputFormatOf(reader.job);
-  if ((!format.splittable && !format.csv?.scanSplits) || compressionOf(file.path) !== null)
+  const parserStart = findParserStart(reader.job, file);
+  if (parserStart === 'file start')
     return sampleRange(reader, file, 0, size, { ...share, strideMax: STRIDE_MAX });
   const head = sampleRange(reader, file, 0, size, share);
+  if (head.isWhole) return head;
+
+  const windows = Math.min(WINDOWS, Math.floor(Math.min(size, share.bytes) / WINDOW_BYTES_MIN));
+  if (parserStart === 'planned offsets') {
+    const starts = plannedStarts(reader, file, Math.max(1, windows));
+    // A file may have few places to start at, such as one row group. Each is then read further.
+    return readWindows(reader, file, starts, { ...share, strideMax: STRIDE_MAX / starts.length });
+  }
   // A window could start inside a record that spans lines.
   const spansLines = Object.keys(head.counters).some(
     (name) => warningKindOf(name) === 'LISPING_W_MULTILINE_RECORD',
   );
-  const startsAnywhere = format.splittable && format.planSplits === undefined;
-  if (head.isWhole || (startsAnywhere && (spansLines || windows < 2))) return head;
-  const starts = startsAnywhere
-    ? Array.from({ length: windows }, (_, window) => Math.floor((window * size) / windows))
-    : plannedStarts(reader, file, Math.max(1, windows));
-  // A file may have few places to start at, such as one row group. Each is then read further.
-  const strideMax = startsAnywhere ? 1 : STRIDE_MAX / starts.length;
+  if (spansLines || windows < 2) return head;
+  const starts = Array.from({ length: windows }, (_, window) =>
+    Math.floor((window * size) / windows),
+  );
+  return readWindows(reader, file, starts, share);
+}
+
+function readWindows(
+  reader: Reader,
+  file: FileRef,
+  starts: readonly number[],
+  quota: Quota,
+): SampleRead {
   return concatenate(
-    divide(share, [...starts.entries()], ([window, start], quota) =>
-      sampleRange(reader, file, start, starts[window + 1] ?? size, { ...quota, strideMax }),
+    divide(quota, [...starts.entries()], ([window, start], share) =>
+      sampleRange(reader, file, start, starts[window + 1] ?? file.size, { ...quota, ...share }),
     ),
   );
 }

@@ -33,6 +33,15 @@ BREAKS_KEY[0x09] = 0x74;
 const REVERSIBLE_LINE: Uint8Array = BREAKS_LINE.slice();
 REVERSIBLE_LINE[BACKSLASH] = BACKSLASH;
 
+/** The escape tables for one field of a line: in the final output, and in that for the next pass. */
+interface FieldEscapes {
+  readonly readable: Uint8Array;
+  readonly reversible: Uint8Array;
+}
+
+const BEFORE_TAB: FieldEscapes = { readable: BREAKS_KEY, reversible: ESCAPES };
+const AT_LINE_END: FieldEscapes = { readable: BREAKS_LINE, reversible: REVERSIBLE_LINE };
+
 /** Appends the output line for a pair. Fails the task if the pair cannot be encoded. */
 export interface Printer {
   (out: ByteWriter, key: unknown, value: unknown): void;
@@ -48,38 +57,55 @@ interface PrinterContext {
 }
 
 /** Creates the printer of one part, which uses the job's `output` or the default format. */
-export function createPrinter(
-  config: TaskConfig,
-  { failures, counters, position }: PrinterContext,
-): Printer {
-  const { job, encode, onResult } = config;
-  if (isOutputFormat(job.output)) {
+export function createPrinter(config: TaskConfig, context: PrinterContext): Printer {
+  const { output, escapesBackslash: feedsNextPass } = config.job;
+  if (isOutputFormat(output)) {
     const { target } = instructionsIn(config.parameters);
-    const format = target === undefined ? job.output : job.output.into?.(target);
+    const format = target === undefined ? output : output.into?.(target);
     assert(format !== undefined, 'only a format that can fit a table writes to one');
-    return printWith(format.openOutput(), failures, config);
+    return createFormatPrinter(format.openOutput(), context.failures, config);
   }
-  const warn: OnEscape = (item, role) =>
-    counters.warn('LISPING_W_OUTPUT_ESCAPED', () => ({
-      message: describeEscape(
-        item,
-        role,
-        'file' in config
-          ? `at byte ${position.offset} of ${position.input}`
-          : `in ${position.input}`,
-      ),
-    }));
-  const putDefault = job.escapesBackslash ? putReversible(encode) : putReadable(encode, warn);
-  const put = job.output === null ? putDefault : putWith(job.output, encode);
-  const print: Printer = (out, key, value) => {
+  const print = createLinePrinter(
+    chooseFieldWriter(output, config, context),
+    context.failures,
+    config,
+  );
+  return feedsNextPass ? keepingBom(print) : print;
+}
+
+function chooseFieldWriter(
+  codec: Codec<unknown> | null,
+  config: TaskConfig,
+  { counters, position }: PrinterContext,
+): FieldWriter {
+  const { job, encode } = config;
+  if (codec !== null) return createCodecWriter(codec, encode);
+  if (job.escapesBackslash) return createReversibleWriter(encode);
+  const isMapTask = 'file' in config;
+  return createReadableWriter(encode, (item, role) =>
+    counters.warn('LISPING_W_OUTPUT_ESCAPED', () => {
+      const where = isMapTask
+        ? `at byte ${position.offset} of ${position.input}`
+        : `in ${position.input}`;
+      return { message: describeEscape(item, role, where) };
+    }),
+  );
+}
+
+function createLinePrinter(
+  writeField: FieldWriter,
+  failures: FailureTracker,
+  { onResult }: TaskConfig,
+): Printer {
+  return (out, key, value) => {
     let role: Role = 'key';
     try {
       if (key === undefined) throw missingKeyError();
-      put(out, key, value === undefined ? BREAKS_LINE : BREAKS_KEY, role);
+      writeField(out, key, value === undefined ? AT_LINE_END : BEFORE_TAB, role);
       if (value !== undefined) {
         role = 'value';
         out.writeByte(TAB);
-        put(out, value, BREAKS_LINE, role);
+        writeField(out, value, AT_LINE_END, role);
       }
     } catch (cause) {
       throw failures.encodingFailed(role, cause);
@@ -87,7 +113,6 @@ export function createPrinter(
     out.writeByte(LF);
     onResult?.(key, value);
   };
-  return job.escapesBackslash ? keepingBom(print) : print;
 }
 
 /** The next pass drops a byte order mark, so a part whose first key starts with one gets another. */
@@ -105,7 +130,7 @@ function startsWithBom(key: unknown): boolean {
   return key instanceof Uint8Array && key[0] === 0xef && key[1] === 0xbb && key[2] === 0xbf;
 }
 
-function printWith(
+function createFormatPrinter(
   formatter: PartFormatter,
   failures: FailureTracker,
   { encode, onResult }: TaskConfig,
@@ -132,16 +157,16 @@ function write(out: ByteWriter, piece: string | Uint8Array, encode?: Encoder): v
   else writeUtf8(out, String(piece), encode);
 }
 
-type Put = (out: ByteWriter, item: unknown, escapes: Uint8Array, role: Role) => void;
+type FieldWriter = (out: ByteWriter, item: unknown, escapes: FieldEscapes, role: Role) => void;
 
 type OnEscape = (item: string | Uint8Array, role: Role) => void;
 
-function putReadable(encode: Encoder | undefined, onEscape?: OnEscape): Put {
-  return (out, item, escapes, role) => {
+function createReadableWriter(encode: Encoder | undefined, onEscape: OnEscape): FieldWriter {
+  return (out, item, { readable }, role) => {
     if (typeof item === 'string') {
-      if (writeEscapedUtf8(out, item, escapes, encode)) onEscape?.(item, role);
+      if (writeEscapedUtf8(out, item, readable, encode)) onEscape(item, role);
     } else if (item instanceof Uint8Array) {
-      if (writeRaw(out, item, escapes)) onEscape?.(item, role);
+      if (writeEscapedBytes(out, item, readable)) onEscape(item, role);
     } else writeJson(out, item, encode);
   };
 }
@@ -152,16 +177,17 @@ function describeEscape(item: string | Uint8Array, role: Role, where: string): s
   return `${what} in the output ${role} ${JSON.stringify(text)} was written as a backslash escape, ${where}`;
 }
 
-function putReversible(encode: Encoder | undefined): Put {
-  const put = putReadable(encode);
-  return (out, item, escapes, role) => {
+function createReversibleWriter(encode: Encoder | undefined): FieldWriter {
+  return (out, item, { reversible }) => {
     const needsJson = typeof item === 'object' && !(item instanceof Uint8Array);
-    const reversible = escapes === BREAKS_KEY ? ESCAPES : REVERSIBLE_LINE;
-    put(out, needsJson ? json().encode(item) : item, reversible, role);
+    const field = needsJson ? json().encode(item) : item;
+    if (typeof field === 'string') writeEscapedUtf8(out, field, reversible, encode);
+    else if (field instanceof Uint8Array) writeEscapedBytes(out, field, reversible);
+    else writeJson(out, field, encode);
   };
 }
 
-function putWith(codec: Codec<unknown>, encode: Encoder | undefined): Put {
+function createCodecWriter(codec: Codec<unknown>, encode: Encoder | undefined): FieldWriter {
   const wire = wireOf(codec);
   // Output is not grouped, so a JSON key keeps the order of its properties.
   if (wire.name === 'json') return (out, item) => writeJson(out, item, encode);
@@ -169,7 +195,7 @@ function putWith(codec: Codec<unknown>, encode: Encoder | undefined): Put {
 }
 
 /** Returns whether it escaped anything. */
-function writeRaw(out: ByteWriter, bytes: Uint8Array, escapes: Uint8Array): boolean {
+function writeEscapedBytes(out: ByteWriter, bytes: Uint8Array, escapes: Uint8Array): boolean {
   const start = out.length;
   for (let at = 0; at < bytes.length; at++) {
     const byte = bytes[at]!;
