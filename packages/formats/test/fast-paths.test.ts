@@ -245,6 +245,8 @@ describe('CSV', () => {
           tables,
           chunkSizes,
           (dialect, extra, encoding, table, sizes) => {
+            // Without a header, a name that is an integer is refused.
+            fc.pre(dialect.header === true || !Object.hasOwn(table.schema, '1'));
             const { columns: _, ...syntax } = dialect;
             const checked = checkCsvOptions({ ...syntax, ...extra, schema: table.schema });
             const { all } = checked.table!;
