@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readStatus } from '@lisping/cluster';
 import type { ClusterStatus } from '@lisping/protocol';
+import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { lispingBuild } from '../../src/version.ts';
@@ -14,7 +15,7 @@ import { FaultyCluster, LEASE_SECONDS, REPLICAS, type Fault } from '../support/f
 import { jobFile } from '../support/jobs.ts';
 import { createSandbox, parseJson, type Sandbox } from '../support/lisping.ts';
 
-const RUNS = Number(process.env['LISPING_CHAOS_RUNS'] ?? 5);
+const RUNS = Number(process.env['LISPING_CHAOS_RUNS'] ?? (RUNS_ALL_CASES ? 5 : 3));
 const FIRST_SEED = Number(process.env['LISPING_CHAOS_SEED'] ?? 0);
 const POLL_MS = 100;
 /** A fault that a job outran, or did not run into, is injected earlier into the next job. */

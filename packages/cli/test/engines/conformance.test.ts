@@ -344,17 +344,21 @@ function runOf(plan: Plan, route: HadoopRun['route']): HadoopRun {
 /** These plans need the error of a failed task, which only YARN reports. Both are joins of several passes. */
 const WITH_FAILED_TASKS: readonly Plan[] = ['filtered.mjs', 'lookup.mjs'];
 
+/** These run on Hadoop only with all cases, apart from one run under Kerberos. Each resembles a plan that always runs. */
+const VARIATIONS_ON_HADOOP: readonly Plan[] = ['one-pass.mjs', 'small-join.mjs', 'parquet.mjs'];
+const ON_LOCAL_RUNNER = ALL.filter(
+  (plan) => !WITH_FAILED_TASKS.includes(plan) && !VARIATIONS_ON_HADOOP.includes(plan),
+);
+
 // Lisping's planning, mappers, reducers and commit are the same on the local runner, which is several times cheaper.
 // YARN adds the submission over HTTP, Lisping's own split files, second attempts, Kerberos and resuming.
 const ON_HADOOP: readonly HadoopRun[] = [
-  ...ALL.filter((plan) => !WITH_FAILED_TASKS.includes(plan)).map((plan) =>
-    runOf(plan, 'the local runner'),
-  ),
+  ...ON_LOCAL_RUNNER.map((plan) => runOf(plan, 'the local runner')),
   { plan: 'dataset.mjs', route: 'YARN via http', passes: 'every pass, resumed' },
   runOf('one-pass.mjs', 'YARN with Kerberos'),
   ...(RUNS_ALL_CASES
     ? [...ALL.map((plan) => runOf(plan, 'YARN via http')), runOf('one-pass.mjs', 'YARN via cli')]
-    : WITH_FAILED_TASKS.map((plan) => runOf(plan, 'YARN via http'))),
+    : [runOf('lookup.mjs', 'YARN via http')]),
 ];
 
 describe.each(ON_HADOOP)('$plan on $route, $passes', (run) => {
@@ -410,9 +414,8 @@ async function compareOnHadoop({ plan, route, passes: onHadoop }: HadoopRun): Pr
   const inputs = await uploadInputs(cluster.nameNode, env);
   const home = `${HDFS_HOME}/run-${runs++}`;
   const flags = ['submit', ...routeFlags, `--output=${home}/out`];
-  // These plans fail their first attempt, and the local runner makes no second one.
-  if (route === 'the local runner' && (plan === 'one-pass.mjs' || plan === 'diamond.mjs'))
-    flags.push('--param=throws=no');
+  // This plan fails its first attempt, and the local runner makes no second one.
+  if (route === 'the local runner' && plan === 'diamond.mjs') flags.push('--param=throws=no');
   if (onHadoop !== 'the first pass') flags.push('--local-bytes=0');
   // The run below needs the output directory, so it also shows that this one has left nothing.
   if (plan === 'lookup.mjs') await expectFailedRule(flags, inputs, env);
