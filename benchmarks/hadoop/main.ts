@@ -1,5 +1,5 @@
 // Times a word count on the test cluster, from submission to the end: as a Lisping job, as Python
-// Streaming scripts, and in Java. Arguments: MB, rounds.
+// Streaming scripts, and in Java. Arguments: MB, rounds, and the peers to run if not all.
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -11,7 +11,8 @@ import { webHdfs } from '@lisping/hdfs';
 import { writeText } from '../compare/workloads.ts';
 import { median } from '../median.ts';
 
-const [megabytes = 256, rounds = 3] = process.argv.slice(2).map(Number);
+const [megabytes = 256, rounds = 3] = process.argv.slice(2, 4).map(Number);
+const peers = process.argv.slice(4);
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const SOURCES = join(ROOT, 'benchmarks/hadoop');
 const REDUCES = 2;
@@ -128,7 +129,10 @@ try {
   execFileSync('jar', ['cf', 'word-count.jar', 'WordCount.class'], { cwd: scratch });
   await hdfs.create(input, readFileSync(writeText(join(scratch, 'text'), megabytes * 1e6)));
 
-  const programs = Object.entries(commands).map(([name, command]) => ({
+  const selected = Object.entries(commands).filter(
+    ([name]) => name === 'Lisping' || peers.length === 0 || peers.includes(name),
+  );
+  const programs = selected.map(([name, command]) => ({
     name,
     command,
     runs: [] as Run[],
