@@ -104,3 +104,9 @@ test('gives a schema for one wide record', async () => {
   const text = `{${names.map((name) => `"${name}":1`).join()}}`;
   expect((await previewSources(createSource(text))).columns).toEqual(names);
 });
+
+test('says that the header may be a row, unless a column of numbers shows that it is not', async () => {
+  const readNotes = async (text: string) => (await previewSources(createSource(text))).notes.join();
+  expect(await readNotes('ada,oslo\nbob,rome\n')).toContain('set `header: false`');
+  expect(await readNotes('name,age\nbob,7\n')).not.toContain('set `header: false`');
+});

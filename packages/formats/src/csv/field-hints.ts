@@ -1,8 +1,8 @@
 // The hint for a CSV field that does not fit its column. It names one change, after which the field is read
 // with its value. Other rows may need a further change, but the types only get wider.
 import { parseDecimal } from '@lisping/core';
-import { survivesDouble } from '../preview/guess.ts';
 import type { ScalarType } from '../types/column-type.ts';
+import { printsAs } from '../types/exact.ts';
 import { BOOLEAN, NUMBER } from '../types/numbers.ts';
 import { BYTES } from '../types/strings.ts';
 import { canWiden, widenDecimal, widerTypesOf } from '../types/widen.ts';
@@ -77,6 +77,6 @@ function findWiderType(type: ScalarType, text: string): ScalarType | undefined {
   const value = parseDecimal(text);
   if (value === undefined) return undefined;
   const holds = (wider: ScalarType): boolean =>
-    wider.fromText(text) !== undefined && (wider !== NUMBER || survivesDouble(value));
+    wider.fromText(text) !== undefined && (wider !== NUMBER || printsAs(Number(text), text));
   return widerTypesOf(type).find(holds) ?? widenDecimal(type, value);
 }

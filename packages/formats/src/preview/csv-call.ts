@@ -104,7 +104,11 @@ function guessLayout(sample: Sample): Layout {
     notes.push('The first line looks like a row. If it is a header, skip it with `skipLines`.');
     return { tables: files.map((rows) => ({ names, rows })), header: false, dialect, notes };
   }
-  if (first.some((name) => areTyped([name])))
+  // In a file of only text, nothing tells a header from a row.
+  const isAllText = first.every(
+    (_, at) => !areTyped(others.map((fields) => fields[at] ?? '').filter(isPresent)),
+  );
+  if (isAllText || first.some((name) => areTyped([name])))
     notes.push(
       'The first line looks like a header. If it is a row, set `header: false`, and list the columns in the order of the file, with names that are not numbers.',
     );

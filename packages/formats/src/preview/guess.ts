@@ -2,7 +2,7 @@
 //
 // A column gets the first type that holds all its sampled values. For example, `1` and `2.5` give `number`, but `007`
 // gives `string`, since a number would lose the zeros.
-import { digitsOf, parseDecimal, type Decimal } from '@lisping/core';
+import { digitsOf, parseDecimal } from '@lisping/core';
 import type { ScalarType } from '../types/column-type.ts';
 import { decimalType, PORTABLE_PRECISION } from '../types/decimal.ts';
 import type { ScalarName } from '../types/declaration.ts';
@@ -74,11 +74,6 @@ function findSignificantDigits(numeral: string): string {
 function looksLikeMoney(texts: readonly string[]): boolean {
   const [places = 0, ...others] = new Set(texts.map((text) => text.split('.')[1]?.length ?? 0));
   return others.length === 0 && places <= MONEY_PLACES_MAX;
-}
-
-/** Whether a copy through a double would print the same value. */
-export function survivesDouble(value: Decimal): boolean {
-  return parseDecimal(String(value.toNumber()))?.compare(value) === 0;
 }
 
 /** Returns undefined unless the texts are all days, all local times or all times with a zone. */
