@@ -344,7 +344,7 @@ function runOf(plan: Plan, route: HadoopRun['route']): HadoopRun {
 /** These plans need the error of a failed task, which only YARN reports. Both are joins of several passes. */
 const WITH_FAILED_TASKS: readonly Plan[] = ['filtered.mjs', 'lookup.mjs'];
 
-/** These run on Hadoop only with all cases, apart from one run under Kerberos. Each resembles a plan that always runs. */
+/** Plans that the local runner leaves out, since each resembles one that it runs. `soak fresh` runs them on YARN. */
 const VARIATIONS_ON_HADOOP: readonly Plan[] = ['one-pass.mjs', 'small-join.mjs', 'parquet.mjs'];
 const ON_LOCAL_RUNNER = ALL.filter(
   (plan) => !WITH_FAILED_TASKS.includes(plan) && !VARIATIONS_ON_HADOOP.includes(plan),
