@@ -19,7 +19,6 @@ import { answerCommandOf, contendersOf, type Contender } from './contenders.ts';
 import { formatChart, formatTable } from './report.ts';
 import {
   replaceSuite,
-  SLOW_SECONDS,
   type Comparison,
   type Measurement,
   type Report,
@@ -120,7 +119,7 @@ async function compare(workload: Workload): Promise<Comparison> {
     for (let turn = 0; turn < contenders.length; turn++) {
       const index = (round + turn) % contenders.length; // each round starts with the next contender
       const result = results[index]!;
-      if (result.problem !== undefined || (result.runs.at(-1)?.wall ?? 0) > SLOW_SECONDS) continue;
+      if (result.problem !== undefined) continue;
       time(contenders[index]!, inputs, result);
       await setImmediate(); // handles Ctrl-C
       if (result.problem === undefined) {

@@ -1,12 +1,6 @@
 // Formats the results of the comparison as Markdown tables and an SVG bar chart.
 import { median } from '../median.ts';
-import {
-  SLOW_SECONDS,
-  type Comparison,
-  type Measurement,
-  type Report,
-  type Run,
-} from './results.ts';
+import { type Comparison, type Measurement, type Report, type Run } from './results.ts';
 import type { Suite } from './workloads.ts';
 
 /** One row of a table, or one panel of the chart. A time is in seconds, or is the reason why there is none. */
@@ -47,10 +41,7 @@ function rowsBySuite(report: Report): [Suite, Row[]][] {
 /** Says when and how a suite was measured. */
 function describeConditions({ suite, day, machine, rounds, scale }: Measurement): string {
   const size = scale === undefined ? '' : ` TPC-H at scale ${scale}.`;
-  const runs =
-    rounds === 1
-      ? 'One run each.'
-      : `Medians of ${rounds} runs, or one run above ${SLOW_SECONDS} s.`;
+  const runs = rounds === 1 ? 'One run each.' : `Medians of ${rounds} runs.`;
   return `${suite}: measured on ${day} with ${machine}.${size} ${runs}`;
 }
 

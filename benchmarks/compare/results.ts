@@ -36,9 +36,6 @@ export interface Measurement {
 /** At most one measurement of each suite, in the order of `SUITES`. */
 export type Report = readonly Measurement[];
 
-/** A program runs again only if its last run was shorter than this. */
-export const SLOW_SECONDS = 10;
-
 /**
  * Returns the report with a new measurement of one suite. A machine's speed varies from day to day, so a ratio of an old
  * and a new time means nothing. The suite therefore keeps no old time, even of a peer that the new measurement skipped.
