@@ -90,7 +90,7 @@ function time({ command }: Contender, inputs: readonly string[], result: Result)
   );
   if (error !== undefined) throw error;
   if (status === TIMED_OUT) {
-    result.problem = `over ${timeout} s`;
+    result.problem = `a run over ${timeout} s`;
   } else if (status === 0) {
     const reported = (name: string): number =>
       Number(new RegExp(`${name} seconds: (.+)`).exec(stderr)?.[1] ?? 0);
