@@ -11,7 +11,7 @@ import { sequenceFile } from '../sequence-file/sequence-file.ts';
 import { AVRO, HEAD_BYTES, ORC, PARQUET, SEQUENCE_FILE } from '../text/signatures.ts';
 import { DATETIME } from '../types/times.ts';
 import { columnsOf } from '../schema/schema.ts';
-import { withNote, type Columns, type Content, type Row } from './content.ts';
+import { withNote, type ColumnTypes, type Content, type Row } from './content.ts';
 import type { Read } from './first-records.ts';
 import { HIVE_NAMES_NOTE, looksLikeHiveText, readHiveContent } from './guess-hive.ts';
 import { refine } from './refine.ts';
@@ -19,73 +19,76 @@ import { refine } from './refine.ts';
 const HIVE_TIMES_NOTE =
   "For the days and times that Hive shows, read it with hive({ schema, timeZone }), and declare each time as 'datetime?'.";
 
+/** The first rows of a file that describes its own columns. */
+interface DescribedRows {
+  readonly rows: readonly Row[];
+  readonly described: readonly (readonly [string, Describe])[];
+  /** True if the table is known to have no other rows. */
+  readonly isComplete: boolean;
+}
+
 /** Returns null if the file has none of these formats. `fileCount` is the number of files in its table. */
 export function* readBinaryContent(
-  { path, size }: InputFile,
+  file: InputFile,
   read: Read,
   fileCount: number,
 ): RangeReader<Content | null> {
-  const isWholeTable = fileCount === 1;
-  const head = Buffer.from(yield { start: 0, length: Math.min(size, HEAD_BYTES) }).toString(
-    'latin1',
-  );
-  // The rows come first, since the formats report a corrupt file.
-  if (PARQUET.test(head)) {
-    const rows = yield* read(parquet());
-    const { columns, rowCount, isFromHive } = yield* parquetColumns(size, isWholeTable);
-    const content = tableContent(
-      'parquet',
-      rows,
-      columns,
-      isWholeTable && rows.length === rowCount,
-    );
-    return isFromHive ? withNote(content, HIVE_TIMES_NOTE) : content;
-  }
-  if (ORC.test(head)) {
-    const rows = yield* read(orcWithoutUnions());
-    const columns = yield* orcColumns(path, size);
-    const content = tableContent('orc', rows, columns, false);
-    if (!areUnnamed(columns.map(([name]) => name))) return content;
-    return withNote({ ...content, format: 'hive' }, HIVE_NAMES_NOTE);
-  }
-  if (AVRO.test(head)) {
-    const content = tableContent(
-      'avro',
-      yield* read(avro()),
-      yield* avroColumns(path, size),
-      false,
-    );
-    // Hive 2 leaves no mark in an Avro file, but names it such as 000000_0.
-    return /(^|\/)\d{6}_\d[^/]*$/.test(path) ? withNote(content, HIVE_TIMES_NOTE) : content;
-  }
-  if (SEQUENCE_FILE.test(head)) {
-    const rows = (yield* read(sequenceFile())).map(([key, value]) => ({ key, value }));
-    const values = rows.flatMap(({ value }) => (typeof value === 'string' ? [value] : []));
-    if (rows.every(hasEmptyKey) && looksLikeHiveText(values))
-      return yield* readHiveContent(values, read);
-    return {
-      format: 'sequenceFile',
-      options: {},
-      columns: new Map(),
-      rows,
-      notes: ['Each record is [key, value].'],
-    };
-  }
+  const head = yield { start: 0, length: Math.min(file.size, HEAD_BYTES) };
+  const signature = Buffer.from(head).toString('latin1');
+  // Each of these reads the rows before the columns, since the formats report a corrupt file.
+  if (PARQUET.test(signature)) return yield* readParquet(file, read, fileCount);
+  if (ORC.test(signature)) return yield* readOrc(file, read);
+  if (AVRO.test(signature)) return yield* readAvro(file, read);
+  if (SEQUENCE_FILE.test(signature)) return yield* readSequenceFile(read);
   return null;
+}
+
+function* readParquet({ size }: InputFile, read: Read, fileCount: number): RangeReader<Content> {
+  const isWholeTable = fileCount === 1;
+  const rows = yield* read(parquet());
+  const { columns, rowCount, isFromHive } = yield* parquetColumns(size, isWholeTable);
+  const isComplete = isWholeTable && rows.length === rowCount;
+  const content = toContent('parquet', { rows, described: columns, isComplete });
+  return isFromHive ? withNote(content, HIVE_TIMES_NOTE) : content;
+}
+
+function* readOrc({ path, size }: InputFile, read: Read): RangeReader<Content> {
+  const rows = yield* read(orcWithoutUnions());
+  const described = yield* orcColumns(path, size);
+  const content = toContent('orc', { rows, described, isComplete: false });
+  if (!areUnnamed(described.map(([name]) => name))) return content;
+  return withNote({ ...content, format: 'hive' }, HIVE_NAMES_NOTE);
+}
+
+function* readAvro({ path, size }: InputFile, read: Read): RangeReader<Content> {
+  const rows = yield* read<Row>(avro());
+  const described = yield* avroColumns(path, size);
+  const content = toContent('avro', { rows, described, isComplete: false });
+  // Hive 2 leaves no mark in an Avro file, but names it such as 000000_0.
+  return /(^|\/)\d{6}_\d[^/]*$/.test(path) ? withNote(content, HIVE_TIMES_NOTE) : content;
+}
+
+function* readSequenceFile(read: Read): RangeReader<Content> {
+  const rows = (yield* read(sequenceFile())).map(([key, value]) => ({ key, value }));
+  const values = rows.flatMap(({ value }) => (typeof value === 'string' ? [value] : []));
+  if (rows.every(hasEmptyKey) && looksLikeHiveText(values))
+    return yield* readHiveContent(values, read);
+  return {
+    format: 'sequenceFile',
+    options: {},
+    columns: new Map(),
+    rows,
+    notes: ['Each record is [key, value].'],
+  };
 }
 
 function hasEmptyKey({ key }: Row): boolean {
   return key === null || (key instanceof Uint8Array && key.length === 0);
 }
 
-function tableContent(
-  format: string,
-  rows: readonly Row[],
-  described: readonly (readonly [string, Describe])[],
-  isComplete: boolean,
-): Content {
+function toContent(format: string, { rows, described, isComplete }: DescribedRows): Content {
   const notes: TypeNotes = { widened: [], omitted: [] };
-  const columns: Columns = new Map();
+  const columns: ColumnTypes = new Map();
   const localTexts = new Set<string>();
   for (const [name, describe] of described) {
     const declared = describe(name, notes);
@@ -104,7 +107,7 @@ function tableContent(
  * Without a schema, a format reads a `datetime` as an instant, which the program will not see. `localTexts` names the
  * columns of local times that only a string holds.
  */
-function withoutZones(row: Row, columns: Columns, localTexts: ReadonlySet<string>): Row {
+function withoutZones(row: Row, columns: ColumnTypes, localTexts: ReadonlySet<string>): Row {
   const shown = Object.entries(row).map(([name, value]): [string, unknown] => {
     if (localTexts.has(name) && typeof value === 'string') return [name, value.slice(0, -1)];
     const isDatetime =

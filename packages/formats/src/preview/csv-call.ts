@@ -1,7 +1,7 @@
 // Guesses the call of `csv()` that reads a sample: first its syntax, then the names of its columns, then their types.
 import { csv } from '../csv/csv.ts';
 import type { CsvDialect } from '../csv/options.ts';
-import { toSchema, type Columns } from './content.ts';
+import { toSchema, type ColumnTypes, type Row } from './content.ts';
 import { guessDialect } from './csv-dialect.ts';
 import {
   areDistinct,
@@ -33,44 +33,57 @@ export function guessCsvCall(sample: Sample, rowCount: number): Candidate {
   const layout = allowShortRows(guessLayout(sample));
   const { tables, header, dialect } = layout;
   const fieldsByName = collectColumns(layout);
-  const nulls = ['', ...guessNulls([...fieldsByName.values()])];
+  const nullWords = guessNullWords([...fieldsByName.values()]);
   const optional = [...fieldsByName.keys()].filter((name) =>
     tables.some(({ names }) => !names.includes(name)),
   );
-  const columns: Columns = new Map();
-  const notes = [...layout.notes];
-  for (const [name, fields] of fieldsByName) {
-    const texts = fields.map((field) => (nulls.includes(field) ? null : field));
-    const type = guessFromText(optional.includes(name) ? [...texts, null] : texts);
-    // Any other type fails at a later `NA`, but a plain string would take it for text.
-    columns.set(name, type === 'string' && nulls.length > 1 ? 'string?' : type);
-    if (!type.startsWith('string')) continue;
-    notes.push(...noteFineTimes(name, texts));
-    const ambiguous = nulls.find((text) => text !== '' && fields.includes(text));
-    if (ambiguous !== undefined)
-      notes.push(`\`nulls\` also reads ${ambiguous} as null in the text column ${name}.`);
-  }
+  const { columns, notes } = guessTypes(fieldsByName, nullWords, optional);
   const options = {
     header,
     ...dialect,
-    ...(nulls.length > 1 && { nulls }),
+    ...(nullWords.length > 0 && { nulls: ['', ...nullWords] }),
     ...(optional.length > 0 && { optional }),
     ...guardUnread(sample),
   };
-  const [shown = { names: [], rows: [] }] = tables;
-  const rows = selectAccepted(shown, dialect)
-    .slice(0, rowCount)
-    .map((fields) => Object.fromEntries(shown.names.map((name, at) => [name, fields[at] ?? ''])));
-  const reader = columns.size === 0 ? csv(dialect) : csv({ ...options, schema: toSchema(columns) });
+  const hasSchema = columns.size > 0;
   return {
     format: 'csv',
-    options: columns.size === 0 ? { ...dialect } : options,
+    options: hasSchema ? options : { ...dialect },
     columns,
-    // The fields are shown as they are written.
-    show: () => rows,
-    notes,
-    reader,
+    show: () => showAsWritten(layout, rowCount),
+    notes: [...layout.notes, ...notes],
+    reader: hasSchema ? csv({ ...options, schema: toSchema(columns) }) : csv(dialect),
   };
+}
+
+/** Guesses the type of each column. `optional` names the columns that some files lack. */
+function guessTypes(
+  fieldsByName: ReadonlyMap<string, Fields>,
+  nullWords: readonly string[],
+  optional: readonly string[],
+): { columns: ColumnTypes; notes: string[] } {
+  const columns: ColumnTypes = new Map();
+  const notes: string[] = [];
+  for (const [name, fields] of fieldsByName) {
+    const texts = fields.map((field) => (field === '' || nullWords.includes(field) ? null : field));
+    const type = guessFromText(optional.includes(name) ? [...texts, null] : texts);
+    // Any other type fails at a later `NA`, but a plain string would take it for text.
+    columns.set(name, type === 'string' && nullWords.length > 0 ? 'string?' : type);
+    if (!type.startsWith('string')) continue;
+    notes.push(...noteFineTimes(name, texts));
+    const ambiguous = nullWords.find((word) => fields.includes(word));
+    if (ambiguous !== undefined)
+      notes.push(`\`nulls\` also reads ${ambiguous} as null in the text column ${name}.`);
+  }
+  return { columns, notes };
+}
+
+/** Returns the first rows of the first file, with the text of each field. */
+function showAsWritten({ tables: [table], dialect }: Layout, rowCount: number): Row[] {
+  if (table === undefined) return [];
+  return selectAccepted(table, dialect)
+    .slice(0, rowCount)
+    .map((fields) => Object.fromEntries(table.names.map((name, at) => [name, fields[at] ?? ''])));
 }
 
 /** Returns the records of each file. Quotes are relaxed if that reads every record, and joins none. */
@@ -104,14 +117,7 @@ function guessLayout(sample: Sample): Layout {
     notes.push('The first line looks like a row. If it is a header, skip it with `skipLines`.');
     return { tables: files.map((rows) => ({ names, rows })), header: false, dialect, notes };
   }
-  // In a file of only text, nothing tells a header from a row.
-  const isAllText = first.every(
-    (_, at) => !areTyped(others.map((fields) => fields[at] ?? '').filter(isPresent)),
-  );
-  if (isAllText || first.some((name) => areTyped([name])))
-    notes.push(
-      'The first line looks like a header. If it is a row, set `header: false`, and list the columns in the order of the file, with names that are not numbers.',
-    );
+  notes.push(...noteDoubtfulHeader(first, others));
   const tables = files.map(([names = [], ...rows]) => ({ names, rows }));
   const endInDelimiter =
     others.length > 0 &&
@@ -131,6 +137,18 @@ function guessLayout(sample: Sample): Layout {
     dialect: { ...dialect, skipLines: countLinesThrough(first, sample.firstLines, dialect) },
     notes: [`${reason}. So the call skips the header, and reads the columns by position.`],
   };
+}
+
+function noteDoubtfulHeader(header: Fields, rows: readonly Fields[]): string[] {
+  // In a file of only text, nothing tells a header from a row.
+  const isAllText = header.every(
+    (_, at) => !areTyped(rows.map((fields) => fields[at] ?? '').filter(isPresent)),
+  );
+  const hasTypedName = header.some((name) => areTyped([name]));
+  if (!isAllText && !hasTypedName) return [];
+  return [
+    'The first line looks like a header. If it is a row, set `header: false`, and list the columns in the order of the file, with names that are not numbers.',
+  ];
 }
 
 /** Counts the lines up to the end of the header, whose names may have line breaks. */
@@ -183,7 +201,7 @@ function collectColumns({ tables, dialect }: Layout): Map<string, string[]> {
 }
 
 /** Returns the usual spellings of null that keep a column from having a type other than string. */
-function guessNulls(columns: readonly Fields[]): string[] {
+function guessNullWords(columns: readonly Fields[]): string[] {
   return NULLS.filter((text) =>
     columns.some((fields) => fields.includes(text) && areTyped(fields.filter(isPresent))),
   );

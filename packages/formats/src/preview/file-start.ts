@@ -27,7 +27,7 @@ export interface FileStart {
 }
 
 /**
- * Reads about `limit` bytes of a file, up to the end of a record or block. A file in a format that
+ * Reads about `limitBytes` of a file, up to the end of a record or block. A file in a format that
  * cannot be cut, such as `wholeFiles()` or one of the user's, is read whole.
  *
  * @throws `LISPING_E_INPUT_READ` if a compressed or binary file is corrupt.
@@ -35,17 +35,17 @@ export interface FileStart {
 export function* readFileStart(
   format: InputFormat<unknown>,
   file: InputFile,
-  limit: number,
+  limitBytes: number,
 ): RangeReader<FileStart> {
-  const stored = yield* findStoredFormat(format, file);
-  if (stored === 'text') return yield* firstLines(format, file, limit);
+  const storedFormat = yield* findStoredFormat(format, file);
+  if (storedFormat === 'text') return yield* readFirstRecords(format, file, limitBytes);
   // With another encoding, the offsets of records may not be those of the stored bytes.
-  if (stored === 'json' && format.encoding === undefined)
-    return closeArray(yield* firstLines(format, file, limit), file);
-  const length = yield* lengthOfFirstBlocks(format, stored, file, limit);
-  if (length === file.size) return yield* readText(file, Infinity);
+  if (storedFormat === 'json' && format.encoding === undefined)
+    return closeArray(yield* readFirstRecords(format, file, limitBytes), file);
+  const length = yield* lengthOfFirstBlocks(format, storedFormat, file, limitBytes);
+  if (length === file.size) return yield* readBytes(file, Infinity);
   const blocks = yield { start: 0, length };
-  const footer = yield* footerOfFirstBlocks(stored, file, length);
+  const footer = yield* footerOfFirstBlocks(storedFormat, file, length);
   return { bytes: Buffer.concat([blocks, footer]), storedBytes: length };
 }
 
@@ -70,36 +70,36 @@ function* findStoredFormat(
 }
 
 function* footerOfFirstBlocks(
-  stored: string,
+  storedFormat: string,
   { path, size }: InputFile,
   length: number,
 ): RangeReader<Uint8Array> {
-  if (stored === 'parquet') return yield* footerOfFirstGroups(size, length);
-  if (stored === 'orc') return yield* footerOfFirstStripes(path, size, length);
+  if (storedFormat === 'parquet') return yield* footerOfFirstGroups(size, length);
+  if (storedFormat === 'orc') return yield* footerOfFirstStripes(path, size, length);
   return new Uint8Array(0);
 }
 
 function* lengthOfFirstBlocks(
   format: InputFormat<unknown>,
-  stored: string,
+  storedFormat: string,
   { path, size }: InputFile,
-  limit: number,
+  limitBytes: number,
 ): RangeReader<number> {
-  const hasMarkers = stored === 'avro' || stored === 'sequenceFile';
-  const hasBlocks = hasMarkers || stored === 'parquet' || stored === 'orc';
+  const hasMarkers = storedFormat === 'avro' || storedFormat === 'sequenceFile';
+  const hasBlocks = hasMarkers || storedFormat === 'parquet' || storedFormat === 'orc';
   if (!hasBlocks || format.planSplits === undefined || compressionOf(path) !== null) return size;
-  const searched = hasMarkers ? Math.min(size, limit + BLOCK_BYTES_MAX) : size;
-  const [, second] = yield* format.planSplits({ path, size: searched }, limit);
+  const searched = hasMarkers ? Math.min(size, limitBytes + BLOCK_BYTES_MAX) : size;
+  const [, second] = yield* format.planSplits({ path, size: searched }, limitBytes);
   return second?.start ?? size;
 }
 
-function* firstLines(
+function* readFirstRecords(
   format: InputFormat<unknown>,
   file: InputFile,
-  limit: number,
+  limitBytes: number,
 ): RangeReader<FileStart> {
-  for (let wanted = limit; ; wanted *= 2) {
-    const { bytes, storedBytes } = yield* readText(file, wanted);
+  for (let wanted = limitBytes; ; wanted *= 2) {
+    const { bytes, storedBytes } = yield* readBytes(file, wanted);
     if (storedBytes === file.size) return { bytes, storedBytes };
     const end = startOfLastRecord(format, file, bytes);
     if (end !== null) return { bytes: bytes.subarray(0, end), storedBytes };
@@ -132,18 +132,18 @@ function startOfLastRecord(
   return records > 1 ? last : null;
 }
 
-/** Reads and decompresses a file until it ends or has given `limit` bytes. */
-function* readText(file: InputFile, limit: number): RangeReader<FileStart> {
+/** Reads and decompresses a file until it ends or has given `limitBytes`. */
+function* readBytes(file: InputFile, limitBytes: number): RangeReader<FileStart> {
   const compression = compressionOf(file.path);
-  if (compression !== null) return yield* readCompressed(file, compression, limit);
-  const length = Math.min(file.size, limit);
+  if (compression !== null) return yield* readCompressed(file, compression, limitBytes);
+  const length = Math.min(file.size, limitBytes);
   return { bytes: yield { start: 0, length }, storedBytes: length };
 }
 
 function* readCompressed(
   { path, size }: InputFile,
   compression: Compression,
-  limit: number,
+  limitBytes: number,
 ): RangeReader<FileStart> {
   const pieces: Uint8Array[] = [];
   let length = 0;
@@ -156,7 +156,7 @@ function* readCompressed(
     },
     end() {},
   });
-  while (storedBytes < size && length < limit) {
+  while (storedBytes < size && length < limitBytes) {
     const chunk = yield { start: storedBytes, length: Math.min(CHUNK_BYTES, size - storedBytes) };
     storedBytes += chunk.length;
     parser.write(chunk);

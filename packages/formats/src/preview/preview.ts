@@ -68,19 +68,20 @@ async function readTextContent(
   { count, read, warn }: { count: number; read: Read; warn: FormatContext['warn'] },
 ): Promise<Content> {
   const later = await readExcerpts(others, BUDGET_BYTES / 2);
-  let limit = later.reduce((left, { bytes }) => left - bytes.length, BUDGET_BYTES);
-  let rowCount = 0;
+  let limitBytes = later.reduce((left, { bytes }) => left - bytes.length, BUDGET_BYTES);
+  let previousRowCount = 0;
   for (;;) {
-    const first = await run(readExcerpt(file, limit));
+    const first = await run(readExcerpt(file, limitBytes));
     const sample = createSample([first, ...later], others.length + 1);
     if (looksLikeHiveText(sample.firstLines))
       return await run(readHiveContent(await run(read(lines())), read));
     const content = guessTextContent(sample, count, warn);
     const hasEnoughRows = first.isWhole || content.rows.length >= Math.max(count, 1);
-    const isRecordTooLong = content.rows.length <= rowCount && limit >= RECORD_BYTES_MAX;
+    const isRecordTooLong =
+      content.rows.length <= previousRowCount && limitBytes >= RECORD_BYTES_MAX;
     if (hasEnoughRows || isRecordTooLong) return content;
-    rowCount = content.rows.length;
-    limit *= 4;
+    previousRowCount = content.rows.length;
+    limitBytes *= 4;
   }
 }
 
