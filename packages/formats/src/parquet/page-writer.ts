@@ -30,6 +30,12 @@ interface EncodedLevels {
   readonly definitions: Uint8Array;
 }
 
+interface DataPage extends EncodedLevels {
+  readonly range: PageRange;
+  readonly encoding: 'PLAIN' | 'PLAIN_DICTIONARY' | 'RLE_DICTIONARY';
+  readonly values: Uint8Array;
+}
+
 /** Compresses the pages of one chunk, and gives them their headers. */
 export class PageWriter {
   /** The size of the pages so far, with their headers. */
@@ -51,22 +57,28 @@ export class PageWriter {
 
   writeData(
     range: PageRange,
-    encoding: 'PLAIN' | 'PLAIN_DICTIONARY' | 'RLE_DICTIONARY',
-    { repetitions, definitions }: EncodedLevels,
+    encoding: DataPage['encoding'],
+    levels: EncodedLevels,
     values: Uint8Array,
   ): void {
+    const page = { range, encoding, ...levels, values };
+    if (this.#version === 1) this.#writeDataV1(page);
+    else this.#writeDataV2(page);
+  }
+
+  #writeDataV1({ range, encoding, repetitions, definitions, values }: DataPage): void {
+    const header = {
+      num_values: range.entriesEnd - range.entriesStart,
+      encoding,
+      definition_level_encoding: 'RLE',
+      repetition_level_encoding: 'RLE',
+    } as const;
+    const body = Buffer.concat([...[repetitions, definitions].flatMap(prefixWithLength), values]);
+    this.#write({ type: 'DATA_PAGE', data_page_header: header }, NO_BYTES, body);
+  }
+
+  #writeDataV2({ range, encoding, repetitions, definitions, values }: DataPage): void {
     const entries = range.entriesEnd - range.entriesStart;
-    if (this.#version === 1) {
-      const header = {
-        num_values: entries,
-        encoding,
-        definition_level_encoding: 'RLE',
-        repetition_level_encoding: 'RLE',
-      } as const;
-      const body = Buffer.concat([...[repetitions, definitions].flatMap(prefixWithLength), values]);
-      this.#write({ type: 'DATA_PAGE', data_page_header: header }, NO_BYTES, body);
-      return;
-    }
     const header = {
       num_values: entries,
       num_nulls: entries - (range.end - range.start),
@@ -80,22 +92,22 @@ export class PageWriter {
     this.#write({ type: 'DATA_PAGE_V2', data_page_header_v2: header }, levels, values);
   }
 
-  /** In a page of version 2, the levels are not compressed. */
+  /** Writes a page, and compresses its body. Only version 2 has a prefix, which holds the levels. */
   #write(
     header: Omit<PageHeader, 'uncompressed_page_size' | 'compressed_page_size'>,
-    levels: Uint8Array,
-    values: Uint8Array,
+    uncompressedPrefix: Uint8Array,
+    body: Uint8Array,
   ): void {
     const out = this.#out;
     const start = out.offset;
-    const compressed = this.#compress(values);
+    const compressed = this.#compress(body);
     hyparquetWriterPages().writePageHeader(out, {
-      uncompressed_page_size: levels.length + values.length,
-      compressed_page_size: levels.length + compressed.length,
+      uncompressed_page_size: uncompressedPrefix.length + body.length,
+      compressed_page_size: uncompressedPrefix.length + compressed.length,
       ...header,
     });
-    out.appendBytes(levels);
-    this.uncompressedBytes += out.offset - start + values.length;
+    out.appendBytes(uncompressedPrefix);
+    this.uncompressedBytes += out.offset - start + body.length;
     out.appendBytes(compressed);
   }
 }
