@@ -163,12 +163,13 @@ function readUntyped(source: RecordSource, bigints: 'fail' | 'string'): LineRead
       value = framing.parse(text, offset, source);
       if (value === undefined) return;
       if (mayHaveBigInteger(text) || mayHaveBigExponent(text)) {
-        const integers: string[] = [];
+        let refusedInteger: string | undefined;
         const quoted = replaceBigIntegers(text, (literal) => {
-          integers.push(literal);
+          if (bigints === 'fail') refusedInteger ??= literal;
           return `"${literal}"`;
         });
-        const inexact = findInexact(bigints === 'fail' ? integers[0] : undefined, quoted);
+        const inexact =
+          refusedInteger === undefined ? findOverflow(quoted) : describeBigInteger(refusedInteger);
         if (inexact !== undefined) {
           const hint = context.isRewrite === true ? EXACT_SCHEMA_HINT : inexact.hint;
           return onInexact({ ...inexact, hint, record: { input, offset, text } });
@@ -195,18 +196,18 @@ function fail(malformed: MalformedRecord): never {
   throw malformedError(malformed);
 }
 
-/** Describes a big integer that may not become a string, or else a number in `text` that is too large. */
-function findInexact(
-  integer: string | undefined,
-  text: string,
-): Omit<MalformedRecord, 'record'> | undefined {
-  if (integer !== undefined) {
-    return {
-      problem: 'Inexact integer',
-      detail: `${integer} is too large for a number, which loses precision from 2^53 on`,
-      hint: "Set `bigints: 'string'` to read such integers as strings.",
-    };
-  }
+type Inexact = Omit<MalformedRecord, 'record'>;
+
+function describeBigInteger(integer: string): Inexact {
+  return {
+    problem: 'Inexact integer',
+    detail: `${integer} is too large for a number, which loses precision from 2^53 on`,
+    hint: "Set `bigints: 'string'` to read such integers as strings.",
+  };
+}
+
+/** Describes a number in a record that is too large for a double, if it has one. */
+function findOverflow(text: string): Inexact | undefined {
   const infinite = findInfinity(text);
   if (infinite === undefined) return undefined;
   return {
