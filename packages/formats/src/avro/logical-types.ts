@@ -20,28 +20,29 @@ const SCALE_MAX = 1000;
 export function logicalType(base: AvroType, schema: Readonly<Record<string, unknown>>): AvroType {
   const { type, logicalType: name, precision, scale = 0, size } = schema;
   const isLocal = String(name).startsWith('local-');
-  const fine = isLocal ? 'datetime' : 'timestamp';
+  const timeType = isLocal ? 'datetime' : 'timestamp';
   /** The parameter of `convert` has the underlying type. */
-  const as = (describe: Describe, convert: (value: never) => unknown): AvroType => ({
+  const withConversion = (describe: Describe, convert: (value: never) => unknown): AvroType => ({
     name: base.name,
     read: (decoder) => convert(base.read(decoder) as never),
     skip: base.skip ?? base.read,
     describe,
   });
-  /** Like `as`, for a day or a time. `shift` applies an adjustment to its underlying value. */
+  /** Like `withConversion`, for a day or a time. `shift` applies an adjustment to its underlying value. */
   const asTime = <T>(
     kind: TimeKind,
     describe: Describe,
     convert: (value: T, declared?: Field) => unknown,
     shift: (value: T, adjust: AdjustTime) => T,
   ): AvroType => ({
-    ...as(describe, convert),
+    ...withConversion(describe, convert),
     adapt(declared, { timeRule, times }) {
       // A local time is newer than the hybrid calendar.
       const calendar = isLocal ? 'gregorian' : times.calendar;
       const adjust = timeRule({ ...times, calendar, kind }, declared);
-      return as(describe, (value: T) => convert(adjust ? shift(value, adjust) : value, declared))
-        .read;
+      const convertAdjusted = (value: T): unknown =>
+        convert(adjust ? shift(value, adjust) : value, declared);
+      return withConversion(describe, convertAdjusted).read;
     },
   });
   const asTimestamp = (
@@ -62,21 +63,21 @@ export function logicalType(base: AvroType, schema: Readonly<Record<string, unkn
     case 'bytes decimal':
     case 'fixed decimal':
       if (!Number.isInteger(scale) || Number(scale) < 0 || Number(scale) > SCALE_MAX) return base;
-      return as(decimalOf(Number(precision), Number(scale)), (bytes: Uint8Array) =>
+      return withConversion(decimalOf(Number(precision), Number(scale)), (bytes: Uint8Array) =>
         decimalText(bytes, Number(scale)),
       );
     case 'fixed uuid':
-      return size === 16 ? as(widened('uuid', 'string'), uuidText) : base;
+      return size === 16 ? withConversion(widened('uuid', 'string'), uuidText) : base;
     case 'int date':
       return asTime('day', exactly('day'), (days: number) => dateOf(days * DAY_MS), adjustDay);
     case 'long timestamp-millis':
-      return asTimestamp(isLocal ? widened(String(name), fine) : exactly('date'), 1n, (time) =>
+      return asTimestamp(isLocal ? widened(String(name), timeType) : exactly('date'), 1n, (time) =>
         dateOf(Number(time)),
       );
     case 'long timestamp-micros':
-      return asTimestamp(exactly(fine), 1000n, createPrinter(6));
+      return asTimestamp(exactly(timeType), 1000n, createPrinter(6));
     case 'long timestamp-nanos':
-      return asTimestamp(nanoseconds(String(name), fine), 1_000_000n, createPrinter(9));
+      return asTimestamp(nanoseconds(String(name), timeType), 1_000_000n, createPrinter(9));
     case 'string uuid':
       return { ...base, describe: widened('uuid', 'string') };
     case 'int time-millis':

@@ -11,7 +11,7 @@ import type { Field } from '../types/column-type.ts';
 import type { HiveRead } from './hive-read.ts';
 import {
   assertReadableByPosition,
-  findStored,
+  indexOfName,
   LIST_ALL_COLUMNS_HINT,
   listStoredColumns,
   type StoredColumns,
@@ -64,9 +64,11 @@ function assertNotRenamed(
   table: StoredColumns,
   file: string,
 ): void {
-  const other = fields[findStored(table.columns, column)];
-  if (other === undefined || findStored(fields, column) >= 0) return;
-  if (findStored(table.columns, other) >= 0) return;
+  const isInFile = indexOfName(fields, column) >= 0;
+  const other = fields[indexOfName(table.columns, column)];
+  if (isInFile || other === undefined) return;
+  const isOtherInTable = indexOfName(table.columns, other) >= 0;
+  if (isOtherInTable) return;
   throw new LispingError(
     'LISPING_E_TABLE_FORMAT',
     `${file} has the column "${other.name}" where its table has "${column.name}", so the column may have been renamed`,

@@ -43,7 +43,7 @@ export function assertReadableByPosition({ columns, source }: StoredColumns, fil
 }
 
 /** Returns the position of a declared column or field among the stored ones, or -1. */
-export function findStored(stored: readonly ColumnName[], { name }: ColumnName): number {
+export function indexOfName(stored: readonly ColumnName[], { name }: ColumnName): number {
   return stored.findIndex((column) => column.name.toLowerCase() === name.toLowerCase());
 }
 

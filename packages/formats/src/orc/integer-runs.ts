@@ -55,10 +55,10 @@ class RunDecoder {
   readonly #input: Stream;
   readonly #version: 1 | 2;
   readonly #isSigned: boolean;
-  /** The current run. Its words from `#used` to before `#filled` have not been returned yet. */
+  /** The current run. Its words from `#usedWords` to before `#filledWords` have not been returned yet. */
   readonly #run: Longs = new Int32Array(2 * RUN_MAX);
-  #used = 0;
-  #filled = 0;
+  #usedWords = 0;
+  #filledWords = 0;
 
   constructor(input: Stream, version: 1 | 2, isSigned: boolean) {
     this.#input = input;
@@ -70,14 +70,15 @@ class RunDecoder {
     const run = this.#run;
     const longs = new Int32Array(2 * count);
     for (let at = 0; at < longs.length;) {
-      if (this.#used === this.#filled) {
-        this.#filled = 2 * (this.#version === 1 ? this.#decodeVersion1() : this.#decodeVersion2());
-        this.#used = 0;
+      if (this.#usedWords === this.#filledWords) {
+        const runLength = this.#version === 1 ? this.#decodeVersion1() : this.#decodeVersion2();
+        this.#filledWords = 2 * runLength;
+        this.#usedWords = 0;
       }
-      const end = Math.min(this.#filled, this.#used + longs.length - at);
-      copyWords(run, this.#used, end, longs, at);
-      at += end - this.#used;
-      this.#used = end;
+      const end = Math.min(this.#filledWords, this.#usedWords + longs.length - at);
+      copyWords(run, this.#usedWords, end, longs, at);
+      at += end - this.#usedWords;
+      this.#usedWords = end;
     }
     return longs;
   }

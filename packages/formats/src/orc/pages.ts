@@ -39,10 +39,10 @@ interface ScalarRows extends Rows {
   readonly vector: FlatVector | null;
 }
 
-/** For each entry, its position among the `count` that are not null, or -1. */
+/** For each entry, its position among those that are not null, or -1. */
 interface Presence {
   readonly indexes: Int32Array;
-  readonly count: number;
+  readonly presentCount: number;
 }
 
 export function openPages(part: Part, source: StripeSource): NextPage<Rows> {
@@ -65,9 +65,9 @@ function openPresence(streams: ColumnStreams): Next<Presence> {
   const isPresent = openBooleans(streams.open('present'));
   return (entries) => {
     const indexes = new Int32Array(entries);
-    let count = 0;
-    for (let at = 0; at < entries; at++) indexes[at] = isPresent() ? count++ : -1;
-    return { indexes, count };
+    let presentCount = 0;
+    for (let at = 0; at < entries; at++) indexes[at] = isPresent() ? presentCount++ : -1;
+    return { indexes, presentCount };
   };
 }
 
@@ -76,7 +76,7 @@ function openAllPresent(): Next<Presence> {
   let ascending = new Int32Array(0);
   return (count) => {
     if (ascending.length < count) ascending = new Int32Array(count).map((_, at) => at);
-    return { indexes: ascending.subarray(0, count), count };
+    return { indexes: ascending.subarray(0, count), presentCount: count };
   };
 }
 
@@ -91,21 +91,21 @@ function openScalarPages(
   const wanted = wantedType(part);
   const nextPresence = openPresence(source.streamsOf(part.id));
   const nextValues = openScalars(part.type, wanted, source);
-  let converted: DecodedArray | undefined;
+  let previousValues: DecodedArray | undefined;
   let typed: FlatVector['values'] | null = null;
   return (entries) => {
     const presence = nextPresence(entries);
-    const { count } = presence;
-    const finish = nextValues(count);
+    const { presentCount } = presence;
+    const finish = nextValues(presentCount);
     return () => {
       const { element, values, keys } = finish();
       const indexes = keys === undefined ? presence.indexes : spreadKeys(keys, presence);
       // A dictionary is converted once, for all pages.
-      if (wanted !== undefined && values !== converted)
+      if (wanted !== undefined && values !== previousValues)
         typed = vectorValues(element, wanted, values);
-      converted = values;
+      previousValues = values;
       return {
-        vector: typed && { kind: 'flat', values: typed, indexes, hasNulls: count < entries },
+        vector: typed && { kind: 'flat', values: typed, indexes, hasNulls: presentCount < entries },
         storedValueAt: lookUp(indexes, values, converterOf(element, wanted)),
       };
     };
@@ -113,8 +113,8 @@ function openScalarPages(
 }
 
 /** Returns the key of each entry, or -1 for null. If there are nulls, it overwrites `indexes`. */
-function spreadKeys(keys: Int32Array, { indexes, count }: Presence): Int32Array {
-  if (count === indexes.length) return keys;
+function spreadKeys(keys: Int32Array, { indexes, presentCount }: Presence): Int32Array {
+  if (presentCount === indexes.length) return keys;
   for (let at = 0; at < indexes.length; at++) {
     const index = indexes[at]!;
     if (index >= 0) indexes[at] = keys[index]!;
@@ -184,9 +184,9 @@ function withNulls(
 ): NextPage<Entries> {
   const nextPresence = openPresence(source.streamsOf(part.id));
   return (entries) => {
-    const { indexes, count } = nextPresence(entries);
-    const finish = nextPresent(count);
-    const hasNulls = count < entries;
+    const { indexes, presentCount } = nextPresence(entries);
+    const finish = nextPresent(presentCount);
+    const hasNulls = presentCount < entries;
     const orNull =
       (get: Getter): Getter =>
       (at) =>

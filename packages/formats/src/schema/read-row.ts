@@ -142,28 +142,28 @@ export function refuseRead(field: Field, value: unknown): never {
   throw new MismatchError(field, value);
 }
 
-/** Describes a record with a field that does not fit its column. `field` is undefined if it is missing. */
+/** Describes a record with a value that does not fit its column. `value` is undefined if it is missing. */
 export function mismatchOf(
   column: Field,
-  field: unknown,
+  value: unknown,
   record: MalformedRecord['record'],
 ): MalformedRecord {
-  return { ...describeMismatch(column, field), record };
+  return { ...describeMismatch(column, value), record };
 }
 
-function shownOf(field: unknown): string {
-  if (field === undefined) return 'missing';
-  if (field instanceof Uint8Array) return 'binary';
-  if (field instanceof Date) return `the date ${field.toISOString()}`;
-  if (typeof field === 'number' || typeof field === 'bigint') return String(field);
-  return typeof field === 'string' ? JSON.stringify(field) : recordText(field);
+function showValue(value: unknown): string {
+  if (value === undefined) return 'missing';
+  if (value instanceof Uint8Array) return 'binary';
+  if (value instanceof Date) return `the date ${value.toISOString()}`;
+  if (typeof value === 'number' || typeof value === 'bigint') return String(value);
+  return typeof value === 'string' ? JSON.stringify(value) : recordText(value);
 }
 
-function describeMismatch(column: Field, field: unknown): { problem: string; hint: string } {
+function describeMismatch(column: Field, value: unknown): { problem: string; hint: string } {
   const { name } = column.type;
   const expected = name === 'bytes' ? name : `${name.startsWith('i') ? 'an' : 'a'} ${name}`;
-  const problem = `Column "${column.path}" must be ${expected}, but is ${shorten(shownOf(field), 100)}`;
-  if (field === null || field === undefined) return { problem, hint: allowNullHint(column) };
+  const problem = `Column "${column.path}" must be ${expected}, but is ${shorten(showValue(value), 100)}`;
+  if (value === null || value === undefined) return { problem, hint: allowNullHint(column) };
   return {
     problem,
     hint: `Correct the input or the column's type. ${formOf(column, 'read')}`.trim(),

@@ -5,7 +5,7 @@ import { createFromGetters } from '../../compile.ts';
 import { refuseRead } from '../../schema/read-row.ts';
 import { convertValue } from '../../schema/typed-values.ts';
 import type { Field, ScalarType, StructType } from '../../types/column-type.ts';
-import { findStored } from '../stored-columns.ts';
+import { indexOfName } from '../stored-columns.ts';
 import { isInstant, localTimeError } from '../times.ts';
 import { createFindEnd, createUnescape, splitFields } from './delimiters.ts';
 import { createScalarParser, parseLocalTime } from './scalars.ts';
@@ -113,7 +113,7 @@ function createStructParser(
 ): ParsePresent {
   const findEnd = createFindEnd(source.layout, level);
   const getters = type.fields.map((field) => {
-    const position = findStored(stored, field);
+    const position = indexOfName(stored, field);
     const parse = createFieldParser(stored[position], field, level + 1, source);
     return (texts: readonly string[]) => parse(texts[position]);
   });

@@ -38,7 +38,8 @@ export function* readTextSplit(read: HiveRead, task: SplitRead): RangeReader<voi
   const onOwnLine: OnLine = (line, offset) => {
     if (offset >= split.start) onLine(line, offset);
   };
-  yield* feed(createTextLines(shifted, onOwnLine, context), shifted, context.willRead);
+  const extent = { start, expectedBytes: shifted.length, fileSize: split.fileSize };
+  yield* feed(createTextLines(shifted, onOwnLine, context), extent, context.willRead);
 }
 
 /** Opens a parser for text that the host decompresses as a stream. */
@@ -91,25 +92,32 @@ function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<numbe
     write: (chunk) => counter.write(chunk) && left > 0,
     end: () => counter.end(),
   };
-  yield* feed(untilHeaderEnds, { ...before, length: 0 });
+  yield* feed(untilHeaderEnds, { start: 0, expectedBytes: 0, fileSize: split.fileSize });
   return Math.max(0, left);
 }
 
-/** Writes a file to a parser from the start of a split, until the parser is done. */
+interface Extent {
+  readonly start: number;
+  /** So much is read in large pieces. Whatever else the parser needs is read a chunk at a time. */
+  readonly expectedBytes: number;
+  readonly fileSize: number;
+}
+
+/** Writes a file to a parser from `start`, until the parser is done. */
 function* feed(
   parser: RecordParser,
-  { start, length, fileSize }: OpenSplit,
+  { start, expectedBytes, fileSize }: Extent,
   willRead?: FormatContext['willRead'],
 ): RangeReader<void> {
   const pieceAt = (at: number): ByteRange => {
-    const needed = Math.max(0, start + length - at) + CHUNK_BYTES;
+    const needed = Math.max(0, start + expectedBytes - at) + CHUNK_BYTES;
     return { start: at, length: Math.min(needed, PIECE_BYTES, fileSize - at) };
   };
   let wantsMore = true;
   for (let at = start; wantsMore && at < fileSize;) {
     const range = pieceAt(at);
     const next = at + range.length;
-    if (next < start + length) willRead?.([range, pieceAt(next)]);
+    if (next < start + expectedBytes) willRead?.([range, pieceAt(next)]);
     const piece = yield range;
     for (let from = 0; wantsMore && from < piece.length; from += CHUNK_BYTES)
       wantsMore = parser.write(piece.subarray(from, from + CHUNK_BYTES));

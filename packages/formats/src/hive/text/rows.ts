@@ -16,7 +16,7 @@ import { isScalar, type Field } from '../../types/column-type.ts';
 import type { HiveRead } from '../hive-read.ts';
 import {
   assertReadableByPosition,
-  findStored,
+  indexOfName,
   LIST_ALL_COLUMNS_HINT,
   listStoredColumns,
   type StoredColumns,
@@ -96,7 +96,7 @@ export class RowParser implements FieldSource {
   }
 
   #createGetter(column: Column): (line: string) => unknown {
-    const position = findStored(this.#stored.columns, column);
+    const position = indexOfName(this.#stored.columns, column);
     const stored = this.#stored.columns[position];
     if (stored === undefined) {
       const names = this.#stored.columns.map(({ name }) => name);
