@@ -16,7 +16,7 @@ import {
   type LispingError,
   type ProgramHost,
 } from '@lisping/core';
-import { takeImpureSource } from './evaluation-conditions.ts';
+import { takeImpureSource } from './impure-sources.ts';
 import { watchCallbacks } from './pending-work.ts';
 import { warmUpSpread } from './slow-spread.ts';
 import { createSpillFile, readBlocks } from './task-files.ts';

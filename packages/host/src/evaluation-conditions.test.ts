@@ -1,6 +1,7 @@
 import crypto from 'node:crypto';
 import { expect, onTestFinished, test } from 'vitest';
-import { Evaluation, observeCrypto, takeImpureSource } from './evaluation-conditions.ts';
+import { Evaluation } from './evaluation-conditions.ts';
+import { interceptCrypto, takeImpureSource } from './impure-sources.ts';
 
 const CONDITIONS = { time: 1000, seed: 'a' };
 
@@ -17,7 +18,7 @@ function draw(): unknown[] {
 }
 
 test('every evaluation with one seed draws the same numbers, and another seed gives others', () => {
-  onTestFinished(observeCrypto());
+  onTestFinished(interceptCrypto());
   const first = new Evaluation(CONDITIONS).run(draw);
   expect(new Evaluation(CONDITIONS).run(draw)).toEqual(first);
   expect(first[1]).toMatch(/^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);

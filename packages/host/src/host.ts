@@ -8,7 +8,7 @@ import {
   type JobEnvironment,
   type ReportReads,
 } from './environment.ts';
-import { observeCrypto } from './evaluation-conditions.ts';
+import { interceptCrypto } from './impure-sources.ts';
 import { printSynchronously } from './pending-work.ts';
 import { watchUnbundled, type UnbundledWatcher } from './unbundled.ts';
 
@@ -42,7 +42,7 @@ export const NO_WATCHERS: Watchers = {
 export function prepareHost(jobFile: string | null, options: HostOptions): Watchers {
   printSynchronously();
   const reportReads = enterEnvironment(process, options.environment, options.unexported);
-  observeCrypto();
+  interceptCrypto();
   options.patch?.();
   const unbundled = watchUnbundled(jobFile); // last, so that it sees the job as the caller
   syncBuiltinESMExports(); // for imports such as `import { env } from 'node:process'`
