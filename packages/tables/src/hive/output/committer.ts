@@ -20,8 +20,8 @@ interface HiveLoad {
   readonly open: OpenTable;
   readonly layout: OutputLayout;
   readonly partitions: LoadedPartitions;
-  /** Names the run's pending record. Null if it needs none, since doing it twice has the same result. */
-  readonly digest: string | null;
+  /** Names the run's pending record. Absent if it needs none, since doing it twice has the same result. */
+  readonly pendingDigest?: string;
 }
 
 export class HiveCommitter implements Committer {
@@ -57,14 +57,15 @@ export class HiveCommitter implements Committer {
   /** @throws `LISPING_E_OUTPUT_WRITE` if the files are committed, but not registered. */
   async commitJob(): Promise<PartitionChanges | null> {
     assert(this.#staging !== null, 'the job is set up');
-    const { open, partitions, digest } = this.#load;
+    const { open, partitions, pendingDigest } = this.#load;
     const staged = await this.#staging.list();
     const written = new Set(staged.flatMap(({ path }) => partitionOfFile(path) ?? []));
     const registration = await partitions.planRegistration([...written].sort(compareStrings));
-    if (digest !== null) await this.commitTask([createPendingRecord(digest, registration)]);
+    if (pendingDigest !== undefined)
+      await this.commitTask([createPendingRecord(pendingDigest, registration)]);
     const changes = await this.#directory.commitJob();
     this.metastore = await register(open, registration);
-    if (digest !== null) await deletePendingRecord(open, digest);
+    if (pendingDigest !== undefined) await deletePendingRecord(open, pendingDigest);
     return changes;
   }
 

@@ -93,22 +93,26 @@ export class HiveOutput {
     const isRewrite = run.readsTable && isLoad(mode);
     const { layout, target } = fitOutput(open.table, this.#layout, isRewrite);
     const partitions = new LoadedPartitions(open, layout, mode);
-    const isRepeatable = mode.kind !== 'create' && !isRewrite;
-    const digest = isRepeatable ? null : (run.digest ?? randomUUID());
-    const committer = new HiveCommitter(this.#directory, { open, layout, partitions, digest });
-    const plan = { layout, target, committer };
-
-    if (digest !== null) {
-      const pending = await listPending(open);
-      const completeEarlierRun = async (): Promise<TableCommits> => ({
-        metastore: await completePending(open, [digest]),
-      });
-      if (pending.includes(digest)) return { ...plan, completeEarlierRun };
-      if (pending.length > 0) throw pendingError(open);
+    const load = { open, layout, partitions };
+    const isIdempotent = mode.kind !== 'create' && !isRewrite;
+    if (isIdempotent) {
+      await partitions.assertReplaceable();
+      return { layout, target, committer: new HiveCommitter(this.#directory, load) };
     }
+
+    const pendingDigest = run.digest ?? randomUUID();
+    const committer = new HiveCommitter(this.#directory, { ...load, pendingDigest });
+    const pending = await listPending(open);
+    if (pending.includes(pendingDigest)) {
+      const completeEarlierRun = async (): Promise<TableCommits> => ({
+        metastore: await completePending(open, [pendingDigest]),
+      });
+      return { layout, target, committer, completeEarlierRun };
+    }
+    if (pending.length > 0) throw pendingError(open);
     if (mode.kind === 'create') await assertEmpty(open);
-    else await partitions.planRegistration([]);
-    return plan;
+    else await partitions.assertReplaceable();
+    return { layout, target, committer };
   }
 }
 

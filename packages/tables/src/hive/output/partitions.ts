@@ -52,9 +52,13 @@ export class LoadedPartitions {
     this.#named = namedPartitionsOf(mode, [layout])?.paths ?? [];
   }
 
+  /** Checks the partitions that the flags replace, whichever rows the run writes. @throws As `planRegistration`. */
+  async assertReplaceable(): Promise<void> {
+    await this.planRegistration([]);
+  }
+
   /**
-   * Returns what the metastore must learn after a commit of the directories `written`. With no directories, it checks
-   * the partitions that the flags replace in any case.
+   * Returns what the metastore must learn after a commit of the directories `written`.
    *
    * @throws `LISPING_E_TABLE_FORMAT` if a partition with another location is in the way,
    * `LISPING_E_TABLE_MISMATCH` if the output does not fit a kept partition, or `LISPING_E_VALUE`.
@@ -62,7 +66,7 @@ export class LoadedPartitions {
   async planRegistration(written: readonly string[]): Promise<Registration> {
     if (this.#layout.partitionBy.length === 0) return { written: [], emptied: [] };
     for (const directory of written) this.#assertValuesFit(directory);
-    const replaced = await this.#findReplaced(written);
+    const replaced = await this.#findAndCheckReplaced(written);
     const namesByKey = new Map(replaced.map(({ name }) => [this.#keyOfName(name), name]));
     const loaded = written.map((directory) => ({
       name: namesByKey.get(this.#keyOf(directory)) ?? directory,
@@ -72,7 +76,7 @@ export class LoadedPartitions {
     return { written: loaded, emptied: replaced.filter(({ name }) => !loadedNames.has(name)) };
   }
 
-  async #findReplaced(written: readonly string[]): Promise<Registration['emptied']> {
+  async #findAndCheckReplaced(written: readonly string[]): Promise<Registration['emptied']> {
     const { metastore, table } = this.#open;
     const replacesAll = !keepsPartitions(this.#mode);
     const directories = [...this.#named, ...written];
@@ -85,11 +89,9 @@ export class LoadedPartitions {
     const replaced = new Set(names.filter((name) => isReplaced(this.#keyOfName(name))));
     const kept = names.filter((name) => !replaced.has(name)).sort(compareStrings);
     this.#assertSamePadding(written, kept);
-    const checksAll =
-      kept.length <= KEPT_CHECKED_MAX || (await this.#hasUnregistered(directories, [...replaced]));
-    const checked = [...replaced, ...(checksAll ? kept : kept.slice(-KEPT_CHECKED_MAX))];
+    const keptToCheck = await this.#chooseKeptToCheck(kept, [...replaced], directories);
 
-    const partitions = await this.#fetch(checked);
+    const partitions = await this.#fetch([...replaced, ...keptToCheck]);
     const keptDirectories = partitions
       .filter(({ name }) => !replaced.has(name))
       .flatMap(({ directory }) => directory ?? []);
@@ -97,11 +99,21 @@ export class LoadedPartitions {
 
     return partitions.flatMap((partition) => {
       const { name, directory } = partition;
-      if (replaced.has(name)) return { name, directory: this.#ownDirectoryOf(partition) };
+      if (replaced.has(name)) return { name, directory: this.#requireOwnDirectory(partition) };
       if (directory !== null && isReplaced(this.#keyOf(directory)))
         throw this.#relocatedError(partition, 'which the run would replace');
       return [];
     });
+  }
+
+  async #chooseKeptToCheck(
+    kept: readonly string[],
+    replaced: readonly string[],
+    directories: readonly string[],
+  ): Promise<readonly string[]> {
+    const checksAll =
+      kept.length <= KEPT_CHECKED_MAX || (await this.#hasUnregistered(directories, replaced));
+    return checksAll ? kept : kept.slice(-KEPT_CHECKED_MAX);
   }
 
   /**
@@ -135,7 +147,7 @@ export class LoadedPartitions {
     });
   }
 
-  #ownDirectoryOf(partition: RegisteredPartition): string {
+  #requireOwnDirectory(partition: RegisteredPartition): string {
     const { name, directory } = partition;
     if (directory !== null && this.#keyOf(directory) === this.#keyOfName(name)) return directory;
     throw this.#relocatedError(partition, 'where Lisping cannot replace its rows');
