@@ -161,16 +161,10 @@ export class Load {
       : [];
     const mayReplace = scopeOf(mode) !== 'nothing';
     const own = input && mayReplace ? await OwnInput.find(files, location, input) : null;
-    if (own !== null) await this.#protect(own, whole, partitions);
-    for (const directory of isLoad(mode) ? whole : []) {
-      const isRewritten = this.rewrites(directory);
-      const below = keepsPartitions(mode) ? 'refuse' : 'skip';
-      await listReplaceable(files, location, directory, {
-        partitions: below,
-        isRewritten,
-        isInMetastore: this.isInMetastore,
-      });
-    }
+    if (isLoad(mode)) {
+      if (own !== null) await this.#protect(own, whole, partitions);
+      for (const directory of whole) await this.#assertReplaceable(directory);
+    } else if (own !== null) await assertKeepsInput(location, own);
     for (const layout of this.layouts) {
       if (mode.kind === 'update') assertKeepsPartitioning(location, layout, own?.existing ?? []);
       if (this.isInMetastore) this.#planNaming(layout, partitions, '');
@@ -181,21 +175,23 @@ export class Load {
     await this.checkRewritten([]);
   }
 
+  async #assertReplaceable(directory: string): Promise<void> {
+    await listReplaceable(this.#files, this.#location, directory, {
+      partitions: keepsPartitions(this.#options.mode) ? 'refuse' : 'skip',
+      isRewritten: this.rewrites(directory),
+      isInMetastore: this.isInMetastore,
+    });
+  }
+
   /**
-   * Protects a table that the run also reads. With `--overwrite`, throws if the input has a file in the
-   * output. Otherwise, takes a snapshot of the files that the commit may replace, and checks that the input
-   * covers each directory in `whole` that the run reads from.
+   * Protects a table that the run also reads. Takes a snapshot of the files that the commit may replace, and checks
+   * that the input covers each directory in `whole` that the run reads from.
    */
   async #protect(
     own: OwnInput,
     whole: readonly string[],
     partitions: readonly string[],
   ): Promise<void> {
-    if (!isLoad(this.#options.mode)) {
-      const [file] = (await own.covered()).values();
-      if (file !== undefined) throw overwritesInputError(this.#location, file);
-      return;
-    }
     const { named } = this;
     const replaceable = named ? partitions.flatMap((path) => named.find(path) ?? []) : partitions;
     await own.takeSnapshot([...whole, ...new Set(replaceable)]);
@@ -343,9 +339,12 @@ function filesOf<F extends ListedFile>({ directory }: OutputLayout, files: reado
   return files.filter(({ path }) => isWithin(path, directory));
 }
 
-function overwritesInputError(output: string, file: FileRef): LispingError {
+/** Refuses `--overwrite` if the input has a file in the output. */
+async function assertKeepsInput(output: string, own: OwnInput): Promise<void> {
+  const [file] = (await own.covered()).values();
+  if (file === undefined) return;
   const message = `Overwriting ${output} would delete ${file.location}, which is inside it`;
-  return new LispingError('LISPING_E_FILE', message, {
+  throw new LispingError('LISPING_E_FILE', message, {
     hint: 'Choose another output directory. To replace the input with the result, and so delete its old rows, pass `--overwrite-partitions all` instead of `--overwrite`.',
   });
 }

@@ -122,16 +122,29 @@ export function serveCalls(files: CalledFiles, port: MessagePort): () => void {
     await chunks?.return?.();
     return null;
   };
-  const handle = async (call: Call): Promise<Results[keyof Results]> => {
-    if (call.kind === 'close') return await closeStream(call.stream);
-    if ('location' in call) return await files[call.kind](call.location);
-    if (call.kind !== 'read') return await callMetastore(files, call);
+  const readChunk = async (call: Extract<Call, { kind: 'read' }>): Promise<Results['read']> => {
     const chunks =
       streams.get(call.stream) ?? files.read(call.file, call.range)[Symbol.asyncIterator]();
     streams.set(call.stream, chunks);
     const next = await chunks.next();
     // A message would copy the whole buffer of which the chunk is a view.
     return next.done === true ? null : new Uint8Array(next.value);
+  };
+  const handle = async (call: Call): Promise<Results[keyof Results]> => {
+    switch (call.kind) {
+      case 'status':
+      case 'list':
+        return await files[call.kind](call.location);
+      case 'read':
+        return await readChunk(call);
+      case 'close':
+        return await closeStream(call.stream);
+      case 'hasMetastore':
+      case 'getTable':
+      case 'listPartitionNames':
+      case 'getPartitions':
+        return await callMetastore(files, call);
+    }
   };
   const respond = (response: Response): void => port.postMessage(response);
   port.on('message', ({ id, call }: Request) => {
