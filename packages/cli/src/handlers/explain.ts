@@ -57,30 +57,7 @@ export async function explainJob(
   const parts = predictParts(outline, inputs, options);
   const explanation: Explanation = {
     job: outline.facts.name,
-    inputs: [...(inputs?.files ?? [])].map(([name, files]) => {
-      const scans = inputs?.tables?.filter(({ input }) => input === name) ?? [];
-      const byPath = countPartitions(name, files, inputs?.skipped);
-      const inTables = scans.reduce((sum, scan) => sum + (scan.partitions?.read ?? 0), 0);
-      const partitions = { ...byPath, read: byPath.read + inTables };
-      const unskipped = scans.find(
-        (scan) => couldHaveSkipped(scan) && scan.files.length === files.length,
-      );
-      const readsAll = unskipped !== undefined || (partitions.read > 0 && partitions.skipped === 0);
-      return {
-        name,
-        files: files.length,
-        bytes: files.reduce((sum, { size }) => sum + size, 0),
-        partitions,
-        ...(scans.length > 0 && { tables: scans.map(summarizeScan) }),
-        ...(readsAll && {
-          obstacle: explainObstacle(
-            outline,
-            inputs?.obstacles?.get(name) ?? unskipped?.obstacle,
-            locator,
-          ),
-        }),
-      };
-    }),
+    inputs: inputs === null ? [] : explainInputs(outline, inputs, locator),
     passes: passes.map((pass) => ({
       ...explainPass(visiblePass(pass), parts.get(pass.index) ?? null, locator),
       mayBroadcast: mayBroadcast(outline, pass),
@@ -91,6 +68,37 @@ export async function explainJob(
     warnings,
   };
   return success(explanation, formatExplanation(explanation, io.stdout));
+}
+
+function explainInputs(
+  outline: ProgramOutline,
+  inputs: ResolvedInputs,
+  locator: SourceLocator,
+): Explanation['inputs'] {
+  return [...inputs.files].map(([name, files]) => {
+    const scans = inputs.tables?.filter(({ input }) => input === name) ?? [];
+    const byPath = countPartitions(name, files, inputs.skipped);
+    const inTables = scans.reduce((sum, scan) => sum + (scan.partitions?.read ?? 0), 0);
+    const partitions = { ...byPath, read: byPath.read + inTables };
+    const unskipped = scans.find(
+      (scan) => couldHaveSkipped(scan) && scan.files.length === files.length,
+    );
+    const readsAll = unskipped !== undefined || (partitions.read > 0 && partitions.skipped === 0);
+    return {
+      name,
+      files: files.length,
+      bytes: files.reduce((sum, { size }) => sum + size, 0),
+      partitions,
+      ...(scans.length > 0 && { tables: scans.map(summarizeScan) }),
+      ...(readsAll && {
+        obstacle: explainObstacle(
+          outline,
+          inputs.obstacles?.get(name) ?? unskipped?.obstacle,
+          locator,
+        ),
+      }),
+    };
+  });
 }
 
 /** Says why the partitions of an input would be read, if none is skipped. */

@@ -71,6 +71,16 @@ interface FoundInputs extends Required<Omit<ResolvedInputs, 'sideFiles' | 'asRun
   readonly paths: readonly string[];
 }
 
+/** What the search has found for one input of a program. */
+interface FoundInput {
+  readonly files: FileRef[];
+  readonly tables: readonly TableScan[];
+  readonly warnings: readonly Warning[];
+  readonly skipped?: SkippedPartitions;
+  /** Why the input's filters have skipped no partition. */
+  readonly obstacle?: SkipObstacle | undefined;
+}
+
 /** A program whose inputs can be found. Without `filterPartitions`, nothing is skipped. */
 export interface InputProgram extends ProgramOutline {
   readonly filterPartitions?: Program['filterPartitions'] | undefined;
@@ -182,8 +192,7 @@ class InputSearch {
   }
 
   async #findAll(program: InputProgram, finder: InputFinder): Promise<FoundInputs> {
-    const { passes, filterPartitions } = program;
-    const newTables = new NewTables(passes, this.#request, finder);
+    const newTables = new NewTables(program.passes, this.#request, finder);
     const given = await bindInputs(program, this.#request, {
       expand: async (glob) =>
         (await finder.expand(this.#locate(glob))).filter(
@@ -198,38 +207,15 @@ class InputSearch {
     const obstacles = new Map<string, SkipObstacle>();
     const tables: TableScan[] = [];
     const warnings: Warning[] = [];
-    const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
-      withoutLinkedCopies(found, this.#fileSystems, warnings);
     for (const [name, all] of given) {
       const sources = await withoutNewTables(name, all, newTables);
       bound.set(name, sources);
-      const readers = passes.flatMap(({ inputs }) =>
-        inputs.filter(({ origin }) => origin?.input === name),
-      );
-      const defaultDepth = readers.some((reader) => reader.hasPartitions) ? 'partitions' : 'top';
-      const depth = this.#request.settings.recursive ? 'all' : defaultDepth;
-      await finder.prefetch(this.#locationsOf(sources));
-      const outline = readers.find(({ partitionFilter }) => partitionFilter)?.partitionFilter;
-      const filter = filterPartitions && outline && { ...outline, input: name, filterPartitions };
-      const scans = new Map<string, TableScan>();
-      const scanTable = async (location: string): Promise<readonly FileRef[] | null> => {
-        const scan = await this.#tables.scan(finder, location, { name, readers, filter });
-        if (scan !== null) scans.set(location, scan);
-        return scan?.files ?? null;
-      };
-      const find = (skipper?: PartitionSkipper): Promise<FileRef[]> =>
-        this.#findFiles(sources, (list) =>
-          findInList(list, scanTable, (paths) => finder.find(paths, { depth, skipper })),
-        );
-      if (filter !== undefined) {
-        const found = await findUnskipped(filter, { find, withoutCopies });
-        files.set(name, found.unskipped);
-        const inTables = [...scans.values()].flatMap((scan) => scan.partitions?.skipped ?? []);
-        const locations = [...found.partitions.locations, ...inTables];
-        if (locations.length > 0) skipped.push({ ...found.partitions, locations });
-        else if (found.obstacle !== undefined) obstacles.set(name, found.obstacle);
-      } else files.set(name, withoutCopies(await find()));
-      tables.push(...scans.values());
+      const found = await this.#findInput(name, sources, program, finder);
+      files.set(name, found.files);
+      tables.push(...found.tables);
+      warnings.push(...found.warnings);
+      if (found.skipped !== undefined) skipped.push(found.skipped);
+      if (found.obstacle !== undefined) obstacles.set(name, found.obstacle);
     }
     const paths = this.#listPaths([...given.values()].flat(), tables);
     return {
@@ -242,6 +228,50 @@ class InputSearch {
       warnings,
       paths,
     };
+  }
+
+  async #findInput(
+    name: string,
+    sources: readonly InputSource[],
+    { passes, filterPartitions }: InputProgram,
+    finder: InputFinder,
+  ): Promise<FoundInput> {
+    const readers = passes.flatMap(({ inputs }) =>
+      inputs.filter(({ origin }) => origin?.input === name),
+    );
+    const defaultDepth = readers.some((reader) => reader.hasPartitions) ? 'partitions' : 'top';
+    const depth = this.#request.settings.recursive ? 'all' : defaultDepth;
+    await finder.prefetch(this.#locationsOf(sources));
+    const outline = readers.find(({ partitionFilter }) => partitionFilter)?.partitionFilter;
+    const filter = filterPartitions && outline && { ...outline, input: name, filterPartitions };
+
+    const scans = new Map<string, TableScan>();
+    const scanTable = async (location: string): Promise<readonly FileRef[] | null> => {
+      const scan = await this.#tables.scan(finder, location, { name, readers, filter });
+      if (scan !== null) scans.set(location, scan);
+      return scan?.files ?? null;
+    };
+    const find = (skipper?: PartitionSkipper): Promise<FileRef[]> =>
+      this.#findFiles(sources, (list) =>
+        findInList(list, scanTable, (paths) => finder.find(paths, { depth, skipper })),
+      );
+    const warnings: Warning[] = [];
+    const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
+      withoutLinkedCopies(found, this.#fileSystems, warnings);
+
+    if (filter === undefined) {
+      const files = withoutCopies(await find());
+      return { files, tables: [...scans.values()], warnings };
+    }
+    const { unskipped, partitions, obstacle } = await findUnskipped(filter, {
+      find,
+      withoutCopies,
+    });
+    const found = { files: unskipped, tables: [...scans.values()], warnings };
+    const inTables = found.tables.flatMap((scan) => scan.partitions?.skipped ?? []);
+    const locations = [...partitions.locations, ...inTables];
+    if (locations.length === 0) return { ...found, obstacle };
+    return { ...found, skipped: { ...partitions, locations } };
   }
 
   /** A Hive table counts with its directory, since a run may also write that as a plain directory. */

@@ -107,42 +107,14 @@ export async function openOutput(
   if (metastore) return await openHiveTable(context, metastore, options);
   const tableOptions = { ...options, program: program.facts.name };
   if (await hasMemberTables(context, options)) return await openMemberTables(context, tableOptions);
-  if (options.delta === true || isTableName(location) || (await isDeltaTable(files, location))) {
-    const { TableOutput } = await import('@lisping/tables');
-    const table = await TableOutput.open(files, location, tableOptions);
-    return {
-      kind: 'lake table',
-      newLakeTables: table.isNew ? [location] : [],
-      mode,
-      duplicate: table.duplicate && { commit: table.duplicate },
-      plan: (inputs) => planLakeTable(table, { ...context, inputs }),
-    };
-  }
-  if (mode.kind === 'append') {
-    throw new LispingError(
-      'LISPING_E_USAGE',
-      `--append needs a table, but ${location} is not one`,
-      {
-        hint: 'To create a new directory as a Delta Lake table, also pass `--delta`. To add rows to a plain directory, read it too, export `table.union(newRows)`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.',
-      },
-    );
-  }
-  const committer = await OutputCommitter.open(files, location, { ...options, mode }).catch(
-    options.onDirectoryError,
-  );
-  return {
-    kind: 'directory',
-    newLakeTables: [],
-    mode,
-    duplicate: null,
-    plan: async (inputs) =>
-      planDirectory(committer, outputLayouts(program.passes), { ...context, inputs }),
-  };
+  if (options.delta === true || isTableName(location) || (await isDeltaTable(files, location)))
+    return await openLakeTable(context, tableOptions);
+  return await openDirectory(context, options);
 }
 
 interface OutputContext {
   readonly files: FileSystem;
-  readonly location: string;
+  readonly location: Location;
   readonly mode: WriteMode;
   readonly settings: RunSettings;
   readonly program: ProgramOutline;
@@ -231,6 +203,46 @@ async function openHiveTable(
       const plan = planDirectory(committer, [layout], run);
       return { ...plan, targets: { '': target }, tableRoots: [table.root], completeEarlierRun };
     },
+  };
+}
+
+async function openLakeTable(
+  context: OutputContext,
+  options: TableOutputOptions,
+): Promise<OutputTarget> {
+  const { files, location, mode } = context;
+  const { TableOutput } = await import('@lisping/tables');
+  const table = await TableOutput.open(files, location, options);
+  return {
+    kind: 'lake table',
+    newLakeTables: table.isNew ? [location] : [],
+    mode,
+    duplicate: table.duplicate && { commit: table.duplicate },
+    plan: (inputs) => planLakeTable(table, { ...context, inputs }),
+  };
+}
+
+async function openDirectory(context: OutputContext, options: OpenOptions): Promise<OutputTarget> {
+  const { files, location, mode, program } = context;
+  if (mode.kind === 'append') {
+    throw new LispingError(
+      'LISPING_E_USAGE',
+      `--append needs a table, but ${location} is not one`,
+      {
+        hint: 'To create a new directory as a Delta Lake table, also pass `--delta`. To add rows to a plain directory, read it too, export `table.union(newRows)`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.',
+      },
+    );
+  }
+  const committer = await OutputCommitter.open(files, location, { ...options, mode }).catch(
+    options.onDirectoryError,
+  );
+  return {
+    kind: 'directory',
+    newLakeTables: [],
+    mode,
+    duplicate: null,
+    plan: async (inputs) =>
+      planDirectory(committer, outputLayouts(program.passes), { ...context, inputs }),
   };
 }
 
