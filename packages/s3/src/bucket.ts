@@ -10,8 +10,8 @@ export interface StoredObject {
   readonly size: number;
   /** Without quotes. */
   readonly etag: string;
-  /** In milliseconds since 1970, or NaN if the server does not say. */
-  readonly modifiedMs: number;
+  /** In milliseconds since 1970, or null if the server does not say. */
+  readonly modifiedMs: number | null;
 }
 
 export interface KeyListing {
@@ -88,7 +88,7 @@ export class Bucket {
     const { status, headers } = await this.client.send({ method: 'HEAD', key, accept: [404] });
     if (status === 404 || headers.etag === undefined) return null;
     const size = Number(headers['content-length']);
-    const modifiedMs = Date.parse(headers['last-modified'] ?? '');
+    const modifiedMs = parseTimeMs(headers['last-modified'] ?? '');
     return { key, size, etag: unquote(headers.etag), modifiedMs, token: headers[TOKEN_HEADER] };
   }
 
@@ -120,7 +120,7 @@ export class Bucket {
         key: Key,
         size: Number(Size),
         etag: unquote(ETag),
-        modifiedMs: Date.parse(LastModified),
+        modifiedMs: parseTimeMs(LastModified),
       }));
       const isLast = page.IsTruncated !== 'true';
       yield { objects, prefixes: page.CommonPrefixes.map(({ Prefix }) => Prefix), isLast };
@@ -214,7 +214,8 @@ export class Bucket {
       if (size > FIRST_PART_BYTES) break;
       chunks.push(Uint8Array.from(chunk));
     }
-    if (size > FIRST_PART_BYTES) await this.complete(await this.upload(key, content), true);
+    if (size > FIRST_PART_BYTES)
+      await this.complete(await this.upload(key, content), { ifExists: 'replace' });
     else await this.client.send({ method: 'PUT', key, body: Buffer.concat(chunks) });
   }
 
@@ -279,8 +280,11 @@ export class Bucket {
     return { key, uploadId, etags, size, token };
   }
 
-  /** Makes the object appear. Unless it `replaces`, there must be none with its key. */
-  async complete({ key, uploadId, etags, token }: PendingUpload, replaces: boolean): Promise<void> {
+  /** Makes the object appear. */
+  async complete(
+    { key, uploadId, etags, token }: PendingUpload,
+    { ifExists }: { readonly ifExists: 'replace' | 'fail' },
+  ): Promise<void> {
     const parts = etags.map(
       (etag, at) => `<Part><PartNumber>${at + 1}</PartNumber><ETag>"${etag}"</ETag></Part>`,
     );
@@ -288,7 +292,7 @@ export class Bucket {
       method: 'POST',
       key,
       query: { uploadId },
-      headers: replaces ? {} : { 'if-none-match': '*' },
+      headers: ifExists === 'replace' ? {} : { 'if-none-match': '*' },
       body: Buffer.from(`<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`),
       accept: [404, 412],
     };
@@ -329,6 +333,11 @@ export class Bucket {
     const message = `Another client has aborted the upload of ${this.client.locationOf(key)}, or written that object`;
     return new LispingError('LISPING_E_OUTPUT_TAKEN', message);
   }
+}
+
+function parseTimeMs(text: string): number | null {
+  const timeMs = Date.parse(text);
+  return Number.isNaN(timeMs) ? null : timeMs;
 }
 
 export function pathError(message: string): LispingError {

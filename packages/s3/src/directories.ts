@@ -75,5 +75,5 @@ function toEntries(
 }
 
 export function statusOf({ size, etag, modifiedMs }: StoredObject): FileStatus {
-  return { kind: 'file', size, version: etag, ...(!Number.isNaN(modifiedMs) && { modifiedMs }) };
+  return { kind: 'file', size, version: etag, ...(modifiedMs !== null && { modifiedMs }) };
 }

@@ -29,7 +29,7 @@ export function s3Staging(bucket: Bucket, prefix: string): S3Staging {
     async publish(path) {
       const uploads = [...pending].filter((upload) => isWithin(pathOf(upload), path));
       await inParallel(CONCURRENCY, uploads, async (upload) => {
-        await bucket.complete(upload, false);
+        await bucket.complete(upload, { ifExists: 'fail' });
         pending.delete(upload);
       });
     },
