@@ -80,12 +80,16 @@ describe('the tarball', () => {
     expect(files).not.toContain('node_modules/vitest/');
   });
 
-  test('exports the types that a project with `declaration: true` has to name', () => {
-    cpSync(join(ROOT, 'tools/test/testdata/inferred-exports.ts'), join(home, 'inferred.ts'));
-    const options = '--strict --declaration --emitDeclarationOnly --module nodenext --skipLibCheck';
-    run(home, tsc, ...options.split(' '), 'inferred.ts');
-    expect(readFileSync(join(home, 'inferred.d.ts'), 'utf8')).not.toContain('@lisping/');
-  });
+  test.each(['inferred-exports.ts', 'inferred-test-results.ts'])(
+    'exports the types that %s has to name with `declaration: true`',
+    (file) => {
+      cpSync(join(ROOT, 'tools/test/testdata', file), join(home, 'inferred.ts'));
+      const options =
+        '--strict --declaration --emitDeclarationOnly --module nodenext --skipLibCheck';
+      run(home, tsc, ...options.split(' '), 'inferred.ts');
+      expect(readFileSync(join(home, 'inferred.d.ts'), 'utf8')).not.toContain('@lisping/');
+    },
+  );
 
   test('passes the smoke test', () => {
     cpSync(join(ROOT, 'tools/smoke'), join(home, 'smoke'), { recursive: true });

@@ -12,8 +12,27 @@ export { matchers } from './api/matchers.ts';
 export { simulate } from './api/simulate/simulate.ts';
 export type {
   BuiltInJob,
+  FailingSchedule,
   SimulateOptions,
   SimulateProgress,
   SimulateResult,
 } from './api/simulate/options.ts';
 export type { InMemoryFile, Input } from '@lisping/driver';
+
+// The types of the members of results. With `declaration: true`, tsc finds them only in an entry point that is imported.
+export type { CheckedFunction, CheckedPass, PropertyName, Skew } from '@lisping/check';
+export type {
+  Counters,
+  ErrorCode,
+  ErrorReport,
+  PassRef,
+  PassRole,
+  ProgramKind,
+  RecordRef,
+  SourceRef,
+  Warning,
+  WarningCode,
+} from '@lisping/core';
+export type { OperatorSummary, PassSummary } from '@lisping/driver';
+export type { Check, TaskTotals, TimelineLine } from '@lisping/sim';
+export type { CheckedInput, JobTime, ShrunkInput, ShrunkReply } from '@lisping/sim-engine';
