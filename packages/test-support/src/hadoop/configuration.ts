@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { REALM, realmEnvironment, type Realm } from './kerberos.ts';
 import type { ClusterOptions } from './options.ts';
 
@@ -250,6 +250,12 @@ function yarn(installation: Installation): Properties {
   };
 }
 
+/**
+ * The PATH of tasks, which starts with the Node that starts the cluster. A container otherwise gets the shell's default
+ * PATH, which lacks a Node that was installed without root, as by nvm.
+ */
+const TASK_PATH = `${dirname(process.execPath)}:/usr/local/bin:/usr/bin:/bin`;
+
 function mapreduce(installation: Installation): Properties {
   const { library, host, ports } = installation;
   return {
@@ -263,6 +269,8 @@ function mapreduce(installation: Installation): Properties {
     'yarn.app.mapreduce.am.staging-dir': '/tmp/hadoop-yarn/staging',
     'yarn.app.mapreduce.am.resource.mb': 512,
     'yarn.app.mapreduce.am.scheduler.heartbeat.interval-ms': 100,
+    'mapreduce.map.env.PATH': TASK_PATH,
+    'mapreduce.reduce.env.PATH': TASK_PATH,
     'mapreduce.map.memory.mb': 384,
     'mapreduce.reduce.memory.mb': 384,
     'mapreduce.task.io.sort.mb': 32,
