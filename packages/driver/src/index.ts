@@ -28,7 +28,7 @@ export {
 } from './program.ts';
 export { ReadCache } from './planning/read-cache.ts';
 export type { InputArgument, InputRequest } from './inputs/input-request.ts';
-export { inputNamesOf, validateInputs } from './inputs/bind-inputs.ts';
+export { validateInputs } from './inputs/bind-inputs.ts';
 export {
   allFilesOf,
   pathsOf,

@@ -34,7 +34,7 @@ export function validateInputs(
     const message = `Cannot use --input: job "${withSource?.name}" has a source`;
     throw usageError(message, 'Remove `--input`, or remove `source` from the job.');
   }
-  if (names[0] !== '' || inputs.length > 0) return;
+  if (!isUnnamedInput(names) || inputs.length > 0) return;
   const hint = `Pass the job's input files with \`--input PATH\`. See \`lisping ${command} --help\`.`;
   throw usageError('Missing required flag --input', hint);
 }
@@ -71,7 +71,7 @@ async function bindArguments(
   const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
   const directories: string[] = [];
   for (const given of chooseReading(inputs, names)) {
-    const [name, typed] = splitName(given, names[0] !== '');
+    const [name, typed] = splitName(given, !isUnnamedInput(names));
     if (name !== undefined && unused.includes(name)) continue;
     const source = typeof typed === 'string' ? await toGlobs(typed) : typed;
     const bindsOnlyInput =
@@ -126,11 +126,16 @@ function entryGlob(directory: string, name: string): string {
   return `${directory}/{${escapeName(name)},${escapeName(name)}.*}`;
 }
 
-/** Returns the names of the inputs that a program reads. The only input of a `job()` has the name ''. */
-export function inputNamesOf(passes: readonly PassOutline[]): string[] {
+/** Returns the names of the inputs that a program reads. */
+function inputNamesOf(passes: readonly PassOutline[]): string[] {
   return [
     ...new Set(passes.flatMap(({ inputs }) => inputs.flatMap(({ origin }) => origin?.input ?? []))),
   ];
+}
+
+/** Returns true if `names` is just the input of a `job()`, whose name is empty. */
+function isUnnamedInput(names: readonly string[]): boolean {
+  return names[0] === '';
 }
 
 /** Returns an error that explains how to bind the inputs. If `input` is given, the error points at its `read()`. */
@@ -140,7 +145,7 @@ function bindingError(
   input?: string,
 ): LispingError {
   const names = inputNamesOf(passes);
-  if (names[0] === '')
+  if (isUnnamedInput(names))
     return usageError(
       `${problem}. The job has one input, which has no name`,
       'Pass only its paths.',
