@@ -58,7 +58,10 @@ async function up(options: ClusterOptions, withMetastore: boolean): Promise<numb
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.once(name, () => void giveUp().finally(() => process.exit(130)));
   }
-  const { cluster, started } = await startCluster(options, () => void (isOurs = true));
+  const { cluster, started } = await startCluster(options, () => {
+    isOurs = true;
+    showProgress('Starting Hadoop. The first start also downloads it, which takes a few minutes.');
+  });
   if (!started) print('Already running');
   if (withMetastore) await addWarehouse(cluster);
   return status(runningCluster(options.secure), false);
@@ -66,6 +69,7 @@ async function up(options: ClusterOptions, withMetastore: boolean): Promise<numb
 
 /** Adds a metastore with the guide's example tables, unless the cluster has them. */
 async function addWarehouse(cluster: HadoopCluster): Promise<void> {
+  showProgress("Starting Hive's metastore.");
   const metastore = await startMetastore(cluster.options);
   publishMetastore(metastore, cluster);
   const databases = await listDatabases(clientVariables(cluster, metastore));
@@ -97,12 +101,16 @@ function lines(cluster: HadoopCluster): string {
       ([name, value]) => `${name}=${value}  to run as ${cluster.user}`,
     ),
     ...Object.entries(cluster.metastores ?? {}).map(([name, { uri }]) => `${uri}  ${name}`),
-    `HADOOP_CONF_DIR=${cluster.conf}  configuration`,
+    `HADOOP_CONF_DIR=${cluster.conf}`,
   ].join('\n');
 }
 
 function print(text: string): void {
   process.stdout.write(`${text}\n`);
+}
+
+function showProgress(text: string): void {
+  if (process.stderr.isTTY) process.stderr.write(`${text}\n`);
 }
 
 function fail(text: string, exit: number): number {
