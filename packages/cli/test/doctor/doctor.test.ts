@@ -74,12 +74,20 @@ describe('without a cluster', () => {
 describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   let cluster: HadoopCluster;
   let hdfs: Hdfs;
+  // Other test files use the cluster at the same time, so these tests have a user whose files are all theirs.
+  const user = `doctor-${process.pid}`;
+  const home = `/user/${user}`;
+  const staging = `/tmp/hadoop-yarn/staging/${user}`;
 
   beforeAll(async () => {
     cluster = await hadoopCluster();
     hdfs = webHdfs({ nameNodes: [cluster.nameNode], user: cluster.user });
+    await hdfs.mkdirs(home, '777');
   }, STARTING_MS);
-  afterAll(() => hdfs.close());
+  afterAll(async () => {
+    for (const path of [home, staging]) await hdfs.delete(path, { recursive: true });
+    await hdfs.close();
+  });
 
   async function doctor(
     environment: Readonly<Record<string, string>>,
@@ -87,7 +95,7 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   ): Promise<ProcessResult> {
     const site = ['--resource-manager', cluster.resourceManager, '--json'];
     return await sandbox.lispingWithEnv(
-      { HADOOP_USER_NAME: cluster.user, ...environment },
+      { HADOOP_USER_NAME: user, ...environment },
       'doctor',
       ...args,
       ...site,
@@ -95,24 +103,17 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
   }
 
   test('passes every check and leaves no files in HDFS', { timeout: 120_000 }, async () => {
-    const [home, staging] = [
-      `/user/${cluster.user}`,
-      `/tmp/hadoop-yarn/staging/${cluster.user}/.staging`,
-    ];
-    const names = async (): Promise<string[]> =>
-      [...(await hdfs.list(home)), ...(await hdfs.list(staging))].map(({ path }) => path);
-    await hdfs.mkdirs(staging, '700');
-    const before = await names();
     const result = await doctor({}, 'word.ts', '--output', `new-${process.pid}`);
     expect(result).toMatchObject({ code: 0, stderr: '' });
     expect(new Set(Object.values(states(result)))).toEqual(new Set(['ok']));
     expect(result.stdout).toContain(`Node ${process.version} on `);
-    expect(await names()).toEqual(before);
+    expect(await hdfs.list(home)).toEqual([]);
+    expect(await hdfs.list(`${staging}/.staging`)).toEqual([]);
   });
 
   test('Ctrl-C kills the trial job and removes its files', { timeout: 120_000 }, async () => {
     const started = sandbox.startWithEnv(
-      { HADOOP_USER_NAME: cluster.user },
+      { HADOOP_USER_NAME: user },
       'doctor',
       '--resource-manager',
       cluster.resourceManager,
@@ -126,8 +127,7 @@ describe.skipIf(skipReason() !== null)('on a real cluster', () => {
     const id = await accepted;
     started.process.kill('SIGINT');
     expect((await started.result).code).toBe(130);
-    const names = (await hdfs.list(`/user/${cluster.user}`)).map(({ path }) => path);
-    expect(names.filter((name) => name.includes('doctor'))).toEqual([]);
+    expect(await hdfs.list(home)).toEqual([]);
     const answer = await fetch(`${cluster.resourceManager}/ws/v1/cluster/apps/${id}/state`);
     expect(await answer.json()).toEqual({ state: 'KILLED' });
   });
