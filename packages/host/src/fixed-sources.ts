@@ -39,8 +39,8 @@ export class FixedSources {
 /** Replaces the result of a real call, which has validated the arguments, by seeded random numbers. */
 type ReplaceResult = (sources: FixedSources, result: never, args: readonly unknown[]) => unknown;
 
-/** By the name of a function of `crypto`. */
-export const CRYPTO_RESULTS: Readonly<Record<string, ReplaceResult>> = {
+/** How to replace the result of each random function of `crypto`, by the name of the function. */
+export const RESULT_REPLACERS: Readonly<Record<string, ReplaceResult>> = {
   randomBytes: (sources, bytes: Buffer) => sources.bytes(bytes.length),
   getRandomValues: (sources, array: ArrayBufferView) => refill(sources, array),
   randomFillSync: (sources, array: ArrayBufferView | ArrayBuffer, [, offset, size]) =>

@@ -6,11 +6,14 @@
 import crypto from 'node:crypto';
 import type { ImpureSource } from '@lisping/core';
 import { replaceClock } from './clock.ts';
-import { CRYPTO_RESULTS, type FixedSources } from './fixed-sources.ts';
+import { RESULT_REPLACERS, type FixedSources } from './fixed-sources.ts';
 import { replaceCalls } from './intercept.ts';
 import { syncImports } from './sync-imports.ts';
 
-/** Null while the real sources apply. The replaced functions ask for it on each call, since a program may keep them. */
+/**
+ * The fixed values in use, or null while the real sources apply. The intercepted functions read this variable on each
+ * call, since a program may keep such a function beyond its evaluation.
+ */
 let substitute: FixedSources | null = null;
 let lastSource: ImpureSource | null = null;
 
@@ -64,7 +67,7 @@ function interceptClockAndMath(): () => void {
 /** Replaces the synchronous random functions of `crypto`, and returns a function that restores them. */
 export function interceptCrypto(): () => void {
   const restores = [crypto, crypto.webcrypto].flatMap((owner) =>
-    Object.entries(CRYPTO_RESULTS).map(([name, replaceResult]) =>
+    Object.entries(RESULT_REPLACERS).map(([name, replaceResult]) =>
       replaceCalls(owner, name, (target, self, args) => {
         lastSource = 'random';
         const result = Reflect.apply(target, self, args);

@@ -98,7 +98,7 @@ function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<numbe
 
 interface Extent {
   readonly start: number;
-  /** So much is read in large pieces. Whatever else the parser needs is read a chunk at a time. */
+  /** The bytes that the parser is known to need, which are read in large pieces. Any more are read a chunk at a time. */
   readonly expectedBytes: number;
   readonly fileSize: number;
 }
