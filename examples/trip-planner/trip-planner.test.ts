@@ -58,6 +58,11 @@ function bruteForce(feed: Feed, from: string, to: string): Record<string, number
   return best;
 }
 
+/** A module that delays the server's response to Ctrl-C, as a large feed or a busy machine does. */
+const BUSY_AT_CTRL_C = `
+  const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500);
+  if (process.argv[1]?.includes('trip-planner')) process.prependOnceListener('SIGINT', block);`;
+
 describe.skipIf(executablePath === undefined)('the trip planner', () => {
   let home: string;
   let server: ReturnType<typeof spawn>;
@@ -90,7 +95,8 @@ describe.skipIf(executablePath === undefined)('the trip planner', () => {
     // --ignore-scripts skips the installation and the build that precede the script.
     const npm = ['run', '-s', '--ignore-scripts', '--prefix', ROOT];
     const args = [...npm, 'trip-planner', '--', 'feed.zip', '--port=0'];
-    const env = { ...process.env, TMPDIR: join(home, 'tmp') };
+    const preload = `--import=data:text/javascript,${encodeURIComponent(BUSY_AT_CTRL_C)}`;
+    const env = { ...process.env, TMPDIR: join(home, 'tmp'), NODE_OPTIONS: preload };
     server = spawn('npm', args, {
       cwd: home,
       env,
