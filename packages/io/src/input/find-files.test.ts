@@ -77,6 +77,12 @@ describe('input paths', () => {
     expect(await resolved('b/x1', 'a/x*', 'b/x1')).toEqual(['b/x1', 'a/x1', 'a/x2', 'b/x1']);
   });
 
+  it('says how to name a table when a path is missing', async () => {
+    await expect(resolved('shop.totals')).rejects.toMatchObject({
+      hint: expect.stringContaining('table://DATABASE.TABLE'),
+    });
+  });
+
   it('rejects a subdirectory, a hidden name and a glob without matches', async () => {
     await expect(resolved('deep')).rejects.toThrow(
       expect.objectContaining({ code: 'LISPING_E_INPUT_IS_DIRECTORY' }),

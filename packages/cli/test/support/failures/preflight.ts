@@ -35,7 +35,7 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
       exit: 4,
       error: { code: 'LISPING_E_HDFS_MISSING' },
       message: /Input not found: \/lisping-.*\/no\/such in HDFS/,
-      hint: /Check the path/,
+      hint: /Check the path.*lisping hdfs put/,
       beforeSubmission: true,
     },
   },
