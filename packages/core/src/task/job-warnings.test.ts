@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { WARNINGS } from '../errors/warnings.ts';
 import { publicCounters, trackReads, warningsIn, type Counters } from '../plan/exchange.ts';
 import { CounterSet, sumCounters } from './counters.ts';
 import { createWarning, rejectWarnings, unusedWarnings } from './job-warnings.ts';
@@ -57,6 +58,10 @@ test('--strict gives the hint of several warnings once', () => {
   );
   const hint = 'Fix it. If this is expected, pass `--allow LISPING_W_EMPTY_OUTPUT`.';
   expect(() => rejectWarnings(warnings, [])).toThrow(expect.objectContaining({ hint }));
+});
+
+test('the hint of a warning leaves --allow to the error of --strict', () => {
+  expect(Object.values(WARNINGS).filter(({ hint }) => hint.includes('--allow'))).toEqual([]);
 });
 
 test('--allow exempts only its own code', () => {
