@@ -1,4 +1,5 @@
 // The public `run()`, as an application calls it.
+import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
@@ -48,6 +49,15 @@ test.each(JOBS)(
     await expect(collect()).rejects.toMatchObject({ code: 'LISPING_E_USAGE' });
   },
 );
+
+test('a program in `node --input-type=module --eval` can run a job file', { tags: 'long' }, () => {
+  const program = `import { run } from 'lisping';
+    const [file, input] = process.argv.slice(1);
+    for await (const pair of await run(file, { input })) console.log(pair.join(' '));`;
+  const args = ['--input-type=module', '--eval', program, sandbox.file('word-count.ts'), input];
+  const options = { cwd: import.meta.dirname, encoding: 'utf8' } as const;
+  expect(execFileSync(process.execPath, args, options)).toBe('a 1\nb 2\n');
+});
 
 test('several runs at once each report their own progress', { tags: 'long' }, async () => {
   const runs = [...JOBS, ...JOBS].map(async ([, given], index) => {

@@ -55,7 +55,7 @@ export function supervise<Progress, Result>(
   }: SupervisorOptions<Progress>,
 ): Supervised<Result> & Pick<Worker, 'ref' | 'unref'> {
   const { client, server } = createFileChannel();
-  const worker = new Worker(entry, {
+  const worker = new Worker(toMainModule(entry), {
     workerData: { task, fileChannel: client },
     resourceLimits,
     transferList: [...transferred, ...portsOf(client)],
@@ -96,6 +96,16 @@ export function supervise<Progress, Result>(
       await worker.terminate();
     },
   };
+}
+
+/**
+ * Returns the main module of a worker that runs `entry`. A worker inherits the flags of its process, and under
+ * `node --input-type=module --eval …`, Node refuses a file as the main module. It accepts a data URL that imports the file.
+ */
+function toMainModule(entry: URL): URL {
+  if (!process.execArgv.some((flag) => flag.startsWith('--input-type'))) return entry;
+  const source = `import ${JSON.stringify(entry.href)};`;
+  return new URL(`data:text/javascript,${encodeURIComponent(source)}`);
 }
 
 /** The job goes on if its output has been closed, as by `| head`. */
