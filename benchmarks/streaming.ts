@@ -5,8 +5,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createRequire } from 'node:module';
-import { pathToFileURL } from 'node:url';
 import { asOnlyPass, outlinePass } from '@lisping/core';
 import { bundleForHadoop, planStreaming, PROGRAM_NAME, buildProgram } from '@lisping/hadoop-bridge';
 import { bytes, job, sum } from 'lisping/job';
@@ -78,7 +76,7 @@ for line in sys.stdin:
 `;
 
 const scratch = mkdtempSync(join(tmpdir(), 'lisping-bench-'));
-const jobApi = pathToFileURL(createRequire(import.meta.url).resolve('lisping/job')).href;
+const jobApi = new URL('dist/job.js', import.meta.resolve('lisping/package.json')).href;
 
 /** Writes deterministic lines from a skewed vocabulary of 20,000 words. */
 function writeLines(): void {

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
 
-const BIN = fileURLToPath(new URL('../bin/lisping.js', import.meta.resolve('lisping')));
+const BIN = fileURLToPath(new URL('bin/lisping.js', import.meta.resolve('lisping/package.json')));
 
 const env = { ...process.env, NO_COLOR: '1' };
 // Windows keeps its locale and its time zone elsewhere. Wine and Git Bash add these variables, which would hide a leak.

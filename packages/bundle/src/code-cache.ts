@@ -17,7 +17,8 @@ const HEADER_BYTES = 12;
 /**
  * Returns a function that compiles the script at a path. If the entry named `key` lacks valid
  * bytecode for any script, the thread replaces the entry when it exits. The bytecode then includes
- * the functions that the thread has called.
+ * the functions that the thread has called. The entry keeps the scripts that this thread has not loaded, so
+ * two programs that load different scripts do not replace it in turn.
  */
 export function openCodeCache(key: readonly string[]): (path: string) => Script {
   const directory = nullOnError(() => privateDirectory('code'));
@@ -27,7 +28,7 @@ export function openCodeCache(key: readonly string[]): (path: string) => Script 
   const scripts = new Map<number, Script>();
   let isComplete = true;
   process.once('exit', () => {
-    if (file !== null && !isComplete) nullOnError(() => write(file, scripts));
+    if (file !== null && !isComplete) nullOnError(() => write(file, scripts, cached ?? new Map()));
   });
   return (path) => {
     const source = readFileSync(path);
@@ -53,9 +54,14 @@ function read(file: string): Map<number, Buffer> {
   return records;
 }
 
-function write(file: string, scripts: ReadonlyMap<number, Script>): void {
-  const records = [...scripts].flatMap(([checksum, script]) => {
-    const bytecode = script.createCachedData();
+function write(
+  file: string,
+  scripts: ReadonlyMap<number, Script>,
+  earlier: ReadonlyMap<number, Buffer>,
+): void {
+  const bytecodes = new Map(earlier);
+  for (const [checksum, script] of scripts) bytecodes.set(checksum, script.createCachedData());
+  const records = [...bytecodes].flatMap(([checksum, bytecode]) => {
     const header = Buffer.alloc(HEADER_BYTES);
     header.writeUInt32LE(checksum, 0);
     header.writeUInt32LE(crc32(bytecode), 4);

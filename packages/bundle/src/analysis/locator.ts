@@ -17,9 +17,16 @@ import { functionAt, parseScript, textOf, type Script, type SourceFunction } fro
 /** The length of the longest script to parse, in characters. Parsing that many takes about a second. */
 const SCRIPT_LENGTH_MAX = 4_000_000;
 
+/** The most scripts that stay parsed between runs. */
+const PARSED_SCRIPTS_MAX = 16;
+
 /** A whole script that V8 has evaluated, as opposed to the text of one function that was parsed alone. */
-interface LoadedScript extends Script {
+interface ParsedScript extends Script {
   readonly inspected: InspectedScript;
+}
+
+/** A whole script, with its state at the time of the analysis. */
+interface LoadedScript extends ParsedScript {
   /** The values of the top-level variables that functions capture. Empty if the top-level variables are global. */
   readonly topLevel: ReadonlyMap<string, unknown>;
 }
@@ -87,13 +94,32 @@ function isLoaded(script: Script): script is LoadedScript {
 }
 
 function loadScript({ location, scopes }: InspectedFunction): LoadedScript | undefined {
-  const inspected = inspectScript(location.scriptId);
-  if (inspected === undefined || inspected.source.length > SCRIPT_LENGTH_MAX) return undefined;
-  const script = parseScript(inspected.source, inspected.isModule ?? false);
+  const script = parseOnce(location.scriptId);
   // The top level of a CommonJS module is a closure.
   const outermost = scopes.findLast(({ description }) => /^(Module|Closure)/.test(description));
   const topLevel = new Map(Object.entries(outermost?.object ?? {}));
-  return script && { ...script, inspected, topLevel };
+  return script && { ...script, topLevel };
+}
+
+/**
+ * The scripts of the latest runs, by V8's id. The source of a script never changes, and asking the debugger for it
+ * takes time in proportion to all the code of the process.
+ */
+const parsedScripts = new Map<string, ParsedScript | undefined>();
+
+function parseOnce(scriptId: string): ParsedScript | undefined {
+  if (!parsedScripts.has(scriptId)) {
+    if (parsedScripts.size === PARSED_SCRIPTS_MAX) parsedScripts.clear();
+    parsedScripts.set(scriptId, inspectAndParse(scriptId));
+  }
+  return parsedScripts.get(scriptId);
+}
+
+function inspectAndParse(scriptId: string): ParsedScript | undefined {
+  const inspected = inspectScript(scriptId);
+  if (inspected === undefined || inspected.source.length > SCRIPT_LENGTH_MAX) return undefined;
+  const script = parseScript(inspected.source, inspected.isModule ?? false);
+  return script && { ...script, inspected };
 }
 
 /** Converts the line and column of a function to an offset in the source of its script. */

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { PACKAGE_ROOT } from '../running-copy.ts';
 import { withoutDeadLinks } from './links.ts';
 import { type Manifest, ownDependencies, withBundled, withoutDependencies } from './manifest.ts';
 
@@ -33,7 +34,7 @@ const SOURCE_MAP_COMMENT = /(?<=\n)\/\/# sourceMappingURL=\S+$/;
 
 /** Returns the files of the package `lisping`, sorted by path. */
 export function packageContents(): PackedFile[] {
-  const main = locate('lisping');
+  const main = readPackage(PACKAGE_ROOT);
   const bundled = bundledPackages(main);
   const root = hasSources(main) ? join(main.directory, '../..') : main.directory;
   const manifests = bundled.map(({ manifest }) => manifest);
@@ -55,9 +56,13 @@ function documentsIn(root: string): PackedFile[] {
   });
 }
 
-/** Finds one of Lisping's packages. Its entry point is directly in `dist`, so its directory is one level up. */
+/** Finds a package `@lisping/*`. Its entry point is directly in `dist`, so its directory is one level up. */
 function locate(name: string): Package {
-  const directory = fileURLToPath(new URL('..', import.meta.resolve(name)));
+  return readPackage(new URL('..', import.meta.resolve(name)));
+}
+
+function readPackage(root: URL): Package {
+  const directory = fileURLToPath(root);
   const text = readFileSync(join(directory, 'package.json'), 'utf8');
   return { directory, manifest: JSON.parse(text) as Manifest }; // one of our own manifests
 }

@@ -1,7 +1,6 @@
 // Several workers read one remote file through the calling thread. The source is a stub, not HDFS.
 // @module-tag long
 import { createRequire } from 'node:module';
-import { pathToFileURL } from 'node:url';
 import { withSettings } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
 import type * as Runtime from '@lisping/runtime';
@@ -13,7 +12,7 @@ import { createSandbox } from '../support/lisping.ts';
 // Worker threads need the built packages, whereas vitest would resolve an import to the sources.
 const require = createRequire(import.meta.url);
 const { run } = require('@lisping/runtime') as typeof Runtime;
-const jobApi = pathToFileURL(require.resolve('lisping/job')).href;
+const jobApi = new URL('../../dist/job.js', import.meta.url).href;
 
 const bytes = Buffer.from(Array.from({ length: 2800 }, (_, i) => `w${i % 97} x${i}\n`).join(''));
 const sandbox = createSandbox({ 'job.ts': WORD_COUNT, 'in.txt': bytes });

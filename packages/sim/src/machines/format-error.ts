@@ -1,7 +1,5 @@
 /** Formats an exception from a user's state machine or check, with its source location. */
-import { fileURLToPath } from 'node:url';
-
-const SIMULATOR_DIR = fileURLToPath(new URL('..', import.meta.url));
+import { basename, dirname } from 'node:path/posix';
 
 /** Returns the message and, if user code threw it, the location: `boom (lock.ts:12:7)`. */
 export function formatError(thrown: unknown): string {
@@ -12,9 +10,22 @@ export function formatError(thrown: unknown): string {
 
 /** The innermost frame outside Node as `file:line:column`, or null if it is in the simulator. */
 function userLocation(stack: string): string | null {
-  const line = stack
-    .split('\n')
-    .find((frame) => /^ +at .*\//.test(frame) && !frame.includes('node:'));
-  const isInternal = line === undefined || line.includes(SIMULATOR_DIR);
-  return isInternal ? null : (/[^/]+:\d+:\d+(?=\)?$)/.exec(line)?.[0] ?? null);
+  const position = innermostPosition(stack);
+  if (position === undefined || position.startsWith(simulatorDirectory())) return null;
+  return basename(position);
+}
+
+/**
+ * Returns the directory that has the simulator's code, as stack traces spell it. It is taken from a stack trace, because
+ * `import.meta.url` names this module even if its code runs as a part of Lisping's bundle.
+ */
+function simulatorDirectory(): string {
+  return `${dirname(dirname(innermostPosition(new Error().stack ?? '') ?? ''))}/`;
+}
+
+/** Returns `path:line:column` of the innermost frame outside Node. The path has forward slashes, and may be a URL. */
+function innermostPosition(stack: string): string | undefined {
+  const frames = stack.replaceAll('\\', '/').split('\n');
+  const frame = frames.find((line) => /^ +at .*\//.test(line) && !line.includes('node:'));
+  return /^ +at (?:[^/]* \()?(.*:\d+:\d+)\)?$/.exec(frame ?? '')?.[1];
 }

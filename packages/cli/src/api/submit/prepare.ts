@@ -14,7 +14,7 @@ import {
 } from '@lisping/runtime';
 import { parseServerUrls } from '../options/server-url.ts';
 import { usageError } from '../../usage-error.ts';
-import { RUNNING_COPY } from '../../running-copy.ts';
+import { RUNNING_COPY, UNBUNDLED_JOB_API } from '../../running-copy.ts';
 import type { ClusterOptions, SubmitOptions } from './options.ts';
 
 const LOCAL_BYTES_DEFAULT = 32 * 1024 * 1024;
@@ -73,9 +73,7 @@ export async function prepareJob(
       'Remove final(), or run the job locally with `lisping run`.',
     );
   }
-  // This process uses a copy of Lisping that is bundled with the command line. The bundle for Hadoop's tasks is built
-  // from the separate modules behind `lisping/job` instead.
-  const bundle = await bundleForHadoop({ file, jobApi: import.meta.resolve('lisping/job') });
+  const bundle = await bundleForHadoop({ file, jobApi: UNBUNDLED_JOB_API });
   const warnings = [...bundle.warnings, ...timeZoneWarnings(options.settings)];
   return { ...evaluated, bundle: { ...bundle, warnings } };
 }
