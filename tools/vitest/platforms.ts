@@ -1,7 +1,10 @@
 // Decides which tests this machine can run, and reports what it leaves out. A test names what it
 // needs with a tag, as in `test('reports a full disk', { tags: 'needs-dev-full' }, ...)`.
+import { existsSync, readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import type { TestTagDefinition } from 'vitest/config';
 import type { Reporter } from 'vitest/node';
+import { findChromium } from '../../packages/test-support/src/find-chromium.ts';
 
 interface Requirement {
   readonly isMet: boolean;
@@ -18,6 +21,19 @@ function linux(feature: string): Requirement {
   return { isMet: process.platform === 'linux', description: `Linux, for ${feature}` };
 }
 
+function isOnPath(command: string): boolean {
+  const directories = (process.env['PATH'] ?? '').split(delimiter);
+  return directories.some((directory) => existsSync(join(directory, command)));
+}
+
+/** Mounting needs the capability CAP_SYS_ADMIN, which root lacks in most containers. */
+function canMount(): boolean {
+  const CAP_SYS_ADMIN = 1n << 21n;
+  if (process.platform !== 'linux') return false;
+  const [, mask = '0'] = /^CapEff:\s*(\w+)/m.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
+  return (BigInt(`0x${mask}`) & CAP_SYS_ADMIN) !== 0n;
+}
+
 const REQUIREMENTS: Readonly<Record<string, Requirement>> = {
   'needs-abstract-sockets': linux('abstract sockets'),
   'needs-byte-names': linux('file names that are not UTF-8'),
@@ -28,6 +44,16 @@ const REQUIREMENTS: Readonly<Record<string, Requirement>> = {
   'needs-setgid': linux('directories that inherit the setgid bit'),
   'needs-util-linux': linux("util-linux's `script`"),
   'needs-root': { isMet: process.geteuid?.() === 0, description: 'root' },
+  'needs-mount': { isMet: canMount(), description: 'the right to mount a file system' },
+  'needs-chromium': {
+    isMet: findChromium() !== undefined,
+    description: 'Chromium, on the PATH or in CHROMIUM',
+  },
+  'needs-seaweedfs': { isMet: isOnPath('weed'), description: "SeaweedFS's `weed` on the PATH" },
+  'needs-lake-peers': {
+    isMet: process.env['LISPING_LAKE_PYTHON'] !== undefined,
+    description: 'a Python with deltalake and PyIceberg, in LISPING_LAKE_PYTHON',
+  },
 };
 
 /** One tag for each requirement. None has `skip: false`, which would override another tag of the same test. */

@@ -8,7 +8,7 @@ import fc from 'fast-check';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { lacksLakePeers, startLakePeers } from '@lisping/test-support/lake';
+import { startLakePeers } from '@lisping/test-support/lake';
 import { tableInput } from '../src/binary/table-input.ts';
 import { nullable, parquet, type Schema } from '../src/index.ts';
 import { parquetInput } from '../src/parquet/reader.ts';
@@ -174,9 +174,9 @@ function asInPython(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, asInPython(each)]));
 }
 
-test.skipIf(lacksLakePeers())(
+test(
   'DuckDB and pyarrow read our files, and we read their copies',
-  { timeout },
+  { tags: ['long', 'needs-lake-peers'], timeout },
   async () => {
     const python = await startLakePeers(root);
     onTestFinished(() => python.stop());

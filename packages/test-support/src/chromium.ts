@@ -1,20 +1,10 @@
 // Opens pages in the system's Chromium for the browser tests. Playwright never downloads its own.
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+// Such a test has the tag `needs-chromium`.
 import type { Browser, Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
+import { findChromium } from './find-chromium.ts';
 
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
-
-/** Returns $CHROMIUM, or the first Chromium on the PATH, or `undefined`. */
-export function findChromium(): string | undefined {
-  const configured = process.env['CHROMIUM'];
-  if (configured !== undefined && configured !== '') return configured;
-  return (process.env['PATH'] ?? '')
-    .split(delimiter)
-    .flatMap((directory) => NAMES.map((name) => join(directory, name)))
-    .find((path) => existsSync(path));
-}
+export { findChromium }; // TRANSITION: delete with its last use.
 
 /** Starts the Chromium of {@link findChromium}. Playwright loads slowly, so only a test that runs loads it. */
 export async function launchChromium(): Promise<Browser> {

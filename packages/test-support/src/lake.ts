@@ -1,10 +1,9 @@
 // Starts the peers, the independent implementations against which lake tables are tested: the Python packages deltalake
-// and PyIceberg, with a REST catalog. See lake/server.py.
-import { spawn, spawnSync } from 'node:child_process';
+// and PyIceberg, with a REST catalog. See lake/server.py. A test that uses them has the tag `needs-lake-peers`.
+import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { RUNS_LONG } from './hadoop/runs-long.ts';
 
 const SERVER = fileURLToPath(new URL('../lake/server.py', import.meta.url));
 const PYTHON = process.env['LISPING_LAKE_PYTHON'] ?? 'python3';
@@ -15,18 +14,6 @@ export interface LakePeers {
   /** Executes Python with the names `catalog`, `deltalake`, `pa` and `transforms`, and returns its variable `result`. */
   run(code: string): Promise<unknown>;
   stop(): Promise<void>;
-}
-
-/** Whether to skip the tests that need the peers: outside the long tests, or with a notice if Python lacks them. */
-export function lacksLakePeers(): boolean {
-  if (!RUNS_LONG) return true;
-  const find =
-    'import importlib.util as u; assert u.find_spec("deltalake") and u.find_spec("pyiceberg")';
-  if (spawnSync(PYTHON, ['-c', find]).status === 0) return false;
-  process.stderr.write(
-    '\n!!!! SKIPPED the tests with deltalake and PyIceberg: LISPING_LAKE_PYTHON names no Python that has them.\n',
-  );
-  return true;
 }
 
 /** `directory` is the peers' working directory, and holds the catalog's tables. */

@@ -1,5 +1,6 @@
-// Starts a real S3 server on the loopback interface, and proxies that inject faults in front of it.
-import { spawn, spawnSync } from 'node:child_process';
+// Starts a real S3 server on the loopback interface, and proxies that inject faults in front of it. A test
+// that uses the server has the tag `needs-seaweedfs`.
+import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,7 +11,6 @@ import { join } from 'node:path';
 import { AwsClient } from 'aws4fetch';
 import { expect, onTestFinished, vi } from 'vitest';
 import { freePorts } from './hadoop/ports.ts';
-import { RUNS_LONG } from './hadoop/runs-long.ts';
 
 export interface S3Server {
   /** The variables that lead to the server. Its only bucket is `lake`. */
@@ -22,14 +22,6 @@ export interface S3Server {
   /** Returns the keys of the uploads that are neither completed nor aborted. */
   pending(prefix: string): Promise<string[]>;
   stop(): Promise<void>;
-}
-
-/** Whether to skip the tests on S3: outside the long tests, or with a notice if SeaweedFS is not installed. */
-export function lacksSeaweedFs(): boolean {
-  if (!RUNS_LONG) return true; // only the long tests start a server
-  if (spawnSync('weed', ['version']).error === undefined) return false;
-  process.stderr.write("\n!!!! SKIPPED the tests on S3: SeaweedFS's `weed` is not on the PATH.\n");
-  return true;
 }
 
 export async function startSeaweedFs(): Promise<S3Server> {

@@ -6,7 +6,9 @@ import { listFiles, readText } from '../files.mjs';
 import { writeJob } from '../fixtures.mjs';
 import { execute, findFreeAddress, killAll, lisping, start } from '../processes.mjs';
 
-const TEMPLATE = fileURLToPath(new URL('templates/dataset', import.meta.resolve('lisping/package.json')));
+const TEMPLATE = fileURLToPath(
+  new URL('templates/dataset', import.meta.resolve('lisping/package.json')),
+);
 const REVENUE = `{"country":"SE","orders":4,"revenue":140.75}
 {"country":"NG","orders":3,"revenue":124.75}
 {"country":"FR","orders":3,"revenue":54}

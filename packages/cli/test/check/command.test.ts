@@ -1,9 +1,9 @@
 // `lisping check` as a command: its text, its JSON, its exit codes and Ctrl-C.
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'in.txt': 'a a a b\na b c\n',
   'count.ts': WORD_COUNT,
   'first.ts': jobFile(`
@@ -17,7 +17,6 @@ const sandbox = createSandbox({
     reduce(word, counts, emit) { emit(word, [...counts].reduce((a, b) => a + b)); },`),
   'endless.ts': jobFile(`map() { for (;;); }, reduce() {},`),
 });
-afterAll(() => sandbox.remove());
 
 const ARGS = ['--input', 'in.txt', '--seed', 's', '--no-types'];
 

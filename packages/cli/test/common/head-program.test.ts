@@ -1,9 +1,9 @@
 // `lisping head` for a job file.
 import { mkdirSync, readdirSync } from 'node:fs';
-import { afterAll, expect, test } from 'vitest';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { expect, test } from 'vitest';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'numbers/a.csv': 'n\n3\n1\n',
   'numbers/b.csv': 'n\n4\n2\n',
   'broken/a.csv': 'n\n3\n1\n',
@@ -34,7 +34,6 @@ export default job({
   final() { throw new Error('final() got only some results'); },
 });`,
 });
-afterAll(() => sandbox.remove());
 
 const head = (flags: string) => sandbox.lisping('head', ...flags.split(' '));
 const json = async (flags: string) => parseJson(await head(`${flags} --json`));

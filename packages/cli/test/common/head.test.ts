@@ -4,19 +4,19 @@ import { createRequire } from 'node:module';
 import { runInThisContext } from 'node:vm';
 import { gzipSync } from 'node:zlib';
 import type * as Lisping from 'lisping';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { head } from '../../src/handlers/head.ts';
 import { PLAIN } from '../../src/render/terminal/output.ts';
 import { NO_PROGRESS } from '../../src/render/terminal/progress.ts';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 
 const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 const testdata = (name: string): Buffer =>
   readFileSync(new URL(`../../../formats/testdata/${name}`, import.meta.url));
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'dirty.jsonl': `{"n":1}\n"unknown"\n{"n":\n${'{"n":1}\n'.repeat(19)}`,
   'report.csv': '# ----\n# Visits; May\n# ----\n\ncolor;n\n#f00;35\n',
   'comments.csv': '# May\nid,n\n# Monday\n1,35\n',
@@ -51,7 +51,6 @@ beforeAll(async () => {
   const query = `SELECT 7::BIGINT AS id, 1.25::DECIMAL(4,2) AS fare, NULL::TEXT AS note, [1] AS stops, 2::TINYINT AS seats`;
   await duckdb(`COPY (${query}) TO '${sandbox.file('trips.parquet')}'`);
 });
-afterAll(() => sandbox.remove());
 
 /** Calls the command's handler, which needs no process. */
 async function show(path: string) {

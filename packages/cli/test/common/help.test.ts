@@ -2,12 +2,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '@lisping/test-support/cli';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { COMMANDS } from '../../src/commands/index.ts';
-import { parseJson, createSandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../support/lisping.ts';
 
-const sandbox = createSandbox({});
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({});
 
 test.each([[[]], [['help']], [['-h']]])('%j lists the commands', { tags: 'long' }, async (args) => {
   const result = await sandbox.lisping(...args);

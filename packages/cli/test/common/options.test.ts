@@ -1,21 +1,20 @@
 // The public functions reject the same options in the same words, before they touch any file.
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { WORD_COUNT } from '../support/jobs.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 
 const { check, run, simulate, submit } = createRequire(import.meta.url)(
   'lisping',
 ) as typeof Lisping;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'job.ts': WORD_COUNT,
   'in.txt': 'a\n',
   'out/part-00000': 'old\n',
   'out/_SUCCESS': '',
 });
-afterAll(() => sandbox.remove());
 
 const [input, output] = [sandbox.file('in.txt'), sandbox.file('out')];
 const CALLS = {

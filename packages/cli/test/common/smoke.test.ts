@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
 import type * as Testing from 'lisping/testing';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
@@ -18,7 +18,7 @@ const SALES = `import { csv, read } from 'lisping';
 const format = csv({ header: true, schema: { day: 'int', sold: 'int' } });
 export default read('sales', format)`;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'words.txt': 'b\noops\nb\n',
   'first.csv': 'day,sold\n1,10\n2,20\n',
   'next.csv': 'day,sold\n2,21\n',
@@ -28,7 +28,6 @@ const sandbox = createSandbox({
   'load.ts': `${SALES}.write(format, { partitionBy: ['day'] });`,
   'misspelled.ts': `${SALES}.filter((sale) => sale.solt > 0);`,
 });
-afterAll(() => sandbox.remove());
 
 const json = async (line: string, ...args: readonly string[]) =>
   parseJson(await sandbox.lisping(...line.split(' '), ...args, '--json'));

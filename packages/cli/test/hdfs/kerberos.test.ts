@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type * as Lisping from 'lisping';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   freePorts,
   hadoopCluster,
@@ -17,7 +17,7 @@ import {
 } from '@lisping/test-support/hadoop';
 import { WORD_COUNT } from '../support/jobs.ts';
 import { listen } from '../support/listen.ts';
-import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
+import { useSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -25,8 +25,7 @@ type Environment = Readonly<Record<string, string>>;
 const GSSAPI = { PATH: '' };
 const CURL = { NODE_OPTIONS: '--no-addons' };
 
-const sandbox = createSandbox({ a: 'first\n', b: 'second\n', 'word.ts': WORD_COUNT });
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({ a: 'first\n', b: 'second\n', 'word.ts': WORD_COUNT });
 
 /** Forwards connections to the port of `url`, and records what the clients send. */
 async function recordingProxy(url: string): Promise<{ port: number; sent: () => string }> {

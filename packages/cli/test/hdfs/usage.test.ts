@@ -1,16 +1,15 @@
 // Argument parsing for `lisping hdfs`.
 import { Parser } from '@oclif/core';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { CatCommand } from '../../src/commands/hdfs/cat.ts';
 import { GetCommand } from '../../src/commands/hdfs/get.ts';
 import { LsCommand } from '../../src/commands/hdfs/ls.ts';
 import { MkdirCommand } from '../../src/commands/hdfs/mkdir.ts';
 import { PutCommand } from '../../src/commands/hdfs/put.ts';
 import { RmCommand } from '../../src/commands/hdfs/rm.ts';
-import { parseJson, createSandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../support/lisping.ts';
 
-const sandbox = createSandbox({ a: 'a\n' });
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({ a: 'a\n' });
 
 // The last argument is the target, so the order matters even if an argument repeats.
 test.each([

@@ -5,20 +5,19 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import type * as Lisping from 'lisping';
 import type { Emit, RunProgress } from 'lisping';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
 const { job, pipeline, run, sum } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'in/a.txt': 'b a\n',
   'in/b.txt': 'b\n',
   'word-count.ts': WORD_COUNT,
   'endless.ts': jobFile('map() { for (;;); },'),
 });
-afterAll(() => sandbox.remove());
 
 const input = sandbox.file('in');
 const wordCount = job({

@@ -1,8 +1,8 @@
 // What a job loads or reads outside its bundle is reported, even if the job catches the error.
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
-import { afterAll, expect, test } from 'vitest';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { expect, test } from 'vitest';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 
 const { check, simulate } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
@@ -41,7 +41,7 @@ const CASES = [
   ],
 ] as const;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   ...Object.fromEntries(CASES.map(([name, source]) => [`${name}.mjs`, source])),
   'in/a.txt': '41\n',
   'table.json': '[7]',
@@ -62,7 +62,6 @@ exports.wasm = () => require('fs').readFileSync(__dirname + '/add.wasm');`,
     `[add(+line, library.glob('de.js')), library.alias('path').sep, fs.readFileSync(context.file('t'))].join()`,
   ),
 });
-afterAll(() => sandbox.remove());
 const input = sandbox.file('in');
 
 /** Returns the command's JSON, and the text of its output. */

@@ -1,14 +1,13 @@
 // `compactTable()` merges files, and changes no row.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { compactTable, fromRows, parquet, read, run, tableHistory } from 'lisping';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import { copySparkTable, readSparkRows } from '../../../tables/test/support/spark-tables.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 import { sortById } from '../support/sorted-rows.ts';
 
-const sandbox = createSandbox({});
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({});
 const catalog = serveCatalog(sandbox.path);
 
 const format = parquet({ schema: { id: 'int', day: 'string' } });

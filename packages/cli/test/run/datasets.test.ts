@@ -4,14 +4,14 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { runInThisContext } from 'node:vm';
 import type * as Lisping from 'lisping';
-import { afterAll, expect, test } from 'vitest';
-import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
+import { expect, test } from 'vitest';
+import { BIN, useSandbox, parseJson } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
 const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
 const { csv, decimal, fromRows, job, read, run } = lisping;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'shop/sales.csv': 'id,n\n1,5\n',
   'shop/items/id=1/part-0': 'n\n7\n',
   'other.csv': 'id,n\n1,6\n',
@@ -21,7 +21,6 @@ const sandbox = createSandbox({
   'mixed/returns.csv': 'id,n\n1,2\n',
   'id=2/a.csv': 'n\n8\n',
 });
-afterAll(() => sandbox.remove());
 
 const TABLES = `const format = csv({ header: true, schema: { id: 'int', n: 'int' } });
 const sales = read('sales', format);

@@ -1,7 +1,7 @@
-import { afterAll, expect, test } from 'vitest';
-import { createSandbox } from '../support/lisping.ts';
+import { expect, test } from 'vitest';
+import { useSandbox } from '../support/lisping.ts';
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'map-1': 'a\nb\n',
   'job.mjs': `import { job } from 'lisping';
 export default job({
@@ -9,7 +9,6 @@ export default job({
   reduce(key) { if (key === 'b') throw new Error('no'); },
 });`,
 });
-afterAll(() => sandbox.remove());
 
 const RUN = ['run', 'job.mjs', '--input', 'map-1', '--output', 'out'];
 

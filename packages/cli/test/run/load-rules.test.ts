@@ -11,12 +11,11 @@ import {
   type Output,
   type RunOptions,
 } from 'lisping';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 
-const sandbox = createSandbox({});
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({});
 
 const schema = { id: 'int', visits: [{ at: 'timestamp' }], note: 'string?', day: 'int?' } as const;
 const format = parquet({ schema });

@@ -1,8 +1,8 @@
 // Loads into a table that exists, through `run()` and the command line. @lisping/io tests the rules.
-import { afterAll, expect, test } from 'vitest';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { expect, test } from 'vitest';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'merge.mjs': `import { csv, read } from 'lisping';
 const format = csv({ header: true, schema: { id: 'int', day: 'int' } });
 export default read('table', format).union(read('feed', format)).distinct().write(format, { partitionBy: ['day'] });`,
@@ -22,7 +22,6 @@ fs.rmSync = (path, options) => {
 };
 require('node:module').syncBuiltinESMExports();`,
 });
-afterAll(() => sandbox.remove());
 
 function merge(table: string, ...flags: string[]): string[] {
   const inputs = [`--input=table=${table}`, '--input=feed=lake/feed.csv'];

@@ -1,13 +1,12 @@
 // `context.input.offset` in a dataset depends only on the row's file.
 import { gzipSync } from 'node:zlib';
 import { csv, fromRows, parquet, read, run, type Dataset, type RunOptions } from 'lisping';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { deleteFirstRows } from '../support/delta-log.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 
 const TEXT = 'id\r\n1\r\n22\r\n333\r\n';
-const sandbox = createSandbox({ 'a.csv': TEXT, 'a.csv.gz': gzipSync(TEXT) });
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({ 'a.csv': TEXT, 'a.csv.gz': gzipSync(TEXT) });
 
 const schema = { id: 'int', note: 'string?' } as const;
 const format = parquet({ schema });

@@ -1,16 +1,16 @@
 // Tests where a dataset takes a column from if both a file and its path may have it.
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
 const { csv, jsonLines, parquet, read, run } = createRequire(import.meta.url)(
   'lisping',
 ) as typeof Lisping;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'csv/shop=path/day=path/a': 'day\nfile\n',
   'json/shop=path/day=path/a': '{"day":"file"}\n',
   'parquet/shop=path/day=path/a': '',
@@ -20,7 +20,6 @@ beforeAll(() =>
     `COPY (SELECT 'file' AS day) TO '${sandbox.file('parquet/shop=path/day=path/a')}' (FORMAT parquet)`,
   ),
 );
-afterAll(() => sandbox.remove());
 
 const schema = { day: 'string', shop: 'string' } as const;
 

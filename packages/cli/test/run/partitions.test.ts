@@ -1,9 +1,9 @@
 // Daily loads through the command line. @lisping/io tests the commit itself.
 import { DuckDBInstance } from '@duckdb/node-api';
-import { afterAll, expect, test } from 'vitest';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { expect, test } from 'vitest';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'load.ts': `import { csv, parquet, read } from 'lisping';
 const schema = { day: 'int', sold: 'int' } as const;
 export default read('sales', csv({ header: true, schema })).write(parquet({ schema }), { partitionBy: ['day'] });`,
@@ -19,7 +19,6 @@ fs.renameSync = (from, to) => {
 };
 require('node:module').syncBuiltinESMExports();`,
 });
-afterAll(() => sandbox.remove());
 
 const load = (input: string, ...flags: string[]): string[] => [
   'run',

@@ -7,8 +7,8 @@ import { hadoopCluster, hiveMetastore, skipReason } from '@lisping/test-support/
 import { clientVariables, createShop, type Shop } from '@lisping/test-support/shop';
 import { createDatabase, type TestDatabase } from '@lisping/test-support/warehouse';
 import { fromRows, hive, read, run, type Schema } from 'lisping';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { createSandbox } from '../support/lisping.ts';
+import { beforeAll, describe, expect, test, vi } from 'vitest';
+import { useSandbox } from '../support/lisping.ts';
 
 const FORMATS = ['avro', 'orc', 'parquet', 'seq', 'txt'] as const;
 const FLAT_COLUMNS = {
@@ -21,7 +21,7 @@ const FLAT_COLUMNS = {
 };
 const IDS_BY_DAY = { columns: { id: 'int' }, partitionBy: ['dt'] };
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   ...Object.fromEntries(
     FORMATS.map((format) => [
       `plain/mixed/kind=${format}/000000_0`,
@@ -41,7 +41,6 @@ export default read('sales', hive({ schema: { shop: 'string', amount: 'decimal(9
   .aggregate((a) => ({ total: a.sum('amount') }))
   .write(hive({ schema: { shop: 'string', total: 'decimal(18,2)' } }), { partitionBy: ['dt'] });`,
 });
-afterAll(() => sandbox.remove());
 
 /** A metastore may outlive a test run, so each database gets a new name. */
 const createName = (): string => `test_${randomBytes(4).toString('hex')}`;

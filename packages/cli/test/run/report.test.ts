@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { jobFile } from '../support/jobs.ts';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 import { attemptDetails, readReport } from '../support/run-report.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
@@ -12,7 +12,7 @@ const { job, keyValue, pipeline, run } = createRequire(import.meta.url)(
   'lisping',
 ) as typeof Lisping;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'in/a.txt': 'a\nb\na\n',
   'in/b.txt': 'c\n',
   'many.txt': `${'x'.repeat(99)}\n`.repeat(20_000),
@@ -23,7 +23,6 @@ export default read('words', lines())
   .distinct();`,
   'throws.ts': jobFile("map(line) { if (line === 'c') throw new Error('no c'); },"),
 });
-afterAll(() => sandbox.remove());
 
 const input = sandbox.file('in');
 const count = job({

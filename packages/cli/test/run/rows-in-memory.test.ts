@@ -2,22 +2,21 @@
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
-import { afterAll, expect, expectTypeOf, test } from 'vitest';
-import { createSandbox } from '../support/lisping.ts';
+import { expect, expectTypeOf, test } from 'vitest';
+import { useSandbox } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
 const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
 const { avro, check, csv, decimal, job, jsonLines, lines, mapOf, outputs, parquet } = lisping;
 const { read, run, simulate, tryRead } = lisping;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'names.csv': 'id,name\n1,Ada\n',
   'join.ts': `import { csv, outputs, parquet, read } from 'lisping';
 const names = read('names', csv({ header: true, schema: { id: 'int', name: 'string' } }));
 const visits = read('visits', parquet({ schema: { id: 'int' } }));
 export default outputs({ seen: names.semiJoin(visits, 'id', 'id').select('name') });`,
 });
-afterAll(() => sandbox.remove());
 
 async function rowsOf<T>(dataset: Lisping.Dataset<T>, input: Lisping.Input): Promise<T[]> {
   return (await run(outputs({ dataset }), { input, splitBytes: 16 })).outputs.dataset;

@@ -1,13 +1,13 @@
 // The side files of a dataset program. The conformance suite has one on every engine.
 import { lines, read, run, sideFile } from 'lisping';
-import { afterAll, expect, test } from 'vitest';
-import { createSandbox } from '../support/lisping.ts';
+import { expect, test } from 'vitest';
+import { useSandbox } from '../support/lisping.ts';
 
 const program = (body: string): string => `import { lines, read, sideFile } from 'lisping';
 const names = sideFile('names', (bytes) => (console.error('parsing'), JSON.parse(String(bytes))));
 export default read('ids', lines()).${body};`;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'ids.txt': '0\n1\n0\n',
   'names.json': '["ann", "bob"]',
   'lookup.mjs': program(
@@ -17,7 +17,6 @@ const sandbox = createSandbox({
   'binary.mjs':
     "import { fromRows } from 'lisping';\nimport geo from './geo.mmdb' with { type: 'bytes' };\nexport default fromRows([geo.length]);",
 });
-afterAll(() => sandbox.remove());
 
 const BOUND = '--file=names=names.json';
 

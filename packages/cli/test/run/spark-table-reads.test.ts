@@ -1,7 +1,7 @@
 // Lisping reads the same rows as Spark from the tables in `tables/testdata`, or names the feature that it lacks.
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { mapOf, parquet, read, run, type Dataset } from 'lisping';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { commitLocation } from '../../../tables/src/delta/log.ts';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import {
@@ -9,11 +9,10 @@ import {
   locateSparkTable,
   readSparkRows,
 } from '../../../tables/test/support/spark-tables.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 import { sortById } from '../support/sorted-rows.ts';
 
-const sandbox = createSandbox({});
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({});
 const catalog = serveCatalog(sandbox.path);
 
 const ids = read('t', parquet({ schema: { id: 'int' } }));

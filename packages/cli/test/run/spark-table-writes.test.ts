@@ -1,7 +1,7 @@
 // Lisping changes the tables that Spark wrote without reviving deleted rows, and refuses a write that a table forbids.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fromRows, job, jsonLines, mapOf, outputs, parquet, read, run, type Schema } from 'lisping';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { checkpointLocation, commitLocation } from '../../../tables/src/delta/log.ts';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import {
@@ -9,11 +9,10 @@ import {
   locateSparkTable,
   readSparkRows,
 } from '../../../tables/test/support/spark-tables.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 import { sortById } from '../support/sorted-rows.ts';
 
-const sandbox = createSandbox({});
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({});
 const catalog = serveCatalog(sandbox.path);
 
 const format = parquet({ schema: { id: 'int', day: 'string' } });

@@ -5,14 +5,14 @@ import { createRequire } from 'node:module';
 import { Readable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import type * as Lisping from 'lisping';
-import { afterAll, expect, expectTypeOf, test } from 'vitest';
-import { createSandbox } from '../support/lisping.ts';
+import { expect, expectTypeOf, test } from 'vitest';
+import { useSandbox } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
 const require = createRequire(import.meta.url);
 const { csv, read, run } = require('lisping') as typeof Lisping;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'names.csv': 'id,name\n1,Ada\n2,Bo\n',
   'count.ts': `import { csv, read } from 'lisping';
 const names = read('names', csv({ header: true, schema: { id: 'int', name: 'string' } }));
@@ -27,7 +27,6 @@ count();
 await disposed[Symbol.asyncDispose]();
 count();`,
 });
-afterAll(() => sandbox.remove());
 
 const ids = read('ids', csv({ header: true, schema: { id: 'int' } }));
 

@@ -1,15 +1,14 @@
 // Loads into a Delta Lake table: on a disk, on a live cluster, in S3 and on Hadoop.
 import { randomUUID } from 'node:crypto';
 import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
-import { lacksSeaweedFs, startProxy, startSeaweedFs } from '@lisping/test-support/seaweedfs';
+import { startProxy, startSeaweedFs } from '@lisping/test-support/seaweedfs';
 import { csv, parquet, read, run, type RunOptions } from 'lisping';
-import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
 import { AFTER, BEFORE, TABLE_JOBS } from '../support/table-jobs.ts';
 
-const sandbox = createSandbox(TABLE_JOBS);
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox(TABLE_JOBS);
 
 const LONG = { tags: ['long'] };
 const SECOND_DAY = ['--overwrite-partitions', 'day=2026-03-02'];
@@ -151,9 +150,9 @@ test(
   },
 );
 
-test.skipIf(lacksSeaweedFs())(
+test(
   'a daily load into S3 needs a server that can create a file exclusively',
-  LONG,
+  { tags: ['long', 'needs-seaweedfs'] },
   async () => {
     const server = await startSeaweedFs();
     onTestFinished(() => server.stop());

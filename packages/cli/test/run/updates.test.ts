@@ -2,12 +2,11 @@
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { fromRows, outputs, parquet, read, run, type Dataset, type RunOptions } from 'lisping';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { deleteFirstRows } from '../support/delta-log.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 
-const sandbox = createSandbox({});
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({});
 
 const schema = { id: 'int?', n: 'int', day: 'int?' } as const;
 const format = parquet({ schema });

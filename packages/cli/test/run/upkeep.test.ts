@@ -15,8 +15,8 @@ import {
 import { dirname } from 'node:path';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
-import { lacksLakePeers, startLakePeers } from '@lisping/test-support/lake';
-import { lacksSeaweedFs, startSeaweedFs } from '@lisping/test-support/seaweedfs';
+import { startLakePeers } from '@lisping/test-support/lake';
+import { startSeaweedFs } from '@lisping/test-support/seaweedfs';
 import {
   fromRows,
   outputs,
@@ -29,11 +29,10 @@ import {
   type RunOptions,
   type Schema,
 } from 'lisping';
-import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { createSandbox } from '../support/lisping.ts';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { useSandbox } from '../support/lisping.ts';
 
-const sandbox = createSandbox({});
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({});
 afterEach(() => {
   vi.unstubAllEnvs();
 });
@@ -115,7 +114,7 @@ async function keepTable(lake: string, table: string): Promise<void> {
 
 test('Delta Lake on a disk', () => keepTable(sandbox.file('lake'), sandbox.file('lake/good')));
 
-test.skipIf(lacksLakePeers())('Iceberg', async () => {
+test('Iceberg', { tags: ['long', 'needs-lake-peers'] }, async () => {
   const peers = await startLakePeers(sandbox.path);
   onTestFinished(() => peers.stop());
   useVariables(peers.env);
@@ -127,7 +126,7 @@ test.skipIf(lacksLakePeers())('Iceberg', async () => {
   ).toEqual([{ id: 1, points: [{ x: 1, y: null }], note: null }]);
 });
 
-test.skipIf(lacksSeaweedFs())('Delta Lake in S3', { tags: 'long' }, async () => {
+test('Delta Lake in S3', { tags: ['long', 'needs-seaweedfs'] }, async () => {
   const server = await startSeaweedFs();
   onTestFinished(() => server.stop());
   useVariables(server.env);

@@ -1,8 +1,8 @@
 // `sim` and `check` test the properties of a job on a sample, unless they get `--sample all`.
 import { readFileSync } from 'node:fs';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { jobFile } from '../support/jobs.ts';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 
 /** A sample has at most 5,000 records, so it never shows a bug that needs all of these. */
 const RECORDS = 5001;
@@ -12,7 +12,7 @@ const FIRST_OF_MANY = `
   map(line, emit) { emit('all', line); },
   reduce(key, values, emit) { const all = [...values]; emit(key, all.length < ${RECORDS} ? 'few' : all[0]); },`;
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'large.txt': lines(RECORDS),
   'small.txt': lines(10),
   'job.ts': jobFile(FIRST_OF_MANY),
@@ -22,7 +22,6 @@ const sandbox = createSandbox({
       job({ ${FIRST_OF_MANY} }),
     ]);`,
 });
-afterAll(() => sandbox.remove());
 
 const SIM = ['--replicas=2', '--seed=s'];
 const VALUE_ORDER = { error: { code: 'LISPING_E_VALUE_ORDER' } };

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type * as Lisping from 'lisping';
-import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { hadoopCluster, skipReason, STARTING_MS } from '@lisping/test-support/hadoop';
 import {
   applicationState,
@@ -12,13 +12,12 @@ import {
   waitForApplication,
 } from '../support/failures/fixture.ts';
 import { WORD_COUNT } from '../support/jobs.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 
 // A job file needs the built package, whereas vitest would resolve an import to the sources.
 const { job, submit } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
-const sandbox = createSandbox({ 'job.ts': WORD_COUNT });
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({ 'job.ts': WORD_COUNT });
 
 const file = sandbox.file('job.ts');
 const valid = { input: 'in', output: 'out', resourceManager: 'http://127.0.0.1:1' };

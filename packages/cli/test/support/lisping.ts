@@ -1,8 +1,8 @@
-// Runs the built `lisping` executable as a child process in a temporary directory.
+// Runs the built `lisping` executable in a temporary directory.
 import { spawn, type ChildProcess } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import {
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
@@ -13,17 +13,18 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll } from 'vitest';
+import { runInWarmProcess, type ProcessResult } from './warm-process.ts';
+
+export type { ProcessResult };
 
 /** The path of the executable. */
 export const BIN: string = fileURLToPath(new URL('../../bin/lisping.js', import.meta.url));
 
-/** A finished process's exit status and output. */
-export interface ProcessResult {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+/** The variables of the developer's shell that would change what a command prints. */
+const UNSET = { NO_COLOR: undefined, FORCE_COLOR: undefined, LISPING_DEBUG: undefined };
+
+type Files = Readonly<Record<string, string | Uint8Array>>;
 
 /** A temporary directory in which to run `lisping`. */
 export interface Sandbox {
@@ -34,13 +35,14 @@ export interface Sandbox {
   readDirectory(name: string): Record<string, string>;
   /** Returns the absolute path of a file in the directory. */
   file(name: string): string;
+  /** Runs a command in a process that earlier commands of the test file have used. */
   lisping(...args: readonly string[]): Promise<ProcessResult>;
   /** Like `lisping`, with additional environment variables. */
   lispingWithEnv(
     environment: Readonly<Record<string, string>>,
     ...args: readonly string[]
   ): Promise<ProcessResult>;
-  /** Starts the process without waiting for it. */
+  /** Starts a new process. Use it if the process is the subject: for signals, start-up or exit handlers. */
   start(...args: readonly string[]): {
     readonly process: ChildProcess;
     readonly result: Promise<ProcessResult>;
@@ -52,19 +54,41 @@ export interface Sandbox {
   remove(): void;
 }
 
-/** Creates a sandbox with these files. Call `remove()` when done. */
-export function createSandbox(files: Readonly<Record<string, string | Uint8Array>>): Sandbox {
-  const path = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-test-')));
+/** Creates a sandbox with these files, in a test or a hook. Call `remove()` when done. */
+export function createSandbox(files: Files): Sandbox {
+  const sandbox = sandboxAt(temporaryPath());
+  populate(sandbox, files);
+  return sandbox;
+}
+
+/**
+ * Returns a sandbox for all tests of a file or a suite. Its directory exists only while those tests run, so loading the
+ * file has no effect. The hooks that follow the call can use the directory.
+ */
+export function useSandbox(files: Files): Sandbox {
+  const sandbox = sandboxAt(temporaryPath());
+  beforeAll(() => populate(sandbox, files));
+  afterAll(() => sandbox.remove());
+  return sandbox;
+}
+
+function temporaryPath(): string {
+  return join(realpathSync(tmpdir()), `lisping-test-${randomBytes(4).toString('hex')}`);
+}
+
+function populate(sandbox: Sandbox, files: Files): void {
+  mkdirSync(sandbox.path, { mode: 0o700 });
   for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(path, name)), { recursive: true });
-    writeFileSync(join(path, name), content);
+    mkdirSync(dirname(sandbox.file(name)), { recursive: true });
+    writeFileSync(sandbox.file(name), content);
   }
-  const startWithEnv = (
-    environment: Readonly<Record<string, string>>,
-    args: readonly string[],
-  ): ReturnType<Sandbox['start']> => {
-    const none = { NO_COLOR: undefined, FORCE_COLOR: undefined, LISPING_DEBUG: undefined };
-    const env = { ...process.env, ...none, ...environment };
+}
+
+function sandboxAt(path: string): Sandbox {
+  const lispingWithEnv: Sandbox['lispingWithEnv'] = (environment, ...args) =>
+    runInWarmProcess(path, { ...process.env, ...UNSET, ...environment }, args);
+  const startWithEnv: Sandbox['startWithEnv'] = (environment, ...args) => {
+    const env = { ...process.env, ...UNSET, ...environment };
     const child = spawn(process.execPath, [BIN, ...args], { cwd: path, env });
     return { process: child, result: collectResult(child) };
   };
@@ -79,10 +103,10 @@ export function createSandbox(files: Readonly<Record<string, string | Uint8Array
           .map((file) => [file, readFileSync(join(path, name, file), 'latin1')]),
       ),
     file: (name) => join(path, name),
-    lisping: async (...args) => await startWithEnv({}, args).result,
-    lispingWithEnv: async (environment, ...args) => await startWithEnv(environment, args).result,
-    start: (...args) => startWithEnv({}, args),
-    startWithEnv: (environment, ...args) => startWithEnv(environment, args),
+    lisping: (...args) => lispingWithEnv({}, ...args),
+    lispingWithEnv,
+    start: (...args) => startWithEnv({}, ...args),
+    startWithEnv,
     remove: () => rmSync(path, { recursive: true, force: true }),
   };
 }

@@ -20,7 +20,7 @@ import { logIn, type Login, type Realm, type User } from './kerberos.ts';
 import { missingPrerequisite } from './library.ts';
 import { startMetastore, type MetastoreOptions } from './metastore.ts';
 import { testRunDirectory } from './paths.ts';
-import { IS_CI, RUNS_LONG } from './runs-long.ts';
+import { IS_QUICK_RUN } from '../tiers.ts';
 import type { HadoopCluster, HiveMetastore } from './state.ts';
 
 export { adminOf, failOver, killNodeManager, killWorker } from './admin.ts';
@@ -53,8 +53,9 @@ export const STARTING_MS = 300_000;
  */
 export function skipReason({ secure = false, metastore = false } = {}): string | null {
   const missing = missingPrerequisite({ secure, metastore });
-  if (missing !== null && IS_CI) throw new Error(`The tests require a real Hadoop: ${missing}`);
-  const isRequested = RUNS_LONG || runningCluster(secure) !== null;
+  if (missing !== null && !IS_QUICK_RUN)
+    throw new Error(`The tests require a real Hadoop: ${missing}`);
+  const isRequested = !IS_QUICK_RUN;
   if (!isRequested) return 'only the long tests start a cluster';
   if (missing !== null) leaveNote('skipped', missing);
   return missing;

@@ -1,0 +1,78 @@
+// The property `types` of `lisping check`, with the real compiler.
+import { expect, test } from 'vitest';
+import { useSandbox, parseJson } from '../support/lisping.ts';
+
+const program = (imports: string, test: string): string => `import { csv, read } from 'lisping';
+${imports}
+export default read('orders', csv({ header: true, schema: { status: 'string' } }))
+  .filter((order) => ${test});`;
+
+const sandbox = useSandbox({
+  'orders.csv': 'status\npaid\n',
+  'misspelled.ts': program('', "order.staus !== 'void'"),
+  'optional.ts': `${program('', 'true').slice(0, -1)}
+  .map((order) => ({ state: order.status.at(0) })).groupBy('state').aggregate((a) => ({ n: a.count() }));`,
+  'broken.ts': 'export default (;',
+  'aliased/node_modules/typescript/package.json': '{"version":"6.0.99","bin":{"tsc6":"tsc6.js"}}',
+  'aliased/node_modules/typescript/tsc6.js': '',
+  'aliased/job.ts': program('', 'true'),
+  'project/tsconfig.json': JSON.stringify({
+    compilerOptions: {
+      strict: true,
+      module: 'preserve',
+      types: ['node'],
+      paths: { '@/*': ['./src/*'] },
+    },
+    include: ['src'],
+  }),
+  'project/node_modules/untyped/index.js': 'exports.some = (list, f) => list.some(f);',
+  'project/src/globals.d.ts': 'type Status = string;',
+  'project/src/unrelated.ts': "export const n: number = 'not imported';",
+  'project/src/paid.ts': "export const PAID: Status = 'paid';",
+  'project/src/job.ts': program(
+    "import { some } from 'untyped';\nimport { PAID } from '@/paid';\nimport 'node:fs';",
+    'some([PAID], (status) => status === order.status) && Buffer.from(PAID).length > 0',
+  ),
+});
+
+const check = (...args: string[]) =>
+  sandbox.lisping('check', ...args, '--input=orders.csv', '--time-limit=5m', '--json');
+
+test('a misspelled column fails, unless the compiler is skipped', async () => {
+  const result = await check('misspelled.ts');
+  expect(result.code).toBe(1);
+  expect(parseJson(result)).toMatchObject({
+    verdict: 'failed',
+    properties: [{ name: 'types', status: 'failed' }],
+    error: {
+      code: 'LISPING_E_TYPES',
+      message: expect.stringContaining('staus') as unknown,
+      where: { file: 'misspelled.ts', line: 4 },
+    },
+  });
+  expect(await check('misspelled.ts', '--no-types')).toMatchObject({ code: 0 });
+});
+
+test('the error about a key that may be undefined says so', async () => {
+  expect(parseJson(await check('optional.ts'))).toMatchObject({
+    error: { message: expect.stringContaining('state may be undefined') as unknown },
+  });
+});
+
+test("the project's aliases and globals apply, and missing declarations and other files do not matter", async () => {
+  const { properties } = parseJson(await check('project/src/job.ts', '--strict'));
+  expect(properties).toContainEqual(expect.objectContaining({ name: 'types', status: 'passed' }));
+});
+
+test("runs the project's compiler if it is an alias of @typescript/typescript6", async () => {
+  const { properties } = parseJson(await check('aliased/job.ts'));
+  expect(properties).toContainEqual(
+    expect.objectContaining({ message: 'TypeScript 6.0.99 finds no error' }),
+  );
+});
+
+test('a syntax error is reported as by any other command', async () => {
+  expect(parseJson(await check('broken.ts'))).toMatchObject({
+    error: { code: 'LISPING_E_JOB_COMPILE' },
+  });
+});

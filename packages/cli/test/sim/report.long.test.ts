@@ -1,0 +1,445 @@
+// Writes reports with the built command and opens them in a real Chromium.
+import { readFileSync, statSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { launchChromium, newStrictPage } from '@lisping/test-support/chromium';
+import { findChromium } from '@lisping/test-support/chromium'; // TRANSITION: use the tag
+import { jobFile, WORD_COUNT } from '../support/jobs.ts';
+import { createSandbox, type Sandbox } from '../support/lisping.ts';
+
+const executablePath = findChromium();
+if (executablePath === undefined) {
+  process.stderr.write('\n!!!! SKIPPED: the browser tests need Chromium on the PATH\n\n');
+}
+
+const HOSTILE = `</script><script>window.hacked = 1</script><img src=x onerror="window.hacked = 2">`;
+
+/** The output of its second pass depends on the order of values. Every schedule passes. */
+const FIRST = jobFile('').replace(
+  /export default[^]*/,
+  `export default pipeline([
+    job({
+      name: 'count',
+      map(line, emit, context) { context.counter('lines'); emit(line.repeat(9), 1); },
+      reduce(key, values, emit) { emit(key, sum(values)); },
+    }),
+    job({
+      name: 'first',
+      map([line], emit) { emit('first', line); },
+      reduce(key, [first], emit) { emit(key, first); },
+    }),
+  ]);`,
+);
+
+const THROWS = jobFile(`
+  map(line, emit) { if (line.length > 5) throw new Error(${JSON.stringify(HOSTILE).replaceAll('</', '<\\/')} + line); },
+  reduce(key, values, emit) { emit(key, 1); },`);
+
+/** A join, a loop of three rounds, and a last pass that fails with `--param fail=yes`. */
+const DATASET = `
+import { lines, read, type JobContext } from 'lisping';
+export default ({ parameter }: JobContext) => {
+  const fails = parameter('fail', 'no') === 'yes';
+  return read('left', lines())
+    .semiJoin(read('right', lines()), (line) => line, (line) => line)
+    .iterate((rows) => rows.distinct(), { times: 3 })
+    .map((line) => (fails ? JSON.parse(line) : line))
+    .aggregate((a) => ({ lines: a.count() }));
+};`;
+
+test.runIf(process.env['CI'] === 'true')('CI has a Chromium', () => {
+  expect(executablePath).toBeDefined();
+});
+
+describe.skipIf(executablePath === undefined)('the HTML report', () => {
+  let sandbox: Sandbox;
+  let browser: Browser;
+  /** What the terminal showed for failed.html. */
+  let printed: string;
+
+  const sim = (flags: string, ...more: string[]): ReturnType<Sandbox['lisping']> =>
+    sandbox.lisping('sim', ...flags.split(' '), ...more);
+
+  beforeAll(async () => {
+    sandbox = createSandbox({
+      'first.ts': FIRST,
+      'throws.ts': THROWS,
+      'count.ts': WORD_COUNT,
+      'dataset.ts': DATASET,
+      'tables/left.txt': 'a\na\nb\nc\n',
+      'tables/right.txt': 'a\nb\nd\n',
+      'in/a.txt': 'a b c\n'.repeat(200),
+      'in/b.txt': `a b c\na b c\n${HOSTILE}\u200B\n`,
+    });
+    const input = '--input in --split-bytes 100 --reduces 3 --quiet';
+    const [failed] = await Promise.all([
+      sim(`first.ts ${input} --replicas 5 --seed 1 --report failed.html`),
+      sandbox.lisping(
+        ...`run count.ts ${input} --output out --workers 2 --report real.html`.split(' '),
+      ),
+      sim('--replicas 12 --fail-rate 0.4 --seed see --report passed.html --trace passed.ndjson'),
+      sim(`throws.ts ${input} --replicas 5 --report hostile.html --seed`, HOSTILE),
+      sim('count.ts --input in --replicas 2 --param typo=1 --report warned.html'),
+    ]);
+    printed = failed.stdout;
+    browser = await launchChromium();
+  }, 180_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    sandbox?.remove();
+  });
+
+  /** Opens a report. The test fails if the page logs, throws or requests anything. */
+  const open = async (name: string, hash = ''): Promise<Page> => {
+    const url = pathToFileURL(sandbox.file(name)).href;
+    // The test's own pixel reads cause this performance hint.
+    const page = await newStrictPage(browser, url, 'willReadFrequently');
+    await page.goto(`${url}${hash}`);
+    await painted(page);
+    return page;
+  };
+
+  const traceLines = (): string[] =>
+    readFileSync(sandbox.file('passed.ndjson'), 'utf8').trimEnd().split('\n');
+
+  test('shows a real run without the controls of a simulation', async () => {
+    const page = await open('real.html');
+    expect(await page.textContent('header')).toMatch(/SUCCEEDED.*2 workers/s);
+    expect(await page.locator('[role=tab]').allTextContents()).toEqual(['Timeline', 'Counters']);
+    expect(await page.innerText('body')).not.toMatch(/seed|lease|check|fault|message/i);
+    await page.getByRole('option', { name: 'map-0.0 started' }).click();
+    await expect.poll(() => page.innerText('.details')).toMatch(/committed.*in\/\w.txt from byte/s);
+  });
+
+  test('shows the verdict, the command and the diagram', async () => {
+    const page = await open('passed.html');
+    expect(await page.textContent('header')).toMatch(/PASSED.*word-count.*seed see.*12 replicas/s);
+    expect(await page.textContent('.command')).toBe(
+      'lisping sim --replicas 12 --fail-rate 0.4 --seed see',
+    );
+    expect(await colorCount(page)).toBeGreaterThan(8);
+    await press(page, '2', '3', '1', 't', 't', '?', 'Escape', '+', '-', '0', 'f', 'F', 'n', 'b');
+  });
+
+  test('steps through the events with the arrow keys', async () => {
+    const { at, node } = JSON.parse(traceLines()[4000] ?? '');
+    const page = await open('passed.html', '#e=3999&i=1');
+    await press(page, 'ArrowRight');
+    expect(await page.textContent('.moment')).toContain(`${(at / 1e6).toFixed(6)} s`);
+    expect(await page.textContent('.description')).toMatch(new RegExp(`^${node} `));
+    expect(await page.evaluate('location.hash')).toContain('e=4000');
+  });
+
+  test('hides internal events until asked, and says how many', async () => {
+    const page = await open('passed.html');
+    const listed = async (): Promise<number> =>
+      Number(await page.locator('.rows [role=option]').first().getAttribute('aria-setsize'));
+    const shown = await listed();
+    const hidden = (traceLines().length - shown).toLocaleString('en-US');
+    expect(await page.innerText('.rows')).not.toContain('journal');
+    await press(page, 'ArrowRight');
+    expect(await page.locator('.rows [aria-selected=true]').count()).toBe(1);
+    await page.getByLabel(`show ${hidden} internal entries`).check();
+    await painted(page);
+    expect(await listed()).toBe(traceLines().length);
+    expect(await page.innerText('.rows')).toContain('journal');
+  });
+
+  test.each([
+    [
+      'sim',
+      [
+        /^1: semiJoin.*\n4 → 3 records\n[\d.]+s$/,
+        /^2: distinct\n7 → 6 records\n[\d.]+s in 3 rounds$/,
+        /^3: aggregate\n2 → 1 record\n/,
+      ],
+    ],
+    [
+      'run --output counted',
+      [
+        /^1: semiJoin.*\n[\d.]+s for \d operators\n[^]*read left\n/,
+        /^2: distinct\n.* in 3 rounds\n[^]*distinct\n7 → 6 rows$/,
+        /^3: aggregate\n[^]*\n2 → 1 row/,
+      ],
+    ],
+  ])('%s starts with the graph of passes', async (command, texts) => {
+    await sandbox.lisping(...`${command} dataset.ts --input tables --report graph.html`.split(' '));
+    const page = await open('graph.html');
+    expect(await page.locator('.passes .data').allInnerTexts()).toEqual([
+      'left',
+      'right',
+      'output',
+    ]);
+    const passes = page.locator('.passes button');
+    expect(await passes.allInnerTexts()).toEqual(texts.map((text) => expect.stringMatching(text)));
+    await passes.nth(1).click();
+    await painted(page);
+    expect(await page.innerText('.passes [aria-pressed=true] b')).toBe('2: distinct');
+    expect(await page.getAttribute('.scroller canvas', 'aria-label')).toMatch(
+      /^Pass 2 of 3: distinct \(round 3\)/,
+    );
+    await page.setViewportSize({ width: 360, height: 800 });
+    await painted(page);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+  });
+
+  test('explains a failure before the graph, which marks the pass', async () => {
+    const flags = '--input tables --output none --param fail=yes --report stopped.html';
+    await sandbox.lisping('run', 'dataset.ts', ...flags.split(' '));
+    const page = await open('stopped.html');
+    expect(await page.innerText('.evidence dd')).toBe('3 of 3: aggregate');
+    expect(await page.isVisible('.passes')).toBe(false);
+    await press(page, '2');
+    expect(await page.innerText('.passes .failed b')).toBe('3: aggregate');
+  });
+
+  test('follows the state of one node', async () => {
+    const page = await open('passed.html', '#e=0&n=replica-3');
+    expect(await page.textContent('.node')).toContain('not started');
+    const seen = new Set<string | null>();
+    const missing = (): string[] =>
+      ['registering', 'registered', 'mapping', 'lease expires', 'map output'].filter(
+        (text) => ![...seen].join('\n').includes(text),
+      );
+    for (let i = 0; i < 60 && missing().length > 0; i++) {
+      await press(page, 'j');
+      seen.add(await page.textContent('.node dl'));
+      expect(await page.textContent('.node h3')).toContain('replica-3');
+    }
+    expect(missing()).toEqual([]);
+    await press(page, 'k');
+    expect(seen).toContain(await page.textContent('.node dl'));
+  });
+
+  test('searches the trace and steps through the matches', async () => {
+    const page = await open('passed.html');
+    const matches = traceLines().flatMap((line, i) => (/map-7(?!\d)/.test(line) ? [i] : []));
+    const search = async (query: string): Promise<void> => {
+      await press(page, '/');
+      await page.keyboard.insertText(query);
+      await painted(page);
+    };
+    await search('map-7');
+    expect(await page.textContent('.search output')).toBe(`${matches.length} found`);
+    await press(page, 'Enter', 'n');
+    expect(await page.evaluate('location.hash')).toContain(`e=${matches[1]}&`);
+    expect(await page.locator('.rows [role=option]').count()).toBeGreaterThan(3);
+    await search('no-such-thing');
+    expect(await page.textContent('.rows')).toBe('No matches');
+  });
+
+  test("follows the system's theme until the user picks one", async () => {
+    const page = await open('passed.html');
+    const backgrounds = async (): Promise<unknown[]> => {
+      await painted(page);
+      const body = await page.evaluate('getComputedStyle(document.body).backgroundColor');
+      return [body, await cornerPixel(page)];
+    };
+    const dark = ['rgb(20, 24, 29)', '20,24,29'];
+    await page.emulateMedia({ colorScheme: 'dark' });
+    expect(await backgrounds()).toEqual(dark);
+    await page.emulateMedia({ colorScheme: 'light' });
+    expect(await backgrounds()).toEqual(['rgb(255, 255, 255)', '255,255,255']);
+    await press(page, 't', 't');
+    expect(await backgrounds()).toEqual(dark);
+  });
+
+  test('selects on click, and gives every control an accessible name', async () => {
+    const page = await open('passed.html');
+    const before = await page.evaluate('location.hash');
+    await page.mouse.click(640, 520);
+    await painted(page);
+    expect(await page.evaluate('location.hash')).not.toBe(before);
+    const unnamed = `[...document.querySelectorAll('button, input, select, canvas:not([aria-hidden]), [role]')]
+      .filter((e) => !(e.ariaLabel || e.textContent.trim() || e.title || e.closest('label')?.textContent.trim()))
+      .filter((e) => e.role !== 'option').length`;
+    expect(await page.evaluate(unnamed)).toBe(0);
+    expect(await page.getAttribute('.scroller canvas', 'aria-label')).toMatch(
+      /trace entries on \d+ nodes/,
+    );
+  });
+
+  test('fits a narrow window and prints in the light theme', async () => {
+    const page = await open('passed.html');
+    for (const width of [360, 700, 1280]) {
+      await page.setViewportSize({ width, height: 800 });
+      await painted(page);
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(
+        width,
+      );
+      expect(await colorCount(page)).toBeGreaterThan(8);
+    }
+    await page.emulateMedia({ colorScheme: 'dark', media: 'print' });
+    await painted(page);
+    expect(await page.textContent('.print-only')).toMatch(/Checks\d+ passed/);
+    expect(await cornerPixel(page)).toBe('255,255,255');
+  });
+
+  test('explains a failure on its first screen, as the terminal does', async () => {
+    const page = await open('failed.html');
+    await page.setViewportSize({ width: 1280, height: 720 });
+    const texts = (selector: string): Promise<string[]> => page.locator(selector).allInnerTexts();
+    expect(await page.textContent('header')).toContain('FAILED');
+    expect(await texts('.reason > *')).toEqual([
+      'Output depends on the order of values',
+      'LISPING_E_VALUE_ORDER',
+    ]);
+    expect(await texts('.evidence dd')).toEqual(['first.ts', '2 of 2: first']);
+    const position = expect.stringMatching(/^pass-1\/part-0000\d:\d$/);
+    expect(await texts('.input th')).toEqual([position, position]);
+    expect(await texts('.outputs th')).toEqual(['values in input order', 'values reversed']);
+    expect(await texts('.differs td')).toEqual(
+      expect.arrayContaining([expect.stringMatching(/^first\\t<\/script>.*\\u\{200b\}.*…$/)]),
+    );
+    expect(await texts('.differs mark')).toEqual(
+      expect.arrayContaining([expect.stringMatching(/^a b c/)]),
+    );
+    expect(await page.textContent('.fix')).toContain('Set sortValues: true');
+    const [check = '', , rerun = ''] = await texts('.commands .command');
+    expect(printed).toContain(`Check  ${check}\n`);
+    expect(printed).toContain(`Rerun  ${rerun}\n`);
+    const bottom = `document.querySelector('.problem').getBoundingClientRect().bottom`;
+    expect(await page.evaluate(bottom)).toBeLessThan(720);
+
+    await page.click('[role=tab][data-tab=summary]');
+    const counts = /Checks {2}(1 failed.*)/.exec(printed)?.[1]?.replaceAll(' |', ',');
+    expect(await page.textContent('.summary h2 small')).toBe(counts);
+    expect(await page.innerText('.banner')).toContain('depends on the order of values');
+  });
+
+  test('shows the counters and partition sizes of each pass', async () => {
+    const page = await open('failed.html', '#v=counters');
+    const [first, second] = await page.locator('.counters article').allInnerTexts();
+    expect(first).toMatch(/^Pass 1 of 2: count\n[^]*\nlines\t203\n[^]*\b202 records/);
+    // The second pass has one key, so one of its three reduces gets everything.
+    expect(second).toContain('the largest is 3.0× the mean');
+    const widths = `[...document.querySelectorAll('.bar')].slice(3).map((bar) => bar.style.width).sort()`;
+    expect(await page.evaluate(widths)).toEqual(['0%', '0%', '100%']);
+  });
+
+  test('opens on the warnings of a run that passed', async () => {
+    const page = await open('warned.html');
+    expect(await page.textContent('header')).toContain('PASSED1 warning');
+    expect(await page.textContent('.warning .reason h2')).toBe('The job never read --param typo');
+  });
+
+  test('hides the message lines of more than ten replicas until asked', async () => {
+    const toggle = 'input[name=messages]';
+    expect(await (await open('failed.html', '#v=timeline')).isChecked(toggle)).toBe(true);
+    const page = await open('passed.html');
+    expect(await page.isChecked(toggle)).toBe(false);
+    const before = await colorCount(page);
+    await page.check(toggle);
+    await painted(page);
+    expect(await colorCount(page)).toBeGreaterThan(before);
+  });
+
+  test('locates an exception, and shows the minimized schedule next to the original', async () => {
+    const page = await open('hostile.html');
+    expect(await page.textContent('.evidence dd')).toMatch(/^throws\.ts:5:\d+$/);
+    expect(await page.textContent('.input th')).toBe('in/b.txt:3');
+    await press(page, '2');
+    expect(await page.textContent('.description')).toBe('client job-completed failed');
+    await press(page, '6');
+    expect(await page.locator('.half > h2').allTextContents()).toEqual([
+      expect.stringContaining('Minimal'),
+      expect.stringContaining('Original'),
+    ]);
+    expect(await page.locator('.half canvas').count()).toBe(2);
+    expect(await page.textContent('.half .command')).toMatch(/^lisping replay /);
+  });
+
+  test('describes the selected schedule in the header', async () => {
+    const original = await (
+      await open('hostile.html', '#v=timeline&r=0')
+    ).textContent('header .facts');
+    const minimal = await (
+      await open('hostile.html', '#v=timeline&r=1')
+    ).textContent('header .facts');
+    expect(original).toMatch(/ · 5 replicas · [\d.]+ s simulated/);
+    expect(minimal).toMatch(/ · [1-4] replicas? · [\d.]+ s simulated$/);
+  });
+
+  test('escapes text that comes from the user', async () => {
+    const page = await open('hostile.html');
+    await press(page, '2', '3', '4', '5', '6', '1');
+    expect(await page.textContent('header')).toContain(HOSTILE);
+    expect(await page.textContent('.reason')).toContain(HOSTILE);
+    expect(await page.evaluate('window.hacked')).toBeUndefined();
+    expect(await page.locator('script').count()).toBe(2);
+    expect(await page.locator('img').count()).toBe(0);
+  });
+
+  test('ignores an invalid URL fragment', async () => {
+    const page = await open('passed.html', '#e=99999999&n=none&z=9-3&v=x&q=%E0%A4%A&r=-1&s=..&&=');
+    expect(await page.textContent('.moment')).toMatch(/trace entry [\d,]+ of [\d,]+/);
+  });
+
+  test('stays small and draws a bounded number of shapes with 100,000 events', async () => {
+    const { stdout } = await sim(
+      '--replicas 800 --fail-rate 0.2 --seed 1 --json --report big.html',
+    );
+    const { events } = JSON.parse(stdout);
+    expect(events).toBeGreaterThan(100_000);
+    expect(statSync(sandbox.file('big.html')).size).toBeLessThan(events * 100);
+    const small = await drawCalls(await open('passed.html'));
+    const page = await open('big.html');
+    expect(await colorCount(page)).toBeGreaterThan(8);
+    for (const [key, calls] of await drawCalls(page)) {
+      expect(calls, `draw calls after ${key}`).toBeLessThan(4 * (small.get(key) ?? 0));
+    }
+  });
+});
+
+/** Waits two frames, by which time the page has painted any change. */
+async function painted(page: Page): Promise<void> {
+  await page.evaluate(
+    'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))))',
+  );
+}
+
+async function press(page: Page, ...keys: string[]): Promise<void> {
+  for (const key of keys) {
+    await page.keyboard.press(key);
+    await painted(page);
+  }
+}
+
+/** Counts the distinct colors of the diagram. A blank canvas has one. */
+async function colorCount(page: Page): Promise<number> {
+  return await page.evaluate<number>(`(() => {
+    const canvas = document.querySelector('.scroller canvas');
+    const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+    return new Set(new Uint32Array(data.buffer)).size;
+  })()`);
+}
+
+async function cornerPixel(page: Page): Promise<string> {
+  const pixel = `document.querySelector('.scroller canvas').getContext('2d').getImageData(3, 3, 1, 1).data`;
+  return await page.evaluate<string>(`[...${pixel}].slice(0, 3).join(',')`);
+}
+
+/** Returns, for each navigation key, the most canvas calls that one key press caused. */
+async function drawCalls(page: Page): Promise<Map<string, number>> {
+  await page.evaluate(`(() => {
+    const { prototype } = CanvasRenderingContext2D;
+    for (const name of ['fillRect', 'strokeRect', 'lineTo', 'arc', 'fillText', 'fill', 'stroke']) {
+      const draw = prototype[name];
+      prototype[name] = function (...args) {
+        window.calls++;
+        return draw.apply(this, args);
+      };
+    }
+  })()`);
+  const most = new Map<string, number>();
+  for (const key of ['ArrowRight', 'j', '+', '-', '0', 'End', 'Home']) {
+    for (let i = 0; i < 2; i++) {
+      await page.evaluate('window.calls = 0');
+      await press(page, key);
+      most.set(key, Math.max(most.get(key) ?? 0, await page.evaluate<number>('window.calls')));
+    }
+  }
+  return most;
+}

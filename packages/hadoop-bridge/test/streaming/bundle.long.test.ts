@@ -1,0 +1,81 @@
+// A bundle is identified by its hash, so it must depend only on the sources.
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { bundleForHadoop } from '../../src/streaming/bundle.ts';
+
+const scratch = mkdtempSync(join(tmpdir(), 'lisping-bundle-'));
+afterAll(() => rmSync(scratch, { recursive: true }));
+const jobApi = new URL('../../../cli/dist/job.js', import.meta.url).href;
+
+const HELPER = `export const words = (line: string): string[] => line.split(' ');\n`;
+const JOB = `import { job, sum } from 'lisping';
+import { words } from './lib/words.ts';
+export default job({
+  map(line, emit) { for (const word of words(line)) emit(word, 1); },
+  combine: sum,
+  reduce(word, counts, emit) { emit(word, sum(counts)); },
+});
+`;
+
+function writeJob(name: string, job = JOB): string {
+  const directory = join(scratch, name);
+  mkdirSync(join(directory, 'lib'), { recursive: true });
+  writeFileSync(join(directory, 'lib/words.ts'), HELPER);
+  writeFileSync(join(directory, 'job.ts'), job);
+  return join(directory, 'job.ts');
+}
+
+test('is identical when rebuilt, also from another directory', async () => {
+  const here = writeJob('here');
+  const first = await bundleForHadoop({ file: here, jobApi });
+  const again = await bundleForHadoop({ file: here, jobApi });
+  const elsewhere = await bundleForHadoop({ file: writeJob('else/where/deep'), jobApi });
+  // `toEqual` takes seconds for a megabyte.
+  for (const { code, hash } of [again, elsewhere]) {
+    expect([Buffer.compare(code, first.code), hash]).toEqual([0, first.hash]);
+  }
+});
+
+test.each([
+  ['orc', true],
+  ['parquet', false],
+])('has the ORC reader and pbf for a job with %s(): %s', async (format, isIncluded) => {
+  const job = `import { job, ${format} } from 'lisping';
+export default job({ input: ${format}(), map() {} });`;
+  const { code } = await bundleForHadoop({ file: writeJob(format, job), jobApi });
+  const markers = ['its stripes overlap', 'readPackedSFixed64'];
+  expect(markers.map((text) => Buffer.from(code).includes(text))).toEqual([isIncluded, isIncluded]);
+});
+
+test('contains no local paths', async () => {
+  const { code } = await bundleForHadoop({ file: writeJob('named'), jobApi });
+  const text = Buffer.from(code).toString();
+  const map = Buffer.from(text.slice(text.lastIndexOf('base64,') + 7), 'base64').toString();
+  for (const part of [text, map]) {
+    expect(part).not.toContain(scratch);
+    expect(part).not.toContain(process.cwd());
+  }
+  const { sources } = JSON.parse(map) as { readonly sources: readonly string[] };
+  expect(sources).toContain('job.ts');
+  expect(sources).toContain('lib/words.ts');
+  expect(sources.filter((source) => source.includes('..'))).toEqual([]);
+});
+
+test('has a different hash for different sources', async () => {
+  const first = await bundleForHadoop({ file: writeJob('one'), jobApi });
+  const other = await bundleForHadoop({ file: writeJob('two', JOB.replace('1', '2')), jobApi });
+  expect(other.hash).not.toBe(first.hash);
+});
+
+test('reports the line of a compile error', async () => {
+  const file = writeJob(
+    'broken',
+    `import { job } from 'lisping';\n\nexport default job({ map( });\n`,
+  );
+  await expect(bundleForHadoop({ file, jobApi })).rejects.toMatchObject({
+    code: 'LISPING_E_JOB_COMPILE',
+    where: { file, line: 3 },
+  });
+});

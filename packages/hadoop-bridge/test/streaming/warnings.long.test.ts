@@ -1,0 +1,72 @@
+// A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
+import { job, warningKindOf, warningsIn } from '@lisping/core';
+import { jobEnvironment, NODE_MAJOR } from '@lisping/host';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { jobCounters } from '../../src/submit/output/counters.ts';
+import { prepareJob, type PreparedJob } from '../support/children.ts';
+
+const SOURCE = `import { job } from 'lisping';
+const { CITY, NEEDLE } = process.env;
+export default job({
+  map: (_line, emit) => emit([CITY, NEEDLE, new Date(0).getHours(), (0.5).toLocaleString()].join('|')),
+});`;
+
+let prepared: PreparedJob;
+beforeAll(async () => {
+  const environment = jobEnvironment({ CITY: 'Tokyo', TZ: 'Asia/Tokyo' }, { NEEDLE: 'oak' });
+  prepared = await prepareJob(SOURCE, job({ map() {} }), { environment });
+});
+afterAll(() => prepared.remove());
+
+test('passes variables, and reports the first description and the total count', () => {
+  const [first = [], second = []] = ['0', '1'].map((task) => {
+    const { out, log } = prepared.map('0\ta\n', {
+      mapreduce_task_partition: task,
+      LC_ALL: 'sv_SE',
+    });
+    expect(out).toBe('Tokyo||9|0.5\n');
+    expect(log.at(-1)).toMatch(/^lisping:warning LISPING_W_ENVIRONMENT: The job reads NEEDLE/);
+    return log.flatMap((line) => {
+      // Hadoop's limits on the lengths of a group and a name.
+      const [, group, name = '', n] = /:counter:([^,]{1,127}),([^,]{1,63}),(\d+)$/.exec(line) ?? [];
+      return group === undefined ? [] : [{ group, name, total: Number(n) }];
+    });
+  });
+  const totals = jobCounters([...second, ...first]);
+  expect(warningsIn(totals)).toMatchObject([{ hint: 'Pass --env NEEDLE="$NEEDLE".' }]);
+  expect(Object.entries(totals).flatMap(([name, n]) => (warningKindOf(name) ? n : []))).toEqual([
+    2,
+  ]);
+  expect(warningsIn(jobCounters(second))).toMatchObject([
+    { message: 'The job read an environment variable that was not passed', count: 1 },
+  ]);
+});
+
+test('a task on another major version of Node and another architecture than its client warns', () => {
+  const preload =
+    "Object.defineProperty(process.versions, 'node', { value: '99.1.0' }); Object.defineProperty(process, 'arch', { value: 'mips' })";
+  const { log } = prepared.map('0\ta\n', {
+    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}`,
+  });
+  expect(log.join('\n')).toContain(
+    `LISPING_W_NODE_VERSION: Tasks ran on Node 99, but this command runs on Node ${NODE_MAJOR}.`,
+  );
+  expect(log.join('\n')).toContain(
+    `LISPING_W_ARCHITECTURE: Tasks ran on mips, but this command runs on ${process.arch}.`,
+  );
+});
+
+test('reports a file and a module that the bundle lacks, although the job catches the errors', async () => {
+  const source = `import { existsSync } from 'node:fs';
+import { job } from 'lisping';
+const found = existsSync(new URL('../blocked.txt', import.meta.url));
+for (const name of ['optional', './de']) try { require(name); } catch {}
+export default job({ map: (_line, emit) => emit(String(found)) });`;
+  const own = await prepareJob(source, job({ map() {} }));
+  onTestFinished(() => own.remove());
+  const { log } = own.map('0\ta\n');
+  expect(log.filter((line) => line.startsWith('lisping:warning'))).toEqual([
+    expect.stringMatching(/UNBUNDLED: .*:3 looks for blocked\.txt/),
+    expect.stringMatching(/UNBUNDLED: .*:4 requires "\.\/de"/),
+  ]);
+});

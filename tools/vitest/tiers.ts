@@ -1,0 +1,27 @@
+// Selects the test files of the tiers in LISPING_TIERS. Vitest does not load the files of other tiers.
+import type { Reporter } from 'vitest/node';
+import { IS_QUICK_RUN, TIERS, type Tier } from '../../packages/test-support/src/tiers.ts';
+
+/** Returns the globs that select the files of `tiers` in `folders`. */
+export function tierGlobs(
+  tiers: readonly Tier[],
+  folders: readonly string[],
+): { include: string[]; exclude: string[] } {
+  const suffixOf = (tier: Tier): string => (tier === 'quick' ? '.test.ts' : `.${tier}.test.ts`);
+  // The suffix of the quick tier also matches the files of the others.
+  const excluded = TIERS.filter((tier) => tier !== 'quick' && !tiers.includes(tier));
+  return {
+    include: folders.flatMap((folder) => tiers.map((tier) => `${folder}/**/*${suffixOf(tier)}`)),
+    exclude: excluded.map((tier) => `**/*${suffixOf(tier)}`),
+  };
+}
+
+/** Tells a reader of `npm test` that further tiers exist. */
+export const tierReporter: Reporter = {
+  onTestRunEnd() {
+    if (!IS_QUICK_RUN) return;
+    process.stderr.write(
+      'This was the tier `quick`. For another, set LISPING_TIERS to `long`, `hadoop` or `full`.\n',
+    );
+  },
+};
