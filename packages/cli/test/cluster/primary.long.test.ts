@@ -153,10 +153,10 @@ test('ignores a torn tail, refuses a corrupt journal, and steps down if supersed
   });
 });
 
-test('refuses an upload that would fill its disk, and keeps running', async ({ skip }) => {
+test('refuses an upload that would fill its disk, and keeps running', { tags: 'needs-mount' }, async () => {
   const sandbox = createSandbox({ 'job.ts': JOB, large: 'a\n'.repeat(1_000_000) });
   onTestFinished(() => sandbox.remove());
-  skip(!mountSmallDisk(sandbox.file('disk'), 1_500_000));
+  mountSmallDisk(sandbox.file('disk'), 1_500_000);
   const primary = new Daemon(sandbox, 'disk', ['primary'], {});
   onTestFinished(async () => {
     await primary.kill();

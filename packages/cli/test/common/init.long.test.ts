@@ -58,10 +58,10 @@ test.each([
   expect(occupied.listFiles()).toEqual(['file', 'full', 'full/.env']);
 });
 
-test('leaves nothing behind on a full disk', async ({ skip }) => {
+test('leaves nothing behind on a full disk', { tags: 'needs-mount' }, async () => {
   const sandbox = emptySandbox();
   const disk = sandbox.file('disk');
-  if (!mountSmallDisk(disk, 128 * 1024)) skip();
+  mountSmallDisk(disk, 128 * 1024);
   onTestFinished(() => unmount(disk));
   for (const directory of ['disk', 'disk/new/project']) {
     const result = await sandbox.lisping('init', directory);

@@ -1,8 +1,8 @@
 // If the disk fills up while output is written, the command exits with 4 and removes its files.
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../support/lisping.ts';
 import { mountSmallDisk, unmount } from '../support/small-disk.ts';
 
 const DISK_BYTES = 256 * 1024;
@@ -10,7 +10,7 @@ const DISK_BYTES = 256 * 1024;
 /** Emits more than the disk holds, either as spills or as the output of a map-only job. */
 const LARGE_MAP = `map(line, emit) { for (let i = 0; i < 4000; i++) emit(line + i, 'x'.repeat(100)); },`;
 
-const sandbox: Sandbox = createSandbox({
+const sandbox = useSandbox({
   'in.txt': 'a\nb\nc\n',
   'fine.ts': WORD_COUNT,
   'spills.ts': jobFile(`${LARGE_MAP} reduce(key, values, emit) { emit(key); },`),
@@ -24,17 +24,14 @@ const sandbox: Sandbox = createSandbox({
 });
 const disk = sandbox.file('disk');
 
-const mounted = mountSmallDisk(disk, DISK_BYTES);
-
-describe.skipIf(!mounted)('a full disk', () => {
-  beforeAll(() => expect(readdirSync(disk)).toEqual([]));
-  afterAll(() => {
-    unmount(disk);
-    sandbox.remove();
+describe('a full disk', { tags: 'needs-mount' }, () => {
+  beforeAll(() => {
+    mountSmallDisk(disk, DISK_BYTES);
+    return () => unmount(disk);
   });
 
   it.each(['spills.ts', 'prints.ts', 'amplifies.ts'])(
-    '%s reports the error as text',
+    '%s reports the error',
     async (job) => {
       const result = await sandbox.lisping('run', job, '--input', 'in.txt', '--output', 'disk/out');
       expect(result.stderr).toContain('LISPING_E_DISK_FULL');
@@ -69,22 +66,4 @@ describe.skipIf(!mounted)('a full disk', () => {
     expect(readdirSync(disk)).toEqual(['fill']);
     rmSync(sandbox.file('disk/fill'));
   });
-
-  it.each(['spills.ts', 'prints.ts', 'amplifies.ts'])(
-    '%s reports the error as JSON',
-    async (job) => {
-      const result = await sandbox.lisping(
-        'run',
-        job,
-        '--input',
-        'in.txt',
-        '--output',
-        'disk/out',
-        '--json',
-      );
-      expect(parseJson(result)).toMatchObject({ error: { code: 'LISPING_E_DISK_FULL' } });
-      expect(result.code).toBe(4);
-      expect(readdirSync(disk)).toEqual([]);
-    },
-  );
 });

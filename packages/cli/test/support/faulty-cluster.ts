@@ -105,7 +105,7 @@ export class FaultyCluster {
 
   #daemon(name: string, command: readonly string[]): Daemon {
     const disk = this.#sandbox.file(name);
-    this.canFillDisks &&= mountSmallDisk(disk, DISK_BYTES);
+    if (this.canFillDisks) mountSmallDisk(disk, DISK_BYTES);
     if (this.canFillDisks) this.#disks.push(disk);
     else mkdirSync(disk, { recursive: true });
     return new Daemon(this.#sandbox, `${name}/data`, command, {});
