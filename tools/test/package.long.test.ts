@@ -1,39 +1,48 @@
-// Packs Lisping, installs the tarball outside the repository, and uses it as a new user would. The
-// projects lie below that one installation and share it; tutorial.test.ts installs a project's own.
-import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+// Packs Lisping, installs the tarball outside the repository, and uses it as a new user would. The projects, the smoke
+// test and the tutorial lie below that one installation and share it. tutorial.full.test.ts has the other ways to install.
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
-import { lispingJson, partsIn, REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { lispingJson, NO_HADOOP, partsIn, REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
+import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
+import { searchPath } from './snippets.ts';
+import { testTutorial } from './tutorial.ts';
 
 const TEMPLATES = join(ROOT, 'packages/cli/templates');
 const ENTRY_POINTS = ['lisping', 'lisping/job', 'lisping/testing', 'lisping/sim'];
 /** A user's time zone and locale, which must not change a result. */
 const LAPTOP = { TZ: 'America/New_York', LC_ALL: 'sv_SE.UTF-8' };
 
-const home = mkdtempSync(join(tmpdir(), 'lisping package '));
+const home = useSandbox({}).file('lisping package');
 const tarball = join(home, 'lisping.tgz');
 const lisping = join(home, 'node_modules/.bin/lisping');
 const tsc = join(home, 'node_modules/.bin/tsc');
-const templates = readdirSync(TEMPLATES).filter((name) => name !== 'shared');
 const project = join(home, 'dataset');
+/** The project of the template `job`. Its parent is missing, and its name is not valid for a package. */
+const JOB_PROJECT = 'jobs/_Café (2026)';
+
+function execute(
+  cwd: string,
+  command: string,
+  args: readonly string[],
+  variables = {},
+): SpawnSyncReturns<string> {
+  const env = { ...process.env, ...REGISTRY_ENV, ...LAPTOP, NO_COLOR: '1', ...variables };
+  const result = spawnSync(command, args, { cwd, env, encoding: 'utf8' });
+  if (result.error !== undefined) throw result.error;
+  return result;
+}
 
 /** Runs a command, which must succeed, and returns its stdout followed by its stderr. */
 function run(cwd: string, command: string, ...args: string[]): string {
-  const env = { ...process.env, ...REGISTRY_ENV, ...LAPTOP, NO_COLOR: '1' };
-  const { status, stdout, stderr, error } = spawnSync(command, args, {
-    cwd,
-    env,
-    encoding: 'utf8',
-  });
-  if (error !== undefined) throw error;
+  const { status, stdout, stderr } = execute(cwd, command, args);
   expect(status, `${command} ${args.join(' ')}\n${stdout}${stderr}`).toBe(0);
   return stdout + stderr;
 }
 
-let installLog = '';
+/** What the commands of the setup have printed. */
+const printed = { install: '', initDataset: '', initJob: '' };
 
 beforeAll(() => {
   // `npm run pack` would rebuild the executable while other tests run it.
@@ -42,15 +51,16 @@ beforeAll(() => {
   const { devDependencies } = JSON.parse(manifest) as { devDependencies: unknown };
   writeFileSync(join(home, 'package.json'), JSON.stringify({ type: 'module', devDependencies }));
   // The log level is explicit, because `npm test -s` would pass its own on and hide the warnings.
-  installLog = run(home, 'npm', 'install', '--loglevel=warn', './lisping.tgz');
-  for (const template of templates) run(home, lisping, 'init', template, '--template', template);
+  printed.install = run(home, 'npm', 'install', '--loglevel=warn', './lisping.tgz');
+  mkdirSync(project);
+  printed.initDataset = run(project, lisping, 'init', '.', '--json');
+  printed.initJob = run(home, lisping, 'init', JOB_PROJECT, '--template', 'job');
 }, 600_000);
-afterAll(() => rmSync(home, { recursive: true, force: true }), 120_000);
 
 describe('the tarball', () => {
   test('installs without deprecated or missing packages', () => {
-    expect(installLog).toMatch(/added \d+ packages/);
-    expect(installLog).not.toContain('deprecated');
+    expect(printed.install).toMatch(/added \d+ packages/);
+    expect(printed.install).not.toContain('deprecated');
     run(home, 'npm', 'ls', '--all');
   });
 
@@ -68,6 +78,15 @@ describe('the tarball', () => {
 
   test('has entry points that can be required', () => {
     run(home, 'node', '-e', ENTRY_POINTS.map((name) => `require('${name}');`).join(''));
+  });
+
+  test('has one copy of Lisping, and locates the errors of its user', () => {
+    const directory = join(home, 'library');
+    mkdirSync(directory);
+    cpSync(join(ROOT, 'tools/test/testdata/library.mjs'), join(directory, 'library.test.mjs'));
+    expect(run(directory, join(home, 'node_modules/.bin/vitest'), 'run', '--root=.')).toMatch(
+      /Tests +5 passed/,
+    );
   });
 
   test('has declarations that pass strict tsc, and do not need vitest', () => {
@@ -92,8 +111,8 @@ describe('the tarball', () => {
 
   test('passes the smoke test', () => {
     cpSync(join(ROOT, 'tools/smoke'), join(home, 'smoke'), { recursive: true });
-    // tutorial.test.ts also follows the tutorial with an installed tarball.
-    const steps = RUNS_ALL_CASES ? '' : '^(?!tutorial:)';
+    // The tutorial itself runs below.
+    const steps = '^(?!tutorial:)';
     expect(run(home, 'node', 'smoke/run.mjs', steps)).toMatch(/^\d+ passed, 0 failed$/m);
   });
 
@@ -108,8 +127,34 @@ describe('the tarball', () => {
 describe('a new project', () => {
   const job = [join(project, 'job.ts'), '--input', join(project, 'input')];
 
-  test.each(templates)('from the template %s passes its tests', (template) => {
-    expect(run(join(home, template), 'npm', 'test')).toMatch(/Tests +\d+ passed/);
+  test('fills the current directory, and lists its files under --json', () => {
+    expect(JSON.parse(printed.initDataset)).toMatchObject({
+      directory: project,
+      template: 'dataset',
+      files: expect.arrayContaining(['.gitignore', 'job.ts', 'vendor/lisping.tgz']),
+      notes: [],
+    });
+    expect(readFileSync(join(project, '.gitignore'), 'utf8')).toContain('node_modules');
+  });
+
+  test('gets missing directories, a valid package name, and quoted next steps', () => {
+    expect(printed.initJob).toContain(`cd '${JOB_PROJECT}'\n    npm install\n`);
+    const read = (name: string): string => readFileSync(join(home, JOB_PROJECT, name), 'utf8');
+    expect(JSON.parse(read('package.json'))).toMatchObject({ name: 'cafe-2026' });
+    expect(read('README.md')).toMatch(/^# cafe-2026\n/);
+    expect(read('job.ts')).toContain("name: 'word-count'");
+  });
+
+  test.each(['dataset', JOB_PROJECT])('in %s passes its tests', (directory) => {
+    expect(run(join(home, directory), 'npm', 'test')).toMatch(/Tests +\d+ passed/);
+  });
+
+  test('is bundled by `submit`, which then asks for a cluster', () => {
+    const args = [lisping, 'submit', 'job.ts', '--input=in', '--output=out', '--json'];
+    const { stdout } = execute(project, process.execPath, args, NO_HADOOP);
+    expect(JSON.parse(stdout)).toMatchObject({
+      error: { hint: expect.stringMatching(/--namenode|--resource-manager/) },
+    });
   });
 
   test('passes strict tsc', () => {
@@ -137,5 +182,14 @@ describe('a new project', () => {
     expect(parts.get('part-00000')).toContain('{"country":"SE","orders":4,"revenue":140.75}\n');
     lispingJson('run', ...job, '--output', join(project, 'other'));
     expect(partsIn(join(project, 'other'))).toEqual(parts);
+  });
+});
+
+// The tutorial also starts a primary from the installed copy, and runs its job there.
+describe('the tutorial', () => {
+  testTutorial({
+    home,
+    env: { PATH: searchPath(join(home, 'node_modules/.bin')) },
+    adapt: (text) => text.replaceAll(/^npm install\b.*/gm, ''),
   });
 });

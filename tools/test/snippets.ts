@@ -7,12 +7,11 @@ import { afterAll, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
 import { blocksIn } from './markdown.ts';
 
-interface PageOptions {
+export interface PageOptions {
   /** The first working directory, and the base of `file=` paths. */
   readonly home: string;
   /** Overrides variables of this process. */
   readonly env: Readonly<Record<string, string>>;
-  readonly tags?: string[];
   /** Adapts a block's text to this machine, for example by replacing a port. */
   readonly adapt?: (text: string) => string;
 }
@@ -34,7 +33,7 @@ export function searchPath(bin: string): string {
 
 /** Defines one test per block of the page at `path`, which is relative to the repository. */
 export function testPage(path: string, options: PageOptions): void {
-  const { home, tags = [], adapt = (text) => text } = options;
+  const { home, adapt = (text) => text } = options;
   const env = { ...process.env, NO_COLOR: '1', LC_ALL: 'C', ...options.env };
   /** `cd` carries over between blocks. */
   let cwd = home;
@@ -87,7 +86,7 @@ export function testPage(path: string, options: PageOptions): void {
   }
 
   const blocks = blocksIn(join(ROOT, path)).filter(({ info }) => !info.has('hadoop'));
-  test.each(blocks)('line $line: $language', { tags }, async (block) => {
+  test.each(blocks)('line $line: $language', async (block) => {
     const { language, info } = block;
     const text = adapt(block.text);
     const file = info.get('file');

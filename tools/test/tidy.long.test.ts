@@ -84,7 +84,7 @@ test('every source file starts with a comment, is not too long, and hides no sta
   expect(offenders(REFLECTED, (text) => text.match(/this\.#\w+/) ?? [])).toEqual([]);
 });
 
-test('the pure packages are synchronous and exact', { tags: 'long' }, () => {
+test('the pure packages are synchronous and exact', () => {
   expect(offenders(PURE, forbiddenSyntax)).toEqual([]);
 });
 
@@ -104,7 +104,7 @@ test('the syntax check finds asynchronous and inexact code, and accepts exact co
   expect(examples.map(([code]) => [code, forbiddenSyntax(code)])).toEqual(examples);
 });
 
-describe('oxlint rejects', { tags: 'long' }, () => {
+describe('oxlint rejects', () => {
   /** The package, the rule, and code that violates it. */
   const bans: [string, string, string][] = [
     ...[...PURE, 'sim'].flatMap((name): [string, string, string][] => [
@@ -128,10 +128,11 @@ describe('oxlint rejects', { tags: 'long' }, () => {
   ];
 
   // The bans depend on the path, so the snippets go into a replica of the directory tree.
-  const copy = mkdtempSync(join(tmpdir(), 'lisping-tidy-'));
+  let copy: string;
   const refused = new Map<string, string>();
 
   beforeAll(() => {
+    copy = mkdtempSync(join(tmpdir(), 'lisping-tidy-'));
     for (const name of ['.oxlintrc.json', 'tsconfig.base.json'])
       copyFileSync(join(root, name), join(copy, name));
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
@@ -165,45 +166,41 @@ describe('oxlint rejects', { tags: 'long' }, () => {
   );
 });
 
-test.each(PURE)(
-  'in %s, the compiler rejects the globals of hosts, and no built-in',
-  { tags: 'long' },
-  (name) => {
-    const names =
-      'Buffer TextDecoder TextEncoder clearTimeout console crypto fetch performance process queueMicrotask require setImmediate setInterval setTimeout structuredClone window';
+test.each(PURE)('in %s, the compiler rejects the globals of hosts, and no built-in', (name) => {
+  const names =
+    'Buffer TextDecoder TextEncoder clearTimeout console crypto fetch performance process queueMicrotask require setImmediate setInterval setTimeout structuredClone window';
 
-    /** Compiles `code` as a file of the package and returns the errors. */
-    const compile = (code: string): string[] => {
-      const config = join(root, 'packages', name, 'tsconfig.json');
-      const parsed = ts.getParsedCommandLineOfConfigFile(
-        config,
-        {},
-        {
-          ...ts.sys,
-          onUnRecoverableConfigFileDiagnostic: (problem) => {
-            throw new Error(ts.flattenDiagnosticMessageText(problem.messageText, '\n'));
-          },
+  /** Compiles `code` as a file of the package and returns the errors. */
+  const compile = (code: string): string[] => {
+    const config = join(root, 'packages', name, 'tsconfig.json');
+    const parsed = ts.getParsedCommandLineOfConfigFile(
+      config,
+      {},
+      {
+        ...ts.sys,
+        onUnRecoverableConfigFileDiagnostic: (problem) => {
+          throw new Error(ts.flattenDiagnosticMessageText(problem.messageText, '\n'));
         },
-      );
-      if (parsed === undefined) throw new Error(`${config} cannot be read`);
-      const options: ts.CompilerOptions = { ...parsed.options, composite: false, noEmit: true };
-      const virtual = join(root, 'packages', name, 'src/no-such-file.ts');
-      const host = ts.createCompilerHost(options);
-      const fileExists = host.fileExists.bind(host);
-      const getSourceFile = host.getSourceFile.bind(host);
-      host.fileExists = (path) => path === virtual || fileExists(path);
-      host.getSourceFile = (path, version, ...rest) =>
-        path === virtual
-          ? ts.createSourceFile(path, code, version)
-          : getSourceFile(path, version, ...rest);
-      return ts
-        .getPreEmitDiagnostics(ts.createProgram([virtual], options, host))
-        .map((problem) => ts.flattenDiagnosticMessageText(problem.messageText, '\n'));
-    };
+      },
+    );
+    if (parsed === undefined) throw new Error(`${config} cannot be read`);
+    const options: ts.CompilerOptions = { ...parsed.options, composite: false, noEmit: true };
+    const virtual = join(root, 'packages', name, 'src/no-such-file.ts');
+    const host = ts.createCompilerHost(options);
+    const fileExists = host.fileExists.bind(host);
+    const getSourceFile = host.getSourceFile.bind(host);
+    host.fileExists = (path) => path === virtual || fileExists(path);
+    host.getSourceFile = (path, version, ...rest) =>
+      path === virtual
+        ? ts.createSourceFile(path, code, version)
+        : getSourceFile(path, version, ...rest);
+    return ts
+      .getPreEmitDiagnostics(ts.createProgram([virtual], options, host))
+      .map((problem) => ts.flattenDiagnosticMessageText(problem.messageText, '\n'));
+  };
 
-    const builtIn = 'export const x: Uint8Array = new Uint8Array(4).toSorted();';
-    const errors = compile(builtIn + names.replaceAll(/\w+/g, 'export const _$&: unknown = $&;'));
-    const rejected = errors.map((error) => /^Cannot find name '(\w+)'/.exec(error)?.[1] ?? error);
-    expect(rejected).toEqual(names.split(' '));
-  },
-);
+  const builtIn = 'export const x: Uint8Array = new Uint8Array(4).toSorted();';
+  const errors = compile(builtIn + names.replaceAll(/\w+/g, 'export const _$&: unknown = $&;'));
+  const rejected = errors.map((error) => /^Cannot find name '(\w+)'/.exec(error)?.[1] ?? error);
+  expect(rejected).toEqual(names.split(' '));
+});

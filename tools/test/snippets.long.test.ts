@@ -3,18 +3,15 @@
 import {
   chmodSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  realpathSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
+import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
 import { blocksIn } from './markdown.ts';
 import { searchPath, testPage } from './snippets.ts';
 
@@ -32,7 +29,7 @@ const pages = [
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-snippets-')));
+const scratch = useSandbox({ 'package.json': '{ "type": "module" }' }).path;
 const bin = join(scratch, 'bin');
 /** The working directory of a page. The guide's pages share one. */
 const homeOf = (path: string): string =>
@@ -44,20 +41,18 @@ beforeAll(() => {
   writeFileSync(join(bin, 'lisping'), `#!/bin/sh\nexec "${process.execPath}" "${command}" "$@"\n`);
   chmodSync(join(bin, 'lisping'), 0o755);
   symlinkSync(join(ROOT, 'node_modules'), join(scratch, 'node_modules'));
-  writeFileSync(join(scratch, 'package.json'), '{ "type": "module" }');
   for (const home of new Set(pages.map(({ path }) => homeOf(path)))) {
     mkdirSync(home);
     symlinkSync(join(ROOT, 'examples'), join(home, 'examples'));
   }
 });
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 describe.each(pages.filter(({ blocks }) => blocks.length > 0))('$path', ({ path }) => {
   const env = { PATH: searchPath(bin) };
-  testPage(path, { home: homeOf(path), env, tags: ['long'] });
+  testPage(path, { home: homeOf(path), env });
 });
 
-test('every TypeScript file of the pages type-checks', { tags: 'long' }, async () => {
+test('every TypeScript file of the pages type-checks', async () => {
   const { default: ts } = await import('typescript');
   const files = pages.flatMap(({ path, blocks }) =>
     blocks

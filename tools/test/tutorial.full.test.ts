@@ -1,0 +1,33 @@
+// Follows docs/guide/tutorial.md as a newcomer would: in a directory that has nothing but the tarball, with the global
+// install and the project's own. package.long.test.ts follows it with a shared installation.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
+import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
+import { searchPath } from './snippets.ts';
+import { testTutorial } from './tutorial.ts';
+
+const sandbox = useSandbox({});
+
+beforeAll(() => {
+  execFileSync('node', ['tools/scripts/pack.mjs', sandbox.file('home/lisping.tgz')], { cwd: ROOT });
+});
+
+describe('the tutorial', () => {
+  testTutorial({
+    home: sandbox.file('home'),
+    env: {
+      PATH: searchPath(sandbox.file('global/bin')),
+      npm_config_prefix: sandbox.file('global'),
+      ...REGISTRY_ENV,
+    },
+  });
+});
+
+test("the tutorial's project passes the steps of the smoke test that resemble the tutorial", () => {
+  const cwd = sandbox.file('home/sales');
+  cpSync(`${ROOT}/tools/smoke`, `${cwd}/smoke`, { recursive: true });
+  const { stdout } = spawnSync('node', ['smoke/run.mjs', '^tutorial:'], { cwd, encoding: 'utf8' });
+  expect(stdout).toMatch(/^\d+ passed, 0 failed$/m);
+});
