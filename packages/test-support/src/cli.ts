@@ -16,6 +16,14 @@ export const REGISTRY_ENV: Readonly<Record<string, string>> = {
   npm_config_audit: 'false',
 };
 
+/** The variables that hide any Hadoop of this machine from a command. */
+export const NO_HADOOP: Readonly<Record<string, string>> = {
+  HADOOP_CONF_DIR: '',
+  HADOOP_HOME: '',
+  LISPING_NAMENODE: '',
+  PATH: '/nowhere',
+};
+
 /** A finished process's exit code and output. */
 interface ProcessResult {
   readonly exit: number | null;

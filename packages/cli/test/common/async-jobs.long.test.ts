@@ -1,8 +1,8 @@
 // Job functions must be synchronous. Work that a job defers to a timer or a promise must always
 // fail with LISPING_E_ASYNC, and never produce incomplete output.
-import { afterAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { jobFile } from '../support/jobs.ts';
-import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../support/lisping.ts';
 
 const JOBS: Readonly<Record<string, string>> = {
   'emits-late.ts': jobFile(`map(line, emit) { setTimeout(() => emit(line, 1), 0); },`),
@@ -47,10 +47,11 @@ const JOBS: Readonly<Record<string, string>> = {
     `import { readFile } from 'node:fs';`,
   ),
 };
-const sandbox: Sandbox = createSandbox({ 'in.txt': 'a\nb\n', ...JOBS });
-const names = sandbox.listFiles();
-
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox({ 'in.txt': 'a\nb\n', ...JOBS });
+let names: string[];
+beforeAll(() => {
+  names = sandbox.listFiles();
+});
 
 describe('a job that defers work', () => {
   it.each(Object.keys(JOBS))('%s fails and writes no output', async (job) => {

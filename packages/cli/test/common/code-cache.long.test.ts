@@ -1,4 +1,4 @@
-// The executable's code cache must never change what a command does.
+// The code cache of the executable and of the library, which must never change what a command does.
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { BIN, createSandbox, type Sandbox } from '../support/lisping.ts';
 
@@ -58,6 +59,20 @@ test('concurrent runs leave one entry per kind of thread, which a later run acce
   const written = inodes();
   expect(written).toHaveLength(2);
   await expectRunToSucceed();
+  expect(inodes()).toEqual(written);
+});
+
+test('an application that imports Lisping has one entry, whatever its arguments', () => {
+  const env = { ...process.env, XDG_CACHE_HOME: sandbox.file('cache') };
+  const application = sandbox.file('application.mjs');
+  writeFileSync(
+    application,
+    `import '${new URL('../dist/bundle/index.js', pathToFileURL(BIN)).href}';`,
+  );
+  execFileSync(process.execPath, [application, 'monday.csv'], { env });
+  const written = inodes();
+  expect(written).toHaveLength(1);
+  execFileSync(process.execPath, [application, 'tuesday.csv'], { env });
   expect(inodes()).toEqual(written);
 });
 

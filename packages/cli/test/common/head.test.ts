@@ -9,7 +9,7 @@ import { duckdb } from '@lisping/test-support/duckdb';
 import { head } from '../../src/handlers/head.ts';
 import { PLAIN } from '../../src/render/terminal/output.ts';
 import { NO_PROGRESS } from '../../src/render/terminal/progress.ts';
-import { useSandbox, parseJson } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 
 const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
@@ -42,10 +42,6 @@ const sandbox = useSandbox({
   'server.log': 'started\nready, at last\n',
   'times.orc': testdata('orc/hive-julian.orc'),
   'union.orc': testdata('orc/hive-union.orc'),
-  'large.csv.gz': Buffer.concat([
-    gzipSync(`n\n1\n${`${'x'.repeat(999)}\n`.repeat(5000)}`, { level: 0 }),
-    Buffer.from('corrupt'),
-  ]),
 });
 beforeAll(async () => {
   const query = `SELECT 7::BIGINT AS id, 1.25::DECIMAL(4,2) AS fare, NULL::TEXT AS note, [1] AS stops, 2::TINYINT AS seats`;
@@ -178,22 +174,6 @@ test.for([
     'latin1',
   ).toString();
   expect(text.split('\n')[0]).toBe(firstRow);
-});
-
-test('prints N rows as a table', { tags: 'long' }, async () => {
-  const { stdout } = await sandbox.lisping('head', 'avro', '-n', '2');
-  expect(stdout.split('\n').slice(2, 6)).toEqual([
-    'id                shop  day         tags',
-    '9007199254740992  null  2026-03-01  [0,-1]',
-    String.raw`9007199254740993  é\n1  2026-03-02  [1,-2]`,
-    '',
-  ]);
-});
-
-test('reads only the start of a file', { tags: 'long' }, async () => {
-  expect(parseJson(await sandbox.lisping('head', 'large.csv.gz', '-n1', '--json'))['rows']).toEqual(
-    [{ n: '1' }],
-  );
 });
 
 test('gives a schema for JSON Lines of which a few are cut', async () => {

@@ -1,15 +1,13 @@
 // A usage error exits with 2. It names the flag, the value and what is allowed, or suggests the
 // nearest known name.
-import { afterAll, describe, expect, it } from 'vitest';
-import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
-import { checksTextForm } from '../support/text-form.ts';
+import { describe, expect, it } from 'vitest';
+import { parseJson, useSandbox } from '../support/lisping.ts';
 
-const sandbox: Sandbox = createSandbox({
+const sandbox = useSandbox({
   'faults.json': '[]',
   'broken.json': '[{',
   'odd.json': '[{"kind":"crsh"}]',
 });
-afterAll(() => sandbox.remove());
 
 const CASES: readonly (readonly [args: string, message: RegExp, hint?: RegExp])[] = [
   ['sim --replicas 0', /Invalid value "0" for --replicas: expected an integer from 1 to/],
@@ -56,22 +54,9 @@ const CASES: readonly (readonly [args: string, message: RegExp, hint?: RegExp])[
   ['--hlep', /Unknown flag --hlep/, /Did you mean "--help"\?/],
 ];
 
-const cases = CASES.map(([line, message, hint], index) => ({
-  line,
-  message,
-  hint: hint ?? /lisping/,
-  checkText: checksTextForm(index),
-}));
-
 describe('usage errors', () => {
-  it.each(cases)('$line', async ({ line, message, hint, checkText }) => {
-    const words = line.split(' ');
-    if (checkText) {
-      const plain = await sandbox.lisping(...words);
-      expect(plain).toMatchObject({ code: 2, stdout: '' });
-      expect(plain.stderr.replaceAll(/\s+/g, ' ')).toMatch(message);
-    }
-    const asJson = await sandbox.lisping(...words, '--json');
+  it.each(CASES)('%s', async (line, message, hint = /lisping/) => {
+    const asJson = await sandbox.lisping(...line.split(' '), '--json');
     expect(asJson).toMatchObject({ code: 2, stderr: '' });
     expect(parseJson(asJson)).toMatchObject({
       error: {
@@ -80,6 +65,16 @@ describe('usage errors', () => {
         hint: expect.stringMatching(hint),
       },
     });
+  });
+
+  // One function renders all errors as text, but a flag and a command fail in different places.
+  it.each([
+    ['sim --replica 3', /Unknown flag --replica .*Did you mean "--replicas"/],
+    ['smi job.ts', /Unknown command "smi".*Did you mean "sim"/],
+  ])('%s, as text', async (line, expected) => {
+    const result = await sandbox.lisping(...line.split(' '));
+    expect(result).toMatchObject({ code: 2, stdout: '' });
+    expect(result.stderr.replaceAll(/\s+/g, ' ')).toMatch(expected);
   });
 
   it.each([

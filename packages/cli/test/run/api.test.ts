@@ -1,23 +1,11 @@
-// The public `run()`, as an application calls it.
-import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { pathToFileURL } from 'node:url';
-import type * as Lisping from 'lisping';
-import type { Emit, RunProgress } from 'lisping';
+// The public `run()`, as an application calls it with a job object. api.long.test.ts has job files.
+import { existsSync } from 'node:fs';
+import { job, pipeline, run, sum, type Emit } from 'lisping';
 import { expect, test } from 'vitest';
-import { jobFile, WORD_COUNT } from '../support/jobs.ts';
+import { collect } from '../support/collect.ts';
 import { useSandbox } from '../support/lisping.ts';
 
-// Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const { job, pipeline, run, sum } = createRequire(import.meta.url)('lisping') as typeof Lisping;
-
-const sandbox = useSandbox({
-  'in/a.txt': 'b a\n',
-  'in/b.txt': 'b\n',
-  'word-count.ts': WORD_COUNT,
-  'endless.ts': jobFile('map() { for (;;); },'),
-});
+const sandbox = useSandbox({ 'in/a.txt': 'b a\n', 'in/b.txt': 'b\n' });
 
 const input = sandbox.file('in');
 const wordCount = job({
@@ -26,64 +14,21 @@ const wordCount = job({
   },
   reduce: (word, counts, emit) => emit(word, sum(counts)),
 });
-const JOBS = [
-  ['a job file', sandbox.file('word-count.ts')],
-  ['a job object', wordCount],
-] as const;
 
-test.each(JOBS)(
-  '%s yields its results once if there is no output',
-  { tags: 'long' },
-  async (_kind, given) => {
-    const results = await run(given, { input });
-    const collect = async (): Promise<unknown[]> => {
-      const pairs: unknown[] = [];
-      for await (const pair of results) pairs.push(pair);
-      return pairs;
-    };
-    expect(await collect()).toEqual([
-      ['a', 1],
-      ['b', 2],
-    ]);
-    await expect(collect()).rejects.toMatchObject({ code: 'LISPING_E_USAGE' });
-  },
-);
-
-test('a program in `node --input-type=module --eval` can run a job file', { tags: 'long' }, () => {
-  const program = `import { run } from 'lisping';
-    const [file, input] = process.argv.slice(1);
-    for await (const pair of await run(file, { input })) console.log(pair.join(' '));`;
-  const args = ['--input-type=module', '--eval', program, sandbox.file('word-count.ts'), input];
-  const options = { cwd: import.meta.dirname, encoding: 'utf8' } as const;
-  expect(execFileSync(process.execPath, args, options)).toBe('a 1\nb 2\n');
+test('yields its results once if there is no output', async () => {
+  const results = await run(wordCount, { input });
+  expect(await collect(results)).toEqual([
+    ['a', 1],
+    ['b', 2],
+  ]);
+  await expect(collect(results)).rejects.toMatchObject({ code: 'LISPING_E_USAGE' });
 });
 
-test('several runs at once each report their own progress', { tags: 'long' }, async () => {
-  const runs = [...JOBS, ...JOBS].map(async ([, given], index) => {
-    const output = sandbox.file(`out-${index}`);
-    const events: RunProgress[] = [];
-    const onProgress = (event: RunProgress): void => void events.push(event);
-    expect(await run(given, { input, output, workers: 1, onProgress })).toMatchObject({
-      inputFiles: 2,
-    });
-    expect(readFileSync(`${output}/part-00000`, 'utf8')).toBe('a\t1\nb\t2\n');
-    expect(events.findLast(({ phase }) => phase === 'map')).toMatchObject({
-      tasks: { done: 2, total: 2 },
-      bytes: { done: 6, total: 6 },
-    });
-    expect(events.at(-1)).toMatchObject({ phase: 'reduce', tasks: { done: 1, total: 1 } });
-  });
-  await Promise.all(runs);
-});
-
-test.each([
-  ['a job file in an infinite loop', sandbox.file('endless.ts')],
-  ['a job object', wordCount],
-])('a signal stops %s and removes its files', async (_kind, given) => {
+test('a signal stops the run and removes its files', async () => {
   const before = sandbox.listFiles();
   const controller = new AbortController();
   const options = { input, output: sandbox.file('stopped'), signal: controller.signal };
-  const running = run(given, { ...options, onProgress: () => controller.abort('enough') });
+  const running = run(wordCount, { ...options, onProgress: () => controller.abort('enough') });
   await expect(running).rejects.toMatchObject({ code: 'LISPING_E_INTERRUPTED', cause: 'enough' });
   expect(sandbox.listFiles()).toEqual(before);
 });
@@ -108,13 +53,6 @@ test('a memory limit in bytes is a usage error', async () => {
     code: 'LISPING_E_USAGE',
     hint: expect.stringContaining('in MiB, not bytes'),
   });
-});
-
-test('takes a file URL, and fails if an async callback rejects', { tags: 'long' }, async () => {
-  const error = new Error('from the callback');
-  const onProgress = (): unknown => Promise.reject(error);
-  const url = pathToFileURL(sandbox.file('word-count.ts'));
-  await expect(run(url, { input, onProgress })).rejects.toBe(error);
 });
 
 test.each([1, 7])(

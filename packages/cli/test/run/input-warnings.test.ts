@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { csv, job, read, run } from 'lisping';
 import { expect, onTestFinished, test } from 'vitest';
-import { csv, job, read, run } from '../../src/index.ts';
 
 type Files = Record<string, string | Uint8Array>;
 type Row = Record<string, string>;

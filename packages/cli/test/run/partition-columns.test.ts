@@ -1,14 +1,8 @@
 // Tests where a dataset takes a column from if both a file and its path may have it.
-import { createRequire } from 'node:module';
-import type * as Lisping from 'lisping';
+import { csv, jsonLines, parquet, read, run } from 'lisping';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { useSandbox } from '../support/lisping.ts';
-
-// Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const { csv, jsonLines, parquet, read, run } = createRequire(import.meta.url)(
-  'lisping',
-) as typeof Lisping;
 
 const sandbox = useSandbox({
   'csv/shop=path/day=path/a': 'day\nfile\n',

@@ -1,7 +1,7 @@
-// Paths with the characters of globs, partitions that Windows spells differently, and the files of a desktop.
+// Named inputs with unusual paths, partitions that Windows spells differently, and the files of a desktop.
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { scratch } from '@lisping/test-support/cli';
-import { fromRows, lines, read, run, tableHistory } from 'lisping';
+import { lines, read, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import {
   BY_CITY,
@@ -11,25 +11,6 @@ import {
   TABLE,
   writeCities,
 } from '../support/city-table.ts';
-
-describe.each(['Shop, Inc/t', 'old [2025]/t', 't[', '{a,b}', 'a@b,c/t,'])(
-  'the table %s',
-  (name) => {
-    test.each([false, true])(
-      'is created, updated and read by that path (delta: %s)',
-      async (delta) => {
-        const output = `${scratch()}/${name}`;
-        for (const [id, city] of ['Oslo', 'Lima'].entries()) {
-          const upsert = TABLE.merge(fromRows([{ id, city }]), 'id', 'id').write(FORMAT, BY_CITY);
-          await run(upsert, { input: output, output, update: true, delta });
-        }
-        expect(await readCities(output)).toEqual(['0 Oslo', '1 Lima']);
-        expect(await readCities(delta ? `${output}@0` : `${output}/city=O*`)).toEqual(['0 Oslo']);
-        if (delta) expect((await tableHistory(output)).versions).toHaveLength(2);
-      },
-    );
-  },
-);
 
 test('a directory of named inputs may have a comma, and marks of downloads', async () => {
   const input = `${scratch()}/a, b`;

@@ -1,7 +1,7 @@
 // `lisping run` with `--input -` and `--output -`.
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, beforeAll, expect, test } from 'vitest';
 import { jobFile } from '../support/jobs.ts';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 
@@ -32,7 +32,10 @@ const sandbox = useSandbox({
     `source: [1], map(_, emit) { for (let i = 0; i < 3e5; i++) emit(i, 'text'); },`,
   ),
 });
-const files = sandbox.listFiles();
+let files: string[];
+beforeAll(() => {
+  files = sandbox.listFiles();
+});
 const start = (...args: readonly string[]) =>
   sandbox.startWithEnv({ TMPDIR: sandbox.file('tmp') }, 'run', ...args);
 

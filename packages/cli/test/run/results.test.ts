@@ -3,6 +3,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { scratch } from '@lisping/test-support/cli';
 import { fromRows, outputs, run } from 'lisping';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { collect } from '../support/collect.ts';
 
 const rows = fromRows([1, 2]);
 
@@ -13,12 +14,6 @@ function countDescriptors(): number {
     .filter(
       (stats) => stats !== undefined && (stats.isSocket() || (stats.isFile() && stats.size > 0)),
     ).length;
-}
-
-async function collect<T>(results: AsyncIterable<T>): Promise<T[]> {
-  const all: T[] = [];
-  for await (const row of results) all.push(row);
-  return all;
 }
 
 test('descriptors do not grow with the number of runs', { tags: ['needs-proc'] }, async () => {

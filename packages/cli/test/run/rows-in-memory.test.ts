@@ -1,50 +1,27 @@
-// Rows in memory as the input of `run()`, `check()` and `simulate()`, and the members of `outputs()` as a result.
-import { writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import type * as Lisping from 'lisping';
+// Rows in memory as the input of `run()`, and the members of `outputs()` as a result.
+import {
+  avro,
+  csv,
+  decimal,
+  jsonLines,
+  lines,
+  mapOf,
+  outputs,
+  parquet,
+  read,
+  run,
+  tryRead,
+  type InputFormat,
+} from 'lisping';
 import { expect, expectTypeOf, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
-
-// Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
-const { avro, check, csv, decimal, job, jsonLines, lines, mapOf, outputs, parquet } = lisping;
-const { read, run, simulate, tryRead } = lisping;
+import { order, orders, rowsOf, schema } from '../support/orders.ts';
 
 const sandbox = useSandbox({
   'names.csv': 'id,name\n1,Ada\n',
-  'join.ts': `import { csv, outputs, parquet, read } from 'lisping';
-const names = read('names', csv({ header: true, schema: { id: 'int', name: 'string' } }));
-const visits = read('visits', parquet({ schema: { id: 'int' } }));
-export default outputs({ seen: names.semiJoin(visits, 'id', 'id').select('name') });`,
 });
 
-async function rowsOf<T>(dataset: Lisping.Dataset<T>, input: Lisping.Input): Promise<T[]> {
-  return (await run(outputs({ dataset }), { input, splitBytes: 16 })).outputs.dataset;
-}
-
-const schema = {
-  id: 'bigint',
-  total: 'decimal(9,2)',
-  at: 'date',
-  day: 'day',
-  note: 'string?',
-  ratio: 'number',
-  isPaid: 'boolean',
-  hash: 'bytes',
-} as const;
-const order = {
-  id: 2n ** 60n,
-  total: decimal('9.5'),
-  at: new Date(86_400_001),
-  day: '2026-03-02',
-  note: '~a,"b"\n',
-  ratio: 0.5,
-  isPaid: true,
-  hash: Uint8Array.of(0, 255),
-};
-const orders = [order, { ...order, note: null }, { ...order, note: '' }];
-
-test.for<[string, Lisping.InputFormat<unknown>]>([
+test.for<[string, InputFormat<unknown>]>([
   ['csv', csv({ header: true, schema })],
   ['jsonLines', jsonLines({ schema })],
   ['parquet', parquet({ schema })],
@@ -128,60 +105,9 @@ test('outputs() gives its members by name, whatever their formats', async () => 
   expect(result.outputs).toEqual({ table: rows, more: { none: [], n: [1] } });
 });
 
-test('a job file takes rows beside paths', { tags: 'long' }, async () => {
-  const input = { names: sandbox.file('names.csv'), visits: [{ id: 1 }] };
-  const result = await run(sandbox.file('join.ts'), { input });
-  expect(result.outputs).toEqual({ seen: [{ name: 'Ada' }] });
-  expect(() => result[Symbol.asyncIterator]()).toThrow('Cannot iterate');
-});
-
-test(
-  'check() and simulate() take rows, for a dataset and for a job',
-  { tags: 'long' },
-  async () => {
-    const format = csv({ header: true, schema });
-    const byDay = job({
-      input: format,
-      map: ({ day }, emit) => emit(day, 1),
-      reduce: (day, ones, emit) => emit(day, [...ones].length),
-    });
-    const programs = [
-      byDay,
-      read('orders', format).select('id'),
-      read('orders', parquet({ schema })).select('note').distinct(),
-    ];
-    for (const program of programs) {
-      const options = { input: orders, seed: '1' };
-      const simulated = await simulate(program, { ...options, replicas: 2, splitBytes: 64 });
-      const checked = await check(program, { ...options, types: false });
-      expect([simulated.error, checked.error]).toEqual([undefined, undefined]);
-      expect([simulated.verdict, checked.verdict]).toEqual(['passed', 'passed']);
-    }
-  },
-);
-
 test('an input may be called like the properties of a file in memory', async () => {
   const format = csv({ header: true, schema: { id: 'int' } });
   const content = sandbox.file('names.csv');
   expect(await rowsOf(read('content', format), { content })).toEqual([{ id: 1 }]);
   expect(await rowsOf(read('lines', format), { lines: [{ id: 2 }] })).toEqual([{ id: 2 }]);
-});
-
-test.for<[string, (path: string) => Lisping.Input]>([
-  ['content', (content) => ({ content })],
-  ['lines', () => ({ lines: [{ name: 'a', content: 'b' }] })],
-  ['files', () => ({ files: [{ name: 'a', content: 'b' }] })],
-  ['pages', () => [{ name: 'a', content: 'b' }]],
-  ['pages', (path) => ({ files: [path, { lines: ['name,content'] }] })],
-])('run(), check() and simulate() read the input %s alike: %#', async ([name, inputAt]) => {
-  const format = csv({ header: true, schema: { name: 'string', content: 'string' } });
-  const program = read(name, format).map(({ content }) => content.length);
-  const path = sandbox.file('pages.csv');
-  writeFileSync(path, 'name,content\na,b\n');
-  const input = inputAt(path);
-  expect(await rowsOf(program, input)).toEqual([1]);
-  const checked = await check(program, { input });
-  expect(checked).toMatchObject({ verdict: 'passed', functions: [{ rows: 1 }] });
-  const simulated = await simulate(program, { input, replicas: 2, seed: '1' });
-  expect([simulated.verdict, simulated.error]).toEqual(['passed', undefined]);
 });

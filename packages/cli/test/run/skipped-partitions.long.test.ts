@@ -1,6 +1,6 @@
 // The commands on a local table of which a filter skips some partitions.
 import { symlinkSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 
 const sandbox = useSandbox({
@@ -13,8 +13,10 @@ export default read('t', csv({ header: true }))
   'linked/day=1/part-00000': 'n\n1\n',
   'old/part-00000': 'n\n3\n',
 });
-symlinkSync('day=1', sandbox.file('linked/day=latest'));
-symlinkSync('../../old/part-00000', sandbox.file('t/day=2/part-00001'));
+beforeAll(() => {
+  symlinkSync('day=1', sandbox.file('linked/day=latest'));
+  symlinkSync('../../old/part-00000', sandbox.file('t/day=2/part-00001'));
+});
 
 const run = (...flags: string[]) => sandbox.lisping('run', 'job.mjs', ...flags);
 

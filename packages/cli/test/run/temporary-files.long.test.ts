@@ -1,10 +1,10 @@
 // No temporary files remain after a run, however it ends. After SIGKILL, the next run removes them.
 import { readdirSync } from 'node:fs';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../support/lisping.ts';
 
-const sandbox: Sandbox = createSandbox({
+const sandbox = useSandbox({
   'in.txt': 'a\nb\n',
   'tmp/keep': '',
   'word-count.ts': WORD_COUNT,
@@ -14,8 +14,6 @@ const sandbox: Sandbox = createSandbox({
 const temporary = (): string[] => readdirSync(sandbox.file('tmp'));
 const TMPDIR = sandbox.file('tmp');
 const IN_OUT = ['--input', 'in.txt', '--output', 'out'];
-
-afterAll(() => sandbox.remove());
 
 async function killWhileLoading(signal: NodeJS.Signals): Promise<void> {
   const { process: child, result } = sandbox.startWithEnv({ TMPDIR }, 'run', 'loops.ts', ...IN_OUT);
@@ -27,7 +25,8 @@ async function killWhileLoading(signal: NodeJS.Signals): Promise<void> {
 describe('temporary files are removed', () => {
   it.each(['run', 'sim'])('%s: after a job file that never finishes loading', async (command) => {
     const rest = command === 'run' ? IN_OUT : IN_OUT.slice(0, 2);
-    const result = await sandbox.lispingWithEnv({ TMPDIR }, command, 'waits.ts', ...rest, '--json');
+    const result = await sandbox.startWithEnv({ TMPDIR }, command, 'waits.ts', ...rest, '--json')
+      .result;
     expect(parseJson(result)).toMatchObject({ error: { code: 'LISPING_E_JOB_LOAD' } });
     expect(result.code).toBe(2);
     expect(temporary()).toEqual(['keep']);
@@ -41,7 +40,7 @@ describe('temporary files are removed', () => {
   it('by the next run, after SIGKILL', async () => {
     await killWhileLoading('SIGKILL');
     expect(temporary()).toHaveLength(2);
-    await sandbox.lispingWithEnv({ TMPDIR }, 'run', 'word-count.ts', ...IN_OUT);
+    await sandbox.startWithEnv({ TMPDIR }, 'run', 'word-count.ts', ...IN_OUT).result;
     expect(temporary()).toEqual(['keep']);
   });
 });

@@ -1,8 +1,8 @@
 // Warnings, --strict and the environment of tasks, in `lisping run` and `lisping sim`.
 import { existsSync } from 'node:fs';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { ENVIRONMENT_JOB } from '../support/jobs.ts';
-import { createSandbox, parseJson } from '../support/lisping.ts';
+import { useSandbox, parseJson } from '../support/lisping.ts';
 
 // `sim` rejects output that depends on the default locale (ADR 28). So its job formats in Swedish if
 // the machine's locale has reached it, and otherwise in English.
@@ -16,11 +16,10 @@ const SIMULATED_JOB = ENVIRONMENT_JOB.source
 
 const INPUT = { 'in/a': 'a\n', 'in/b': 'b\n' };
 const sandboxes = {
-  run: createSandbox({ 'job.ts': ENVIRONMENT_JOB.source, ...INPUT }),
-  sim: createSandbox({ 'job.ts': SIMULATED_JOB, ...INPUT }),
+  run: useSandbox({ 'job.ts': ENVIRONMENT_JOB.source, ...INPUT }),
+  sim: useSandbox({ 'job.ts': SIMULATED_JOB, ...INPUT }),
 };
 const COMMANDS = ['run', 'sim'] as const;
-afterAll(() => COMMANDS.forEach((command) => sandboxes[command].remove()));
 
 const { machine, flags, output, warnings } = ENVIRONMENT_JOB;
 const lisping = (command: 'run' | 'sim', ...args: string[]) =>

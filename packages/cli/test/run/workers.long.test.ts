@@ -1,6 +1,7 @@
 // `lisping run` on several workers: the same bytes, one clear error, and no partial output.
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
@@ -145,9 +146,9 @@ test('an input that is rewritten with the same size fails the run', async () => 
 });
 
 describe('kill -9', () => {
-  const KILLS = Number(process.env['LISPING_KILLS'] ?? 4);
+  const KILLS = caseCount(4);
 
-  test('leaves the output absent or complete', { timeout: KILLS * 30_000 }, async () => {
+  test('leaves the output absent or complete', async () => {
     const args = [
       'run',
       'group.ts',

@@ -72,17 +72,13 @@ async function runJob(name: string, ...flags: string[]): Promise<object> {
   return { ...parseJson(result), output };
 }
 
-test.each(CASES)(
-  'run reports what the bundle lacks: %s',
-  { tags: 'long' },
-  async (name, _, message) => {
-    expect(await runJob(name)).toMatchObject({
-      warnings: [{ code, message: expect.stringMatching(message), count: 1 }],
-    });
-  },
-);
+test.each(CASES)('run reports what the bundle lacks: %s', async (name, _, message) => {
+  expect(await runJob(name)).toMatchObject({
+    warnings: [{ code, message: expect.stringMatching(message), count: 1 }],
+  });
+});
 
-test('adds the module to the error that the job throws instead', { tags: 'long' }, async () => {
+test('adds the module to the error that the job throws instead', async () => {
   expect(await runJob('throws')).toMatchObject({
     error: {
       message: expect.stringContaining('No locale'),
@@ -91,32 +87,24 @@ test('adds the module to the error that the job throws instead', { tags: 'long' 
   });
 });
 
-test(
-  'a package that resolves one of its files loads, with a warning that names it',
-  { tags: 'long' },
-  async () => {
-    expect(await runJob('resolves')).toMatchObject({
-      output: expect.stringMatching(/^41\t.*library\/locale\/de\.js\n$/),
-      warnings: [{ code, hint: expect.stringContaining('library cannot be bundled') }],
-    });
-  },
-);
+test('a package that resolves one of its files loads, with a warning that names it', async () => {
+  expect(await runJob('resolves')).toMatchObject({
+    output: expect.stringMatching(/^41\t.*library\/locale\/de\.js\n$/),
+    warnings: [{ code, hint: expect.stringContaining('library cannot be bundled') }],
+  });
+});
 
-test(
-  'does not report imports, side files, or what is the same on every host',
-  { tags: 'long' },
-  async () => {
-    expect(await runJob('correct', '--file=t=table.json')).toMatchObject({
-      output: '41\t42,/,[7]\n',
-      warnings: [],
-    });
-  },
-);
+test('does not report imports, side files, or what is the same on every host', async () => {
+  expect(await runJob('correct', '--file=t=table.json')).toMatchObject({
+    output: '41\t42,/,[7]\n',
+    warnings: [],
+  });
+});
 
 test.each([
   ['sim', (job: string, more?: object) => simulate(job, { input, schedules: 1, ...more })],
   ['check', (job: string, more?: object) => check(job, { input, ...more })],
-])('%s reports the same', { tags: ['long'] }, async (_, command) => {
+])('%s reports the same', async (_, command) => {
   const files = { t: sandbox.file('table.json') };
   for (const [name] of [CASES[0], CASES[4]])
     expect((await command(sandbox.file(`${name}.mjs`))).warnings).toMatchObject([{ code }]);

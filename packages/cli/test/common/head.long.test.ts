@@ -1,5 +1,6 @@
-// `lisping head` for a job file.
-import { mkdirSync, readdirSync } from 'node:fs';
+// `lisping head` as a command, mostly for a job file. head.test.ts calls its handler for each format.
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 
@@ -9,6 +10,13 @@ const sandbox = useSandbox({
   'broken/a.csv': 'n\n3\n1\n',
   'broken/b.csv': 'n\n4\nnot a number\n',
   'unit.txt': 'kg',
+  'large.csv.gz': Buffer.concat([
+    gzipSync(`n\n1\n${`${'x'.repeat(999)}\n`.repeat(5000)}`, { level: 0 }),
+    Buffer.from('corrupt'),
+  ]),
+  'sales.avro': readFileSync(
+    new URL('../../../formats/testdata/avro/sales-snappy.avro', import.meta.url),
+  ),
   'steps.ts': `import { csv, desc, outputs, parquet, read } from 'lisping';
 export const numbers = read('numbers', csv({ header: true, schema: { n: 'int' } }));
 export const sorted = numbers.sortBy(desc('n'));
@@ -38,23 +46,19 @@ export default job({
 const head = (flags: string) => sandbox.lisping('head', ...flags.split(' '));
 const json = async (flags: string) => parseJson(await head(`${flags} --json`));
 
-test.concurrent(
-  'shows each member of outputs(), and leaves no files',
-  { tags: 'long' },
-  async () => {
-    const temporary = sandbox.file('tmp');
-    mkdirSync(temporary);
-    const { stdout } = await sandbox.lispingWithEnv(
-      { TMPDIR: temporary },
-      ...'head steps.ts --input numbers -n 1'.split(' '),
-    );
-    expect(stdout).toBe('lisping head  steps.ts\n\ntotal\ntotal\n10\n\nodd\nn\n3\n');
-    expect(readdirSync(temporary)).toEqual([]);
-  },
-);
+test('shows each member of outputs(), and leaves no files', async () => {
+  const temporary = sandbox.file('tmp');
+  mkdirSync(temporary);
+  const { stdout } = await sandbox.startWithEnv(
+    { TMPDIR: temporary },
+    ...'head steps.ts --input numbers -n 1'.split(' '),
+  ).result;
+  expect(stdout).toBe('lisping head  steps.ts\n\ntotal\ntotal\n10\n\nodd\nn\n3\n');
+  expect(readdirSync(temporary)).toEqual([]);
+});
 
 // prettier-ignore
-test.concurrent.for<[string, string, unknown[]]>([
+test.for<[string, string, unknown[]]>([
   ['stops at the last row that it shows', 'steps.ts --export numbers --input broken -n 3', [{ n: 3 }, { n: 1 }, { n: 4 }]],
   ['does not fill a cache', 'steps.ts --export tried --input broken -n 1', [{ value: 3 }]],
   ['runs only the chosen member', 'steps.ts --export odd --input broken -n 2', [{ n: 3 }, { n: 1 }]],
@@ -62,17 +66,17 @@ test.concurrent.for<[string, string, unknown[]]>([
   ['shows the first rows of a sort', 'steps.ts --export sorted --input numbers -n 2', [{ n: 4 }, { n: 3 }]],
   ['takes parameters and side files', 'units.ts --export weights --input numbers -n 1 --param each=0.5 --file unit=unit.txt', [{ value: ['1.5', 'kg'] }]],
   ['shows the pairs of a job across its parts', 'count --input numbers -n 3', [{ key: '1', value: 1 }, { key: '3', value: 1 }, { key: '2', value: 1 }]],
-])('%s', { tags: 'long' }, async ([, flags, rows]) => {
+])('%s', async ([, flags, rows]) => {
   expect((await json(flags))['rows']).toEqual(rows);
 });
 
-test.concurrent('fails on a row that it cannot read', { tags: 'long' }, async () => {
+test('fails on a row that it cannot read', async () => {
   const { error } = await json('steps.ts --export numbers --input broken');
   expect(JSON.stringify(error)).toContain('not a number');
 });
 
 // prettier-ignore
-test.concurrent.for([
+test.for([
   ['steps.ts --export even --input numbers', 'with one of: default, numbers, sorted, tried, total, odd.'],
   ['units.ts --input numbers', 'units.ts has no default export'],
   ['units.ts --export pair --input numbers', 'export const { rows, rejected } = pair'],
@@ -80,6 +84,20 @@ test.concurrent.for([
   ['units.ts --export unique --input numbers', 'export const shown = unique(rows)'],
   ['steps.ts', 'is not bound'],
   ['numbers/a.csv --export numbers', 'Job file must end in'],
-] as const)('%s fails', { tags: 'long' }, async ([flags, text]) => {
+] as const)('%s fails', async ([flags, text]) => {
   expect(JSON.stringify((await json(flags))['error'])).toContain(text);
+});
+
+test('prints N rows as a table', async () => {
+  const { stdout } = await sandbox.lisping('head', 'sales.avro', '-n', '2');
+  expect(stdout.split('\n').slice(2, 6)).toEqual([
+    'id                shop  day         tags',
+    '9007199254740992  null  2026-03-01  [0,-1]',
+    String.raw`9007199254740993  é\n1  2026-03-02  [1,-2]`,
+    '',
+  ]);
+});
+
+test('reads only the start of a file', async () => {
+  expect((await json('large.csv.gz -n1'))['rows']).toEqual([{ n: '1' }]);
 });

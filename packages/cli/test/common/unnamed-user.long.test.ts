@@ -1,18 +1,17 @@
 // Lisping must work for a user ID without a passwd entry, as under `docker run --user 12345` or on
 // OpenShift.
 import { createServer } from 'node:http';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { WORD_COUNT } from '../support/jobs.ts';
 import { listen } from '../support/listen.ts';
-import { createSandbox, type Sandbox } from '../support/lisping.ts';
+import { useSandbox } from '../support/lisping.ts';
 
-const sandbox: Sandbox = createSandbox({
+const sandbox = useSandbox({
   'word-count.ts': WORD_COUNT,
   'in.txt': 'a b a\n',
   'conf/core-site.xml':
     '<configuration><property><name>fs.defaultFS</name><value>hdfs://nn-${user.name}</value></property></configuration>',
 });
-afterAll(() => sandbox.remove());
 
 /** Makes Node behave as it does for such a user. Switching the real user ID would need root. */
 const UNKNOWN_USER = `
@@ -36,12 +35,12 @@ const unknownUser = {
   USER: '',
 };
 
-test('run reads local files', { tags: 'long' }, async () => {
+test('run reads local files', async () => {
   const args = ['run', 'word-count.ts', '--input', 'in.txt', '--output', 'out'];
   expect(await sandbox.lispingWithEnv(unknownUser, ...args)).toMatchObject({ code: 0 });
 });
 
-test('doctor runs its checks', { tags: 'long' }, async () => {
+test('doctor runs its checks', async () => {
   const result = await sandbox.lispingWithEnv(unknownUser, 'doctor');
   expect(result).toMatchObject({ code: 2, stderr: '' });
   expect(result.stdout).toMatch(/✗ route/);
@@ -53,10 +52,13 @@ describe('the HDFS user name', () => {
     [{}, '/user/12345/a:b'],
     [{ USER: 'ann' }, '/user/ann/a:b'],
     [{ USER: 'ann', HADOOP_USER_NAME: 'hdfs' }, '/user/hdfs/a:b'],
-  ])('%j', { tags: 'long' }, async (environment, path) => {
+  ])('%j', async (environment, path) => {
     const nameNode = createServer(({ url = '' }, response) => {
       const user = new URL(url, 'http://nn').searchParams.get('user.name');
       response.end(JSON.stringify({ Path: `/user/${user}` }));
+    });
+    onTestFinished(() => {
+      nameNode.close();
     });
     const LISPING_NAMENODE = `http://127.0.0.1:${await listen(nameNode)}`;
     const result = await sandbox.lispingWithEnv(

@@ -40,13 +40,17 @@ function caseInsensitiveDirectory(context: TestContext): string {
   );
 }
 
-test('a rewrite recognizes its table through a second mount', async (context) => {
-  const output = `${scratch()}/t`;
-  await run(writeCities('Oslo', 'Lima'), { output });
-  const other = mount(context, ['--bind', output], 'root on Linux');
-  const rewrite = run(COPY, { input: `${other}/city=Oslo`, output, overwritePartitions: 'all' });
-  await expect(rewrite).rejects.toThrow('which the run does not read');
-});
+test(
+  'a rewrite recognizes its table through a second mount',
+  { tags: 'needs-mount' },
+  async (context) => {
+    const output = `${scratch()}/t`;
+    await run(writeCities('Oslo', 'Lima'), { output });
+    const other = mount(context, ['--bind', output], 'root on Linux');
+    const rewrite = run(COPY, { input: `${other}/city=Oslo`, output, overwritePartitions: 'all' });
+    await expect(rewrite).rejects.toThrow('which the run does not read');
+  },
+);
 
 describe('on a disk that ignores case', () => {
   test.for([false, true])('two values of one run collide (delta: %s)', async (delta, context) => {

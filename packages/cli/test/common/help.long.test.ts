@@ -8,7 +8,7 @@ import { parseJson, useSandbox } from '../support/lisping.ts';
 
 const sandbox = useSandbox({});
 
-test.each([[[]], [['help']], [['-h']]])('%j lists the commands', { tags: 'long' }, async (args) => {
+test.each([[[]], [['help']], [['-h']]])('%j lists the commands', async (args) => {
   const result = await sandbox.lisping(...args);
   expect(result).toMatchObject({ code: 0, stderr: '' });
   expect(result.stdout).toMatch(
@@ -62,41 +62,31 @@ test.each([
   ['help run --json', 'help'],
   ['sim --help --json', 'help'],
   ['-v --json', 'version'],
-])('%s prints one object with "%s"', { tags: 'long' }, async (line, field) => {
+])('%s prints one object with "%s"', async (line, field) => {
   const result = await sandbox.lisping(...line.split(' '));
   expect(result.code).toBe(0);
   expect(parseJson(result)).toHaveProperty(field);
 });
 
-test(
-  'autocomplete generates a script with the commands and their flags',
-  { tags: 'long' },
-  async () => {
-    const result = await sandbox.lispingWithEnv(
-      { LISPING_CACHE_DIR: sandbox.path },
-      'autocomplete',
-      'bash',
-    );
-    expect(result.code).toBe(0);
-    const script = readFileSync(sandbox.file('autocomplete/functions/bash/lisping.bash'), 'utf8');
-    expect(script).toMatch(/^hdfs:rm .*--recursive/m);
-  },
-);
+test('autocomplete generates a script with the commands and their flags', async () => {
+  const result = await sandbox.lispingWithEnv(
+    { LISPING_CACHE_DIR: sandbox.path },
+    'autocomplete',
+    'bash',
+  );
+  expect(result.code).toBe(0);
+  const script = readFileSync(sandbox.file('autocomplete/functions/bash/lisping.bash'), 'utf8');
+  expect(script).toMatch(/^hdfs:rm .*--recursive/m);
+});
 
-test(
-  'startup loads no Lisping package except core, and the limits of the protocol',
-  { tags: 'long' },
-  async () => {
-    // A coverage report lists every script that ran.
-    await sandbox.lispingWithEnv({ NODE_V8_COVERAGE: sandbox.file('coverage') }, '--help');
-    const [report] = readdirSync(sandbox.file('coverage'));
-    const coverage = readFileSync(sandbox.file(`coverage/${report}`), 'utf8');
-    const chunks = new Set(coverage.match(/file:\/\/[^"]*\.script\.js/g));
-    // esbuild precedes each module in a chunk with a comment that gives its path.
-    const code = [...chunks].map((url) => readFileSync(new URL(url), 'utf8')).join('\n');
-    const modules = code.match(/(?<=^\/\/! \.\.\/)[\w-]+\/dist\/.*/gm) ?? [];
-    expect(modules.filter((path) => !path.startsWith('core/'))).toEqual([
-      'protocol/dist/limits.js',
-    ]);
-  },
-);
+test('startup loads no Lisping package except core, and the limits of the protocol', async () => {
+  // A coverage report lists every script that ran.
+  await sandbox.startWithEnv({ NODE_V8_COVERAGE: sandbox.file('coverage') }, '--help').result;
+  const [report] = readdirSync(sandbox.file('coverage'));
+  const coverage = readFileSync(sandbox.file(`coverage/${report}`), 'utf8');
+  const chunks = new Set(coverage.match(/file:\/\/[^"]*\.script\.js/g));
+  // esbuild precedes each module in a chunk with a comment that gives its path.
+  const code = [...chunks].map((url) => readFileSync(new URL(url), 'utf8')).join('\n');
+  const modules = code.match(/(?<=^\/\/! \.\.\/)[\w-]+\/dist\/.*/gm) ?? [];
+  expect(modules.filter((path) => !path.startsWith('core/'))).toEqual(['protocol/dist/limits.js']);
+});

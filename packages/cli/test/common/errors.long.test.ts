@@ -1,16 +1,10 @@
 // Each mistake in a job file or a path gives one error with the right code, exit code and location,
-// as text and as JSON, and leaves no partial output.
+// and leaves no partial output.
 import { spawnSync } from 'node:child_process';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { NO_HADOOP } from '@lisping/test-support/cli';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { checksTextForm } from '../support/text-form.ts';
-import {
-  BIN,
-  parseJson,
-  createSandbox,
-  type ProcessResult,
-  type Sandbox,
-} from '../support/lisping.ts';
+import { BIN, parseJson, useSandbox, type ProcessResult } from '../support/lisping.ts';
 
 /** A valid reduce function for the cases whose mistake is elsewhere. */
 const REDUCE = 'reduce(key, values, emit) { emit(key); },';
@@ -23,10 +17,13 @@ interface Case {
   readonly message: RegExp;
   readonly where?: object;
   readonly record?: object;
+  /** One function renders all errors as text, so only one case of each shape checks that form. */
+  readonly checksText?: true;
 }
 
 const FILES: Readonly<Record<string, string | Uint8Array>> = {
   'in.txt': 'first line\nsecond line\nthird line\n',
+  'map-1': 'first line\nsecond line\n',
   'nested/a.txt': 'a\n',
   'nested/deeper/b.txt': 'b\n',
   'taken/part-00000': 'old\n',
@@ -75,6 +72,7 @@ const FIRST = { input: 'in.txt', offset: 0, text: 'first line' };
 const CASES: readonly Case[] = [
   {
     title: 'a missing job file',
+    checksText: true,
     args: run('nowhere.ts'),
     exit: 2,
     code: 'LISPING_E_NO_JOB',
@@ -89,6 +87,7 @@ const CASES: readonly Case[] = [
   },
   {
     title: 'a job that does not compile',
+    checksText: true,
     args: run('syntax.ts'),
     exit: 2,
     code: 'LISPING_E_JOB_COMPILE',
@@ -150,6 +149,7 @@ const CASES: readonly Case[] = [
   },
   {
     title: 'a map that throws on every attempt',
+    checksText: true,
     args: run('map-throws.ts'),
     exit: 1,
     code: 'LISPING_E_JOB_THREW',
@@ -210,6 +210,13 @@ const CASES: readonly Case[] = [
     exit: 2,
     code: 'LISPING_E_PARAMETER',
     message: /limit/,
+  },
+  {
+    title: 'a parameter with the reserved prefix',
+    args: run('word-count.ts', '--param', 'lisping.sample=x'),
+    exit: 2,
+    code: 'LISPING_E_USAGE',
+    message: /uses the reserved prefix/,
   },
   {
     title: '--reduces for a map-only job',
@@ -300,15 +307,13 @@ const CASES: readonly Case[] = [
 ];
 
 describe('user errors', () => {
-  let sandbox: Sandbox;
+  const sandbox = useSandbox(FILES);
   let before: string[];
   beforeAll(() => {
-    sandbox = createSandbox(FILES);
     before = sandbox.listFiles();
   });
-  afterAll(() => sandbox.remove());
 
-  it('suggests --overwrite only for commands that have it', { tags: 'long' }, async () => {
+  it('suggests --overwrite only for commands that have it', async () => {
     const hintOf = async (command: string): Promise<unknown> => {
       const args = [command, 'word-count.ts', ...IN, '--output', 'taken', '--json'];
       return parseJson(await sandbox.lisping(...args))['error'];
@@ -317,10 +322,28 @@ describe('user errors', () => {
     expect(await hintOf('sim')).toMatchObject({ hint: expect.not.stringContaining('overwrite') });
   });
 
-  it('sim also reports the location of a process.exit call', { tags: 'long' }, async () => {
+  it('sim also reports the location of a process.exit call', async () => {
     const result = await sandbox.lisping('sim', 'exits.ts', ...IN, '--json');
     const where = { file: 'exits.ts', line: 4, column: 17 };
     expect(parseJson(result)).toMatchObject({ error: { code: 'LISPING_E_TASK_DIED', where } });
+  });
+
+  it.each([
+    ['map-throws.ts', 'map-1 at byte 11: "second line"'],
+    ['reduce-throws.ts', '"first line" (key 1 of reduce-0)'],
+  ])(
+    '%s shows its record or its key, even if the input is named like a task',
+    async (job, shown) => {
+      const { stderr } = await sandbox.lisping('run', job, '--input', 'map-1', ...OUT);
+      expect(stderr).toContain(shown);
+    },
+  );
+
+  it('hdfs asks for a cluster if none is configured', async () => {
+    const result = await sandbox.lispingWithEnv(NO_HADOOP, 'hdfs', 'ls', '/', '--json');
+    expect(parseJson(result)).toMatchObject({
+      error: { hint: expect.stringContaining('--namenode') },
+    });
   });
 
   it('reports a deleted working directory', () => {
@@ -331,17 +354,14 @@ describe('user errors', () => {
     expect(JSON.parse(stdout)).toMatchObject({ error: { code: 'LISPING_E_FILE' } });
   });
 
-  it('rejects a special file that reports size 0', { tags: ['long', 'needs-proc'] }, async () => {
+  it('rejects a special file that reports size 0', { tags: 'needs-proc' }, async () => {
     const args = ['run', 'word-count.ts', '--input', '/proc/version', ...OUT, '--json'];
     const { error } = parseJson(await sandbox.lisping(...args));
     expect(error).toMatchObject({ message: expect.stringMatching(/not a regular file/) });
   });
 
-  const textCases = CASES.filter((_, index) => checksTextForm(index));
-
-  it.each(textCases)(
+  it.each(CASES.filter(({ checksText }) => checksText))(
     '$title, as text',
-    { tags: 'long' },
     async ({ args, exit, code, message, where, record }) => {
       const result = await sandbox.lisping(...args);
       expect(result.stdout).toBe('');
@@ -356,21 +376,17 @@ describe('user errors', () => {
     },
   );
 
-  it.each(CASES)(
-    '$title, as JSON',
-    { tags: 'long' },
-    async ({ args, exit, code, message, where, record }) => {
-      const result = await sandbox.lisping(...args, '--json');
-      const { error } = parseJson(result);
-      expect(error).toMatchObject({ code, message: expect.stringMatching(message) });
-      expect(error).toHaveProperty('hint');
-      if (where !== undefined) expect(error).toMatchObject({ where });
-      if (record !== undefined) expect(error).toMatchObject({ record });
-      expect(result.stderr).toBe('');
-      expect(result.code).toBe(exit);
-      expect(sandbox.listFiles()).toEqual(before);
-    },
-  );
+  it.each(CASES)('$title, as JSON', async ({ args, exit, code, message, where, record }) => {
+    const result = await sandbox.lisping(...args, '--json');
+    const { error } = parseJson(result);
+    expect(error).toMatchObject({ code, message: expect.stringMatching(message) });
+    expect(error).toHaveProperty('hint');
+    if (where !== undefined) expect(error).toMatchObject({ where });
+    if (record !== undefined) expect(error).toMatchObject({ record });
+    expect(result.stderr).toBe('');
+    expect(result.code).toBe(exit);
+    expect(sandbox.listFiles()).toEqual(before);
+  });
 });
 
 /** Returns stderr with line wrapping undone. */

@@ -1,6 +1,6 @@
 // Each file in testdata/plans has a program and its `lisping explain`, so that a changed plan shows in a
 // diff. To re-record them:
-//   REWRITE=1 LISPING_LONG=true npx vitest run packages/cli/test/common/golden-plans.test.ts
+//   REWRITE=1 LISPING_TIERS=long npm test -- golden-plans
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { createSandbox } from '../support/lisping.ts';
@@ -8,7 +8,7 @@ import { createSandbox } from '../support/lisping.ts';
 const DIRECTORY = new URL('../../testdata/plans/', import.meta.url);
 const DIVIDER = '\n----\n';
 
-async function expectRecordedPlan(name: string): Promise<void> {
+test.each(readdirSync(DIRECTORY))('%s has its recorded plan', async (name) => {
   const file = new URL(name, DIRECTORY);
   const [program = '', recorded] = readFileSync(file, 'utf8').split(DIVIDER);
   const sandbox = createSandbox({ 'job.mjs': program });
@@ -17,8 +17,4 @@ async function expectRecordedPlan(name: string): Promise<void> {
   expect(code, stderr).toBe(0);
   if (process.env['REWRITE'] === '1') writeFileSync(file, program + DIVIDER + stdout);
   else expect(stdout).toBe(recorded);
-}
-
-for (const name of readdirSync(DIRECTORY)) {
-  test(name, { tags: name === 'join-top.txt' ? [] : ['long'] }, () => expectRecordedPlan(name));
-}
+});
