@@ -1,3 +1,4 @@
+// Tests the primary's log of attempts, which it derives from the protocol's messages.
 import {
   attemptName,
   epoch,

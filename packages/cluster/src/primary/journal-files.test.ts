@@ -41,11 +41,23 @@ test('reads the checkpoint and the appended entries', async () => {
   expect(await read()).toEqual({ kind: 'journal-read', entries: entries(1, 2, 3, 4, 5) });
 });
 
-test('ignores the last write wherever it is cut, and whichever part of it was lost', async () => {
+test('a file that is cut at any length has its whole writes, or is corrupt without its checkpoint', async () => {
+  const { data, ends, read } = await createJournal();
+  const afterWrites = [entries(1, 2), entries(1, 2, 3), entries(1, 2, 3, 4, 5)];
+  expect(await read(Buffer.alloc(0))).toEqual({ kind: 'journal-read', entries: [] });
+  for (let length = 1; length <= data.length; length++) {
+    // A write is whole without its final newline.
+    const whole = afterWrites[ends.findLastIndex((end) => length >= end - 1)];
+    expect(await read(data.subarray(0, length)), `${length} bytes`).toEqual(
+      whole === undefined ? { kind: 'journal-corrupt' } : { kind: 'journal-read', entries: whole },
+    );
+  }
+});
+
+test('ignores the last write if a crash has persisted only its end', async () => {
   const { data, ends, read } = await createJournal();
   const expected = { kind: 'journal-read', entries: entries(1, 2, 3) };
   for (let at = ends[1]! + 2; at < data.length - 1; at++) {
-    expect(await read(data.subarray(0, at))).toEqual(expected);
     expect(await read(Buffer.from(data).fill(0, ends[1], at))).toEqual(expected);
   }
 });
@@ -57,12 +69,6 @@ test('reports a changed byte anywhere before the last write as corruption', asyn
     expect(await read(corrupt), `byte ${at}`).toEqual({ kind: 'journal-corrupt' });
   }
   expect(journal.problem).toBe(`The journal ${path} is corrupt at record 2`);
-});
-
-test('does not take a truncated checkpoint for a torn tail', async () => {
-  const { data, ends, read } = await createJournal();
-  expect(await read(data.subarray(0, ends[0]! - 2))).toEqual({ kind: 'journal-corrupt' });
-  expect(await read(Buffer.alloc(0))).toEqual({ kind: 'journal-read', entries: [] });
 });
 
 test('replaces the file with a checkpoint, and appends to the new file', async () => {
@@ -85,6 +91,14 @@ test('creates epochs exclusively, and deletes old ones with their temporary file
   // A superseded primary's append must not bring its file back.
   const late = await journal.perform({ kind: 'journal-write', ...FIRST, entries: entries(8) });
   expect(late).toEqual({ kind: 'journal-written', ok: false });
+});
+
+test('keeps the epoch before which it deletes, and reads a deleted epoch as empty', async () => {
+  const { journal, read } = await createJournal();
+  await journal.perform({ kind: 'journal-delete', before: epoch(1) });
+  expect(await read()).toEqual({ kind: 'journal-read', entries: entries(1, 2, 3, 4, 5) });
+  await journal.perform({ kind: 'journal-delete', before: epoch(2) });
+  expect(await read()).toEqual({ kind: 'journal-read', entries: [] });
 });
 
 test('reports a full disk', { tags: 'needs-dev-full' }, async () => {

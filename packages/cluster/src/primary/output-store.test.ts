@@ -1,5 +1,6 @@
 // Tests the output store against the semantics of `StoreOperation`.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
 import { jobId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { identityOf } from '../part-identity.ts';
@@ -59,6 +60,27 @@ test('commits a job although every operation is repeated, and shows it only then
   expect(() => outputs.locate(other)).toThrow('is corrupt');
   await twice(() => perform('delete-output'));
   expect(readdirSync(outputs.directory)).toEqual([]);
+});
+
+test('a part that is cut at any length is corrupt', async () => {
+  const { outputs, perform, upload, publish } = await createPreparedStore();
+  await upload(0, 'a');
+  await publish(0, 'a');
+  await perform('make-success');
+  const path = join(outputs.directory, job, 'part-00000');
+  for (let length = statSync(path).size - 1; length >= 0; length--) {
+    truncateSync(path, length);
+    expect(() => outputs.list(job), `${length} bytes`).toThrow('is corrupt');
+  }
+  expect(await publish(0, 'a')).toBe('taken');
+});
+
+test('does not publish an upload that was cut', async () => {
+  const { outputs, upload, publish } = await createPreparedStore();
+  await upload(0, 'a');
+  const path = join(outputs.directory, job, '_temporary', attemptFileName(attemptOf(job)));
+  truncateSync(path, statSync(path).size - 1);
+  expect(await publish(0, 'a')).toBe('no-source');
 });
 
 test('refuses to write _SUCCESS while a part is missing', async () => {

@@ -1,3 +1,4 @@
+// Tests which endpoint a replica advertises to its peers.
 import { expect, test } from 'vitest';
 import { advertisedEndpoint } from './advertise.ts';
 

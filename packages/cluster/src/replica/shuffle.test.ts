@@ -87,6 +87,16 @@ test('a restart recovers complete outputs, and deletes the others', async () => 
   expect(readdirSync(join(root, 'outputs'))).toEqual([attemptKey(attemptOf(0))]);
 });
 
+test('a restart deletes an output that is cut at any length', async () => {
+  await commit(0, ['ab', 'c']);
+  const data = readFileSync(pathOf(0));
+  for (let length = 0; length < data.length; length++) {
+    writeFileSync(pathOf(0), data.subarray(0, length));
+    expect(await new MapOutputs(join(root, 'outputs')).recover(), `${length} bytes`).toEqual([]);
+  }
+  expect(readdirSync(join(root, 'outputs'))).toEqual([]);
+});
+
 test('runs of another length than the index says are not committed', async () => {
   writeFileSync(join(root, 'data'), 'abc');
   await expect(commitFile(join(root, 'data'), 0, ['ab'])).rejects.toThrow(InvalidResultError);

@@ -1,3 +1,4 @@
+// Tests the permissions and the lock of a daemon's data directory.
 import {
   chmodSync,
   chownSync,

@@ -1,3 +1,4 @@
+// Tests which peers accept each other when a link is opened.
 import { nodeBuildWarnings, rejectWarnings } from '@lisping/core';
 import { NODE_BUILD } from '@lisping/host';
 import { assert, expect, test } from 'vitest';

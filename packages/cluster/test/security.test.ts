@@ -1,5 +1,5 @@
 // Tests what a peer can do to a primary and a replica, without the secret and with it.
-// transport/server.test.ts covers the limits on connections that have not authenticated.
+// transport/server.long.test.ts covers the limits on connections that have not authenticated.
 import { createSecretKey, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -7,6 +7,8 @@ import * as net from 'node:net';
 import { join } from 'node:path';
 import * as tls from 'node:tls';
 import { sha256Of } from '@lisping/bundle';
+import { decodeMessage } from '@lisping/protocol';
+import { caseCount, SEED } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseEndpoint } from '../src/transport/address.ts';
@@ -87,7 +89,8 @@ describe.each(['primary', 'replica'] as const)('a peer without the secret, on a 
 });
 
 describe('a peer with the secret', () => {
-  const SEED = 37;
+  /** The number of malformed requests to each node. Messages are cheaper, so each link gets ten times as many. */
+  const REQUESTS = caseCount(450, { quick: 8 });
 
   /** Corrupts `text` by replacing a range of it, often with something that is valid JSON. */
   function corrupted(...texts: string[]): fc.Arbitrary<string> {
@@ -101,7 +104,7 @@ describe('a peer with the secret', () => {
       });
   }
 
-  test('crashes nothing with 10,000 malformed messages, frames and requests', async () => {
+  test('crashes nothing with malformed messages, frames and requests', async () => {
     const nodes = await startNodes();
     const replica = await nodes.addReplica();
     const { id } = (await nodes.status()).replicas[0]!;
@@ -120,7 +123,7 @@ describe('a peer with the secret', () => {
     ].map((message) => JSON.stringify({ epoch: 1, incarnation: 1, ...message }));
     for (const role of ['replica', 'client'] as const) {
       const { link } = await nodes.openLink(role);
-      for (const text of fc.sample(corrupted(...messages), { seed: SEED, numRuns: 4500 }))
+      for (const text of fc.sample(corrupted(...messages), { seed: SEED, numRuns: 10 * REQUESTS }))
         link.send(text);
       link.ping();
       await Promise.race([once(link, 'pong'), nodes.primary.stopped]);
@@ -129,7 +132,7 @@ describe('a peer with the secret', () => {
 
     for (const frame of fc.sample(fc.uint8Array({ minLength: 2, size: 'medium' }), {
       seed: SEED,
-      numRuns: 100,
+      numRuns: Math.ceil(REQUESTS / 4),
     })) {
       await exchange((await nodes.openLink('replica')).socket, frame);
     }
@@ -152,7 +155,7 @@ describe('a peer with the secret', () => {
       [nodes.primary, toPrimary],
       [replica, toReplica],
     ] as const) {
-      for (const data of fc.sample(requests, { seed: SEED, numRuns: 450 })) {
+      for (const data of fc.sample(requests, { seed: SEED, numRuns: REQUESTS })) {
         await exchange(await nodes.connect(address), data);
       }
     }
@@ -165,43 +168,48 @@ describe('a peer with the secret', () => {
     await expect.poll(() => readdirSync(join(nodes.root, 'primary/staging')), POLL).toEqual([]);
   });
 
-  test.each([
-    '../x',
-    '..',
-    '../primary.json',
-    '..%2Fx',
-    '%2e%2e',
-    '/etc/passwd',
-    'a/../../x',
-    '..\\x',
-  ])('cannot use the name %s', async (name) => {
+  test('cannot use a name that leaves its directory', async () => {
+    const names = [
+      '../x',
+      '..',
+      '../primary.json',
+      '..%2Fx',
+      '%2e%2e',
+      '/etc/passwd',
+      'a/../../x',
+      '..\\x',
+    ];
     const nodes = await startNodes();
     const replica = await nodes.addReplica();
     const { id } = (await nodes.status()).replicas[0]!;
     const before = filesIn(nodes.root);
     const upload = JSON.stringify({ part: { ...digestOf(''), records: 0 }, results: null });
-    for (const [method, path] of [
-      ['GET', `/blobs/${name}`],
-      ['PUT', `/blobs/${name}`],
-      ['PUT', `/jobs/${name}/attempts/map-0.1.0`],
-      ['PUT', `/jobs/job/attempts/${name}`],
-      ['GET', `/jobs/${name}/parts`],
-      ['GET', `/jobs/job/parts/${name}`],
-      ['GET', `/jobs/${name}/results/part-00000`],
-      ['DELETE', `/jobs/${name}`],
-    ] as const) {
-      const options = { method, path, headers: { [UPLOAD_HEADER]: upload } };
-      await expect(nodes.http.request(nodes.primary.address, options)).rejects.toThrow(
-        'Invalid request',
-      );
+    for (const name of names) {
+      for (const [method, path] of [
+        ['GET', `/blobs/${name}`],
+        ['PUT', `/blobs/${name}`],
+        ['PUT', `/jobs/${name}/attempts/map-0.1.0`],
+        ['PUT', `/jobs/job/attempts/${name}`],
+        ['GET', `/jobs/${name}/parts`],
+        ['GET', `/jobs/job/parts/${name}`],
+        ['GET', `/jobs/${name}/results/part-00000`],
+        ['DELETE', `/jobs/${name}`],
+      ] as const) {
+        const options = { method, path, headers: { [UPLOAD_HEADER]: upload } };
+        await expect(nodes.http.request(nodes.primary.address, options)).rejects.toThrow(
+          'Invalid request',
+        );
+      }
+      const body = JSON.stringify({ node: id, partition: 0, attempts: [attemptOf(name)] });
+      await expect(
+        nodes.http.request(replica.address, { method: 'POST', path: '/segments', body }),
+      ).rejects.toThrow('Invalid request');
+      const cancel = { kind: 'cancel', epoch: 1, incarnation: 0, job: name, since: 0 };
+      expect(decodeMessage(JSON.stringify(cancel), 'client-to-primary'), name).toBeNull();
     }
-    const body = JSON.stringify({ node: id, partition: 0, attempts: [attemptOf(name)] });
-    await expect(
-      nodes.http.request(replica.address, { method: 'POST', path: '/segments', body }),
-    ).rejects.toThrow('Invalid request');
 
     const { link } = await nodes.openLink('client');
-    link.send(JSON.stringify({ kind: 'cancel', epoch: 1, incarnation: 0, job: name, since: 0 }));
+    link.send(JSON.stringify({ kind: 'cancel', epoch: 1, incarnation: 0, job: '../x', since: 0 }));
     await expect.poll(() => nodes.logged.at(-1), POLL).toContain('malformed-message');
     expect(filesIn(nodes.root)).toEqual(before);
   });

@@ -22,11 +22,13 @@ import {
   EMPTY_MANIFEST,
   attemptOf,
   createStores,
+  putJob,
   putOutput,
   streamOf,
   VERSION,
 } from './support/fixtures.ts';
 import { POLL, startNodes } from './support/nodes.ts';
+import { planJob } from '../src/primary/plan.ts';
 
 const DATA = randomBytes(1_000_000);
 const blob = { kind: 'blob', sha256: sha256Of(DATA) } as const;
@@ -86,7 +88,7 @@ test('answers an upload for a job that has ended without storing it', async () =
   expect(await api.upload(attemptOf('ended'), upload, streamOf(DATA))).toBe('no-parent');
 });
 
-test('resumes a download that is cut, and never ends one early', { tags: 'long' }, async () => {
+test('resumes a download that is cut, and never ends one early', async () => {
   const { api, http, root } = await startNodes();
   const data = Buffer.concat(Array.from({ length: 16 }, () => DATA));
   const sha256 = sha256Of(data);
@@ -230,4 +232,15 @@ test('closes a link whose peer has stopped answering pings', async () => {
   vi.advanceTimersByTime(12_000);
   await new Promise((resolve) => void link.on('close', resolve));
   expect(link.readyState).toBe(link.CLOSED);
+});
+
+test('refuses to plan a job with too many map tasks', async () => {
+  const stores = createStores();
+  const source = { kind: 'url', url: 'hdfs://host/a', version: '1' } as const;
+  const splits = Array.from({ length: 100_001 }, () => ({ file: 0, start: 0, length: 1 }));
+  const spec = await putJob(stores, { files: [{ path: 'a', size: 1, source }], splits });
+  expect(await planJob(spec, stores, VERSION)).toMatchObject({
+    kind: 'plan-failed',
+    error: { message: expect.stringContaining('100,001 map tasks') },
+  });
 });
