@@ -1,3 +1,4 @@
+// Tests that the conditions which a check varies, such as the host, apply only to the job.
 import os from 'node:os';
 import { expect, test } from 'vitest';
 import { ConditionControl, thenRestore, usualConditions, withConditions } from './conditions.ts';

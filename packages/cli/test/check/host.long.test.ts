@@ -1,11 +1,7 @@
 // `check` varies the host, however a job file reads it. Named imports need Node's own loader, so these tests use files.
-import { createRequire } from 'node:module';
-import type * as Lisping from 'lisping';
+import { check } from 'lisping';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { createSandbox } from '../support/lisping.ts';
-
-// Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const { check } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 /** Returns the failures and warnings of a job file, as "name: message". */
 async function findProblems(topLevel: string, program: string): Promise<string[]> {

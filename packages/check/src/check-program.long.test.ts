@@ -166,7 +166,7 @@ describe('a job that does not run', () => {
     expect(error).toMatchObject({ code: 'LISPING_E_TASK_DIED', record });
   });
 
-  it('names the record on which it loops', { tags: 'long' }, () => {
+  it('names the record on which it loops', () => {
     const loops = failing(() => {
       for (;;);
     });
@@ -176,7 +176,7 @@ describe('a job that does not run', () => {
     expect(error).toMatchObject({ code: 'LISPING_E_TASK_STUCK', record });
   });
 
-  it('does not mistake a key with many slow values for a loop', { tags: 'long' }, () => {
+  it('does not mistake a key with many slow values for a loop', () => {
     const slow = job({
       map: (line: string, emit) => emit('all', line),
       reduce(key, values, emit) {
@@ -230,7 +230,7 @@ describe('a pipeline', () => {
     },
   });
 
-  it('checks each pass on the output of the previous one', { tags: 'long' }, async () => {
+  it('checks each pass on the output of the previous one', async () => {
     const first = job({
       map: (line: string, emit) => emit(line, 1),
       reduce: (key, counts, emit) => emit(key, [...counts].length),

@@ -1,7 +1,7 @@
 // The properties that instrument the job, on job objects, which run on the calling thread.
 import { execSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import fs, { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import fs, { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { get } from 'node:http';
 import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,9 +10,8 @@ import { resolveSettings } from '@lisping/driver';
 import { afterAll, expect, test } from 'vitest';
 import { checkProgram } from '../check-program.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'lisping-isolation-'));
-const target = join(directory, 'written');
-afterAll(() => rmSync(directory, { recursive: true }));
+const target = join(tmpdir(), `lisping-isolation-${randomUUID()}`);
+afterAll(() => rmSync(target, { force: true }));
 
 const inputs = [{ path: 'lines', bytes: encodeUtf8('apple\npear\nquince\n') }];
 const mapping = (compute: (line: string) => unknown): AnyJob =>

@@ -20,7 +20,7 @@ const sandbox = useSandbox({
 
 const ARGS = ['--input', 'in.txt', '--seed', 's', '--no-types'];
 
-it('measures the skew', { tags: 'long' }, async () => {
+it('measures the skew', async () => {
   const result = await sandbox.lisping('check', 'skewed.ts', ...ARGS, '--json');
   expect(result.code).toBe(0);
   expect(parseJson(result)['skew']).toEqual([
@@ -40,7 +40,7 @@ it('measures the skew', { tags: 'long' }, async () => {
   ]);
 });
 
-it('states a failure once, with both outputs, within 80 columns', { tags: 'long' }, async () => {
+it('states a failure once, with both outputs, within 80 columns', async () => {
   const { code, stdout } = await sandbox.lisping('check', 'first.ts', ...ARGS);
   expect(code).toBe(1);
   expect(stdout.match(/Output depends on the order of values/g)).toHaveLength(1);
@@ -50,7 +50,7 @@ it('states a failure once, with both outputs, within 80 columns', { tags: 'long'
   expect(stdout).not.toMatch(/^(?!.*lisping check).{81}/m);
 });
 
-it('fails on a warning only with --strict', { tags: 'long' }, async () => {
+it('fails on a warning only with --strict', async () => {
   const args = ['check', 'count.ts', ...ARGS, '--param', 'unused=1'];
   expect(await sandbox.lisping(...args)).toMatchObject({
     code: 0,
@@ -62,7 +62,7 @@ it('fails on a warning only with --strict', { tags: 'long' }, async () => {
   });
 });
 
-it('stops on Ctrl-C, and prints the command that repeats the run', { tags: 'long' }, async () => {
+it('stops on Ctrl-C, and prints the command that repeats the run', async () => {
   const { process, result } = sandbox.start(
     'check',
     'endless.ts',
