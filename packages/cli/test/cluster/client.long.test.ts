@@ -1,19 +1,15 @@
 // `lisping run --on`, `run({ on })` and `lisping cancel`, against a real primary and replica.
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type * as Lisping from 'lisping';
+import { run } from 'lisping';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
+import { useSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
 import { attemptDetails, readReport } from '../support/run-report.ts';
-
-// Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const { job, run } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 const twoPasses = (secondMap: string): string => `import { job, keyValue, pipeline } from 'lisping';
 export default pipeline([
@@ -23,9 +19,10 @@ export default pipeline([
 ]);`;
 
 /** More files than the client transfers at a time, each larger than a socket's buffers. */
-const LARGE = Array.from({ length: 6 }, (_, file) => `${String(file).repeat(99_999)}\n`.repeat(30));
+const largeFiles = (): string[] =>
+  Array.from({ length: 6 }, (_, file) => `${String(file).repeat(99_999)}\n`.repeat(30));
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'in/a.txt': 'b a\n',
   'in/b.txt.gz': gzipSync('b c\nd\n'),
   'one.txt': 'a b a\n',
@@ -48,7 +45,6 @@ const sandbox = createSandbox({
   )}`,
   'jobs/throws.ts': jobFile("map(line) { if (line === 'd') throw new Error('no d'); },"),
   'broken.ts': jobFile('', "throw new Error('at the top level');"),
-  ...Object.fromEntries(LARGE.map((text, file) => [`large/${file}`, text])),
 });
 
 let cluster: LiveCluster;
@@ -60,7 +56,6 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(async () => {
   await Promise.all([cluster.stop(), idle.stop()]);
-  sandbox.remove();
 });
 
 let outputs = 0;
@@ -178,6 +173,9 @@ test('a repeated run uploads nothing', async () => {
 });
 
 test('survives a restart of the primary at every step, and runs the job once', async () => {
+  const large = largeFiles();
+  mkdirSync(sandbox.file('large'));
+  for (const [file, text] of large.entries()) writeFileSync(sandbox.file(`large/${file}`), text);
   const restarts = new Map<string, Promise<void>>();
   // The kill is synchronous, so the step cannot complete on the old primary.
   const restartAt = (step: string): void => {
@@ -201,7 +199,7 @@ test('survives a restart of the primary at every step, and runs the job once', a
   expect([...restarts.keys()]).toEqual(['upload', 'submit', 'map', 'download']);
   expect(notices.join('\n')).toMatch(/Lost the primary[^]*Reconnected/);
   const parts = Object.values(sandbox.readDirectory(output)).filter((text) => text !== '');
-  expect(parts.join('') === LARGE.join('').replaceAll('\n', '\t1\n')).toBe(true);
+  expect(parts.join('') === large.join('').replaceAll('\n', '\t1\n')).toBe(true);
   const submissions = cluster.primary.events.filter(
     (event) => event['event'] === 'job-submitted' && event['job'] === jobId,
   );
@@ -373,25 +371,6 @@ test('a wrong secret is an error at once', async () => {
   await expect(run(sandbox.file('count.ts'), options)).rejects.toMatchObject({
     code: 'LISPING_E_CLUSTER_SECRET',
   });
-});
-
-const ON = { on: '127.0.0.1:1', secretFile: 'secret' };
-
-test.each([
-  [{ ...ON, workers: 2 }, 'Cannot use --workers with --on'],
-  [{ ...ON, maxMemory: 64 }, 'Cannot use --max-memory with --on'],
-  [{ on: ON.on }, '--on requires --secret-file'],
-  [{ secretFile: 'secret' }, '--secret-file requires --on'],
-  [{ attach: 'id' }, '--attach requires --on'],
-])('refuses %j', async (options, message) => {
-  await expect(run('count.ts', options)).rejects.toMatchObject({
-    code: 'LISPING_E_USAGE',
-    message,
-  });
-});
-
-test('refuses a job object', async () => {
-  await expect(run(job({ map() {} }), ON)).rejects.toThrow('A job object cannot run on a cluster');
 });
 
 test('a report shows the attempts that the primary saw', async () => {

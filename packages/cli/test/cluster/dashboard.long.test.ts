@@ -1,70 +1,12 @@
-// The server of `lisping status --web`, and its page in a real Chromium, with a made-up cluster.
-import { get } from 'node:http';
-import type { ClusterSnapshot } from '@lisping/report';
+// The page of `lisping status --web` in a real Chromium, with a made-up cluster.
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { launchChromium, newStrictPage } from '@lisping/test-support/chromium';
-import { findChromium } from '@lisping/test-support/chromium'; // TRANSITION: use the tag
-import { serveStatus } from '../../src/handlers/status/web.ts';
-import { busyCluster } from '../support/cluster-view.ts';
+import { busyCluster, PRIMARY_DOWN, serveCluster } from '../support/cluster-view.ts';
 
 const HOSTILE = `<img src=x onerror="document.title = 1">\\"\n${'x'.repeat(200)}`;
-const DOWN = { message: 'Cannot reach the primary', hint: 'Start it.' };
 
-/** Starts a server. Assign to `snapshot` to change what it serves. */
-async function serve(status: ClusterSnapshot['status']) {
-  const snapshot: ClusterSnapshot = { address: 'primary:7070', status, error: null };
-  const state = { snapshot };
-  const server = await serveStatus(0, () => state.snapshot);
-  onTestFinished(() => server.close());
-  return Object.assign(state, server);
-}
-
-test.each([
-  ['localhost:9000', 200],
-  ['example.com', 403],
-  ['localhost.example.com', 403],
-])('the host name %s gets the status %i', async (host, expected) => {
-  const { url } = await serve(busyCluster(3));
-  const code = await new Promise((resolve) =>
-    get(`${url}status.json`, { headers: { host } }, (reply) => resolve(reply.resume().statusCode)),
-  );
-  expect(code).toBe(expected);
-});
-
-test("neither the status nor the metrics have an error's message or record", async () => {
-  const { url } = await serve(busyCluster(3));
-  const [status, metrics] = await Promise.all(
-    ['status.json', 'metrics'].map(async (path) => await (await fetch(url + path)).text()),
-  );
-  expect(status).toContain('"offset":48211');
-  expect(`${status}${metrics}`).not.toMatch(/Invalid date|31\/Feb/);
-});
-
-test('/metrics escapes names, and has no outdated values while the primary is down', async () => {
-  const server = await serve(busyCluster(3, 'a"b\\c\nd'));
-  const metrics = async (): Promise<string[]> => {
-    const text = await (await fetch(`${server.url}metrics`)).text();
-    return text.split('\n').filter((line) => /^[^#]/.test(line));
-  };
-  expect(await metrics()).toEqual(
-    expect.arrayContaining([
-      'lisping_up 1',
-      'lisping_replicas{state="suspect"} 1',
-      'lisping_replicas{state="lost"} 0',
-      'lisping_replica_heartbeat_age_seconds{replica="3fa91c2077e1",address="10.0.0.11:7071"} 0.4',
-      String.raw`lisping_job_info{job_id="job-c",name="a\"b\\c\nd",status="running"} 1`,
-      'lisping_job_tasks_done{job_id="job-c",phase="map"} 152',
-      'lisping_job_counter{job_id="job-c",name="bots"} 18204',
-    ]),
-  );
-  server.snapshot = { ...server.snapshot, error: DOWN };
-  expect(await metrics()).toEqual(['lisping_up 0']);
-});
-
-const executablePath = findChromium();
-
-describe.skipIf(executablePath === undefined)('the page', () => {
+describe('the page', { tags: 'needs-chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchChromium();
@@ -81,7 +23,7 @@ describe.skipIf(executablePath === undefined)('the page', () => {
   }
 
   test('follows the cluster, and keeps the selected job and the scroll position', async () => {
-    const server = await serve(busyCluster(20));
+    const server = await serveCluster(busyCluster(20));
     const page = await open(server.url);
     expect(await page.innerText('#replicas .suspect')).toContain('10.0.0.13:7071');
     expect(await page.innerText('#tasks')).toMatch(
@@ -102,10 +44,10 @@ describe.skipIf(executablePath === undefined)('the page', () => {
   });
 
   test('shows a banner while the primary or its own server is unreachable', async () => {
-    const server = await serve(busyCluster(3));
+    const server = await serveCluster(busyCluster(3));
     const page = await open(server.url);
-    server.snapshot = { ...server.snapshot, error: DOWN };
-    await page.getByRole('alert').getByText(DOWN.message).waitFor();
+    server.snapshot = { ...server.snapshot, error: PRIMARY_DOWN };
+    await page.getByRole('alert').getByText(PRIMARY_DOWN.message).waitFor();
     expect(await page.locator('.stale #replicas li').count()).toBe(3);
     server.snapshot = { ...server.snapshot, error: null };
     await page.getByRole('alert').waitFor({ state: 'hidden' });
@@ -114,7 +56,7 @@ describe.skipIf(executablePath === undefined)('the page', () => {
   });
 
   test('shows hostile names as text, within the width of the window', async () => {
-    const page = await open((await serve(busyCluster(3, HOSTILE, HOSTILE))).url);
+    const page = await open((await serveCluster(busyCluster(3, HOSTILE, HOSTILE))).url);
     for (const section of ['#jobs', '#counters', '#tasks', '#failures']) {
       expect(await page.textContent(section)).toContain(HOSTILE);
     }
@@ -123,7 +65,7 @@ describe.skipIf(executablePath === undefined)('the page', () => {
   });
 
   test("follows the system's color scheme", async () => {
-    const page = await open((await serve(busyCluster(3))).url);
+    const page = await open((await serveCluster(busyCluster(3))).url);
     const background = 'getComputedStyle(document.body).backgroundColor';
     expect(await page.evaluate(background)).toBe('rgb(255, 255, 255)');
     await page.emulateMedia({ colorScheme: 'dark' });

@@ -1,11 +1,13 @@
-// What an operator meets on a real cluster: lost files, closed ports, an impostor, a restored backup.
+// What an operator meets on a real cluster: lost files, closed ports, an impostor, a restored backup, and the recording
+// of a run. Each test starts a cluster of its own.
 import { once } from 'node:events';
-import { copyFileSync, cpSync, existsSync, renameSync, rmSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { createClient, createPrimary, createReplica, type Machine } from '@lisping/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { useSandbox, parseJson } from '../support/lisping.ts';
+import { createSandbox, useSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster, type Daemon, type LiveCluster } from '../support/live-cluster.ts';
 
 const POLL = { timeout: 120_000, interval: 50 };
@@ -153,4 +155,52 @@ test('a primary that was restored from a backup asks for a restart of the replic
   await logged(primary, 'newer-epoch');
   await replica.restart();
   expect(await run.result).toMatchObject({ code: 0 });
+});
+
+interface Call {
+  readonly method: string;
+  readonly args: readonly unknown[];
+  readonly effects: readonly unknown[];
+}
+
+const CREATE = { primary: createPrimary, replica: createReplica, client: createClient };
+
+test('the inputs recorded from a live run give the same effects on fresh state machines', async () => {
+  const recordings = createSandbox({});
+  onTestFinished(() => recordings.remove());
+  const environment = { LISPING_RECORD: recordings.path };
+  const cluster = await start({ replicas: 2, primary: { environment }, replica: { environment } });
+  const args = [
+    'run',
+    'pipeline.ts',
+    '--input=in',
+    '--output=recorded',
+    '--overwrite',
+    ...cluster.flags,
+  ];
+  expect(await sandbox.lispingWithEnv(environment, ...args)).toMatchObject({ code: 0 });
+  // A restart adds recovery from the journal, and registration in a new epoch.
+  await cluster.primary.restart();
+  expect(await sandbox.lispingWithEnv(environment, ...args.with(1, 'count.ts'))).toMatchObject({
+    code: 0,
+  });
+  await Promise.all([cluster.primary, ...cluster.replicas].map((daemon) => daemon.kill()));
+
+  const kinds = new Set<string>();
+  for (const file of recordings.listFiles()) {
+    // The last line is empty, or was cut by the kill.
+    const lines = readFileSync(recordings.file(file), 'utf8').split('\n').slice(0, -1);
+    const [header, ...calls] = lines.map((line): unknown => JSON.parse(line));
+    const { role, options } = header as { role: keyof typeof CREATE; options: never };
+    const machine: Machine = CREATE[role](options);
+    for (const [index, { method, args, effects }] of (calls as Call[]).entries()) {
+      Reflect.apply(Reflect.get(machine, method) as () => void, machine, args);
+      const replayed = machine.effects.splice(0);
+      expect(JSON.parse(JSON.stringify(replayed)), `${file}, call ${index}`).toEqual(effects);
+      for (const { kind } of replayed) kinds.add(kind);
+    }
+  }
+  expect([...kinds]).toEqual(
+    expect.arrayContaining(['plan', 'journal-read', 'run-map', 'run-reduce', 'job-completed']),
+  );
 });

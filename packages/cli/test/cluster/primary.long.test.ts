@@ -153,22 +153,26 @@ test('ignores a torn tail, refuses a corrupt journal, and steps down if supersed
   });
 });
 
-test('refuses an upload that would fill its disk, and keeps running', { tags: 'needs-mount' }, async () => {
-  const sandbox = createSandbox({ 'job.ts': JOB, large: 'a\n'.repeat(1_000_000) });
-  onTestFinished(() => sandbox.remove());
-  mountSmallDisk(sandbox.file('disk'), 1_500_000);
-  const primary = new Daemon(sandbox, 'disk', ['primary'], {});
-  onTestFinished(async () => {
-    await primary.kill();
-    unmount(primary.dataDir);
-  });
-  await primary.start();
-  const flags = ['--on', primary.address, '--secret-file', 'secret', '--output', 'out', '--json'];
-  const run = await sandbox.lisping('run', 'job.ts', ...flags, '--input', 'large');
-  expect(parseJson(run)['error']).toMatchObject({ message: "The primary's disk is full" });
-  expect(readdirSync(join(primary.dataDir, 'staging'))).toEqual([]);
-  expect(await primary.kill('SIGTERM')).toMatchObject({ code: 0 });
-});
+test(
+  'refuses an upload that would fill its disk, and keeps running',
+  { tags: 'needs-mount' },
+  async () => {
+    const sandbox = createSandbox({ 'job.ts': JOB, large: 'a\n'.repeat(1_000_000) });
+    onTestFinished(() => sandbox.remove());
+    mountSmallDisk(sandbox.file('disk'), 1_500_000);
+    const primary = new Daemon(sandbox, 'disk', ['primary'], {});
+    onTestFinished(async () => {
+      await primary.kill();
+      unmount(primary.dataDir);
+    });
+    await primary.start();
+    const flags = ['--on', primary.address, '--secret-file', 'secret', '--output', 'out', '--json'];
+    const run = await sandbox.lisping('run', 'job.ts', ...flags, '--input', 'large');
+    expect(parseJson(run)['error']).toMatchObject({ message: "The primary's disk is full" });
+    expect(readdirSync(join(primary.dataDir, 'staging'))).toEqual([]);
+    expect(await primary.kill('SIGTERM')).toMatchObject({ code: 0 });
+  },
+);
 
 test('a server with a trusted certificate but no secret cannot pose as the primary', async () => {
   const sandbox = createSandbox({ 'job.ts': JOB, in: 'a\n', secret: 'x'.repeat(32) });

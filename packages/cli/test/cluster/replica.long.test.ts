@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { createSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
+import { useSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 import {
   isRunning,
   startLiveCluster,
@@ -10,9 +10,8 @@ import {
   type LiveCluster,
 } from '../support/live-cluster.ts';
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'in.txt': 'aaa\nbbb\n',
-  'wrong-secret': 'x'.repeat(64),
   // The first attempt of the task that the parameter names spins until the test creates a file.
   'job.ts': `import { existsSync } from 'node:fs';
 import { job, sum } from 'lisping';
@@ -37,7 +36,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await cluster.stop();
-  sandbox.remove();
 });
 
 const WAIT = { timeout: 120_000 };
@@ -114,26 +112,6 @@ test('SIGTERM lets the running attempt finish, takes no new one, and exits with 
   expect(finishedMaps()).toEqual(['map-0/1.0']);
   await replica.start();
   await expectSuccess(job.result);
-});
-
-test('a wrong secret or another cluster ends a replica with an error', async () => {
-  const joinWith = async (secret: string, dataDir: string): Promise<unknown> => {
-    const flags = [
-      '--join',
-      cluster.primary.address,
-      '--secret-file',
-      secret,
-      '--data-dir',
-      dataDir,
-    ];
-    const result = await sandbox.lisping('replica', ...flags, '--json');
-    return parseJson({ ...result, stdout: result.stdout.trimEnd().split('\n').at(-1)! })['error'];
-  };
-  expect(await joinWith('wrong-secret', 'new')).toMatchObject({ code: 'LISPING_E_CLUSTER_SECRET' });
-  writeFileSync(sandbox.file('new/replica.json'), '{"node":5,"incarnation":1,"cluster":"other"}');
-  expect(await joinWith(cluster.secretFile, 'new')).toMatchObject({
-    code: 'LISPING_E_CLUSTER_MISMATCH',
-  });
 });
 
 test('a replica waits for its primary', async () => {

@@ -2,12 +2,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { BIN, createSandbox, parseJson } from '../support/lisping.ts';
+import { BIN, useSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
 
 const POLL = { timeout: 120_000, interval: 100 };
 
-const sandbox = createSandbox({
+const sandbox = useSandbox({
   'in.txt': 'a b\nb\n',
   'count.ts': WORD_COUNT,
   'throws.ts': jobFile(String.raw`name: 'throws', map() { throw new Error('\x1b[2Jbad'); },`),
@@ -23,7 +23,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await cluster?.stop();
-  sandbox.remove();
 });
 
 /** Returns a function that gives the process's output so far. */

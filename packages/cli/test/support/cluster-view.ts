@@ -1,5 +1,7 @@
-// Makes up the status of a busy cluster, for the tests of the dashboard and the metrics.
-import type { ClusterView, JobView } from '@lisping/report';
+// Makes up the status of a busy cluster and serves it, for the tests of the dashboard and the metrics.
+import type { ClusterSnapshot, ClusterView, JobView } from '@lisping/report';
+import { onTestFinished } from 'vitest';
+import { serveStatus } from '../../src/handlers/status/web.ts';
 
 const progress = (mapsDone: number, reducesDone: number): JobView['progress'] => ({
   maps: 240,
@@ -94,4 +96,15 @@ export function busyCluster(
     omitted: { replicas: 0, jobs: 0, attempts: 0, failures: 0 },
     failures: [{ attempt: 'map-33/1.3', job: 'job-b', replica: replicas[0]?.id ?? '', error }],
   };
+}
+
+export const PRIMARY_DOWN = { message: 'Cannot reach the primary', hint: 'Start it.' };
+
+/** Starts the server of `lisping status --web` for the current test. Assign to `snapshot` to change what it serves. */
+export async function serveCluster(status: ClusterSnapshot['status']) {
+  const snapshot: ClusterSnapshot = { address: 'primary:7070', status, error: null };
+  const state = { snapshot };
+  const server = await serveStatus(0, () => state.snapshot);
+  onTestFinished(() => server.close());
+  return Object.assign(state, server);
 }

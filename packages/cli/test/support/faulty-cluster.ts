@@ -1,5 +1,4 @@
-// A live cluster into which a test can inject faults. Each node has a small disk of its own, and
-// every connection between two nodes passes through a proxy.
+// A live cluster into which a test can inject faults. Every connection between two nodes passes through a proxy.
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
@@ -36,13 +35,14 @@ interface Replica {
 export class FaultyCluster {
   readonly primary: Daemon;
   readonly replicas: Replica[] = [];
-  /** False without root. */
-  canFillDisks = true;
+  readonly #hasSmallDisks: boolean;
   readonly #sandbox: Sandbox;
   readonly #disks: string[] = [];
   #client: TcpProxy | undefined;
 
-  constructor(sandbox: Sandbox) {
+  /** With `hasSmallDisks`, each node mounts a disk of its own, which the fault `disk-full` needs. */
+  constructor(sandbox: Sandbox, { hasSmallDisks }: { readonly hasSmallDisks: boolean }) {
+    this.#hasSmallDisks = hasSmallDisks;
     this.#sandbox = sandbox;
     this.primary = this.#daemon('primary', ['primary', '--lease', String(LEASE_SECONDS)]);
   }
@@ -105,9 +105,12 @@ export class FaultyCluster {
 
   #daemon(name: string, command: readonly string[]): Daemon {
     const disk = this.#sandbox.file(name);
-    if (this.canFillDisks) mountSmallDisk(disk, DISK_BYTES);
-    if (this.canFillDisks) this.#disks.push(disk);
-    else mkdirSync(disk, { recursive: true });
+    if (this.#hasSmallDisks) {
+      mountSmallDisk(disk, DISK_BYTES);
+      this.#disks.push(disk);
+    } else {
+      mkdirSync(disk);
+    }
     return new Daemon(this.#sandbox, `${name}/data`, command, {});
   }
 }

@@ -1,0 +1,9 @@
+// Runs of a job on live clusters with injected faults. FC_SEED sets the first seed, and FC_RUNS the number of runs.
+import { caseCount, SEED } from '@lisping/test-support/cases';
+import { vi } from 'vitest';
+import { testChaos } from '../support/chaos.ts';
+
+// A run has four daemons, and mostly waits.
+vi.setConfig({ maxConcurrency: 3 });
+
+testChaos(Array.from({ length: caseCount(10) }, (_, run) => SEED + run));
