@@ -11,7 +11,6 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ZipFile } from 'yazl';
 import { launchChromium, newStrictPage } from '@lisping/test-support/chromium';
-import { findChromium } from '@lisping/test-support/chromium'; // TRANSITION: use the tag
 import { ROOT } from '@lisping/test-support/cli';
 import { FILES } from './feed.ts';
 import { generateFeed } from './generate.ts';
@@ -19,7 +18,6 @@ import type { Leg } from './network.ts';
 
 type Feed = Record<string, string>;
 
-const executablePath = findChromium();
 const WAIT = { timeout: 120_000 };
 
 const readFeed = (directory: string): Feed =>
@@ -63,7 +61,7 @@ const BUSY_AT_CTRL_C = `
   const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500);
   if (process.argv[1]?.includes('trip-planner')) process.prependOnceListener('SIGINT', block);`;
 
-describe.skipIf(executablePath === undefined)('the trip planner', () => {
+describe('the trip planner', { tags: 'needs-chromium' }, () => {
   let home: string;
   let server: ReturnType<typeof spawn>;
   let browser: Browser;

@@ -1,3 +1,4 @@
+// Tests how the schedules of a simulation carry over from one pass to the next.
 import { compileJobs, job, pipeline, sum, type AnyJob } from '@lisping/core';
 import { programOf, resolveSettings } from '@lisping/driver';
 import { NO_WATCHERS } from '@lisping/host';
@@ -69,16 +70,12 @@ test('a schedule ends with the first pass that has no output', () => {
   expect(sumResults(whole)).toMatchObject({ verdict: 'passed', schedules: 30 });
 });
 
-test(
-  'every pass reports the same schedule, even if a later one has ended in the first pass',
-  { tags: 'long' },
-  async () => {
-    const ended = [...(whole.passes[1]?.options.skipped ?? [])].find((schedule) => schedule > 0);
-    assert(ended !== undefined);
-    const run = await simulateSwarm('s', ended + 1);
-    expect(run.schedule).toBeLessThan(ended);
-    const hashesOf = (each: PassesResult): string[] =>
-      each.passes.map(({ reported }) => reported.resolved.traceHash);
-    expect(hashesOf(run)).toEqual(hashesOf(await simulateSwarm(run.last.result.resolved.seed, 1)));
-  },
-);
+test('every pass reports the same schedule, even if a later one has ended in the first pass', async () => {
+  const ended = [...(whole.passes[1]?.options.skipped ?? [])].find((schedule) => schedule > 0);
+  assert(ended !== undefined);
+  const run = await simulateSwarm('s', ended + 1);
+  expect(run.schedule).toBeLessThan(ended);
+  const hashesOf = (each: PassesResult): string[] =>
+    each.passes.map(({ reported }) => reported.resolved.traceHash);
+  expect(hashesOf(run)).toEqual(hashesOf(await simulateSwarm(run.last.result.resolved.seed, 1)));
+});

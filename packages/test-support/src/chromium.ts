@@ -4,8 +4,6 @@ import type { Browser, Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
 import { findChromium } from './find-chromium.ts';
 
-export { findChromium }; // TRANSITION: delete with its last use.
-
 /** Starts the Chromium of {@link findChromium}. Playwright loads slowly, so only a test that runs loads it. */
 export async function launchChromium(): Promise<Browser> {
   const { chromium } = await import('playwright-core');

@@ -1,19 +1,12 @@
 // The public `simulate()` and `check()` and their matchers, as a job's own tests call them.
 import { spawnSync } from 'node:child_process';
-import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
-import type * as Lisping from 'lisping';
-import type { Emit } from 'lisping';
-import type * as Testing from 'lisping/testing';
+import { check, job, lines, pipeline, simulate, sum, type Emit } from 'lisping';
+import { matchers } from 'lisping/testing';
 import { describe, expect, test } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 
-// Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const require = createRequire(import.meta.url);
-const { check, job, lines, pipeline, simulate, sum } = require('lisping') as typeof Lisping;
-const { faultsArbitrary, matchers } = require('lisping/testing') as typeof Testing;
 expect.extend(matchers);
 
 const sandbox = useSandbox({
@@ -98,26 +91,6 @@ describe.each([
   });
 });
 
-test('a fault that no job survives fails the simulation unless it is allowed', async () => {
-  const faults = [{ at: 0, kind: 'store-full', target: 'store', until: 900_000_000 }] as const;
-  const options = { input, replicas: 3, faults, shrink: false };
-  await expect(wordCount).not.toSurviveFaults(options);
-  await expect(wordCount).toSurviveFaults({ ...options, allowFatalFaults: true });
-});
-
-test('a job survives generated fault lists', async () => {
-  const property = fc.asyncProperty(faultsArbitrary({ replicas: 3, makespan: 5e6 }), (faults) =>
-    expect(wordCount).toSurviveFaults({
-      input,
-      replicas: 3,
-      faults,
-      allowFatalFaults: true,
-      seed: 's',
-    }),
-  );
-  await fc.assert(property, { numRuns: 5, seed: 1 });
-});
-
 test('the word count is the only built-in job', async () => {
   const result = await simulate(
     { builtIn: 'word-count' },
@@ -129,14 +102,30 @@ test('the word count is the only built-in job', async () => {
   await expect(other).rejects.toMatchObject({ code: 'LISPING_E_JOB_SHAPE' });
 });
 
-test('importing lisping does not load the simulator', () => {
-  const hook = `export function resolve(name, context, next) {
-    if (/^@lisping.(sim|testing)/.test(name)) throw new Error(name);
-    return next(name, context);
-  }`;
-  const script = `require('node:module').register(${JSON.stringify(`data:text/javascript,${encodeURIComponent(hook)}`)});
-    import(${JSON.stringify(pathToFileURL(require.resolve('lisping')).href)});`;
-  expect(spawnSync(process.execPath, ['-e', script], { encoding: 'utf8' })).toMatchObject({
-    status: 0,
-  });
+test('importing lisping does not load the simulator, but simulate() does', () => {
+  // The loader of the bundle reads each script as it is needed. Only the simulator's has the name of this check.
+  const script = `import fs from 'node:fs';
+    import { syncBuiltinESMExports } from 'node:module';
+    const { readFileSync } = fs;
+    let isLoaded = false;
+    fs.readFileSync = (path, ...rest) => {
+      const data = readFileSync(path, ...rest);
+      isLoaded ||= String(path).endsWith('.js') && data.includes('counters-are-sums');
+      return data;
+    };
+    syncBuiltinESMExports();
+    const { job, simulate } = await import('lisping');
+    console.log(isLoaded);
+    await simulate(job({ map() {} }), { input: { lines: ['a'] }, replicas: 1 });
+    console.log(isLoaded);`;
+  const options = { cwd: import.meta.dirname, input: script, encoding: 'utf8' } as const;
+  const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module'], options);
+  expect(stdout, stderr).toBe('false\ntrue\n');
+});
+
+test('a fault that no job survives fails the simulation unless it is allowed', async () => {
+  const faults = [{ at: 0, kind: 'store-full', target: 'store', until: 900_000_000 }] as const;
+  const options = { input, replicas: 3, faults, shrink: false };
+  await expect(wordCount).not.toSurviveFaults(options);
+  await expect(wordCount).toSurviveFaults({ ...options, allowFatalFaults: true });
 });

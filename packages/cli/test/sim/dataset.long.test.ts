@@ -1,16 +1,11 @@
 // Dataset programs in `lisping sim`, `lisping replay`, `simulate()` and `check()`.
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import type * as Lisping from 'lisping';
-import type * as Testing from 'lisping/testing';
+import { check, lines, read, simulate, type JobContext, type SimulateResult } from 'lisping';
+import { matchers } from 'lisping/testing';
 import { expect, test } from 'vitest';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 
-// Worker threads need the built package, whereas vitest would resolve an import to the sources.
-const require = createRequire(import.meta.url);
-const { check, lines, read, simulate } = require('lisping') as typeof Lisping;
-const { matchers } = require('lisping/testing') as typeof Testing;
 expect.extend(matchers);
 
 const sandbox = useSandbox({
@@ -69,7 +64,7 @@ test('divides a CSV file and its shuffle among the slots, and replays the swarm 
 
 test('a failure in a later pass is minimized to rows, and replays', async () => {
   const failed = await sandbox.lisping('sim', 'throws.ts', ...INPUTS, '--replicas=3', '--json');
-  const { shrunk } = parseJson(failed) as unknown as Lisping.SimulateResult;
+  const { shrunk } = parseJson(failed) as unknown as SimulateResult;
   const time = '"1970-01-01T00:00:00.003Z"';
   expect(shrunk?.input?.shown.map(({ text }) => text)).toEqual([time]);
   const replayed = await sandbox.lisping('replay', shrunk!.replay, 'throws.ts', '--as-test=t.ts');
@@ -80,7 +75,7 @@ test('a failure in a later pass is minimized to rows, and replays', async () => 
 test('a failure in the second file of a task names that file, also when minimized', async () => {
   const args = ['packed.ts', '--input=t=a.txt', '--input=t=b.txt', '--split-bytes=8MB', '--json'];
   const failed = await sandbox.lisping('sim', ...args);
-  const { error, shrunk, tasks } = parseJson(failed) as unknown as Lisping.SimulateResult;
+  const { error, shrunk, tasks } = parseJson(failed) as unknown as SimulateResult;
   expect(tasks.map.total).toBe(1);
   expect(error?.record).toMatchObject({ input: 'b.txt', offset: 2 });
   const replayed = await sandbox.lisping('replay', shrunk?.replay ?? '', 'packed.ts', '--json');
@@ -102,7 +97,7 @@ test.each([
 });
 
 const input = { words: { lines: ['a', 'b', 'b'] }, other: { lines: ['b'] } };
-const joined = ({ parameter }: Lisping.JobContext) =>
+const joined = ({ parameter }: JobContext) =>
   read('words', lines())
     .filter((line) => line !== parameter('skip'))
     .semiJoin(read('other', lines()), String, String)
@@ -119,7 +114,7 @@ test('a function of a context survives faults, on named inputs in memory', async
 });
 
 test('check() goes on after an empty pass, and tells which passes got no rows', async () => {
-  const counted = (context: Lisping.JobContext) =>
+  const counted = (context: JobContext) =>
     joined(context)
       .aggregate((a) => ({ n: a.count() }))
       .sortBy('n');

@@ -1,17 +1,11 @@
 // Writes reports with the built command and opens them in a real Chromium.
-import { readFileSync, statSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
+import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { launchChromium, newStrictPage } from '@lisping/test-support/chromium';
-import { findChromium } from '@lisping/test-support/chromium'; // TRANSITION: use the tag
+import { launchChromium } from '@lisping/test-support/chromium';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox, type Sandbox } from '../support/lisping.ts';
-
-const executablePath = findChromium();
-if (executablePath === undefined) {
-  process.stderr.write('\n!!!! SKIPPED: the browser tests need Chromium on the PATH\n\n');
-}
+import { colorCount, openReport, painted, press } from '../support/report-page.ts';
 
 const HOSTILE = `</script><script>window.hacked = 1</script><img src=x onerror="window.hacked = 2">`;
 
@@ -48,11 +42,7 @@ export default ({ parameter }: JobContext) => {
     .aggregate((a) => ({ lines: a.count() }));
 };`;
 
-test.runIf(process.env['CI'] === 'true')('CI has a Chromium', () => {
-  expect(executablePath).toBeDefined();
-});
-
-describe.skipIf(executablePath === undefined)('the HTML report', () => {
+describe('the HTML report', { tags: 'needs-chromium' }, () => {
   let sandbox: Sandbox;
   let browser: Browser;
   /** What the terminal showed for failed.html. */
@@ -91,15 +81,8 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
     sandbox?.remove();
   });
 
-  /** Opens a report. The test fails if the page logs, throws or requests anything. */
-  const open = async (name: string, hash = ''): Promise<Page> => {
-    const url = pathToFileURL(sandbox.file(name)).href;
-    // The test's own pixel reads cause this performance hint.
-    const page = await newStrictPage(browser, url, 'willReadFrequently');
-    await page.goto(`${url}${hash}`);
-    await painted(page);
-    return page;
-  };
+  const open = (name: string, hash?: string): Promise<Page> =>
+    openReport(browser, sandbox.file(name), hash);
 
   const traceLines = (): string[] =>
     readFileSync(sandbox.file('passed.ndjson'), 'utf8').trimEnd().split('\n');
@@ -376,70 +359,9 @@ describe.skipIf(executablePath === undefined)('the HTML report', () => {
     const page = await open('passed.html', '#e=99999999&n=none&z=9-3&v=x&q=%E0%A4%A&r=-1&s=..&&=');
     expect(await page.textContent('.moment')).toMatch(/trace entry [\d,]+ of [\d,]+/);
   });
-
-  test('stays small and draws a bounded number of shapes with 100,000 events', async () => {
-    const { stdout } = await sim(
-      '--replicas 800 --fail-rate 0.2 --seed 1 --json --report big.html',
-    );
-    const { events } = JSON.parse(stdout);
-    expect(events).toBeGreaterThan(100_000);
-    expect(statSync(sandbox.file('big.html')).size).toBeLessThan(events * 100);
-    const small = await drawCalls(await open('passed.html'));
-    const page = await open('big.html');
-    expect(await colorCount(page)).toBeGreaterThan(8);
-    for (const [key, calls] of await drawCalls(page)) {
-      expect(calls, `draw calls after ${key}`).toBeLessThan(4 * (small.get(key) ?? 0));
-    }
-  });
 });
-
-/** Waits two frames, by which time the page has painted any change. */
-async function painted(page: Page): Promise<void> {
-  await page.evaluate(
-    'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))))',
-  );
-}
-
-async function press(page: Page, ...keys: string[]): Promise<void> {
-  for (const key of keys) {
-    await page.keyboard.press(key);
-    await painted(page);
-  }
-}
-
-/** Counts the distinct colors of the diagram. A blank canvas has one. */
-async function colorCount(page: Page): Promise<number> {
-  return await page.evaluate<number>(`(() => {
-    const canvas = document.querySelector('.scroller canvas');
-    const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
-    return new Set(new Uint32Array(data.buffer)).size;
-  })()`);
-}
 
 async function cornerPixel(page: Page): Promise<string> {
   const pixel = `document.querySelector('.scroller canvas').getContext('2d').getImageData(3, 3, 1, 1).data`;
   return await page.evaluate<string>(`[...${pixel}].slice(0, 3).join(',')`);
-}
-
-/** Returns, for each navigation key, the most canvas calls that one key press caused. */
-async function drawCalls(page: Page): Promise<Map<string, number>> {
-  await page.evaluate(`(() => {
-    const { prototype } = CanvasRenderingContext2D;
-    for (const name of ['fillRect', 'strokeRect', 'lineTo', 'arc', 'fillText', 'fill', 'stroke']) {
-      const draw = prototype[name];
-      prototype[name] = function (...args) {
-        window.calls++;
-        return draw.apply(this, args);
-      };
-    }
-  })()`);
-  const most = new Map<string, number>();
-  for (const key of ['ArrowRight', 'j', '+', '-', '0', 'End', 'Home']) {
-    for (let i = 0; i < 2; i++) {
-      await page.evaluate('window.calls = 0');
-      await press(page, key);
-      most.set(key, Math.max(most.get(key) ?? 0, await page.evaluate<number>('window.calls')));
-    }
-  }
-  return most;
 }

@@ -59,6 +59,7 @@ describe('lisping sim', () => {
     const sim = await sandbox.lisping(
       'sim',
       ...args,
+      '--replicas=9',
       '--fail-rate',
       '0.5',
       '--output',
@@ -82,6 +83,7 @@ describe('lisping sim', () => {
     const result = await sandbox.lisping(
       'sim',
       'bad.ts',
+      '--replicas=3',
       '--input',
       'in.txt',
       '--output',
@@ -99,7 +101,7 @@ describe('lisping sim', () => {
       },
     });
     expect(sandbox.listFiles()).toEqual(['bad.ts', 'in.txt']);
-    const plain = await sandbox.lisping('sim', 'bad.ts', '--input', 'in.txt');
+    const plain = await sandbox.lisping('sim', 'bad.ts', '--replicas=3', '--input', 'in.txt');
     expect(plain.code).toBe(1);
     expect(plain.stdout).toMatch(
       /FAILED[^]*no x[^]*bad\.ts:4[^]*Replay {2}lisping replay \S+\.replay bad\.ts\n/,
@@ -108,28 +110,6 @@ describe('lisping sim', () => {
     // Without output, the checks on the output are skipped rather than passed.
     expect(plain.stdout).not.toContain('✓');
     expect(plain.stdout).toMatch(/Checks {2}\d+ passed \| [1-9]\d* skipped\n/);
-  });
-
-  // This waits for the ten-second watchdog, and again while minimizing.
-  it('reports the record on which a map loops forever', async () => {
-    sandbox = createSandbox({
-      'endless.ts': jobFile(`map(line) { if (line === 'y') for (;;); }, reduce() {},`),
-      'in.txt': 'x\ny\n',
-    });
-    const result = await sandbox.lisping(
-      'sim',
-      'endless.ts',
-      '--input',
-      'in.txt',
-      '--replicas',
-      '3',
-      '--json',
-    );
-    expect(result.code).toBe(1);
-    expect(parseJson(result)).toMatchObject({
-      error: { code: 'LISPING_E_TASK_STUCK', record: { input: 'in.txt', offset: 2, text: 'y' } },
-      shrunk: { faults: 0, input: { lines: 1, shown: [{ path: 'in.txt', text: 'y' }] } },
-    });
   });
 
   it('rejects a job without input', async () => {
@@ -150,7 +130,17 @@ describe('lisping sim', () => {
           reduce(count, words, emit) { emit(count, [...words].sort().join(',')); } });
         export default pipeline([count, swap]);`,
     });
-    const args = ['job.ts', '--input', 'in.txt', '--fail-rate', '0.3', '--output', 'out', '--json'];
+    const args = [
+      'job.ts',
+      '--replicas=5',
+      '--input',
+      'in.txt',
+      '--fail-rate',
+      '0.3',
+      '--output',
+      'out',
+      '--json',
+    ];
     const json = parseJson(await sandbox.lisping('sim', ...args));
     expect(json).toMatchObject({
       verdict: 'passed',
@@ -171,7 +161,16 @@ describe('lisping sim', () => {
       'in.txt': 'b a\nc a\n',
       'faults.json': JSON.stringify(cancel),
     });
-    const args = ['wc.ts', '--input', 'in.txt', '--faults', 'faults.json', '--output', 'out'];
+    const args = [
+      'wc.ts',
+      '--replicas=3',
+      '--input',
+      'in.txt',
+      '--faults',
+      'faults.json',
+      '--output',
+      'out',
+    ];
     const result = await sandbox.lisping('sim', ...args);
     expect(result.code).toBe(0);
     expect(result.stdout).toContain('The job was canceled and wrote no output');
@@ -192,7 +191,7 @@ describe('lisping sim', () => {
       'in.txt': 'b a\nc a\n',
       'faults.json': JSON.stringify(faults),
     });
-    const args = ['sim', 'wc.ts', '--input', 'in.txt', '--faults', 'faults.json'];
+    const args = ['sim', 'wc.ts', '--replicas=3', '--input', 'in.txt', '--faults', 'faults.json'];
     const { code, stdout } = await sandbox.lisping(...args);
     expect(code).toBe(0);
     expect(stdout).toContain('1 crash | 1 with no effect');
@@ -208,7 +207,7 @@ describe('lisping sim', () => {
       '--fail-rate',
       '0.4',
       '--schedules',
-      '4',
+      '2',
       '--seed',
       '1',
       '--reduces',

@@ -1,8 +1,8 @@
 // --trace and --report may overwrite only an earlier trace or report.
 import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { WORD_COUNT } from '../support/jobs.ts';
-import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../support/lisping.ts';
 
 const FILES = {
   'keep.txt': 'a\nb\n',
@@ -11,9 +11,7 @@ const FILES = {
   'events.txt': '{"at":0}\n',
 } as const;
 
-const sandbox: Sandbox = createSandbox(FILES);
-
-afterAll(() => sandbox.remove());
+const sandbox = useSandbox(FILES);
 
 const sim = (trace: string, ...inputs: string[]) => {
   const words = `sim word-count.ts --replicas 3 --seed 1 --json --trace ${trace}`.split(' ');

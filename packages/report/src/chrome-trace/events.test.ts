@@ -1,7 +1,7 @@
 // Checks the rules of the trace event format that viewers rely on.
 import { parseFaults } from '@lisping/sim';
-import { expect, test } from 'vitest';
-import { tracedRun } from '../../test/support/traced-run.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { tracedRun, type Traced } from '../../test/support/traced-run.ts';
 import { arrowEnds } from '../timeline/arrows.ts';
 import { taskBars } from '../timeline/bars.ts';
 import { chromeEvents, type ChromeEvent } from './events.ts';
@@ -22,8 +22,15 @@ const FAULTS = parseFaults(
   8,
 );
 
-const { events, result } = tracedRun({ faults: FAULTS });
-const chrome = chromeEvents([events, events]);
+let events: Traced['events'];
+let result: Traced['result'];
+let chrome: ReturnType<typeof chromeEvents>;
+
+beforeAll(() => {
+  ({ events, result } = tracedRun({ faults: FAULTS }));
+  chrome = chromeEvents([events, events]);
+});
+
 const of = (...kinds: ChromeEvent['ph'][]): ChromeEvent[] =>
   chrome.filter(({ ph }) => kinds.includes(ph));
 const thread = ({ pid, tid }: ChromeEvent): string => `${pid}/${tid}`;

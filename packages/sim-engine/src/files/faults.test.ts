@@ -1,3 +1,4 @@
+// Tests reading the file of `--faults`.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

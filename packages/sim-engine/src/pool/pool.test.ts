@@ -1,3 +1,4 @@
+// Tests which simulations may use helper threads.
 import { MessageChannel } from 'node:worker_threads';
 import type { SimulationOptions } from '@lisping/sim';
 import { expect, test } from 'vitest';

@@ -1,7 +1,7 @@
 // Encodes a real trace, decodes it as the viewer does, and compares the two.
 import { describeFaultEnd, describeFault, parseFaults, type TraceEvent } from '@lisping/sim';
-import { describe, expect, test } from 'vitest';
-import { tracedRun } from './support/traced-run.ts';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { tracedRun, type Traced } from './support/traced-run.ts';
 import { decodeRun, nodeName, shapeOf, textOf } from '../src/viewer/model.ts';
 import { NodeStates } from '../src/viewer/node-state.ts';
 import { search } from '../src/viewer/search.ts';
@@ -22,21 +22,30 @@ const faults = parseFaults(
   ],
   6,
 );
-const { events, result } = tracedRun({ replicas: 6, faults });
-const encoded = encodeRun({
-  role: 'original',
-  title: 'a run',
-  pass: 0,
-  command: null,
-  facts: null,
-  slots: 2,
-  events,
-  timeline: result.resolved.timeline,
-  counters: result.counters,
-  partitions: [],
+let events: Traced['events'];
+let result: Traced['result'];
+let encoded: ReturnType<typeof encodeRun>;
+let run: ReturnType<typeof decodeRun>;
+let last: number;
+
+beforeAll(() => {
+  ({ events, result } = tracedRun({ replicas: 6, faults }));
+  encoded = encodeRun({
+    role: 'original',
+    title: 'a run',
+    pass: 0,
+    command: null,
+    facts: null,
+    slots: 2,
+    events,
+    timeline: result.resolved.timeline,
+    counters: result.counters,
+    partitions: [],
+  });
+  run = decodeRun(JSON.parse(JSON.stringify(encoded)));
+  last = run.count - 1;
 });
-const run = decodeRun(JSON.parse(JSON.stringify(encoded)));
-const last = run.count - 1;
+
 const nodeOf = (name: string): number => run.nodes.indexOf(name);
 
 test('preserves the time, node, kind and counterpart of every event', () => {
@@ -76,7 +85,7 @@ test('describes faults as the simulator does', () => {
   });
 });
 
-test('names the job of every bar and record when several jobs run', { tags: 'long' }, () => {
+test('names the job of every bar and record when several jobs run', () => {
   const two = tracedRun({ replicas: 6, knobs: { secondJob: 2 * second } });
   const bars = taskBars(two.events);
   const { map, reduce } = two.result.tasks;
@@ -94,35 +103,40 @@ test('names the job of every bar and record when several jobs run', { tags: 'lon
 });
 
 describe('a report opens', () => {
-  const minimal = { ...run, role: 'minimal' } as const;
-  const unharmed = { ...run, bars: { ...run.bars, outcome: run.bars.outcome.map(() => 0) } };
-  const faultless = { ...unharmed, faults: [] };
+  const faulty = (): typeof run => run;
+  const minimal = (): typeof run => ({ ...run, role: 'minimal' });
+  const unharmed = (): typeof run => ({
+    ...run,
+    bars: { ...run.bars, outcome: run.bars.outcome.map(() => 0) },
+  });
+  const faultless = (): typeof run => ({ ...unharmed(), faults: [] });
 
   test.each([
-    ['on its only run', [run], 'failed', 0],
-    ['on the pass that failed', [run, run], 'failed', 1],
-    ['on the first pass that lost an attempt', [faultless, unharmed, run, run], 'passed', 2],
+    ['on its only run', [faulty], 'failed', 0],
+    ['on the pass that failed', [faulty, faulty], 'failed', 1],
+    ['on the first pass that lost an attempt', [faultless, unharmed, faulty, faulty], 'passed', 2],
     ['on a pass with a fault if none lost one', [faultless, unharmed], 'passed', 1],
     ['on the first pass if there was no fault', [faultless, faultless], 'passed', 0],
-    ['on the minimized schedule if there is one', [run, run, minimal], 'no-convergence', 2],
+    ['on the minimized schedule if there is one', [faulty, faulty, minimal], 'no-convergence', 2],
   ] as const)('%s', (_, runs, verdict, index) => {
-    expect(firstRun(runs, verdict)).toBe(index);
+    expect(
+      firstRun(
+        runs.map((create) => create()),
+        verdict,
+      ),
+    ).toBe(index);
   });
 
-  test(
-    'where the client learns that the job failed, if no invariant was violated',
-    { tags: 'long' },
-    () => {
-      const full = parseFaults(
-        [{ at: 0, kind: 'store-full', target: 'store', until: 900 * second }],
-        6,
-      );
-      const failed = tracedRun({ replicas: 6, faults: full });
-      expect(failed.result.verdict).toBe('failed');
-      const shown = decodeRun(encodeRun({ ...encoded, events: failed.events, timeline: [] }));
-      expect(describeRecord(shown, firstView(shown).record)).toBe('job-completed failed');
-    },
-  );
+  test('where the client learns that the job failed, if no invariant was violated', () => {
+    const full = parseFaults(
+      [{ at: 0, kind: 'store-full', target: 'store', until: 900 * second }],
+      6,
+    );
+    const failed = tracedRun({ replicas: 6, faults: full });
+    expect(failed.result.verdict).toBe('failed');
+    const shown = decodeRun(encodeRun({ ...encoded, events: failed.events, timeline: [] }));
+    expect(describeRecord(shown, firstView(shown).record)).toBe('job-completed failed');
+  });
 
   test('does not select the success of a job whose output is wrong', () => {
     const completion = events.findIndex(({ event }) => event === 'job-completed');
@@ -155,7 +169,10 @@ function heldBy(name: string, upTo: number): Set<string> {
 }
 
 describe('the state of a node', () => {
-  const states = new NodeStates(run, 3 * second);
+  let states: NodeStates;
+  beforeAll(() => {
+    states = new NodeStates(run, 3 * second);
+  });
 
   test.each(['replica-0', 'replica-1', 'replica-2'])(
     'lists the map outputs of %s at any event',
@@ -219,9 +236,12 @@ test('a crashed replica appears as suspect and then as lost', () => {
 });
 
 describe('search', () => {
-  const texts = events.map((event) => {
-    const isFault = event.event === 'fault' || event.event === 'repaired';
-    return `${JSON.stringify(event)} ${isFault ? describeRecord(run, events.indexOf(event)) : ''}`;
+  let texts: string[];
+  beforeAll(() => {
+    texts = events.map((event) => {
+      const isFault = event.event === 'fault' || event.event === 'repaired';
+      return `${JSON.stringify(event)} ${isFault ? describeRecord(run, events.indexOf(event)) : ''}`;
+    });
   });
 
   test.each(['map-3', 'reduce-1', 'replica-2', 'heartbeat', 'lost', 'fetch replica-0'])(

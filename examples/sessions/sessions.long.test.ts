@@ -7,7 +7,7 @@ import { duckdb } from '@lisping/test-support/duckdb';
 const example = import.meta.dirname;
 const input = join(example, 'input');
 
-test('the table has the sessions that DuckDB finds', { tags: 'long' }, async () => {
+test('the table has the sessions that DuckDB finds', async () => {
   const output = join(scratch(), 'sessions');
   const { counters } = lispingJson('run', example, '--input', input, '--output', output);
   const expected = await duckdb(`

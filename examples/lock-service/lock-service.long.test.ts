@@ -10,7 +10,6 @@ const slowDisk = JSON.parse(text) as SavedSchedule; // validated by simulateMach
 
 test.each(['none', 'in memory'] as const)(
   'fencing "%s" loses an increment with at most two faults',
-  { tags: 'long' },
   (fence) => {
     const { verdict, failure } = simulateLockService(fence);
     expect(verdict).toBe('failed');
@@ -20,19 +19,15 @@ test.each(['none', 'in memory'] as const)(
   },
 );
 
-test(
-  'the shrunk schedule reproduces the failure, and passes without its faults',
-  { tags: 'long' },
-  () => {
-    const { failure, report } = simulateLockService('in memory');
-    expect(report).toMatch(/FAILED .*, with 1 fault.*, after \d+ events\n/);
-    const { seed = '', faults = [] } = failure ?? {};
-    expect(simulateLockService('in memory', { seed, faults }).failure?.faults).toEqual(faults);
-    expect(simulateLockService('in memory', { seed, faults: [] }).verdict).toBe('passed');
-  },
-);
+test('the shrunk schedule reproduces the failure, and passes without its faults', () => {
+  const { failure, report } = simulateLockService('in memory');
+  expect(report).toMatch(/FAILED .*, with 1 fault.*, after \d+ events\n/);
+  const { seed = '', faults = [] } = failure ?? {};
+  expect(simulateLockService('in memory', { seed, faults }).failure?.faults).toEqual(faults);
+  expect(simulateLockService('in memory', { seed, faults: [] }).verdict).toBe('passed');
+});
 
-test('fencing on disk passes 2,000 swarm schedules', { tags: 'long' }, () => {
+test('fencing on disk passes 2,000 swarm schedules', () => {
   const { verdict, schedules, report } = simulateLockService('on disk');
   expect(verdict, report).toBe('passed');
   expect(schedules).toBe(2_000);

@@ -25,7 +25,7 @@ function stationaryDistribution(): Map<string, number> {
   return new Map(pages.map((page, at) => [page, ranks[at]!]));
 }
 
-test('the ranks are the stationary distribution, highest first', { tags: 'long' }, () => {
+test('the ranks are the stationary distribution, highest first', () => {
   const { exit, stdout, stderr } = lisping('run', example, '--input', input, '--output', '-');
   expect(exit, stderr).toBe(0);
   const rows = stdout

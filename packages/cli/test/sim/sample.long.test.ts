@@ -30,7 +30,7 @@ async function json(...args: readonly string[]): Promise<Record<string, unknown>
   return parseJson(await sandbox.lisping(...args, '--json'));
 }
 
-test('sim reports a sample only if there is one', { tags: 'long' }, async () => {
+test('sim reports a sample only if there is one', async () => {
   const { stdout } = await sandbox.lisping('sim', 'job.ts', '--input=large.txt', ...SIM);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
     /properties were tested on .* --sample all.*PASSED/,
@@ -41,14 +41,14 @@ test('sim reports a sample only if there is one', { tags: 'long' }, async () => 
   });
 });
 
-test('the check command of a failure keeps --sample all', { tags: 'long' }, async () => {
+test('the check command of a failure keeps --sample all', async () => {
   const args = ['sim', 'two-passes.ts', '--input=small.txt', ...SIM, '--sample=all'];
   const { stdout } = await sandbox.lisping(...args);
   const [, command = ''] = /\n +Check {2}lisping (check .*)/.exec(stdout) ?? [];
   expect(await json(...command.split(' '), '--no-types')).toMatchObject(VALUE_ORDER);
 });
 
-test('check tests every record with --sample all', { tags: 'long' }, async () => {
+test('check tests every record with --sample all', async () => {
   const args = ['check', 'job.ts', '--input=large.txt', '--seed=s', '--no-types'];
   expect(await json(...args)).toMatchObject({ verdict: 'passed', sample: { isWhole: false } });
   expect(await json(...args, '--sample=all', '--as-test=check.test.ts')).toMatchObject({
