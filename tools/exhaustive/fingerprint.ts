@@ -28,7 +28,7 @@ interface SkipRule {
 
 /**
  * Fields that are not part of the state. Most are private, so the compiler cannot check their names;
- * fingerprint.test.ts does.
+ * fingerprint.full.test.ts does.
  */
 const SKIP_RULES: readonly SkipRule[] = [
   // Configuration, and references to parts of the state that are hashed separately.

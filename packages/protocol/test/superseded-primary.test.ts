@@ -2,6 +2,7 @@
 // successor takes over, and the old primary resumes. For every append and pause point, the result
 // must be the same as if the old primary had crashed.
 import { describe, expect, test } from 'vitest';
+import { caseCount, SEED } from '@lisping/test-support/cases';
 import { runCommand } from './support/transcript/replay.ts';
 import { perform } from './support/transcript/effects.ts';
 import type { PausePoint } from './support/transcript/process.ts';
@@ -82,33 +83,39 @@ function outcome(world: World): unknown {
   };
 }
 
-describe.each(Object.keys(SCENARIOS))('%s', (scenario) => {
-  const tags = scenario === 'a job that succeeds' ? [] : ['long'];
+/** Returns the ways to pause the primary at `point`. The seed selects some if not all are run. */
+function pausesOf(scenario: string, point: PausePoint): Pause[] {
   const pauses = appendsOf(scenario)
-    .flatMap((entry) => POINTS.map((point) => ({ entry, point })))
     // Acting on a checkpoint decides nothing, but can change the order of registrations.
-    .filter(({ entry, point }) => !(point === 'after-check' && entry.startsWith('checkpoint')));
+    .filter((entry) => !(point === 'after-check' && entry.startsWith('checkpoint')))
+    .map((entry) => ({ scenario, entry, point }));
+  const stride = Math.ceil(pauses.length / caseCount(pauses.length, { quick: 2 }));
+  return pauses.filter((_, index) => index % stride === Math.abs(SEED) % stride);
+}
 
-  test.each(pauses)('is unaffected by a primary paused $point of $entry', { tags }, (pause) => {
-    const dead = takeOver({ scenario, ...pause });
-    dead.crash(PRIMARY);
-    dead.run(RUN_DURATION);
+describe.each(Object.keys(SCENARIOS))('%s', (scenario) => {
+  test.each(POINTS)('is unaffected by a primary that is paused %s', (point) => {
+    for (const pause of pausesOf(scenario, point)) {
+      const dead = takeOver(pause);
+      dead.crash(PRIMARY);
+      dead.run(RUN_DURATION);
 
-    for (const pauseDuration of [0, 1_000_000, 10_000_000, 50_000_000]) {
-      const resumed = takeOver({ scenario, ...pause });
-      resumed.run(pauseDuration);
-      resumed.resume(resumed.process(PRIMARY));
-      resumed.run(RUN_DURATION - pauseDuration);
-      expect(resumed.process(PRIMARY).dead, 'the old primary has stepped down').toBe(true);
-      expect(outcome(resumed)).toEqual(outcome(dead));
+      for (const pauseDuration of [0, 1_000_000, 10_000_000, 50_000_000]) {
+        const resumed = takeOver(pause);
+        resumed.run(pauseDuration);
+        resumed.resume(resumed.process(PRIMARY));
+        resumed.run(RUN_DURATION - pauseDuration);
+        const when = `paused for ${pauseDuration} µs at ${pause.entry}`;
+        expect(resumed.process(PRIMARY).dead, `steps down if ${when}`).toBe(true);
+        expect(outcome(resumed), when).toEqual(outcome(dead));
+      }
     }
   });
 
-  test.each(pauses)(
-    'is unaffected in a third epoch by a primary paused $point of $entry',
-    { tags },
-    (pause) => {
-      const [dead, resumed] = [takeOver({ scenario, ...pause }), takeOver({ scenario, ...pause })];
+  test.each(POINTS)('is unaffected in a third epoch by a primary that is paused %s', (point) => {
+    for (const pause of pausesOf(scenario, point)) {
+      const dead = takeOver(pause);
+      const resumed = takeOver(pause);
       dead.crash(PRIMARY);
       resumed.resume(resumed.process(PRIMARY));
       for (const world of [dead, resumed]) {
@@ -119,7 +126,7 @@ describe.each(Object.keys(SCENARIOS))('%s', (scenario) => {
         world.startPrimary(PRIMARY);
         world.run(RUN_DURATION);
       }
-      expect(outcome(resumed)).toEqual(outcome(dead));
-    },
-  );
+      expect(outcome(resumed), `paused at ${pause.entry}`).toEqual(outcome(dead));
+    }
+  });
 });

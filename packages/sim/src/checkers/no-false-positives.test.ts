@@ -27,7 +27,7 @@ const SHAPES = [
   { name: 'more replicas than work', replicas: 12, reduces: 1, splitBytes: 300 },
 ];
 
-test.each(SHAPES)('no violation: $name', { tags: 'long' }, ({ replicas, reduces, splitBytes }) => {
+test.each(SHAPES)('no violation: $name', ({ replicas, reduces, splitBytes }) => {
   const result = simulate({
     job: wordCount,
     jobName: 'word-count',
@@ -38,7 +38,7 @@ test.each(SHAPES)('no violation: $name', { tags: 'long' }, ({ replicas, reduces,
     reduces,
     splitBytes,
     seed: 'no false positives',
-    schedules: caseCount(60),
+    schedules: caseCount(60, { quick: 2 }),
     keepGoing: true,
     faults: swarmFaults,
     knobs: swarmKnobs,

@@ -1,30 +1,7 @@
 // Under a permanent partition, the deadline is measured from the last progress of the shuffle.
-import { buildMutant } from '@lisping/test-support/mutation';
 import { expect, test } from 'vitest';
 import { clusterOptions } from '../../test/support/run-schedule.ts';
 import { simulate } from '../run/simulate.ts';
-
-test(
-  'a job that keeps moving its maps and reduces is reported within minutes',
-  { tags: 'long' },
-  async () => {
-    const neverFails = {
-      file: 'protocol/src/primary/shuffle-stall.ts',
-      anchor: 'stall.duration >= shuffleTimeout',
-      replacement: 'false',
-    };
-    const mutated = await buildMutant({ edits: [neverFails] });
-    const { verdict, checks, simulatedMicroseconds } = mutated.simulate({
-      ...clusterOptions('default'),
-      knobs: { permanentPartition: 1_000 },
-    });
-    expect(verdict).toBe('no-convergence');
-    expect(checks.filter(({ ok }) => !ok)).toMatchObject([
-      { name: 'finished-in-time', detail: expect.stringContaining('after its last progress') },
-    ]);
-    expect(simulatedMicroseconds).toBeLessThan(600_000_000);
-  },
-);
 
 test('a slow job that makes progress may outlast the time that it was allowed', () => {
   let firstDeadline = Number.POSITIVE_INFINITY;

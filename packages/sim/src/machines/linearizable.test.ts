@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import {
   linearizable,
   NotLinearizableError,
@@ -110,7 +111,7 @@ test('names the first response after which the history has no order', () => {
     const ends = history.flatMap(({ ended }) => ended ?? []).sort((a, b) => a - b);
     expect(namedCall(history)?.ended).toBe(ends.find((time) => !hasOrder(asOf(time), 0)));
   });
-  fc.assert(property, { numRuns: 2000 });
+  fc.assert(property, { numRuns: caseCount(2000) });
 });
 
 test('handles a long history, and many calls without a response', () => {

@@ -194,7 +194,7 @@ describe('simulateMachines', () => {
     expect(errorOf(failingIoMachine)).toMatch(/^odd: ENOENT.* \(throwing-machine\.ts:\d+:\d+\)$/);
   });
 
-  test('reports async handlers, invalid machines and unknown effects', { tags: 'long' }, () => {
+  test('reports async handlers, invalid machines and unknown effects', () => {
     const fails = async (): Promise<void> => {
       await Promise.reject(new Error('later'));
     };

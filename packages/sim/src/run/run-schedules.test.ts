@@ -1,5 +1,7 @@
+// Schedules that run ahead on other threads give the same result as one loop.
 import { job, sum, type AnyJob } from '@lisping/core';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { swarmKnobs } from '../search/swarm/swarm-knobs.ts';
 import { swarmFaults } from '../search/swarm/swarm.ts';
 import type { SimulationOptions } from './options.ts';
@@ -64,20 +66,25 @@ const failsOnRetry = job({
 });
 
 // `keepGoing` matters only after a failure.
-test.each([
-  ['a correct job', count, 'passed', false],
-  ['a job that depends on the order of values', orderDependent, 'passed', true],
+const SUBJECTS = [
   ['a job that fails in a later schedule', failsOnRetry, 'failed', false],
   ['a job that fails in a later schedule, with keepGoing', failsOnRetry, 'failed', true],
-])('1, 2 and 7 threads agree on %s', { tags: 'long' }, (_name, subject, verdict, keepGoing) => {
-  const options = optionsFor(subject, { keepGoing });
-  const alone = simulate(options);
-  expect(alone.verdict).toBe(verdict);
-  for (const threads of [2, 7]) {
-    const pool = poolOf(threads, () => runAhead(options));
-    expect(simulate(options, pool)).toEqual(alone);
-  }
-});
+  ['a correct job', count, 'passed', false],
+  ['a job that depends on the order of values', orderDependent, 'passed', true],
+] as const;
+
+test.each(SUBJECTS.slice(0, caseCount(SUBJECTS.length)))(
+  '1, 2 and 7 threads agree on %s',
+  (_name, subject, verdict, keepGoing) => {
+    const options = optionsFor(subject, { keepGoing });
+    const alone = simulate(options);
+    expect(alone.verdict).toBe(verdict);
+    for (const threads of [2, 7]) {
+      const pool = poolOf(threads, () => runAhead(options));
+      expect(simulate(options, pool)).toEqual(alone);
+    }
+  },
+);
 
 test('the loop runs only the schedules that fill the memo or are reported', () => {
   const options = optionsFor(count, { faults: null, knobs: {} });

@@ -1,5 +1,7 @@
+// The fast-check arbitrary of fault schedules generates valid schedules, and shrinks them.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { faultsArbitrary } from '../../src/arbitraries.ts';
 import { parseFaults } from '../../src/cluster/faults/parse.ts';
 import { referenceWorkload } from '../../src/workload/reference/workload.ts';
@@ -9,41 +11,39 @@ const REPLICAS = 3;
 const setting = { replicas: REPLICAS, makespan: 20_000_000, maps: 6, reduces: 2 };
 const reference = referenceWorkload();
 
-test(
-  'generated schedules are valid, pass all checks, and mostly let the job succeed',
-  { tags: 'long' },
-  () => {
-    let succeeded = 0;
-    fc.assert(
-      fc.property(faultsArbitrary(setting), (faults) => {
-        expect(parseFaults(JSON.parse(JSON.stringify(faults)), REPLICAS)).toEqual(faults);
-        const result = simulate({
-          ...reference,
-          inputs: reference.inputs.map(({ path, bytes }) => ({
-            path,
-            bytes: bytes.subarray(0, 6000),
-          })),
-          reduces: setting.reduces,
-          jobName: 'word-count',
-          replicas: REPLICAS,
-          slots: 2,
-          failRate: 0,
-          seed: 'drawn',
-          schedules: 1,
-          keepGoing: false,
-          faults: () => faults,
-          parameters: {},
-          memo: true,
-          taskTimeoutMs: Infinity,
-        });
-        expect(result.checks.filter(({ ok }) => !ok)).toEqual([]);
-        if (result.output.records > 0) succeeded++;
-      }),
-      { numRuns: 200 },
-    );
-    expect(succeeded).toBeGreaterThanOrEqual(180);
-  },
-);
+test('generated schedules are valid, pass all checks, and mostly let the job succeed', () => {
+  const numRuns = caseCount(200, { quick: 6 });
+  let succeeded = 0;
+  fc.assert(
+    fc.property(faultsArbitrary(setting), (faults) => {
+      expect(parseFaults(JSON.parse(JSON.stringify(faults)), REPLICAS)).toEqual(faults);
+      const result = simulate({
+        ...reference,
+        inputs: reference.inputs.map(({ path, bytes }) => ({
+          path,
+          bytes: bytes.subarray(0, 6000),
+        })),
+        reduces: setting.reduces,
+        jobName: 'word-count',
+        replicas: REPLICAS,
+        slots: 2,
+        failRate: 0,
+        seed: 'drawn',
+        schedules: 1,
+        keepGoing: false,
+        faults: () => faults,
+        parameters: {},
+        memo: true,
+        taskTimeoutMs: Infinity,
+      });
+      expect(result.checks.filter(({ ok }) => !ok)).toEqual([]);
+      if (result.output.records > 0) succeeded++;
+    }),
+    { numRuns },
+  );
+  // A tenth of the jobs may fail. The constant allows for chance in a small sample.
+  expect(numRuns - succeeded).toBeLessThanOrEqual(0.1 * numRuns + 4);
+});
 
 test('fast-check shrinks a counterexample to the one relevant fault', () => {
   const isAboutPrimary = (target: string): boolean => target === 'primary';

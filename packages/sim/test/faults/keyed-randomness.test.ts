@@ -1,5 +1,7 @@
+// Each message draws its latency from its own key, so a fault does not shift the draws of the others.
 import type { Message, Microseconds, NodeId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { MessageKeys } from '../../src/cluster/keys.ts';
@@ -65,9 +67,10 @@ function delaysUnder(seed: string, faults: readonly Fault[]): Map<string, Micros
   return delays.byKey;
 }
 
-test('removing a fault does not change the latency of any other message', { tags: 'long' }, () => {
+test('removing a fault does not change the latency of any other message', () => {
   let compared = 0;
-  for (let i = 0; i < 12; i++) {
+  const seeds = caseCount(12, { quick: 1 });
+  for (let i = 0; i < seeds; i++) {
     const seed = `delays ${i}`;
     const faults = swarmFaults(seed, {
       replicas: REPLICAS,
@@ -89,5 +92,5 @@ test('removing a fault does not change the latency of any other message', { tags
       }
     }
   }
-  expect(compared).toBeGreaterThan(5_000);
+  expect(compared).toBeGreaterThan(400 * seeds);
 });

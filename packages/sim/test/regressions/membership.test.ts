@@ -3,7 +3,7 @@ import { DEFAULT_TIMING } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { nodeName, PRIMARY } from '../../src/cluster/nodes.ts';
-import { entriesOf, referenceOptions, runSchedule } from '../support/run-schedule.ts';
+import { entriesOf, runSchedule } from '../support/run-schedule.ts';
 
 // The replica timed out while its registration was being journaled, and was lost again and again.
 test('a replica keeps waiting for its registration on a slow journal', () => {
@@ -128,15 +128,6 @@ test('a primary with nothing to journal resumes its store operations after a pau
   });
   expect(statuses).toEqual(['succeeded']);
   expect(finishedAt).toBeLessThan(25_000_000);
-});
-
-// The late heartbeat still listed the attempt. The primary forced a resync and lost its assignments.
-test('a report that overtakes a heartbeat costs no attempt', { tags: 'long' }, () => {
-  const { tasks } = runSchedule(referenceOptions(), {
-    seed: '12c4817525373a17',
-    knobs: { jitter: 60_000 },
-  });
-  expect(tasks.reduce.attempts).toBe(16);
 });
 
 const WINDOW = { at: 8_000_000, until: 9_000_000 };

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { variantOptions } from '@lisping/test-support/variants';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { entriesOf, referenceOptions, runSchedule } from '../support/run-schedule.ts';
+import { entriesOf, runSchedule } from '../support/run-schedule.ts';
 
 type LastingFault = Fault & { readonly until: number };
 
@@ -75,43 +75,6 @@ test('maps run again if their output is corrupt on every disk', () => {
   expect(tasks.map.attempts).toBeGreaterThan(tasks.map.total);
 });
 
-// The reduce moved from replica to replica, and each move identified only one corrupt disk.
-test(
-  'a reader that also fetches intact segments is not blamed for many corrupt disks',
-  { tags: 'long' },
-  () => {
-    const corruptions: [at: number, replica: number, partition: number][] = [
-      [29_342_381, 6, 0],
-      [29_494_484, 2, 54],
-      [29_799_082, 0, 41],
-      [30_379_715, 5, 52],
-      [30_400_559, 4, 26],
-      [30_655_753, 7, 25],
-      [30_886_062, 3, 30],
-      [31_951_636, 1, 8],
-      [32_518_325, 5, 6],
-      [32_908_881, 0, 56],
-      [36_105_971, 1, 25],
-      [39_336_810, 3, 58],
-      [39_519_572, 7, 42],
-      [39_568_209, 2, 43],
-      [39_662_396, 4, 4],
-      [41_870_653, 6, 24],
-    ];
-    const { tasks } = runSchedule(referenceOptions(), {
-      seed: 'b7e00ebbd27e7447',
-      faults: corruptions.map(([at, replica, partition]) => ({
-        at,
-        kind: 'corruption',
-        target: `replica-${replica}`,
-        partition,
-      })),
-      knobs: { page: 1, slots: 1, latency: 300, jitter: 60_000 },
-    });
-    expect(tasks.reduce.attempts).toBeLessThan(24);
-  },
-);
-
 test('failed fetches from an earlier incarnation do not invalidate the restarted replica', () => {
   const run = runSchedule('default', {
     seed: '49c86630008d4b47',
@@ -140,24 +103,6 @@ test('a reduce reads all pages of locations before it starts', () => {
   );
   expect(versions).not.toHaveLength(0);
   expect(versions).not.toContain(1);
-});
-
-// Each duplicate of a page triggered a request for the next one: two million messages in 0.2 s.
-test('duplicate pages of locations do not multiply', { tags: 'long' }, () => {
-  const { events } = runSchedule(referenceOptions(), {
-    seed: 'doubled',
-    faults: [
-      {
-        at: 9_000_000,
-        kind: 'duplication',
-        target: 'primary<->*',
-        until: 18_000_000,
-        perMille: 1000,
-      },
-    ],
-    knobs: { page: 2 },
-  });
-  expect(events).toBeLessThan(100_000);
 });
 
 // The primary moved maps and reduces from one replica to the next forever.

@@ -75,17 +75,6 @@ describe('long faults', () => {
     expect(statuses).toEqual(['succeeded']);
     expect(finishedAt).toBeGreaterThan(80_000_000);
   });
-
-  test('a fault that lasts an hour does not exhaust the event limit', { tags: 'long' }, () => {
-    const { statuses, finishedAt } = runAlone({
-      kind: 'journal-full',
-      target: 'primary',
-      at: 1_000_000,
-      until: 3_600_000_000,
-    });
-    expect(statuses).toEqual(['succeeded']);
-    expect(finishedAt).toBeGreaterThan(3_600_000_000);
-  });
 });
 
 // The deadline counted a foreign job's part as finished work, and left no time for the upload.

@@ -1,33 +1,22 @@
 // A simulation is a pure function of its options, and any one schedule can be replayed alone.
 import { job, sum } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import type { SimulationOptions } from '../../src/run/options.ts';
 import { scheduleSeed } from '../../src/kernel/random.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
 import type { TraceEvent } from '../../src/trace/tracer.ts';
-import { referenceWorkload } from '../../src/workload/reference/workload.ts';
-
-const { inputs, ...workload } = referenceWorkload();
+import { clusterOptions } from '../support/run-schedule.ts';
 
 function options(seed: string): SimulationOptions {
-  return {
-    ...workload,
-    inputs: inputs.map(({ path, bytes }) => ({ path, bytes: bytes.subarray(0, 20_000) })),
-    reduces: 4,
-    jobName: 'word-count',
-    replicas: 8,
-    slots: 2,
-    failRate: 0.5,
-    seed,
-    schedules: 2,
-    keepGoing: true,
-    faults: null,
-    parameters: {},
-    memo: true,
-    taskTimeoutMs: Infinity,
-  };
+  const schedules = { seed, schedules: 2, keepGoing: true };
+  return { ...clusterOptions('default'), ...schedules, failRate: 0.5, faults: null };
+}
+
+function seeds(count: number): string[] {
+  return Array.from({ length: count }, (_, index) => `seed ${index}`);
 }
 
 function traced(given: SimulationOptions) {
@@ -36,18 +25,14 @@ function traced(given: SimulationOptions) {
 }
 
 describe('the same seed', () => {
-  test.each(['a', 'b', 'c'])(
-    'produces the same events and hash: seed %s',
-    { tags: 'long' },
-    (seed) => {
-      const swarm = { ...options(seed), faults: swarmFaults };
-      const [first, second] = [traced(swarm), traced(swarm)];
-      expect(JSON.stringify(second.events) === JSON.stringify(first.events)).toBe(true);
-      expect(second.traceHash).toBe(first.traceHash);
-    },
-  );
+  test.each(seeds(caseCount(3)))('produces the same events and hash: %s', (seed) => {
+    const swarm = { ...options(seed), faults: swarmFaults };
+    const [first, second] = [traced(swarm), traced(swarm)];
+    expect(JSON.stringify(second.events) === JSON.stringify(first.events)).toBe(true);
+    expect(second.traceHash).toBe(first.traceHash);
+  });
 
-  test('produces the same hash with or without tracing and caching', { tags: 'long' }, () => {
+  test('produces the same hash with or without tracing and caching', () => {
     const plain = simulate(options('traced'));
     const uncached = simulate({ ...options('traced'), memo: false });
     expect(traced(options('traced')).traceHash).toBe(plain.traceHash);
@@ -111,8 +96,8 @@ test('the simulator calls neither Date.now() nor Math.random()', () => {
 });
 
 // The trace comes from a second run, which must repeat the first even though the job does not.
-test.each(['a', 'b', 'c', 'd', 'e', 'f'])(
-  'the trace of a nondeterministic job matches the checked run: seed %s',
+test.each(seeds(caseCount(6, { quick: 1 })))(
+  'the trace of a nondeterministic job matches the checked run: %s',
   (seed) => {
     const text = Array.from({ length: 30 }, (_, i) => `line ${i}\n`).join('');
     const { events, simulatedMicroseconds } = traced({

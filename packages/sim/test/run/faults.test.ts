@@ -37,7 +37,7 @@ function options({ replicas, maps, reduces }: Shape, seed: string): SimulationOp
   };
 }
 
-test('random faults never change the output', { tags: 'long' }, () => {
+test('random faults never change the output', () => {
   const shapes = fc.record({
     replicas: fc.integer({ min: 1, max: 8 }),
     maps: fc.integer({ min: 0, max: 12 }),
@@ -57,7 +57,7 @@ test('random faults never change the output', { tags: 'long' }, () => {
       expect([faulty.verdict, faulty.checks.filter(({ ok }) => !ok)]).toEqual(['passed', []]);
       if (faulty.output.parts.length > 0) expect(faulty.output.sha256).toBe(baseline.output.sha256);
     }),
-    { numRuns: 20 },
+    { numRuns: caseCount(20, { quick: 1 }) },
   );
 });
 
@@ -89,26 +89,22 @@ class SupersededPrimary implements Observer {
   }
 }
 
-test(
-  'a primary that is superseded while paused steps down without using the store',
-  { tags: 'long' },
-  () => {
-    const step = Math.ceil(21_000_000 / caseCount(15)) + 77_001;
-    for (let at = 1_000_000; at < 22_000_000; at += step) {
-      const resumesAt = at + 6_000_000;
-      const primary = new SupersededPrimary();
-      const { verdict } = simulate({
-        ...options({ replicas: 10, maps: 50, reduces: 16 }, 'two held primaries'),
-        faults: [
-          { at, kind: 'pause', target: 'primary', until: resumesAt },
-          { at: at + 2_000_000, kind: 'successor', target: 'successor' },
-        ],
-        makespan: 30_000_000,
-        observe: () => [primary],
-      });
-      // Requests that it sent before the pause may still be applied while it is paused.
-      const afterPause = primary.operations.filter((operation) => operation.at >= resumesAt);
-      expect([at, verdict, primary.steppedDown, afterPause]).toEqual([at, 'passed', true, []]);
-    }
-  },
-);
+test('a primary that is superseded while paused steps down without using the store', () => {
+  const step = Math.ceil(21_000_000 / caseCount(15, { quick: 2 })) + 77_001;
+  for (let at = 1_000_000; at < 22_000_000; at += step) {
+    const resumesAt = at + 6_000_000;
+    const primary = new SupersededPrimary();
+    const { verdict } = simulate({
+      ...options({ replicas: 10, maps: 50, reduces: 16 }, 'two held primaries'),
+      faults: [
+        { at, kind: 'pause', target: 'primary', until: resumesAt },
+        { at: at + 2_000_000, kind: 'successor', target: 'successor' },
+      ],
+      makespan: 30_000_000,
+      observe: () => [primary],
+    });
+    // Requests that it sent before the pause may still be applied while it is paused.
+    const afterPause = primary.operations.filter((operation) => operation.at >= resumesAt);
+    expect([at, verdict, primary.steppedDown, afterPause]).toEqual([at, 'passed', true, []]);
+  }
+});

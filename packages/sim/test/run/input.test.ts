@@ -19,15 +19,16 @@ function failedChecks(reader: AnyJob, text: Buffer, more: Partial<SimulationOpti
 
 // There are no maps, and with 0 reduces no tasks at all, so no task report can complete the job.
 test.each([0, 3])('a job with no input and %i reduces finishes under any faults', (reduces) => {
+  const count = caseCount(100, { quick: 5 });
   const { verdict, schedules } = simulate({
     ...defaults,
     inputs: [],
     reduces,
-    schedules: caseCount(100),
+    schedules: count,
     faults: swarmFaults,
     knobs: swarmKnobs,
   });
-  expect([verdict, schedules]).toEqual(['passed', caseCount(100)]);
+  expect([verdict, schedules]).toEqual(['passed', count]);
 });
 
 test('the oracle assigns a line after a lone CR to the same split as the engine', () => {

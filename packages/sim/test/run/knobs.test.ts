@@ -83,9 +83,9 @@ test('the swarm sets every knob sometimes, and often none', () => {
   );
 });
 
-test('the seed, the faults and the knobs reproduce a schedule', { tags: 'long' }, () => {
+test('the seed, the faults and the knobs reproduce a schedule', () => {
   const hashes = new Set<string>();
-  const seeds = caseCount(12);
+  const seeds = caseCount(12, { quick: 1 });
   for (let i = 0; i < seeds; i++) {
     const seed = `replay ${i}`;
     const { resolved } = simulate({ ...common, seed, faults: swarmFaults, knobs: swarmKnobs });
@@ -127,27 +127,24 @@ test('with two jobs, a cancel fault affects only the one that it names', () => {
   }
 });
 
-test(
-  'nondeterministic maps create new output versions but the same job output',
-  { tags: 'long' },
-  () => {
-    const versions = new Set<number>();
-    for (let i = 0; i < 20; i++) {
-      const crash: Fault = {
-        at: 9_000_000,
-        kind: 'crash',
-        target: `replica-${i % 4}`,
-        disk: 'wiped',
-        until: 11_000_000,
-      };
-      const run = observed({ nondeterministicMaps: true }, [crash], `other ${i}`);
-      expect(run.result.checks.filter(({ ok }) => !ok)).toEqual([]);
-      expect(run.result.verdict).toBe('passed');
-      for (const version of run.versions) versions.add(version);
-    }
-    expect(Math.max(...versions)).toBeGreaterThan(1);
-  },
-);
+test('nondeterministic maps create new output versions but the same job output', () => {
+  const versions = new Set<number>();
+  // Only some schedules lose a map output, so continue until one has.
+  for (let i = 0; i < 20 && (i < caseCount(20, { quick: 1 }) || !versions.has(2)); i++) {
+    const crash: Fault = {
+      at: 9_000_000,
+      kind: 'crash',
+      target: `replica-${i % 4}`,
+      disk: 'wiped',
+      until: 11_000_000,
+    };
+    const run = observed({ nondeterministicMaps: true }, [crash], `other ${i}`);
+    expect(run.result.checks.filter(({ ok }) => !ok)).toEqual([]);
+    expect(run.result.verdict).toBe('passed');
+    for (const version of run.versions) versions.add(version);
+  }
+  expect(Math.max(...versions)).toBeGreaterThan(1);
+});
 
 test('a variant map output has different bytes but the same pairs', () => {
   const options = { inputs: common.inputs, reduces: 3, splitBytes: 150, parameters: {} };
@@ -176,27 +173,23 @@ test('a variant map output has different bytes but the same pairs', () => {
   }
 });
 
-test(
-  'the output of a job that shows the order of values is exact under any faults and knobs',
-  { tags: 'long' },
-  () => {
-    const rows = job({
-      map: (line: string, emit) => emit(`${line.length % 3}`, line),
-      reduce(key, lines, emit) {
-        for (const line of lines) emit(key, line);
-      },
-    });
-    const { verdict, checks } = simulate({
-      ...common,
-      job: rows,
-      faults: swarmFaults,
-      knobs: (seed, context) => ({ ...swarmKnobs(seed, context), nondeterministicMaps: true }),
-      seed: 'rows',
-      schedules: caseCount(30),
-    });
-    expect([verdict, checks.filter(({ ok }) => !ok)]).toEqual(['passed', []]);
-  },
-);
+test('the output of a job that shows the order of values is exact under any faults and knobs', () => {
+  const rows = job({
+    map: (line: string, emit) => emit(`${line.length % 3}`, line),
+    reduce(key, lines, emit) {
+      for (const line of lines) emit(key, line);
+    },
+  });
+  const { verdict, checks } = simulate({
+    ...common,
+    job: rows,
+    faults: swarmFaults,
+    knobs: (seed, context) => ({ ...swarmKnobs(seed, context), nondeterministicMaps: true }),
+    seed: 'rows',
+    schedules: caseCount(30, { quick: 3 }),
+  });
+  expect([verdict, checks.filter(({ ok }) => !ok)]).toEqual(['passed', []]);
+});
 
 test('shrinking removes knobs that the failure does not need', () => {
   const throwing = job({

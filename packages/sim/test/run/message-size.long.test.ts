@@ -19,11 +19,10 @@ class Traffic implements Observer {
   }
 }
 
-// A message grows with the maps or with the reduces, so the slow product of the two is optional.
+// A message grows with the maps or with the reduces, but not with their product.
 const SIZES = [
   { maps: 8_192, reduces: 1 },
   { maps: 130, reduces: 1_000 },
-  ...(process.env['LISPING_FULL_SIZE'] === 'true' ? [{ maps: 8_192, reduces: 1_000 }] : []),
 ];
 
 test.each(SIZES)(

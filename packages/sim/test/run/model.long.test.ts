@@ -1,3 +1,4 @@
+// Several jobs share a cluster. A model gives their sizes and durations, so no user code runs.
 import { describe, expect, test } from 'vitest';
 import { buildMutant, mutantNamed } from '@lisping/test-support/mutation';
 import { FAULT_KINDS, type Fault } from '../../src/cluster/faults/fault.ts';

@@ -215,7 +215,7 @@ const faults: fc.Arbitrary<Fault[]> = fc.array(
 );
 
 describe('a random job', () => {
-  test("produces the oracle's output for any input and faults", { tags: 'long' }, () => {
+  test("produces the oracle's output for any input and faults", () => {
     const property = fc.property(
       jobChoices,
       files,
@@ -247,6 +247,6 @@ describe('a random job', () => {
         ]);
       },
     );
-    fc.assert(property, { numRuns: caseCount(150) });
+    fc.assert(property, { numRuns: caseCount(150, { quick: 10 }) });
   });
 });

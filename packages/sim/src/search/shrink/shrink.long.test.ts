@@ -1,3 +1,4 @@
+// Shrinks the failures of user code to the smallest input, cluster and list of faults.
 import { encodeUtf8, job, sum, type AnyJob, type MapContext } from '@lisping/core';
 import { csv } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';

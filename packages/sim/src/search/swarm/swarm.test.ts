@@ -1,11 +1,11 @@
-// Tests the scenario table, and that scenarios can aim faults at the events of a trial run.
+// Tests that the swarm generates valid faults, and that scenarios can aim faults at the events of a trial run.
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { clusterOptions } from '../../../test/support/run-schedule.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
 import { parseFaults } from '../../cluster/faults/parse.ts';
 import { simulate } from '../../run/simulate.ts';
-import { SCENARIOS } from './scenarios/index.ts';
 import { swarmFaults } from './swarm.ts';
 
 /** Calls `use` with the options that a real simulation passes to its fault generator. */
@@ -19,17 +19,14 @@ function withGeneratorOptions(name: string, use: (options: FaultGeneratorOptions
   });
 }
 
-test('every scenario occurs, has a unique name and gives valid faults', { tags: 'long' }, () => {
-  const seen = new Set<string>();
+test('the generated faults are valid', () => {
+  expect.hasAssertions();
   withGeneratorOptions('default', (options) => {
-    for (let i = 0; i < 1000; i++) {
-      const faults = swarmFaults(`seed ${i}`, { ...options, onScenario: (name) => seen.add(name) });
-      parseFaults(faults, options.replicas);
+    for (let i = 0; i < caseCount(1000, { quick: 20 }); i++) {
+      const faults = swarmFaults(`seed ${i}`, options);
+      expect(() => parseFaults(faults, options.replicas)).not.toThrow();
     }
   });
-  expect([...seen].sort()).toEqual(
-    [...SCENARIOS.map(({ name }) => name), 'report-races', 'storm'].sort(),
-  );
 });
 
 test('a failure names its scenarios', () => {

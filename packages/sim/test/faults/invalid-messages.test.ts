@@ -9,6 +9,7 @@ import {
 } from '@lisping/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { ROUND_TRIP, routeOf } from '../../src/cluster/codec.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../../src/cluster/config.ts';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
@@ -145,8 +146,9 @@ test.each(['default', 'map-only'])('no state machine throws in a %s job', (clust
     });
   }
 
-  // One case covers every path. A run takes only a few, or the job would never get to its reduces.
-  const order = fc.noBias(fc.shuffledSubarray(paths, { minLength: paths.length }));
+  // One case covers many paths. A run takes only a few, or the job would never get to its reduces.
+  const count = Math.min(paths.length, caseCount(paths.length, { quick: PATHS_PER_RUN }));
+  const order = fc.noBias(fc.shuffledSubarray(paths, { minLength: count, maxLength: count }));
   fc.assert(
     fc.property(order, fc.nat(100_000), (shuffled, offset) => {
       for (let i = 0; i < shuffled.length; i += PATHS_PER_RUN) {

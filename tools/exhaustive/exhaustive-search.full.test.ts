@@ -1,10 +1,11 @@
+// Runs a small part of the exhaustive search, and checks that its shards add up to the whole.
 import { assert } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { SEED } from '@lisping/test-support/cases';
 import { VARIANTS } from '@lisping/test-support/variants';
 import { exhaustiveSearch, searchSingleFaults, type SearchStep } from './exhaustive-search.ts';
 
-const LONG = { timeout: 600_000, tags: ['long'] };
+const SLOW = { timeout: 600_000 };
 
 function search(options: Parameters<typeof exhaustiveSearch>[0]): SearchStep[] {
   const steps: SearchStep[] = [];
@@ -18,7 +19,7 @@ test('every variant passes without faults', () => {
   );
 });
 
-test('no pair of faults violates an invariant in one shard, which the seed selects', LONG, () => {
+test('no pair of faults violates an invariant in one shard, which the seed selects', SLOW, () => {
   const shards = 320;
   const shard = Math.abs(SEED) % shards;
   const steps = search({ depth: 2, variants: ['baseline'], shard, shards });
@@ -26,7 +27,7 @@ test('no pair of faults violates an invariant in one shard, which the seed selec
   expect(steps.filter(({ branch }) => branch >= 0).length).toBeGreaterThan(1);
 });
 
-test('the results do not depend on the number of shards', LONG, () => {
+test('the results do not depend on the number of shards', SLOW, () => {
   const options = { depth: 2, variants: ['one-map'] };
   const open = searchSingleFaults(options);
   assert(open !== null, 'no single fault violates an invariant');

@@ -3,6 +3,7 @@
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { Marks, MARKS, noMarks } from '@lisping/test-support/marks';
+import { SCENARIOS } from '../../src/search/swarm/scenarios/index.ts';
 import { swarmFaults } from '../../src/search/swarm/swarm.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { clusterOptions } from '../support/run-schedule.ts';
@@ -18,7 +19,7 @@ const wordCount = job({
   },
 });
 
-test('the swarm hits every mark within 1,000 schedules', { tags: 'long' }, () => {
+test('the swarm hits every mark within 1,000 schedules', () => {
   const lines = Array.from({ length: 40 }, (_, i) => `a word ${i % 7} and ${i % 5} others`);
   const counts = noMarks();
   const missing = (): string[] => MARKS.filter((mark) => counts[mark] === 0);
@@ -43,6 +44,22 @@ test('the swarm hits every mark within 1,000 schedules', { tags: 'long' }, () =>
     onSchedule: () => missing().length > 0,
   });
   expect(missing()).toEqual([]);
+});
+
+test('every scenario occurs, and has a unique name', () => {
+  const seen = new Set<string>();
+  simulate({
+    ...clusterOptions('default'),
+    faults: (_seed, options) => {
+      for (let i = 0; i < 1000; i++) {
+        swarmFaults(`seed ${i}`, { ...options, onScenario: (name) => seen.add(name) });
+      }
+      return [];
+    },
+  });
+  expect([...seen].sort()).toEqual(
+    [...SCENARIOS.map(({ name }) => name), 'report-races', 'storm'].sort(),
+  );
 });
 
 test('a retry does not count as a speculative attempt', () => {

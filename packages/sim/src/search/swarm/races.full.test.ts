@@ -14,7 +14,7 @@ const RACES = [
   'revoked or losing attempt reported failure late',
 ] as const;
 
-test('each race occurs in at least 3% of the schedules on 4 replicas', { tags: 'long' }, () => {
+test('each race occurs in at least 3% of the schedules on 4 replicas', () => {
   const schedules: MarkCounts[] = [];
   const { verdict } = simulate({
     ...clusterOptions('default'),

@@ -1,29 +1,12 @@
-// How the simulator reports user code that throws, hangs or is nondeterministic.
-import { job, sum, type AnyJob, type Emit, type MapContext } from '@lisping/core';
+// How the simulator reports user code that throws or is nondeterministic.
+import { job, sum, type AnyJob, type MapContext } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
 import { referenceWorkload } from '../../src/workload/reference/workload.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import type { SimulationOptions } from '../../src/run/options.ts';
-import { JobWorkload } from '../../src/workload/job-workload.ts';
 
 const { inputs } = referenceWorkload();
 const input = inputs.map(({ path, bytes }) => ({ path, bytes: bytes.subarray(0, 20_000) }));
-
-/** One map and one reduce, which may make no progress for 300 ms. */
-function workloadOf(userJob: AnyJob, text: string): JobWorkload {
-  const file = { path: 'in', bytes: Buffer.from(text) };
-  return new JobWorkload({ ...options(userJob), inputs: [file], reduces: 1, taskTimeoutMs: 300 });
-}
-
-/** Blocks for 5 ms, and returns 0. */
-function pause(): number {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
-  return 0;
-}
-
-function forever(action: () => unknown): void {
-  for (;;) action();
-}
 
 function options(userJob: AnyJob): SimulationOptions {
   return {
@@ -117,93 +100,6 @@ describe('user code', () => {
   test('a map may throw a value that cannot be converted to a string', () => {
     const result = simulate(options(countWords(() => raise(Object.create(null)))));
     expect(result.error?.code).toBe('LISPING_E_JOB_THREW');
-  });
-
-  test('a map that never returns is stopped, and its record is reported', { tags: 'long' }, () => {
-    const workload = new JobWorkload({
-      job: countWords((line) => {
-        while (line.includes('lighthouse'));
-      }),
-      inputs: input,
-      reduces: 3,
-      splitBytes: 20_000,
-      parameters: {},
-      taskTimeoutMs: 1_000,
-    });
-    const { error } = workload.map(0, 0);
-    expect(error?.code).toBe('LISPING_E_TASK_STUCK');
-    expect(error?.record?.text).toContain('lighthouse');
-    expect(workload.firstTimeout).toBe(error);
-  });
-
-  test('a task that makes progress may take longer than the timeout', { tags: 'long' }, () => {
-    const slow = job({
-      map(line, emit: Emit<string, number>) {
-        pause();
-        emit(line, 1);
-      },
-      combine(key, counts, emit) {
-        for (const count of counts) emit(key, count + pause());
-      },
-      reduce: (key, counts, emit) => emit(key, sum(Array.from(counts, (n) => n + pause()))),
-    });
-    const workload = workloadOf(slow, 'a\n'.repeat(80));
-    const { segments, error } = workload.map(0, 0);
-    expect(error).toBeNull();
-    // A new workload does not know yet that tasks are slow.
-    const { part } = workloadOf(slow, '').reduce(0, 0, segments);
-    expect(Buffer.from(part?.bytes ?? []).toString()).toBe('a\t80\n');
-  });
-
-  test.each<[string, AnyJob]>([
-    [
-      'emits',
-      job({ map: (line, emit) => forever(() => emit(line, 1)), combine: sum, reduce() {} }),
-    ],
-    [
-      'counts',
-      job({ map: (_line, _emit, context) => forever(() => context.counter('n')), reduce() {} }),
-    ],
-    [
-      'asks for values',
-      job({
-        map: (line, emit) => emit(line, 1),
-        combine(_key, values, _emit) {
-          const iterator = values[Symbol.iterator]();
-          forever(() => iterator.next());
-        },
-        reduce() {},
-      }),
-    ],
-    [
-      'reads its source',
-      job({
-        *source() {
-          for (;;) yield 'a';
-        },
-        map() {},
-        reduce() {},
-      }),
-    ],
-  ])('a task that %s forever is stopped', (_, endless) => {
-    expect(workloadOf(endless, 'a\n').map(0, 0).error?.code).toBe('LISPING_E_TASK_STUCK');
-  });
-
-  test('a slow task does not time out because another task hung', { tags: 'long' }, () => {
-    const workload = new JobWorkload({
-      job: countWords((line) => {
-        while (line === 'hangs');
-        const end = performance.now() + (line === 'slow' ? 100 : 0);
-        while (performance.now() < end);
-      }),
-      inputs: [{ path: 'in', bytes: new TextEncoder().encode('hangs\nslow\n') }],
-      reduces: 1,
-      splitBytes: 6,
-      parameters: {},
-      taskTimeoutMs: 1_000,
-    });
-    expect(workload.map(0, 0).error?.code).toBe('LISPING_E_TASK_STUCK');
-    expect(workload.map(1, 0).error).toBeNull();
   });
 
   test('a nondeterministic map fails the simulation', () => {

@@ -1,6 +1,6 @@
 // Each fault kind has its documented effect on a cluster, and the job still ends correctly.
 import type { AttemptId, Microseconds } from '@lisping/protocol';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { nodeName, replicaIndex, replicaNode } from '../../src/cluster/nodes.ts';
 import { StoredMapOutput } from '../../src/cluster/replica/disk.ts';
 import { FAULT_KINDS, type Fault } from '../../src/cluster/faults/fault.ts';
@@ -57,8 +57,13 @@ function firstAt(wanted: AttemptId['kind']): number {
   return first;
 }
 
-const MAPPER = firstAt('map');
-const REDUCER = firstAt('reduce');
+let mapper: number;
+let reducer: number;
+
+beforeAll(() => {
+  mapper = firstAt('map');
+  reducer = firstAt('reduce');
+});
 
 /** Counts the map outputs on the mapper's disk after its restart, and the torn ones among them. */
 function diskAfter(fault: Fault): { held: number; torn: number } {
@@ -68,8 +73,8 @@ function diskAfter(fault: Fault): { held: number; torn: number } {
     run([fault], {
       begin: (view) => void (world = view),
       processStarted(_now, node, incarnation) {
-        if (node !== replicaNode(MAPPER) || incarnation !== 2 || world === null) return;
-        const held = world.replica(MAPPER).held;
+        if (node !== replicaNode(mapper) || incarnation !== 2 || world === null) return;
+        const held = world.replica(mapper).held;
         found.held = held.length;
         found.torn = held.filter(
           (output) => output instanceof StoredMapOutput && output.corruptPartitions !== null,
@@ -89,16 +94,12 @@ describe('crash-at-write', () => {
     down: 2_000_000,
   } as const;
 
-  test(
-    'leaves no output, a torn output or a complete output on a replica',
-    { tags: 'long' },
-    () => {
-      const target = `replica-${MAPPER}`;
-      expect(diskAfter({ ...crashPoint, target, when: 'before' })).toEqual({ held: 0, torn: 0 });
-      expect(diskAfter({ ...crashPoint, target, when: 'torn' })).toEqual({ held: 1, torn: 1 });
-      expect(diskAfter({ ...crashPoint, target, when: 'after' })).toEqual({ held: 1, torn: 0 });
-    },
-  );
+  test('leaves no output, a torn output or a complete output on a replica', () => {
+    const target = `replica-${mapper}`;
+    expect(diskAfter({ ...crashPoint, target, when: 'before' })).toEqual({ held: 0, torn: 0 });
+    expect(diskAfter({ ...crashPoint, target, when: 'torn' })).toEqual({ held: 1, torn: 1 });
+    expect(diskAfter({ ...crashPoint, target, when: 'after' })).toEqual({ held: 1, torn: 0 });
+  });
 
   test.each(['before', 'torn', 'after'] as const)('crashes the primary at write 3: %s', (when) => {
     const durable: number[] = [];
@@ -149,9 +150,9 @@ describe('disk faults', () => {
     let failures = 0;
     let atFull = 0;
     passed(
-      run([{ at: 0, kind: 'disk-full', target: `replica-${MAPPER}`, until: FOREVER }], {
+      run([{ at: 0, kind: 'disk-full', target: `replica-${mapper}`, until: FOREVER }], {
         executed: (_now, node, { kind }) =>
-          void (atFull += node === replicaNode(MAPPER) && kind === 'map' ? 1 : 0),
+          void (atFull += node === replicaNode(mapper) && kind === 'map' ? 1 : 0),
         journalDurable: (_now, _node, _epoch, _first, entries) =>
           void (failures += entries.filter(({ kind }) => kind === 'attempt-failed').length),
       }),
@@ -201,12 +202,12 @@ describe('disk faults', () => {
 test('a replica that corrupts its fetches loses its reduces to other replicas', () => {
   const winners = new Set<number>();
   let fetchFailures = 0;
-  const target = `replica-${REDUCER}`;
+  const target = `replica-${reducer}`;
   passed(
     run([{ at: 0, kind: 'corrupt-reads', target, until: FOREVER }], {
       sent: (_now, from, _to, message) =>
         void (fetchFailures +=
-          message.kind === 'fetch-failure' && from === replicaNode(REDUCER) ? 1 : 0),
+          message.kind === 'fetch-failure' && from === replicaNode(reducer) ? 1 : 0),
       executed: (_now, node, { kind }) => {
         if (kind === 'reduce') winners.add(node);
       },
@@ -214,7 +215,7 @@ test('a replica that corrupts its fetches loses its reduces to other replicas', 
   );
   expect(fetchFailures).toBeGreaterThan(1);
   expect(winners.size).toBeGreaterThan(0);
-  expect([...winners]).not.toContain(replicaNode(REDUCER));
+  expect([...winners]).not.toContain(replicaNode(reducer));
 });
 
 describe('store faults', () => {

@@ -1,7 +1,7 @@
 // Holds the scheduler to the cost budgets in testdata/cost-budgets.json. After a deliberate change
 // of policy, record them again and explain the difference in the commit message:
 //
-//   REWRITE=1 LISPING_LONG=true npx vitest run packages/sim/test/checkers/cost.test.ts
+//   REWRITE=1 LISPING_TIERS=long npx vitest run packages/sim/test/checkers/cost.long.test.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { clusterOptions } from '../support/run-schedule.ts';
@@ -68,7 +68,7 @@ function measure(options: SimulationOptions): Totals {
 }
 
 // An improvement fails too, so that the budgets stay tight.
-test('scheduling costs match the recorded budgets', { tags: 'long' }, () => {
+test('scheduling costs match the recorded budgets', () => {
   const measured = Object.entries(WORKLOADS).map(
     ([name, options]) => [name, measure(options)] as const,
   );

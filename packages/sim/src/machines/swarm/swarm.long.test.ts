@@ -64,39 +64,35 @@ test.each(['a', 'b', 'c', 'd'])('injects faults while the system is active, seed
   expect(counted(5, seed).failure?.check).toBe('each is added once');
 });
 
-test.each(['a', 'b', 'c'])(
-  'finds a rare message among many with string ids, seed %s',
-  { tags: 'long' },
-  (seed) => {
-    type Request = { readonly type: 'read' | 'close'; readonly id: string };
-    const client = (): Machine<Request> => {
-      const effects: MachineEffect<Request>[] = [{ kind: 'set-timer', timer: 'next', after: 1 }];
-      let sent = 0;
-      const timer = (): void => {
-        const type = sent === 500 ? 'close' : 'read';
-        effects.push({ kind: 'send', to: 'store', message: { type, id: `request-${sent++}` } });
-        if (sent < 1000) effects.push({ kind: 'set-timer', timer: 'next', after: 10_000 });
-      };
-      return { effects, timer };
+test.each(['a', 'b', 'c'])('finds a rare message among many with string ids, seed %s', (seed) => {
+  type Request = { readonly type: 'read' | 'close'; readonly id: string };
+  const client = (): Machine<Request> => {
+    const effects: MachineEffect<Request>[] = [{ kind: 'set-timer', timer: 'next', after: 1 }];
+    let sent = 0;
+    const timer = (): void => {
+      const type = sent === 500 ? 'close' : 'read';
+      effects.push({ kind: 'send', to: 'store', message: { type, id: `request-${sent++}` } });
+      if (sent < 1000) effects.push({ kind: 'set-timer', timer: 'next', after: 10_000 });
     };
-    const store = (): Machine<Request> & { closes: number } => ({
-      effects: [],
-      closes: 0,
-      receive(_now, _from, { type }) {
-        if (type === 'close') this.closes++;
-      },
-    });
-    const { failure } = simulateMachines({
-      nodes: { client, store },
-      seed,
-      schedules: 60,
-      faults: 'swarm',
-      spare: ['client', 'store'],
-      atEnd: { 'closed at most once': ({ machine }) => (machine('store')?.closes ?? 0) <= 1 },
-    });
-    expect(failure?.check).toBe('closed at most once');
-  },
-);
+    return { effects, timer };
+  };
+  const store = (): Machine<Request> & { closes: number } => ({
+    effects: [],
+    closes: 0,
+    receive(_now, _from, { type }) {
+      if (type === 'close') this.closes++;
+    },
+  });
+  const { failure } = simulateMachines({
+    nodes: { client, store },
+    seed,
+    schedules: 60,
+    faults: 'swarm',
+    spare: ['client', 'store'],
+    atEnd: { 'closed at most once': ({ machine }) => (machine('store')?.closes ?? 0) <= 1 },
+  });
+  expect(failure?.check).toBe('closed at most once');
+});
 
 test('the same system passes without faults', () => {
   const { failure, faults } = counted(5, 'a', 'none');
@@ -245,7 +241,7 @@ test('storms use groups and kinds of message, and only the faults that are allow
     expect(faults).toContainEqual(expect.objectContaining(fault));
 });
 
-test('a fault outlasts a deadline that sets no timer', { tags: 'long' }, () => {
+test('a fault outlasts a deadline that sets no timer', () => {
   const client = (): Machine => {
     const effects: MachineEffect[] = [];
     const ping = (): void => {

@@ -80,7 +80,7 @@ describe('Fingerprint', () => {
     expect(fingerprint.unusedSkipRules()).toEqual([]);
   });
 
-  test.each(COMPARED)('equal states continue identically: $name', { tags: 'long' }, (variant) => {
+  test.each(COMPARED)('equal states continue identically: $name', (variant) => {
     const runner = new VariantRunner(variant);
     const suffixByState = new Map<number, string>();
     let repeats = 0;
