@@ -1,5 +1,5 @@
 // The rules for existing tables, which do not depend on the file system. test/contract.test.ts covers
-// those that do, and test/crashes.test.ts covers recovery.
+// those that do, and test/commit-faults.test.ts and test/crashes.test.ts cover recovery.
 import { jsonLines } from '@lisping/formats';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import {
@@ -77,6 +77,29 @@ describe('the mode `written`', () => {
     await expect(commit(files, OUT, staged, written('x'))).rejects.toThrow('Cannot tell whether');
     const changes = await commit(files, OUT, { 'x=4/part-00000': 'new' }, written('x'));
     expect(changes).toMatchObject({ replaced: 1, kept: 2 });
+  });
+
+  test.each([1, 2])('does not replace day %i if it has partitions of its own', async (day) => {
+    const tree = treeWith('day=1/part-00000', 'day=2/part-00000', `day=${day}/hour=8/part-00000`);
+    await createTree(files, OUT, tree);
+    const staged = { [`day=${day}/part-00000`]: 'new' };
+    await expect(commit(files, OUT, staged, written('day'))).rejects.toThrow(/differ.*hour=8/);
+    expect(await treeOf(files, OUT)).toEqual(tree);
+  });
+
+  test('deletes the summary files above a changed partition, and no others', async () => {
+    const kept = treeWith('a=1/b=2/x', 'a=1/b=2/_metadata', 'a=2/b=1/x', 'a=2/_metadata');
+    const stale = treeWith('_metadata', '_common_metadata', 'a=1/_metadata');
+    await createTree(files, OUT, { ...kept, ...stale });
+    const staged = { 'a=1/b=1/part-00000': 'new' };
+    await commit(files, OUT, staged, written('a', 'b'));
+    expect(await treeOf(files, OUT)).toEqual({ _SUCCESS: '', ...kept, ...staged });
+  });
+
+  test.each(['a=1', 'a=1/b=1'])('does not replace a file with the name %s', async (path) => {
+    await createTree(files, OUT, { [path]: '' });
+    const committed = commit(files, OUT, { 'a=1/b=1/part-00000': 'new' }, written('a', 'b'));
+    await expect(committed).rejects.toThrow('something else has that name');
   });
 
   test('refuses an output path that repeats a partition column', async () => {
@@ -245,16 +268,12 @@ describe('the fit of a load', () => {
     await expect(staged).rejects.toEqual(misfit('has the value "1.5"'));
   });
 
-  test(
-    'compares an output that is a partition with the others, but not with itself',
-    { tags: 'long' },
-    async () => {
-      await createTree(files, OUT, { 'day=1/part-00000': '{"id":1,"note":"a"}' });
-      const options = { mode: MODES.overwrite, layouts: tableIn(IDS) } as const;
-      await expect(stage(files, `${OUT}/day=2`, {}, options)).rejects.toEqual(misfit('"note"'));
-      await commit(files, `${OUT}/day=1`, { 'part-00000': '{"id":1}' }, options);
-    },
-  );
+  test('compares an output that is a partition with the others, but not with itself', async () => {
+    await createTree(files, OUT, { 'day=1/part-00000': '{"id":1,"note":"a"}' });
+    const options = { mode: MODES.overwrite, layouts: tableIn(IDS) } as const;
+    await expect(stage(files, `${OUT}/day=2`, {}, options)).rejects.toEqual(misfit('"note"'));
+    await commit(files, `${OUT}/day=1`, { 'part-00000': '{"id":1}' }, options);
+  });
 
   test('is checked again if another run has created the table meanwhile', async () => {
     const options = { mode: MODES.written, layouts: tableIn(IDS, 'day') } as const;
