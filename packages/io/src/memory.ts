@@ -69,7 +69,7 @@ export class MemoryFileSystem implements FileSystem {
 
   async create(location: string, content: Content): Promise<void> {
     const chunks: Uint8Array[] = [];
-    for await (const chunk of content()) chunks.push(Uint8Array.from(chunk));
+    for await (const chunk of content()) chunks.push(new Uint8Array(chunk));
     this.#put(location, Buffer.concat(chunks));
   }
 

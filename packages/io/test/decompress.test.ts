@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { compressionOf, job } from '@lisping/core';
 import { withSettings } from '@lisping/driver';
+import { caseCount } from '@lisping/test-support/cases';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../../runtime/src/index.ts';
 import {
@@ -119,6 +120,8 @@ describe.each([
   ],
 ] as const)('.%s', (suffix, compression, first, second) => {
   const padded = Buffer.concat([first, Buffer.alloc(8), second, Buffer.alloc(21)]);
+  /** The distance between the bytes at which the tests damage `first`. */
+  const stride = Math.ceil(first.length / caseCount(first.length, { quick: 6 }));
 
   it('reads concatenated members with padding, and an empty file', async () => {
     expect(await linesOf(`padded.${suffix}`, padded)).toBe(BOTH);
@@ -139,7 +142,7 @@ describe.each([
 
   it('rejects truncation and trailing garbage', () => {
     // The first three bytes of a Snappy block are zeros, like padding.
-    for (let length = compression === 'snappy' ? 4 : 1; length < first.length; length++) {
+    for (let length = compression === 'snappy' ? 4 : 1; length < first.length; length += stride) {
       const cut = Buffer.concat([second, first.subarray(0, length)]);
       expect(() => decompressAll('f', compression, cut)).toThrow('Cannot decompress f: ');
     }
@@ -158,7 +161,7 @@ describe.each([
   });
 
   it.skipIf(compression === 'snappy')('never returns other data after a bit flip', () => {
-    for (let fromEnd = 1; fromEnd <= first.length; fromEnd++) {
+    for (let fromEnd = 1; fromEnd <= first.length; fromEnd += stride) {
       let outcome: string;
       try {
         outcome = Buffer.from(decompressAll('f', compression, flipBit(first, fromEnd))).toString();

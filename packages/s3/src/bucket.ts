@@ -212,7 +212,7 @@ export class Bucket {
     for await (const chunk of content()) {
       size += chunk.length;
       if (size > FIRST_PART_BYTES) break;
-      chunks.push(Uint8Array.from(chunk));
+      chunks.push(new Uint8Array(chunk));
     }
     if (size > FIRST_PART_BYTES)
       await this.complete(await this.upload(key, content), { ifExists: 'replace' });

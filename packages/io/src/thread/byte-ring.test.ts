@@ -1,3 +1,5 @@
+// The ring buffer through which a thread receives the bytes of a file.
+import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createRingMemory, ringReader, ringWriter } from './byte-ring.ts';
@@ -8,42 +10,38 @@ const SIZES = fc.array(fc.integer({ min: 1, max: 3 * 1024 * 1024 }), {
 });
 const INT32_MAX = 2 ** 31 - 1;
 
-test(
-  'preserves bytes across wraparound and counter overflow, and wakes a blocked writer',
-  { tags: ['long'] },
-  () => {
-    fc.assert(
-      fc.property(
-        SIZES,
-        SIZES,
-        fc.integer({ min: -INT32_MAX, max: INT32_MAX }),
-        (writes, takes, from) => {
-          const memory = createRingMemory();
-          new Int32Array(memory.control).fill(from, 0, 2); // start the counters anywhere
-          const [writer, reader] = [ringWriter(memory), ringReader(memory)];
-          const given = numbered(writes.reduce((sum, size) => sum + size, 0));
-          const got = new Uint8Array(given.length);
-          let [written, taken, isWaiting] = [0, 0, false];
-          for (let turn = 0; taken < given.length; turn++) {
-            if (!isWaiting && written < given.length) {
-              const chunk = given.subarray(written, written + (writes[turn % writes.length] ?? 1));
-              const count = writer.write(chunk);
-              written += count;
-              isWaiting = count < chunk.length;
-            }
-            taken += reader.take(got.subarray(taken, taken + (takes[turn % takes.length] ?? 1)));
-            if (reader.shouldWakeWriter()) {
-              expect(isWaiting).toBe(true);
-              isWaiting = false;
-            }
+test('preserves bytes across wraparound and counter overflow, and wakes a blocked writer', () => {
+  fc.assert(
+    fc.property(
+      SIZES,
+      SIZES,
+      fc.integer({ min: -INT32_MAX, max: INT32_MAX }),
+      (writes, takes, from) => {
+        const memory = createRingMemory();
+        new Int32Array(memory.control).fill(from, 0, 2); // start the counters anywhere
+        const [writer, reader] = [ringWriter(memory), ringReader(memory)];
+        const given = numbered(writes.reduce((sum, size) => sum + size, 0));
+        const got = new Uint8Array(given.length);
+        let [written, taken, isWaiting] = [0, 0, false];
+        for (let turn = 0; taken < given.length; turn++) {
+          if (!isWaiting && written < given.length) {
+            const chunk = given.subarray(written, written + (writes[turn % writes.length] ?? 1));
+            const count = writer.write(chunk);
+            written += count;
+            isWaiting = count < chunk.length;
           }
-          expect(Buffer.compare(got, given)).toBe(0);
-        },
-      ),
-      { seed: 4242, numRuns: 60 },
-    );
-  },
-);
+          taken += reader.take(got.subarray(taken, taken + (takes[turn % takes.length] ?? 1)));
+          if (reader.shouldWakeWriter()) {
+            expect(isWaiting).toBe(true);
+            isWaiting = false;
+          }
+        }
+        expect(Buffer.compare(got, given)).toBe(0);
+      },
+    ),
+    { numRuns: caseCount(60, { quick: 3 }) },
+  );
+});
 
 test('changes the sequence number on a write, but not on a read', () => {
   const memory = createRingMemory();
@@ -66,7 +64,6 @@ test('is empty after a reset', () => {
 });
 
 function numbered(length: number): Uint8Array {
-  const bytes = new Uint8Array(length);
-  for (let i = 0; i < length; i++) bytes[i] = i % 251;
-  return bytes;
+  const period = Uint8Array.from({ length: 251 }, (_, at) => at);
+  return Buffer.alloc(length, period);
 }
