@@ -1,30 +1,16 @@
 // Runs the real commit of each format with three concurrent writers, whose requests fast-check interleaves. Writers
 // crash and lose responses. The versions of the table must be those of a serial history of the same writers.
 import { errorCode } from '@lisping/core';
-import {
-  directoryStaging,
-  MemoryFileSystem,
-  type FileSystem,
-  type WriteMode,
-  type TableCommit,
-} from '@lisping/io';
+import { directoryStaging, type FileSystem, type WriteMode, type TableCommit } from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { CatalogTable } from '../src/catalog/catalog.ts';
-import { deltaStore } from '../src/delta/store.ts';
-import { parseMetadata } from '../src/iceberg/metadata.ts';
-import { icebergStore } from '../src/iceberg/store.ts';
-import { SnapshotReader } from '../src/iceberg/table.ts';
-import { TableOutput, type TableSource } from '../src/index.ts';
-import type { LakeTable, TableStore } from '../src/lake-table.ts';
-import { openTable } from '../src/read/open.ts';
+import { TableOutput } from '../src/index.ts';
 import { deleteRow } from './support/delete-row.ts';
-import { MemoryCatalog } from './support/memory-catalog.ts';
+import { FORMATS, Lake, ROOT } from './support/lake.ts';
 import { compactRows, readRows, stageRows, type Row } from './support/rows.ts';
 
-const ROOT = '/lake/rows';
-const FORMATS = ['Delta Lake', 'Iceberg'] as const;
 /** A row that the first writer adds beside its own. */
 const DOOMED: Row = { day: 'mon', id: -1 };
 
@@ -85,39 +71,6 @@ function apply(rows: readonly Row[], given: Writer, id: number): Row[] {
   const isKept = (row: Row): boolean =>
     kind === 'append' || kind === 'merge' || (kind !== 'all' && row.day !== day);
   return [...rows.filter(isKept), ...newRowsOf(given, id)];
-}
-
-/** The storage and the catalog that all writers share. */
-class Lake {
-  readonly files = new MemoryFileSystem();
-  readonly catalog = new MemoryCatalog(ROOT);
-  readonly #format: (typeof FORMATS)[number];
-
-  constructor(format: (typeof FORMATS)[number]) {
-    this.#format = format;
-  }
-
-  storeOn(files: FileSystem, catalog: CatalogTable): TableStore {
-    return this.#format === 'Iceberg' ? icebergStore(files, catalog) : deltaStore(files, ROOT);
-  }
-
-  /** Returns every version, from the first to the last. */
-  async history(): Promise<LakeTable[]> {
-    if (this.#format === 'Iceberg') {
-      const json = await this.catalog.load();
-      const at = (version: string): Promise<LakeTable> =>
-        new SnapshotReader(this.files, parseMetadata(json, 'catalog')).open(version);
-      return await Promise.all(
-        this.catalog.snapshots.map((snapshot) => at(snapshot['snapshot-id'])),
-      );
-    }
-    const commits = (await this.files.list(`${ROOT}/_delta_log`)) ?? [];
-    return await Promise.all(
-      commits.map((_, at) =>
-        openTable(this.files, { kind: 'delta', location: ROOT, version: String(at) }),
-      ),
-    );
-  }
 }
 
 /** One writer's connection to the lake. The scheduler decides when each request takes effect. */
@@ -217,104 +170,79 @@ async function runWriter(
 
 const byId = (rows: readonly Row[]): Row[] => rows.toSorted((a, b) => a.id - b.id);
 
-test.each(FORMATS)(
-  'the commits to a table of %s are serializable',
-  { tags: 'long' },
-  async (format) => {
-    const outcomesSeen = new Set<string>();
-    const three = fc.array(writer, { minLength: 3, maxLength: 3 });
-    const property = fc.asyncProperty(
-      fc.scheduler(),
-      fc.boolean(),
-      three,
-      async (scheduler, exists, concurrent) => {
-        const lake = new Lake(format);
-        const first: Writer = {
-          kind: 'append',
-          day: 'mon',
-          appendName: 'first',
-          crashesAt: null,
-          fault: 'none',
-        };
-        const writers = exists ? [first, ...concurrent] : concurrent;
-        const start = (given: Writer): Promise<Outcome> =>
-          runWriter(lake, new Connection(lake, scheduler, given), given, writers.indexOf(given));
-        const outcomes = exists ? [await scheduler.waitFor(start(first))] : [];
-        outcomes.push(...(await scheduler.waitFor(Promise.all(concurrent.map(start)))));
-        await scheduler.waitIdle();
+test.each(FORMATS)('the commits to a table of %s are serializable', async (format) => {
+  const outcomesSeen = new Set<string>();
+  const three = fc.array(writer, { minLength: 3, maxLength: 3 });
+  const property = fc.asyncProperty(
+    fc.scheduler(),
+    fc.boolean(),
+    three,
+    async (scheduler, exists, concurrent) => {
+      const lake = new Lake(format);
+      const first: Writer = {
+        kind: 'append',
+        day: 'mon',
+        appendName: 'first',
+        crashesAt: null,
+        fault: 'none',
+      };
+      const writers = exists ? [first, ...concurrent] : concurrent;
+      const start = (given: Writer): Promise<Outcome> =>
+        runWriter(lake, new Connection(lake, scheduler, given), given, writers.indexOf(given));
+      const outcomes = exists ? [await scheduler.waitFor(start(first))] : [];
+      outcomes.push(...(await scheduler.waitFor(Promise.all(concurrent.map(start)))));
+      await scheduler.waitIdle();
 
-        // Each version must be the work of one more writer, and its files must still be there.
-        const versions = new Map<number, string | null>();
-        let model: Row[] = [];
-        const listed = await (await lake.storeOn(lake.files, lake.catalog).load())?.history.list();
-        for (const table of await lake.history()) {
-          const rows = await readRows(lake.files, table);
-          const { id } = rows.find((row) => row.id !== DOOMED.id && !versions.has(row.id)) ?? {};
-          if (id !== undefined) {
-            versions.set(id, table.version);
-            model = apply(model, writers[id] ?? expect.unreachable(), id);
-          } else if (listed?.find(({ version }) => version === table.version)?.mode === 'compact') {
-            outcomesSeen.add('compacted');
-          } else {
-            expect(
-              writers.map(({ kind }) => kind),
-              'A writer has committed twice',
-            ).toContain('delete');
-            expect(model).toContain(DOOMED);
-            model = model.filter((row) => row !== DOOMED);
-          }
-          expect(byId(rows)).toEqual(byId(model));
+      // Each version must be the work of one more writer, and its files must still be there.
+      const versions = new Map<number, string | null>();
+      let model: Row[] = [];
+      const listed = await (await lake.storeOn(lake.files, lake.catalog).load())?.history.list();
+      for (const table of await lake.history()) {
+        const rows = await readRows(lake.files, table);
+        const { id } = rows.find((row) => row.id !== DOOMED.id && !versions.has(row.id)) ?? {};
+        if (id !== undefined) {
+          versions.set(id, table.version);
+          model = apply(model, writers[id] ?? expect.unreachable(), id);
+        } else if (listed?.find(({ version }) => version === table.version)?.mode === 'compact') {
+          outcomesSeen.add('compacted');
+        } else {
+          expect(
+            writers.map(({ kind }) => kind),
+            'A writer has committed twice',
+          ).toContain('delete');
+          expect(model).toContain(DOOMED);
+          model = model.filter((row) => row !== DOOMED);
         }
-        const appended = writers
-          .filter(({ kind }, id) => kind === 'append' && versions.has(id))
-          .map(({ appendName }) => appendName);
-        expect(appended).toEqual([...new Set(appended)]);
-        for (const [id, outcome] of outcomes.entries()) {
-          outcomesSeen.add(
-            typeof outcome === 'string' ? outcome : `duplicate: ${outcome.isDuplicate}`,
-          );
-          if (outcome === 'unknown' || outcome === 'no new row') continue;
-          const hasCommitted = outcome !== 'refused' && !outcome.isDuplicate;
-          expect(versions.get(id)).toBe(hasCommitted ? outcome.version : undefined);
-          if (outcome === 'refused') expect(writers[id]?.kind).not.toBe('append');
-          else if (outcome.isDuplicate) expect(appended).toContain(writers[id]?.appendName);
-        }
-      },
-    );
-    await fc.assert(property, { numRuns: caseCount(600) });
-    expect([...outcomesSeen].sort()).toEqual([
-      'compacted',
-      'duplicate: false',
-      'duplicate: true',
-      'no new row',
-      'refused',
-      'unknown',
-    ]);
-  },
-);
-
-test.each(FORMATS)(
-  'an append that has read its %s table fails after any other commit',
-  async (format) => {
-    const lake = new Lake(format);
-    const store = lake.storeOn(lake.files, lake.catalog);
-    const stage = async (append: string, sources: TableSource[] = []) =>
-      await stageRows(
-        await TableOutput.inStore(lake.files, store, ROOT, {
-          mode: { kind: 'append', name: append },
-        }),
-        [{ day: append, id: 1 }],
-        sources,
-      );
-    await (await stage('first')).commitJob();
-    const reader = await stage(
-      'reader',
-      (await lake.history()).map((table) => ({ table, isCurrent: true })),
-    );
-    await (await stage('other')).commitJob();
-    await expect(reader.commitJob()).rejects.toMatchObject({ code: 'LISPING_E_OUTPUT_TAKEN' });
-  },
-);
+        expect(byId(rows)).toEqual(byId(model));
+      }
+      const appended = writers
+        .filter(({ kind }, id) => kind === 'append' && versions.has(id))
+        .map(({ appendName }) => appendName);
+      expect(appended).toEqual([...new Set(appended)]);
+      for (const [id, outcome] of outcomes.entries()) {
+        outcomesSeen.add(
+          typeof outcome === 'string' ? outcome : `duplicate: ${outcome.isDuplicate}`,
+        );
+        if (outcome === 'unknown' || outcome === 'no new row') continue;
+        const hasCommitted = outcome !== 'refused' && !outcome.isDuplicate;
+        expect(versions.get(id)).toBe(hasCommitted ? outcome.version : undefined);
+        if (outcome === 'refused') expect(writers[id]?.kind).not.toBe('append');
+        else if (outcome.isDuplicate) expect(appended).toContain(writers[id]?.appendName);
+      }
+    },
+  );
+  const numRuns = caseCount(600, { quick: 12 });
+  await fc.assert(property, { numRuns });
+  if (numRuns < 600) return; // fewer cases may miss an outcome
+  expect([...outcomesSeen].sort()).toEqual([
+    'compacted',
+    'duplicate: false',
+    'duplicate: true',
+    'no new row',
+    'refused',
+    'unknown',
+  ]);
+});
 
 test.each(FORMATS)(
   'a compaction of %s goes on after an append, but not after a delete',

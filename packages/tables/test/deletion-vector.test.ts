@@ -1,6 +1,7 @@
 // Compares the decoder of deletion vectors with CRoaring, and gives it malformed vectors.
 import { crc32 } from 'node:zlib';
 import { encodeDeletedRows } from '@lisping/formats/tables';
+import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { RoaringBitmap32 } from 'roaring-wasm';
 import { expect, test } from 'vitest';
@@ -52,7 +53,9 @@ test('decodes random vectors', () => {
   const bitmaps = fc
     .array(lows, { maxLength: 3 })
     .map((all) => all.map((each, at): Bitmap => [3 * at, each]));
-  fc.assert(fc.property(bitmaps, fc.boolean(), expectDecoded), { numRuns: 30 });
+  fc.assert(fc.property(bitmaps, fc.boolean(), expectDecoded), {
+    numRuns: caseCount(30, { quick: 4 }),
+  });
 });
 
 // prettier-ignore

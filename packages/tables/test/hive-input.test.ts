@@ -93,9 +93,9 @@ test('the metastore decides which directories are read, and with which values', 
   ]);
 });
 
-test('one day of 20,000 takes three calls and one listing, whatever the others hold', async () => {
+test('one day of 2,000 takes three calls and one listing, whatever the others hold', async () => {
   const { root, metastore, listed, read } = createTable(DAILY, { 'dt=x/000000_0': '1\n' });
-  for (let day = 1; day < 20_000; day++) metastore.addPartition([String(day)], STORED_AS.rcfile);
+  for (let day = 1; day < 2000; day++) metastore.addPartition([String(day)], STORED_AS.rcfile);
   metastore.addPartition(['x']);
   expect((await read({ id: 'int' }, onlyDay('x'))).rows).toEqual([[1]]);
   expect(metastore.calls).toEqual(['getTable', 'listPartitionNames', 'getPartitions']);

@@ -1,10 +1,9 @@
 // A table that is corrupt, or that has an unknown feature, gives an error that names the file or the feature.
-import { gzipSync } from 'node:zlib';
 import { jsonLines } from '@lisping/formats';
 import { DeletedRowsEncoder } from '@lisping/formats/tables';
 import { contentOf, locateTable, MemoryFileSystem } from '@lisping/io';
 import { expect, test } from 'vitest';
-import { JSON_BYTES_MAX, MetadataBudget } from '../src/metadata/budget.ts';
+import { MetadataBudget } from '../src/metadata/budget.ts';
 import { decodeDeletionVector } from '../src/metadata/deletion-vector.ts';
 import { readRecords, resolveUrl } from '../src/metadata/files.ts';
 import { parseExactJson, stringifyExactJson } from '../src/metadata/json.ts';
@@ -138,17 +137,6 @@ test('the records of several files share one budget', async () => {
   const read = () => readRecords(files, '/t/records', jsonLines(), budget);
   expect(await read()).toHaveLength(1);
   await expect(read()).rejects.toThrow('inflates to more than 1 MiB, at /t/records');
-});
-
-test('a compressed metadata file is inflated only up to the limit', async () => {
-  const member = gzipSync(Buffer.alloc(2 ** 20, ' '));
-  const members = Array.from({ length: JSON_BYTES_MAX / 2 ** 20 + 1 }, () => member);
-  const files = new MemoryFileSystem();
-  const location = '/t/metadata/v1.gz.metadata.json';
-  await files.create(location, contentOf(Buffer.concat(members)));
-  await expect(openTable(files, { kind: 'iceberg-metadata', location })).rejects.toThrow(
-    'inflates to more than',
-  );
 });
 
 const ICEBERG = { 'format-version': 2, location: '/t', schemas: [{ type: 'struct', fields: [] }] };

@@ -218,12 +218,13 @@ class History {
 
 test.each(['Delta Lake', 'Iceberg'] as const)(
   '%s keeps its retained versions, and in the end nothing else',
-  { tags: 'long' },
   async (format) => {
     let checkpoints = 0;
+    // The cost of a history is quadratic in its length.
+    const maxLength = Math.min(caseCount(40, { quick: 16 }), 40);
     const property = fc.asyncProperty(
       step,
-      fc.array(step, { maxLength: 40, size: 'max' }),
+      fc.array(step, { maxLength, size: 'max' }),
       async (first, steps) => {
         const history = new History(format);
         await history.apply({ ...first, kind: 'append', changesLeft: Infinity });
@@ -240,7 +241,9 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
           checkpoints++;
       },
     );
-    await fc.assert(property, { numRuns: caseCount(30), unbiased: true });
+    const numRuns = caseCount(30, { quick: 2 });
+    await fc.assert(property, { numRuns, unbiased: true });
+    if (numRuns < 30) return; // fewer cases may all be too short for a checkpoint
     expect(checkpoints > 0).toBe(format === 'Delta Lake');
   },
 );

@@ -97,6 +97,8 @@ function holds(metadata: TableMetadata, requirement: Instruction): boolean {
         requirement['ref'] !== 'main' ||
         requirement['snapshot-id'] === metadata['current-snapshot-id']
       );
+    case 'assert-table-uuid':
+      return requirement['uuid'] === metadata['table-uuid'];
     case 'assert-current-schema-id':
       return requirement['current-schema-id'] === metadata['current-schema-id'];
     case 'assert-default-spec-id':

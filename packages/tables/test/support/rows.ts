@@ -5,6 +5,7 @@ import { firstRecords } from '@lisping/formats/first-records';
 import {
   contentOf,
   runRangeReader,
+  type Content,
   type FileRef,
   type FileSystem,
   type OutputLayout,
@@ -27,7 +28,7 @@ export interface Row {
 }
 
 const FORMAT = parquet({ schema: { id: 'int', day: 'string' } });
-const LAYOUT: OutputLayout = {
+export const LAYOUT: OutputLayout = {
   directory: '',
   partitionBy: [{ name: 'day', type: 'string' }],
   schema: { format: 'parquet', columns: [['id', 'int']] },
@@ -80,6 +81,12 @@ export function compactRows(table: KeptTable): Promise<CompactResult> {
   });
 }
 
+export function encodeRows(rows: readonly Row[], target: TableTarget): Content {
+  const part = FORMAT.into?.(target).openOutput() ?? expect.unreachable();
+  for (const row of rows) part.format(row, undefined);
+  return contentOf(part.footer?.() ?? '');
+}
+
 async function stageFiles(
   committer: TableCommitter,
   target: TableTarget,
@@ -88,10 +95,8 @@ async function stageFiles(
   await committer.setupJob();
   for (const [at, rows] of rowsByFile.entries()) {
     if (rows[0] === undefined) continue;
-    const part = FORMAT.into?.(target).openOutput() ?? expect.unreachable();
-    for (const row of rows) part.format(row, undefined);
     await committer.commitTask([
-      { name: `day=${rows[0].day}/part-${at}.parquet`, content: contentOf(part.footer?.() ?? '') },
+      { name: `day=${rows[0].day}/part-${at}.parquet`, content: encodeRows(rows, target) },
     ]);
   }
 }
