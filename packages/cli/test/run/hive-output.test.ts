@@ -1,81 +1,21 @@
-// Loads Hive tables by name, with a metastore in memory and files on the disk.
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { job, LispingError } from '@lisping/core';
+// Loads Hive tables by name. tables/test/hive-commits.test.ts has the faults of such a load.
+import { readdirSync, renameSync, rmSync } from 'node:fs';
+import { job } from '@lisping/core';
 import { outputs, read } from '@lisping/dataset';
-import { withSettings } from '@lisping/driver';
-import { hive, jsonLines, parquet, type Schema } from '@lisping/formats';
-import { localFileSystem, parseWriteMode, toLocation } from '@lisping/io';
-import { run, type RunOptions } from '@lisping/runtime';
+import { hive, parquet, type Schema } from '@lisping/formats';
+import { toLocation } from '@lisping/io';
 import { listVersions, repairHiveTable } from '@lisping/tables';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { forEachRecord } from '../../../tables/src/metadata/files.ts';
-import {
-  MemoryMetastore,
-  STORED_AS,
-  type TableDefinition,
-} from '../../../tables/test/support/memory-metastore.ts';
-import { RUNNING_COPY } from '../../src/running-copy.ts';
+import { STORED_AS, type TableDefinition } from '../../../tables/test/support/memory-metastore.ts';
+import { createTable, DAILY, days, failure, NAME, SCHEMA, UPDATE } from '../support/hive-table.ts';
 
-const NAME = 'table://shop.sales';
-const DAILY = { columns: { id: 'int' }, partitionBy: { dt: 'string' } };
-const SCHEMA = { id: 'int32', dt: 'string?' } as const;
 const WRITTEN = { overwritePartitions: 'written' } as const;
 const ALL = { overwritePartitions: 'all' } as const;
-const UPDATE = { input: NAME, output: NAME, update: true };
 
 const DOUBLE = read('sales', hive({ schema: SCHEMA }))
   .map(({ id, dt }) => ({ id: id * 2, dt: `${dt}2` }))
   .write(hive({ schema: SCHEMA }), { partitionBy: ['dt'] });
-
-const days = (ids: Record<string, number>) => Object.entries(ids).map(([dt, id]) => ({ id, dt }));
-
-const failure = (code: string, message: RegExp): object => ({
-  code: `LISPING_E_${code}`,
-  message: expect.stringMatching(message),
-});
-
-function createTable(
-  definition: TableDefinition = DAILY,
-  schema: Schema = SCHEMA,
-  partitionBy = Object.keys(definition.partitionBy ?? {}),
-) {
-  const warehouse = mkdtempSync(join(tmpdir(), 'lisping-hive-'));
-  onTestFinished(() => rmSync(warehouse, { recursive: true }));
-  const root = toLocation(join(warehouse, 'sales'));
-  const metastore = new MemoryMetastore(root, definition);
-  const files = { ...localFileSystem, openMetastore: async () => metastore };
-  const execute = async (program: object | string, options: RunOptions) =>
-    await run(
-      program,
-      { ...withSettings(options), mode: parseWriteMode(options, options.output ?? '-') },
-      { running: RUNNING_COPY, connector: () => async () => files },
-    );
-  const put = (path: string, text: string): string => {
-    mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), text);
-    return join(root, path);
-  };
-  const load = (rows: readonly object[], flags: RunOptions = {}, format = hive({ schema })) => {
-    const input = put('../rows.jsonl', rows.map((row) => `${JSON.stringify(row)}\n`).join(''));
-    const options = partitionBy.length > 0 ? { partitionBy } : {};
-    const program = read('rows', jsonLines({ schema })).write(format, options);
-    return execute(program, { input, output: NAME, ...flags });
-  };
-  const query = async () => {
-    const results = await execute(read('sales', hive({ schema })), { input: NAME });
-    const rows: unknown[] = [];
-    if (Symbol.asyncIterator in results) for await (const row of results) rows.push(row);
-    return rows;
-  };
-  const loseRegistration = (): void => {
-    const error = new LispingError('LISPING_E_METASTORE', 'The connection has broken');
-    vi.spyOn(metastore, 'registerPartitions').mockRejectedValueOnce(error);
-  };
-  const names = () => [...metastore.partitions.keys()].sort();
-  return { root, files, metastore, execute, put, load, query, names, loseRegistration };
-}
 
 test('a run without a flag fills only an empty table', async () => {
   const { put, load, query, names } = createTable();
@@ -325,17 +265,6 @@ test('an update loses no column and no unregistered directory', async () => {
   await expect(execute(DOUBLE, UPDATE)).rejects.toMatchObject(failure('USAGE', /would delete/));
 });
 
-test('a repeated load registers and drops what the first has not', async () => {
-  const { load, names, loseRegistration } = createTable();
-  await load(days({ a: 1 }));
-  loseRegistration();
-  await expect(load(days({ b: 2 }), ALL)).rejects.toMatchObject(
-    failure('OUTPUT_WRITE', /not registered/),
-  );
-  await load(days({ b: 2 }), ALL);
-  expect(names()).toEqual(['dt=b']);
-});
-
 test('an unregistered update blocks other updates until a repair', async () => {
   const { files, metastore, load, execute, query, loseRegistration } = createTable();
   await load(days({ a: 1 }));
@@ -347,29 +276,4 @@ test('an unregistered update blocks other updates until a repair', async () => {
   await repairHiveTable(files, metastore, NAME, {});
   await execute(DOUBLE, UPDATE);
   expect(await query()).toEqual(days({ a22: 4 }));
-});
-
-test('the same command completes a first load and an update', { tags: ['long'] }, async () => {
-  const { root, put, execute, query, loseRegistration } = createTable();
-  const jobFile = put(
-    '../double.ts',
-    `import { hive, read } from 'lisping';
-    const format = hive({ schema: ${JSON.stringify(SCHEMA)} });
-    export default read('sales', format)
-      .map(({ id, dt }) => ({ id: id * 2, dt: dt + '2' }))
-      .write(format, { partitionBy: ['dt'] });`,
-  );
-  const first = { input: put('../rows.txt', '1\u0001a\n'), output: NAME };
-  for (const options of [first, UPDATE]) {
-    loseRegistration();
-    await expect(execute(jobFile, options)).rejects.toMatchObject(
-      failure('OUTPUT_WRITE', /committed/),
-    );
-    await expect(execute(jobFile, { ...options, env: { A: 'b' } })).rejects.toMatchObject(
-      failure('TABLE_INCOMPLETE', /earlier/),
-    );
-    expect(await execute(jobFile, options)).toMatchObject({ metastore: { isOfEarlierRun: true } });
-  }
-  expect(await query()).toEqual(days({ a22: 4 }));
-  expect(readdirSync(root)).toEqual(['_SUCCESS', 'dt=a22']);
 });

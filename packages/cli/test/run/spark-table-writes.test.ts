@@ -1,6 +1,6 @@
 // Lisping changes the tables that Spark wrote without reviving deleted rows, and refuses a write that a table forbids.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { fromRows, job, jsonLines, mapOf, outputs, parquet, read, run, type Schema } from 'lisping';
+import { fromRows, job, jsonLines, mapOf, parquet, read, run, type Schema } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { checkpointLocation, commitLocation } from '../../../tables/src/delta/log.ts';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
@@ -11,44 +11,21 @@ import {
 } from '../../../tables/test/support/spark-tables.ts';
 import { useSandbox } from '../support/lisping.ts';
 import { sortById } from '../support/sorted-rows.ts';
+import {
+  append,
+  deleteFirstRow,
+  format,
+  load,
+  NEW_ROW,
+  readRows,
+  table,
+  testKeepsDeletes,
+} from '../support/spark-writes.ts';
 
 const sandbox = useSandbox({});
 const catalog = serveCatalog(sandbox.path);
 
-const format = parquet({ schema: { id: 'int', day: 'string' } });
-const table = read('t', format);
-const NEW_ROW = { id: 100, day: 'a' };
-const load = fromRows([NEW_ROW]).write(format);
-const readRows = (input: string) => sortById(run(table, { input }));
-const append = (output: string) => run(load, { output, append: 'new' });
-const deleteFirstRow = (output: string) =>
-  run(table.filter(({ id }) => id !== 0).write(format), {
-    input: output,
-    output,
-    update: true,
-  });
-
-describe.each(['delta/vectors', 'delta/sidecars', 'iceberg/deletes', 'iceberg/shared_deletes'])(
-  '%s keeps its deletes',
-  (name) => {
-    const old = readSparkRows(name);
-
-    test('in an update and an append', async () => {
-      const output = await copySparkTable(name, catalog);
-      await deleteFirstRow(output);
-      await append(output);
-      expect(await readRows(output)).toEqual([...old.slice(1), NEW_ROW]);
-    });
-
-    test('when a partition is replaced', async () => {
-      const output = await copySparkTable(name, catalog);
-      const { commit } = await run(load, { output, overwritePartitions: 'written' });
-      const kept = old.filter(({ day }) => day === 'b');
-      expect(await readRows(output)).toEqual([...kept, NEW_ROW]);
-      expect(commit).toMatchObject({ removedRows: old.length - kept.length });
-    });
-  },
-);
+testKeepsDeletes(catalog, 'delta/vectors', 'iceberg/deletes');
 
 test('equality deletes apply to a file after its manifest is rewritten, and not to new files', async () => {
   const output = await copySparkTable('iceberg/equality', catalog);
@@ -107,18 +84,6 @@ test.each<[string, Schema]>([
   const strict = parquet({ schema: { id: 'int', map: mapOf({ a: 'int' }, 'int'), day: 'string' } });
   await run(fromRows<never>([]).write(strict, { partitionBy: ['day'] }), into);
   await expect(run(fromRows<never>([]).write(parquet({ schema })), into)).rejects.toThrow(message);
-});
-
-test("replacing one member's partition does not delete the rows appended to another", async () => {
-  const members = outputs({
-    flat: load,
-    days: fromRows([NEW_ROW]).write(format, { partitionBy: ['day'] }),
-  });
-  const output = 'table://members';
-  await run(members, { output, append: 'new' });
-  await expect(run(members, { output, overwritePartitions: ['days/day=a'] })).rejects.toThrow(
-    'would delete all rows that were appended',
-  );
 });
 
 describe('Delta Lake', () => {
@@ -205,61 +170,5 @@ describe('Delta Lake', () => {
     await expect(deleteFirstRow(output)).rejects.toThrow('delta.appendOnly');
     await append(output);
     expect(await readRows(output)).toEqual([...readSparkRows('delta/vectors'), NEW_ROW]);
-  });
-});
-
-describe('Iceberg', () => {
-  /** Copies a table, adds the column `extra`, and partitions new files by a transform of the column `sourceId`. */
-  async function copyWith(type: string, transform: string, sourceId: number): Promise<string> {
-    const output = await copySparkTable('iceberg/deletes', catalog);
-    const { metadata } = catalog.tables.get(output) ?? expect.unreachable();
-    const [schema] = metadata.schemas as { fields: object[] }[];
-    schema?.fields.push({ id: 3, name: 'extra', type, required: false });
-    metadata['partition-specs'].push({
-      'spec-id': 1,
-      fields: [{ name: 'part', transform, 'source-id': sourceId }],
-    });
-    metadata['default-spec-id'] = 1;
-    return output;
-  }
-
-  test.each([
-    ['bucket[4]', 'long'],
-    ['truncate[4]', 'string'],
-    ['identity', 'decimal(9, 2)'],
-    ['identity', 'float'],
-    ['identity', 'double'],
-    ['identity', 'binary'],
-  ])('refuses to write partitions by %s of a %s', async (transform, type) => {
-    await expect(append(await copyWith(type, transform, 3))).rejects.toThrow(
-      `partitions by ${transform}`,
-    );
-  });
-
-  test.each(['time', 'uuid', 'fixed[4]'])('refuses to write a %s', async (type) => {
-    const program = fromRows([{ id: 1, extra: null }]).write(
-      parquet({ schema: { id: 'int', extra: 'string?' } }),
-    );
-    const output = await copyWith(type, 'identity', 1);
-    await expect(run(program, { output, append: 'new' })).rejects.toThrow(
-      'which Lisping cannot write',
-    );
-  });
-
-  test.each([
-    ['year', '2026'],
-    ['month', '2026-03'],
-    ['day', '2026-03-02'],
-    ['hour', '2026-03-02-08'],
-  ])('replaces the partition of one %s', async (transform, value) => {
-    const output = await copyWith('timestamptz', transform, 3);
-    const withTime = parquet({ schema: { id: 'int', day: 'string', extra: 'timestamp' } });
-    const rows = [
-      { id: 1, day: 'a', extra: '2026-03-02T08:30:00.000000Z' },
-      { ...NEW_ROW, extra: '1969-12-31T23:30:00.000000Z' },
-    ];
-    await run(fromRows(rows).write(withTime), { output, overwritePartitions: 'all' });
-    await run(fromRows([]).write(withTime), { output, overwritePartitions: [`part=${value}`] });
-    expect(await readRows(output)).toEqual([NEW_ROW]);
   });
 });

@@ -201,7 +201,7 @@ const step = fc.record({
   limit: fc.nat(2),
 });
 
-test('random updates give the rows of the whole program', { tags: 'long' }, async () => {
+test('random updates give the rows of the whole program', async () => {
   let partial = 0;
   const steps = fc.array(step, { minLength: 1, maxLength: 3 });
   const property = fc.asyncProperty(
@@ -230,6 +230,8 @@ test('random updates give the rows of the whole program', { tags: 'long' }, asyn
       if (removed > 0 && removed < before.length) partial++;
     },
   );
-  await fc.assert(property, { numRuns: caseCount(80), unbiased: true });
+  const numRuns = caseCount(80, { quick: 2 });
+  await fc.assert(property, { numRuns, unbiased: true });
+  if (numRuns < 80) return; // fewer cases may all keep or rewrite the whole table
   expect(partial).toBeGreaterThan(0);
 });

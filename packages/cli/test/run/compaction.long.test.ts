@@ -54,26 +54,22 @@ test.each(['delta/vectors', 'iceberg/shared_deletes'])(
   },
 );
 
-test(
-  'files that are small again are merged in the same call, also in a table with rules for its rows',
-  { tags: 'long' },
-  async () => {
-    const table = await createTable('footers', 8);
-    replaceIn(
-      commitFile(table, 0),
-      '"configuration":{}',
-      '"configuration":{"delta.appendOnly":"true","delta.constraints.id":"id >= 0"}',
-    );
-    const { bytes } = await compactTable(table, { dryRun: true });
-    const { commit } = await compactTable(table, {
-      ...ONE_THREAD,
-      targetBytes: Math.floor(bytes / 2),
-    });
-    expect(commit).toMatchObject({ version: '9', addedFiles: 1, removedFiles: 8, addedRows: 8 });
-  },
-);
+test('files that are small again are merged in the same call, also in a table with rules for its rows', async () => {
+  const table = await createTable('footers', 8);
+  replaceIn(
+    commitFile(table, 0),
+    '"configuration":{}',
+    '"configuration":{"delta.appendOnly":"true","delta.constraints.id":"id >= 0"}',
+  );
+  const { bytes } = await compactTable(table, { dryRun: true });
+  const { commit } = await compactTable(table, {
+    ...ONE_THREAD,
+    targetBytes: Math.floor(bytes / 2),
+  });
+  expect(commit).toMatchObject({ version: '9', addedFiles: 1, removedFiles: 8, addedRows: 8 });
+});
 
-test('a partition keeps the spelling of its time', { tags: 'long' }, async () => {
+test('a partition keeps the spelling of its time', async () => {
   const output = `${sandbox.path}/spelling`;
   const load = fromRows([{ id: 1, at: '2026-03-01T08:00:00.000000Z' }]).write(
     parquet({ schema: { id: 'int', at: 'timestamp' } }),

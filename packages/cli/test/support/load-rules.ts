@@ -1,0 +1,163 @@
+// One table of cases for the rules of a load. Each must give the same rows or the same error in a directory, Delta Lake
+// and Iceberg.
+import { cpSync } from 'node:fs';
+import { fromRows, parquet, read, run, type Output, type RunOptions } from 'lisping';
+import { expect, test } from 'vitest';
+
+const schema = { id: 'int', visits: [{ at: 'timestamp' }], note: 'string?', day: 'int?' } as const;
+const format = parquet({ schema });
+const table = read('table', format);
+const withDates = parquet({ schema: { ...schema, visits: [{ at: 'date' }] } });
+const { note: _, ...withoutNote } = schema;
+const BY_DAY = { partitionBy: ['day'] } as const;
+
+/** The tens of an id are its day. The ids below 10 have none. */
+function rowOf(id: number) {
+  const visits = [{ at: '2026-03-02T08:30:00.123456Z' }];
+  return { id, visits, note: 'a', day: Math.floor(id / 10) || null };
+}
+const rows = (...ids: number[]) => fromRows(ids.map(rowOf));
+export const flat = (...ids: number[]) => rows(...ids).write(format);
+export const byDay = (...ids: number[]) => rows(...ids).write(format, BY_DAY);
+
+export const OLD = [1, 10, 20];
+const EXISTING = { flat: flat(...OLD), 'by day': byDay(...OLD) };
+export const WRITTEN = { overwritePartitions: 'written' } as const;
+export const ALL = { overwritePartitions: 'all' } as const;
+const named = (...names: string[]) => ({ overwritePartitions: names });
+/** Stands for the output in the option `input`. */
+const ITSELF = { input: 'itself' };
+
+type Result =
+  | { readonly ids: readonly number[]; readonly partitions?: object }
+  | { readonly error: string; readonly says?: string };
+type Case = [
+  title: string,
+  flags: RunOptions,
+  existing: keyof typeof EXISTING,
+  program: Output<unknown[]>,
+  result: Result,
+];
+
+// prettier-ignore
+const CASES: Case[] = [
+  ['no flag', {}, 'flat', flat(11), { error: 'OUTPUT_EXISTS', says: '`--overwrite`' }],
+  ['no flag, with partitions', {}, 'by day', byDay(11), { error: 'OUTPUT_EXISTS', says: 'day=VALUE' }],
+  ['overwrite', { overwrite: true }, 'flat', flat(11), { ids: [11] }],
+  ['overwrite, with partitions', { overwrite: true }, 'by day', byDay(11), { error: 'OUTPUT_EXISTS', says: 'day=VALUE' }],
+  ['all', ALL, 'by day', byDay(11, 30), { ids: [11, 30], partitions: { added: 1, replaced: 1, removed: 2, kept: 0 } }],
+  ['written', WRITTEN, 'by day', byDay(11, 30), { ids: [1, 11, 20, 30], partitions: { added: 1, replaced: 1, removed: 0, kept: 2 } }],
+  ['written, to the null partition', WRITTEN, 'by day', byDay(2), { ids: [2, 10, 20] }],
+  ['written, without rows', WRITTEN, 'by day', byDay(), { ids: OLD }],
+  ['written, without partitions', WRITTEN, 'flat', flat(11), { ids: [11] }],
+  ['written, by another column', WRITTEN, 'by day', rows(11).write(format, { partitionBy: ['note'] }), { error: 'OUTPUT_EXISTS' }],
+  ['written, with partitions that the table lacks', WRITTEN, 'flat', byDay(11), { error: 'OUTPUT_EXISTS' }],
+  ['a name in another spelling', named('day=01//'), 'by day', byDay(11), { ids: [1, 11, 20] }],
+  ['a name without rows', named('day=1'), 'by day', byDay(), { ids: [1, 20], partitions: { removed: 1, kept: 2 } }],
+  ['the name of null', named('day=__HIVE_DEFAULT_PARTITION__'), 'by day', byDay(2), { ids: [2, 10, 20] }],
+  ['a row of another partition', named('day=1'), 'by day', byDay(11, 21), { error: 'OTHER_PARTITION', says: 'The row {"id":' }],
+  ['a name without a value', named('day='), 'by day', byDay(2), { error: 'USAGE', says: 'is empty' }],
+  ['a name of another type', named('day=x'), 'by day', byDay(11), { error: 'USAGE', says: 'has the type' }],
+  ['a name of another column', named('id=1'), 'by day', byDay(11), { error: 'USAGE', says: 'day=VALUE' }],
+  ['a name without partitions', named('day=1'), 'flat', flat(11), { error: 'USAGE', says: 'no partitions' }],
+  ['another type', WRITTEN, 'by day', rows(11).write(parquet({ schema: { ...schema, id: 'number' } }), BY_DAY), { error: 'TABLE_MISMATCH', says: '"id"' }],
+  ['a new required column', WRITTEN, 'by day', rows(11).map((row) => ({ ...row, n: 1 })).write(parquet({ schema: { ...schema, n: 'int' } }), BY_DAY), { error: 'TABLE_MISMATCH', says: '"n"' }],
+  ['a rewrite', { ...ALL, ...ITSELF }, 'by day', table.filter(({ id }) => id !== 10).write(format, BY_DAY), { ids: [1, 20] }],
+  ['a rewrite that drops a column', { ...ALL, ...ITSELF }, 'by day', table.drop('note').write(parquet({ schema: withoutNote }), BY_DAY), { error: 'TABLE_MISMATCH', says: '"note"' }],
+  ['a rewrite that rounds a nested time', { ...ALL, ...ITSELF }, 'by day', read('table', withDates).write(withDates, BY_DAY), { error: 'TABLE_MISMATCH', says: 'timestamp' }],
+];
+
+export async function idsIn(input: string): Promise<number[]> {
+  const ids: number[] = [];
+  for await (const { id } of await run(table, { input })) ids.push(id);
+  return ids.sort((a, b) => a - b);
+}
+
+/** Returns the options that name an unused output. */
+type NewOutput = () => { output: string; delta?: boolean };
+
+/** Declares the tests of all kinds of output. */
+export function testRules(newOutput: NewOutput): void {
+  const prepared = new Map<string, string>();
+
+  /** Returns a new table with the `OLD` rows. A directory is copied, which is faster than a run. */
+  async function createTable(existing: keyof typeof EXISTING): Promise<ReturnType<NewOutput>> {
+    const into = newOutput();
+    const original = prepared.get(existing);
+    if (original !== undefined) {
+      cpSync(original, into.output, { recursive: true });
+      return into;
+    }
+    await run(EXISTING[existing], into);
+    if (into.output.startsWith('table://')) return into;
+    prepared.set(existing, into.output);
+    return await createTable(existing);
+  }
+
+  test.each(CASES)('%s', async (_title, flags, existing, program, result) => {
+    const into = await createTable(existing);
+    const running = run(program, { ...flags, ...into, input: flags.input && into.output });
+    if ('error' in result) {
+      await expect(running).rejects.toMatchObject({ code: `LISPING_E_${result.error}` });
+      expect(await running.catch(({ message, hint }) => message + hint)).toContain(
+        result.says ?? '',
+      );
+    } else expect((await running).partitions ?? {}).toMatchObject(result.partitions ?? {});
+    expect(await idsIn(into.output)).toEqual('ids' in result ? result.ids : OLD);
+  });
+
+  test.each([
+    ['writes the same partition', [20], 12],
+    ['creates the table', [], 21],
+  ])('a run that reads its table conflicts with another that %s', async (_title, old, other) => {
+    const into = { ...newOutput(), ...WRITTEN };
+    if (old.length > 0) await run(byDay(...old), into);
+    // A run reads its streams after it has found its other inputs, so the other run commits in between.
+    async function* added() {
+      await run(byDay(other), into);
+      yield rowOf(11);
+    }
+    const program = table.union(read('added', format)).write(format, BY_DAY);
+    await expect(
+      run(program, { ...into, input: { table: into.output, added: added() } }),
+    ).rejects.toMatchObject({
+      code: 'LISPING_E_OUTPUT_TAKEN',
+    });
+    expect(await idsIn(into.output)).toEqual([other, ...old]);
+  });
+}
+
+/** Declares the tests of what only Delta Lake and Iceberg have. */
+export function testLakeRules(newOutput: NewOutput): void {
+  testRules(newOutput);
+
+  test('an append without rows leaves its name free', async () => {
+    const into = { ...newOutput(), append: 'monday' };
+    for (const program of [flat(), flat(), flat(1), flat(2)]) await run(program, into);
+    expect(await idsIn(into.output)).toEqual([1]);
+  });
+
+  test.each(['0', 'audit', '2026-03-01T12:00:00Z', 'a/b'])(
+    'the output TABLE@%s is refused',
+    async (text) => {
+      const into = newOutput();
+      await run(flat(1), into);
+      await expect(
+        run(flat(2), { ...into, output: `${into.output}@${text}` }),
+      ).rejects.toMatchObject({
+        code: 'LISPING_E_USAGE',
+        message: expect.stringContaining('selects a version'),
+      });
+    },
+  );
+
+  test('Dates may be appended, and rewritten while they round nothing', async () => {
+    const into = newOutput();
+    const dates = fromRows([{ ...rowOf(30), visits: [{ at: new Date(1) }] }]);
+    await run(byDay(...OLD), into);
+    await run(dates.write(withDates), { ...into, append: 'dates' });
+    const third = read('table', withDates).filter(({ day }) => day === 3);
+    await run(third.write(withDates), { ...into, input: into.output, ...named('day=3') });
+    expect(await idsIn(into.output)).toEqual([...OLD, 30]);
+  });
+}
