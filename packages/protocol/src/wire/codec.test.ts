@@ -1,7 +1,7 @@
 // Tests what the decoder accepts, changes and rejects.
 import { expect, test } from 'vitest';
 import { epoch, incarnation, jobId, type Message, type Outcome } from '../index.ts';
-import { decodeMessage, encodeMessage } from './codec.ts';
+import { decodeMessage, encodedSize, encodeMessage } from './codec.ts';
 
 const attempt = { job: jobId('j'), kind: 'map', task: 0, epoch: epoch(1), number: 0 } as const;
 
@@ -37,6 +37,25 @@ test.each([
   ['a long job id', '"j"', `"${'j'.repeat(101)}"`],
 ])('rejects %s', (_, from, to) => {
   expect(decodeMessage(valid.replace(from, to), 'replica-to-primary')).toBeNull();
+});
+
+test('rejects a message that is cut at any length', () => {
+  for (let length = 0; length < valid.length; length++) {
+    expect(decodeMessage(valid.slice(0, length), 'replica-to-primary')).toBeNull();
+  }
+});
+
+test('accepts the extremes of checksums, digests, counters and job ids', () => {
+  const part = { length: 0, checksum: Number.MAX_SAFE_INTEGER };
+  for (const consumed of [-(2 ** 31), 2 ** 32 - 1]) {
+    const message = report({ kind: 'stored', part, consumed, counters: { a: -1, b: 2 ** 60 } });
+    const text = encodeMessage(message).replace('"j"', `"0${'Z_-'.repeat(33)}"`);
+    expect(decodeMessage(text, 'replica-to-primary')).toEqual(JSON.parse(text));
+  }
+});
+
+test('the size of a message counts bytes', () => {
+  expect(encodedSize(failed('語')) - encodedSize(failed(''))).toBe(3);
 });
 
 test('drops properties that the protocol does not define', () => {

@@ -1,13 +1,24 @@
 // Replays a transcript: runs its commands on a new cluster and replaces the recorded output.
 import { assert } from '@lisping/core';
 import { DEFAULT_TIMING } from '../../../src/index.ts';
+import { Primary } from '../../../src/primary/primary.ts';
+import { assertJournalRoundTrip } from '../round-trips.ts';
 import { COMMANDS, parseArguments } from './commands.ts';
 import { perform } from './effects.ts';
+import type { Process } from './process.ts';
 import { parseTranscript, printTranscript, type Paragraph } from './transcript.ts';
 import { World, formatLine } from './world.ts';
 
+/** A world that asserts after each call of a primary that the journal rebuilds its state. */
+class CheckedWorld extends World {
+  override call(process: Process, action: () => void): void {
+    super.call(process, action);
+    if (process.machine instanceof Primary) assertJournalRoundTrip(process.machine, this.journal);
+  }
+}
+
 export function replayTranscript(text: string): string {
-  const world = new World(DEFAULT_TIMING, perform);
+  const world = new CheckedWorld(DEFAULT_TIMING, perform);
   const [first, ...rest] = parseTranscript(text);
   assert(first?.kind === 'comment', 'a transcript must start with a comment');
   const paragraphs: Paragraph[] = [first];

@@ -1,0 +1,332 @@
+// How the primary handles task reports and fetch failures. Each limit is tested on both sides.
+import { describe, expect, test } from 'vitest';
+import type { Outcome, Timing } from '../../src/index.ts';
+import { attempt, ERROR, FAILED, TIMING, type NodeName } from '../support/fixtures.ts';
+import { mapped, PrimaryDriver, stored, summary } from '../support/primary-driver.ts';
+
+const { attemptsPerTask, maxStoreFullAborts, outageBackoff, outageTimeout, shuffleTimeout } =
+  TIMING;
+const NO_SPECULATION = { speculationDelay: 10 ** 12 };
+
+type AbortReason = Extract<Outcome, { kind: 'aborted' }>['reason'];
+const aborted = (reason: AbortReason): Outcome => ({ kind: 'aborted', reason });
+const crashed = (record: number | null): Outcome => ({ kind: 'process-lost', record });
+const UNAVAILABLE: Outcome = { kind: 'unavailable', error: ERROR };
+
+function oneMap(slots: Partial<Record<NodeName, number>>): PrimaryDriver {
+  const driver = new PrimaryDriver(slots, NO_SPECULATION);
+  driver.submit('a', 1, 0);
+  return driver;
+}
+
+/** Ends the first running attempt with each outcome in turn, and returns the job's status. */
+function reportEach(driver: PrimaryDriver, outcomes: readonly Outcome[]): string {
+  for (const outcome of outcomes) {
+    const [name = '', replica] = driver.running()[0]?.split(' on ') ?? [];
+    driver.report(replica as NodeName, name, outcome);
+  }
+  return driver.jobStatus().status;
+}
+
+function times(count: number, outcome: Outcome): Outcome[] {
+  return new Array<Outcome>(count).fill(outcome);
+}
+
+describe('an unsuccessful attempt', () => {
+  test.each<[Outcome, number, string]>([
+    [FAILED, attemptsPerTask, 'LISPING_E_JOB_THREW'],
+    [crashed(0), attemptsPerTask, 'LISPING_E_TASK_DIED'],
+    [aborted('store-full'), maxStoreFullAborts, 'LISPING_E_DISK_FULL'],
+    [aborted('output-deleted'), 1, 'LISPING_E_OUTPUT_DELETED'],
+  ])('with the outcome %j fails the job at its limit', (outcome, limit, code) => {
+    const driver = oneMap({ A: 1, B: 1 });
+    expect(reportEach(driver, times(limit - 1, outcome))).toBe('running');
+    expect(reportEach(driver, [outcome])).toBe('failed');
+    expect(driver.jobStatus().error?.code).toBe(code);
+  });
+
+  test.each([
+    crashed(null),
+    aborted('lease-expired'),
+    aborted('upload-failed'),
+    aborted('stale-input'),
+  ])('with the outcome %j counts toward no limit', (outcome) =>
+    expect(reportEach(oneMap({ A: 1, B: 1 }), times(10, outcome))).toBe('running'),
+  );
+
+  test.each([FAILED, crashed(0), crashed(null), aborted('lease-expired'), mapped(0, 0)])(
+    'with the outcome %j is retried on another replica, even if that one is busy',
+    (outcome) => {
+      const driver = new PrimaryDriver({ A: 1, B: 1 });
+      driver.submit('a', 2, 0);
+      driver.report('A', 'map-0/3.0', outcome);
+      expect(driver.running()).toEqual(['map-1/3.0 on B']);
+      expect(driver.finish('B', 'map-1/3.0')).toContain('assign map-0/3.1 to B');
+    },
+  );
+
+  test('is counted once, and is acknowledged and retried only when it is journaled', () => {
+    const driver = oneMap({ A: 1 });
+    driver.holding.add('journal-write');
+    expect(driver.report('A', 'map-0/3.0', FAILED)).toEqual(['journal attempt-failed map-0/3.0']);
+    expect(driver.report('A', 'map-0/3.0', FAILED)).toEqual([]);
+    expect(driver.release()).toEqual(['accepted map-0/3.0', 'assign map-0/3.1 to A']);
+    expect(driver.status().failures).toMatchObject([
+      { attempt: attempt('map-0/3.0'), error: ERROR },
+    ]);
+  });
+
+  test('is not retried before it is journaled, even if its replica restarts', () => {
+    const driver = oneMap({ A: 1 });
+    driver.holding.add('journal-write');
+    driver.report('A', 'map-0/3.0', FAILED);
+    expect(driver.rejoin('A')).toEqual(['registered A']);
+    expect(driver.release()).toEqual(['assign map-0/3.1 to A']);
+  });
+
+  test('gives the job the last error, and the task that is exhausted', () => {
+    const driver = oneMap({ A: 1 });
+    const error = { ...ERROR, message: 'the last one' };
+    reportEach(driver, [...times(attemptsPerTask - 1, FAILED), { kind: 'failed', error }]);
+    const exhausted = { kind: 'map', task: 0, failures: attemptsPerTask };
+    expect(driver.jobStatus().error).toEqual({ ...error, exhausted });
+  });
+
+  test('blames a record once it has crashed the process on three replicas', () => {
+    const slots = { A: 1, B: 1, C: 1, D: 1 };
+    expect(reportEach(oneMap(slots), [crashed(0), crashed(1), crashed(2)])).toBe('running');
+    const driver = oneMap(slots);
+    expect(reportEach(driver, times(2, crashed(7)))).toBe('running');
+    expect(reportEach(driver, [crashed(7)])).toBe('failed');
+    expect(driver.jobStatus().error?.record?.offset).toBe(7);
+  });
+});
+
+describe.each([UNAVAILABLE, aborted('disk-full')])('the outage $kind', (outage) => {
+  /** Reports the outage after each of the delays. */
+  function statusAfter(driver: PrimaryDriver, delays: readonly number[]): string | undefined {
+    const statuses = delays.map((delay) => {
+      driver.advance(delay);
+      return reportEach(driver, [outage]);
+    });
+    return statuses.at(-1);
+  }
+
+  test('makes the replica back off', () => {
+    const driver = oneMap({ A: 1 });
+    expect(driver.report('A', 'map-0/3.0', outage)).toEqual(['rejected map-0/3.0']);
+    expect(driver.advance(outageBackoff - 1)).toEqual([]);
+    expect(driver.advance(1)).toEqual(['assign map-0/3.1 to A']);
+  });
+
+  test('fails the job after the timeout, if every replica has backed off three times', () => {
+    const rest = outageTimeout - outageBackoff;
+    expect(statusAfter(oneMap({ A: 1 }), [0, outageBackoff, rest])).toBe('failed');
+    expect(statusAfter(oneMap({ A: 1 }), [0, outageBackoff, rest - 1])).toBe('running');
+    expect(statusAfter(oneMap({ A: 1 }), [0, outageTimeout])).toBe('running');
+    const driver = oneMap({ A: 1, B: 1 });
+    expect(statusAfter(driver, new Array<number>(5).fill(outageTimeout / 4))).toBe('running');
+    expect(statusAfter(driver, [outageBackoff])).toBe('failed');
+  });
+
+  test('ends with a success of the job', () => {
+    const driver = new PrimaryDriver({ A: 1 }, NO_SPECULATION);
+    driver.submit('a', 2, 0);
+    statusAfter(driver, [0, outageBackoff]);
+    driver.advance(outageTimeout);
+    reportEach(driver, [stored(0)]);
+    expect(statusAfter(driver, [0])).toBe('running');
+  });
+});
+
+describe('a result', () => {
+  test.each([
+    stored(0),
+    { ...mapped(0, 2), checksums: [1] },
+    { ...mapped(0, 2), lengths: [1, 2, 3] },
+  ])('that a map cannot have is rejected: %j', (outcome) => {
+    const driver = new PrimaryDriver({ A: 1 });
+    driver.submit('a', 1, 2);
+    expect(driver.report('A', 'map-0/3.0', outcome)[0]).toBe('rejected map-0/3.0');
+  });
+
+  test.each([0, 1])('that is being journaled excludes every other, with %i reduces', (reduces) => {
+    for (const second of [reduces === 0 ? stored(0) : mapped(0, 1), FAILED]) {
+      const driver = new PrimaryDriver({ A: 1, B: 1 });
+      driver.submit('a', 1, reduces);
+      driver.restart();
+      driver.register('A', { running: [attempt('map-0/3.0')] });
+      driver.register('B', { running: [attempt('map-0/3.1')] });
+      driver.holding.add('journal-write');
+      driver.finish('A', 'map-0/3.0');
+      expect(driver.finish('A', 'map-0/3.0')).toEqual([]);
+      expect(driver.report('B', 'map-0/3.1', second)).toEqual(['rejected map-0/3.1']);
+      expect(driver.release()).toContain('accepted map-0/3.0');
+    }
+  });
+
+  test('whose replica restarts during the write is committed, and the map runs again', () => {
+    const driver = new PrimaryDriver({ A: 1 });
+    driver.submit('a', 1, 1);
+    driver.holding.add('journal-write');
+    driver.finish('A', 'map-0/3.0');
+    driver.rejoin('A');
+    expect(driver.release()).toEqual(['assign map-0/3.1 to A']);
+  });
+});
+
+describe('a map that runs again', () => {
+  /** A has lost the output of the only map, and runs it again. B runs both reduces. */
+  function rerunning(): PrimaryDriver {
+    const driver = new PrimaryDriver({ A: 1, B: 3 });
+    driver.submit('a', 1, 2);
+    driver.finish('A', 'map-0/3.0');
+    driver.heartbeat('B', { draining: true });
+    driver.rejoin('A');
+    return driver;
+  }
+  const differs = mapped(0, 2, 1);
+
+  test('needs no journal entry if its output is the same', () => {
+    const driver = rerunning();
+    expect(driver.finish('A', 'map-0/3.1')).toEqual(['accepted map-0/3.1']);
+    expect(driver.finish('B', 'reduce-0/3.0')).toContain('publish');
+  });
+
+  test('restarts the reduces if one checksum differs, and only the new version is accepted', () => {
+    const driver = rerunning();
+    driver.report('A', 'map-0/3.1', differs);
+    expect(driver.heartbeat('B')).toEqual([
+      'kill reduce-0/3.0',
+      'kill reduce-1/3.0',
+      'assign reduce-1/3.1 to B',
+    ]);
+    expect(driver.report('B', 'reduce-1/3.1', stored(1, [1]))[0]).toBe('rejected reduce-1/3.1');
+    expect(driver.report('A', 'reduce-0/3.1', stored(0, [2]))).toContain('publish');
+    expect(driver.status().jobs[0]).toMatchObject({
+      counters: { records: 12 },
+      progress: { mapsDone: 1 },
+    });
+  });
+
+  test('keeps reduces from committing and starting while its new version is journaled', () => {
+    const driver = rerunning();
+    driver.holding.add('journal-write');
+    driver.report('A', 'map-0/3.1', differs);
+    expect(driver.finish('B', 'reduce-0/3.0')).toEqual(['rejected reduce-0/3.0']);
+  });
+
+  test.each(['committed', 'committing'])(
+    'fails the job if it differs and a reduce is %s',
+    (state) => {
+      const driver = rerunning();
+      if (state === 'committing') driver.holding.add('journal-write');
+      driver.finish('B', 'reduce-1/3.0');
+      driver.report('A', 'map-0/3.1', differs);
+      driver.release();
+      expect(driver.jobStatus().error?.code).toBe('LISPING_E_NONDETERMINISTIC_MAP');
+    },
+  );
+
+  test('is cancelled by the return of its lost output, but only once', () => {
+    const driver = rerunning();
+    const outputs = [summary('map-0/3.0', 2)];
+    expect(driver.register('C', { outputs })).not.toContain('kill map-0/3.0');
+    expect(driver.heartbeat('A')).toEqual(['kill map-0/3.1']);
+    expect(driver.register('C')).toContain('assign map-0/3.2 to A');
+    expect(driver.register('C', { outputs })).toContain('kill map-0/3.0');
+  });
+});
+
+describe('a fetch failure', () => {
+  const REDUCE = 'reduce-0/3.0';
+
+  /** A, B and C hold the outputs of maps 0, 1 and 2. D runs the reduce. */
+  function shuffling(timing: Partial<Timing> = {}): PrimaryDriver {
+    const driver = new PrimaryDriver({ A: 1, B: 1, C: 1, D: 1 }, { ...NO_SPECULATION, ...timing });
+    driver.submit('a', 3, 1);
+    driver.finish('A', 'map-0/3.0');
+    driver.finish('B', 'map-1/3.0');
+    driver.finish('C', 'map-2/3.0');
+    return driver;
+  }
+
+  test.each([
+    ['missing', 'A'],
+    ['corrupt', 'B'],
+  ] as const)('of a %s segment runs its map again, on %s', (problem, replica) => {
+    const driver = shuffling();
+    expect(driver.failFetch('D', REDUCE, 'A', { problem })).toEqual([
+      `assign map-0/3.1 to ${replica}`,
+    ]);
+    expect(driver.heartbeat('A')).toEqual(['kill map-0/3.0']);
+  });
+
+  test('moves the outputs of an unreachable source at the limit of failures', () => {
+    const driver = shuffling();
+    const failures = TIMING.fetchFailuresPerSource;
+    expect(driver.failFetch('D', REDUCE, 'A', { failures: failures - 1 })).toEqual([]);
+    expect(driver.failFetch('D', REDUCE, 'A', { failures })).toEqual(['assign map-0/3.1 to B']);
+    expect(driver.heartbeat('A')).toEqual(['kill map-0/3.0']);
+  });
+
+  test('is left to the failure detector if the source is suspect', () => {
+    const driver = shuffling();
+    driver.silent.add('A');
+    driver.advance(TIMING.suspectTimeout + 1);
+    expect(driver.failFetch('D', REDUCE, 'A', { failures: 99 })).toEqual([]);
+    expect(driver.jobStatus().wait).toBeNull();
+  });
+
+  test('is ignored once its attempt has ended', () => {
+    const driver = shuffling();
+    driver.heartbeat('D', { running: [], ended: [attempt(REDUCE)] });
+    expect(driver.failFetch('D', REDUCE, 'A', { problem: 'missing' })).toEqual([]);
+  });
+
+  test('moves the reduce once enough sources have failed twice', () => {
+    const driver = shuffling();
+    expect(driver.failFetch('D', REDUCE, 'A', { failures: 2 })).toEqual([]);
+    expect(driver.failFetch('D', REDUCE, 'B', { failures: 2 })).toEqual([]);
+    expect(driver.failFetch('D', REDUCE, 'C', { failures: 1 })).toEqual([]);
+    expect(driver.failFetch('D', REDUCE, 'C', { failures: 2 })).toEqual([
+      'assign reduce-0/3.1 to A',
+    ]);
+  });
+
+  test.each([
+    [false, /^assign reduce-0\/3\.1 to [ABC]$/],
+    [true, /^assign map-2\/3\.1 /],
+  ])(
+    'blames a reader of corrupt segments unless it also read intact ones: %s',
+    (isIntact, expected) => {
+      const driver = shuffling();
+      driver.failFetch('D', REDUCE, 'A', { problem: 'corrupt' });
+      driver.failFetch('D', REDUCE, 'B', { problem: 'corrupt' });
+      const fields = { problem: 'corrupt', fetchedIntactSinceLastFailure: isIntact } as const;
+      expect(driver.failFetch('D', REDUCE, 'C', fields)).toEqual([expect.stringMatching(expected)]);
+    },
+  );
+
+  test.each([
+    { gap: shuffleTimeout, failures: 2, progress: 0, expected: 'failed' },
+    { gap: shuffleTimeout - 1, failures: 2, progress: 0, expected: 'running' },
+    { gap: shuffleTimeout, failures: 1, progress: 0, expected: 'running' },
+    { gap: shuffleTimeout, failures: 2, progress: 0.1, expected: 'running' },
+  ])('fails the job if a reduce has retried for the timeout without progress: %j', (row) => {
+    const driver = shuffling();
+    driver.failFetch('D', REDUCE, 'A');
+    driver.progress.set(REDUCE, row.progress);
+    driver.advance(row.gap);
+    driver.failFetch('D', REDUCE, 'A', { failures: row.failures });
+    expect(driver.jobStatus().status).toBe(row.expected);
+  });
+
+  test('does not count a pause of the primary toward the timeout', () => {
+    const driver = shuffling();
+    driver.failFetch('D', REDUCE, 'A');
+    driver.tick(10 * shuffleTimeout);
+    driver.failFetch('D', REDUCE, 'A', { failures: 2 });
+    expect(driver.jobStatus().wait?.message).toBe('Other replicas cannot reach A:1');
+  });
+});
