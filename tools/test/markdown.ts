@@ -5,7 +5,7 @@
 //   ```text output        the expected output of the previous block; … matches anything
 //   ```sh background      one command that runs until the page ends; its output block waits for it
 //   ```sh checkout        commands for a clone of the repository, which are not executed
-//   ```sh hadoop          executed by hadoop-docs.test.ts, which expects the block `text output hadoop`
+//   ```sh hadoop          executed by docs.hadoop.test.ts, which expects the block `text output hadoop`
 //   ```text               ignored
 import { readFileSync } from 'node:fs';
 

@@ -3,10 +3,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { s3Connector, type S3FileSystem } from '@lisping/s3';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
 import { startProxy, startSeaweedFs, type S3Server } from '@lisping/test-support/seaweedfs';
 import { contentOf, treeOf } from '../../../io/test/support/contract.ts';
-import { createFixture } from '../support/failures/fixture.ts';
 import { jobFile } from '../support/jobs.ts';
 import { useSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
@@ -25,12 +23,6 @@ const PARTITIONED = {
 const sandbox = useSandbox({
   'table.ts': `import { csv, read } from 'lisping';
 export default read('sales', csv({ header: true, schema: { day: 'string', item: 'string', n: 'int' } }))
-  .groupBy('day', 'item')
-  .aggregate((a) => ({ n: a.sum('n') }))
-  .write(csv({ schema: { item: 'string', n: 'int' } }), { partitionBy: ['day'] });`,
-  'two-passes.ts': `import { csv, read } from 'lisping';
-export default read('sales', csv({ header: true, schema: { day: 'string', item: 'string', n: 'int' } }))
-  .distinct()
   .groupBy('day', 'item')
   .aggregate((a) => ({ n: a.sum('n') }))
   .write(csv({ schema: { item: 'string', n: 'int' } }), { partitionBy: ['day'] });`,
@@ -199,50 +191,5 @@ describe('on SeaweedFS', { tags: ['needs-seaweedfs'] }, () => {
     expect(await treeOf(files, 's3://lake/live')).toEqual(PARTITIONED);
     expect(await outputOf('live-job', 'run', ...JOB, ...cluster.flags)).toEqual(JOB_OUTPUT);
     expectNoSecrets(JSON.stringify([cluster.primary.events, replica.events]));
-  });
-
-  test.skipIf(skipReason() !== null)(
-    '`submit` reads and writes S3, and no configuration has the credentials',
-    async () => {
-      const cluster = await hadoopCluster();
-      const fixture = await createFixture(cluster, 'lake');
-      onTestFinished(() => fixture.cleanup());
-      await server.fetch('yarn/part-00007', { method: 'PUT', body: 'old' });
-      const flags = ['--resource-manager', cluster.resourceManager, '--namenode', cluster.nameNode];
-      const result = await lisping(
-        { HADOOP_USER_NAME: fixture.user },
-        'submit',
-        ...JOB,
-        ...flags,
-        '--output',
-        's3://lake/yarn',
-        '--overwrite',
-      );
-      expect(result.code, result.stdout).toBe(0);
-      expect(await treeOf(files, 's3://lake/yarn')).toEqual(JOB_OUTPUT);
-      const { parts, applications } = parseJson(result);
-      expect(parts).toEqual((await succeed('run', ...JOB, '--output', 'local'))['parts']);
-      const job = String(applications).replace('application', 'job');
-      const url = `${cluster.historyServer}/ws/v1/history/mapreduce/jobs/${job}/conf`;
-      const configuration = await (await fetch(url)).text();
-      expect(configuration).toContain('stream.map.streamprocessor');
-      expect(configuration).toMatch(/mapreduce\.map\.output\.compress\W+value\W+true/);
-      expectNoSecrets(configuration);
-      const left = await fixture.hdfs.list(join(fixture.staging, '..'));
-      expect(left.map(({ path }) => path)).toEqual([fixture.staging]);
-    },
-  );
-
-  test.skipIf(skipReason() !== null)('a pass on the client of `submit` writes S3', async () => {
-    const cluster = await hadoopCluster();
-    const fixture = await createFixture(cluster, 'lake-client');
-    onTestFinished(() => fixture.cleanup());
-    const flags = ['--resource-manager', cluster.resourceManager, '--namenode', cluster.nameNode];
-    const paths = ['--input', 's3://lake/sales/*.csv', '--output', 's3://lake/client'];
-    const user = { HADOOP_USER_NAME: fixture.user };
-    const result = await lisping(user, 'submit', 'two-passes.ts', ...paths, ...flags);
-    expect(parseJson(result)).toMatchObject({ passes: [{ ranOn: 'yarn' }, { ranOn: 'client' }] });
-    expect(await treeOf(files, 's3://lake/client')).toEqual(PARTITIONED);
-    expect(await server.pending('client/')).toEqual([]);
   });
 });

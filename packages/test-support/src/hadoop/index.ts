@@ -1,18 +1,14 @@
-// Gives tests access to a real Hadoop cluster.
+// Gives the tests of the tiers `hadoop` and `full` access to a real Hadoop cluster.
 //
-//   import { hadoopCluster, skipReason } from '@lisping/test-support/hadoop';
-//
-//   describe.skipIf(skipReason() !== null)('on a real cluster', () => {
-//     let cluster: HadoopCluster;
-//     beforeAll(async () => {
-//       cluster = await hadoopCluster();
-//     }, STARTING_MS);
-//   });
+//   let cluster: HadoopCluster;
+//   beforeAll(async () => {
+//     cluster = await hadoopCluster();
+//   }, STARTING_MS);
 //
 // All test files of a run share one cluster, which starts on first use. test-run.ts stops it at the
 // end, unless it was already running. Start it with `npm run hadoop -- up` to iterate faster.
-// `skipReason({ secure: true })` and `hadoopCluster({ secure: true })` do the same for a second
-// cluster with Kerberos. `skipReason({ metastore: true })` and `hiveMetastore()` add Hive's metastore to either.
+// `hadoopCluster({ secure: true })` does the same for a second cluster with Kerberos, and
+// `hiveMetastore()` adds Hive's metastore to either.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runningCluster, startCluster } from './cluster.ts';
@@ -20,7 +16,7 @@ import { logIn, type Login, type Realm, type User } from './kerberos.ts';
 import { missingPrerequisite } from './library.ts';
 import { startMetastore, type MetastoreOptions } from './metastore.ts';
 import { testRunDirectory } from './paths.ts';
-import { IS_QUICK_RUN } from '../tiers.ts';
+import { SELECTED_TIERS } from '../tiers.ts';
 import type { HadoopCluster, HiveMetastore } from './state.ts';
 
 export { adminOf, failOver, killNodeManager, killWorker } from './admin.ts';
@@ -48,25 +44,16 @@ export interface SecureCluster extends HadoopCluster {
 export const STARTING_MS = 300_000;
 
 /**
- * Returns the reason to skip tests on a real Hadoop, or null if they should run. With `CI=true`
- * they are never skipped: a missing prerequisite throws.
+ * Returns the shared cluster, starting it if necessary.
+ *
+ * @throws if this machine lacks a prerequisite, or if the run includes neither `hadoop` nor `full`.
  */
-export function skipReason({ secure = false, metastore = false } = {}): string | null {
-  const missing = missingPrerequisite({ secure, metastore });
-  if (missing !== null && !IS_QUICK_RUN)
-    throw new Error(`The tests require a real Hadoop: ${missing}`);
-  const isRequested = !IS_QUICK_RUN;
-  if (!isRequested) return 'only the long tests start a cluster';
-  if (missing !== null) leaveNote('skipped', missing);
-  return missing;
-}
-
-/** Returns the shared cluster, starting it if necessary. */
 export function hadoopCluster(): Promise<HadoopCluster>;
 export function hadoopCluster(options: { readonly secure: true }): Promise<SecureCluster>;
 export async function hadoopCluster({ secure = false } = {}): Promise<
   HadoopCluster | SecureCluster
 > {
+  assertAvailable({ secure });
   const cluster = runningCluster(secure) ?? (await startShared(secure));
   const { kerberos } = cluster;
   if (kerberos === undefined) return cluster;
@@ -79,19 +66,26 @@ export async function hadoopCluster({ secure = false } = {}): Promise<
  */
 export async function hiveMetastore(options: MetastoreOptions = {}): Promise<HiveMetastore> {
   const { secure = false } = options;
+  assertAvailable({ secure, metastore: true });
   if (runningCluster(secure) === null) await startShared(secure);
   return await startMetastore(options);
 }
 
-async function startShared(secure: boolean): Promise<HadoopCluster> {
-  const { cluster, started } = await startCluster({ secure });
-  if (started) leaveNote(`started-${secure}`, cluster.nameNode);
-  return cluster;
+function assertAvailable(needs: { readonly secure: boolean; readonly metastore?: boolean }): void {
+  if (!SELECTED_TIERS.includes('hadoop') && !SELECTED_TIERS.includes('full'))
+    throw new Error(
+      'A test that needs Hadoop belongs in a *.hadoop.test.ts or *.full.test.ts file',
+    );
+  const missing = missingPrerequisite(needs);
+  if (missing !== null) throw new Error(`Cannot start Hadoop for this test: ${missing}`);
 }
 
-/** Leaves a note for the teardown in test-run.ts, which runs in another process. */
-function leaveNote(name: 'skipped' | `started-${boolean}`, text: string): void {
-  const directory = testRunDirectory();
-  mkdirSync(directory, { recursive: true });
-  writeFileSync(join(directory, name), text);
+/** Starts a shared cluster, and leaves a note for the teardown in test-run.ts, which runs in another process. */
+async function startShared(secure: boolean): Promise<HadoopCluster> {
+  const { cluster, started } = await startCluster({ secure });
+  if (started) {
+    mkdirSync(testRunDirectory(), { recursive: true });
+    writeFileSync(join(testRunDirectory(), `started-${secure}`), cluster.nameNode);
+  }
+  return cluster;
 }

@@ -1,26 +1,47 @@
-// Vitest's global setup. It starts nothing, so tests that need no cluster do not wait for one. Its
-// teardown stops the clusters that the tests started, and reports if the machine could not run Hadoop.
+// Vitest's global setup. It starts nothing, so tests that need no cluster do not wait for one. Its teardown enforces the
+// budget of YARN applications, and stops the clusters that the tests started.
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runningCluster, stopCluster } from './cluster.ts';
-import { markTestRun, testRunDirectory } from './paths.ts';
+import { SELECTED_TIERS } from '../tiers.ts';
+import { logOf, runningCluster, stopCluster } from './cluster.ts';
+import { markTestRun, stateDirectory, testRunDirectory } from './paths.ts';
+
+/** The most YARN applications that the tier `hadoop` may start. Each takes about half a minute of CPU time. */
+const APPLICATIONS_MAX = 10;
 
 export function setup(): () => Promise<void> {
   markTestRun();
+  const hasBudget = SELECTED_TIERS.includes('hadoop') && !SELECTED_TIERS.includes('full');
+  const earlier = new Set(hasBudget ? submittedApplications() : []);
   return async () => {
-    const directory = testRunDirectory();
-    const skipped = join(directory, 'skipped');
-    if (existsSync(skipped)) {
-      const why = readFileSync(skipped, 'utf8');
-      process.stderr.write(`\nSKIPPED the tests on a real Hadoop: ${why}\n`);
-    }
-    const stopIfOurs = async (secure: boolean): Promise<void> => {
-      const started = join(directory, `started-${secure}`);
-      const isOurs =
-        existsSync(started) && runningCluster(secure)?.nameNode === readFileSync(started, 'utf8');
-      if (isOurs) await stopCluster(secure);
-    };
+    if (hasBudget) checkBudget(submittedApplications().filter((id) => !earlier.has(id)).length);
     await Promise.all([false, true].map(stopIfOurs));
-    rmSync(directory, { recursive: true, force: true });
+    rmSync(testRunDirectory(), { recursive: true, force: true });
   };
+}
+
+/** Returns the ids of the applications in the ResourceManager's log, for both shared clusters. */
+function submittedApplications(): string[] {
+  return [false, true]
+    .map((secure) => logOf(join(stateDirectory(secure), 'logs'), 'ResourceManager'))
+    .filter((log) => existsSync(log))
+    .flatMap((log) => [...new Set(readFileSync(log, 'utf8').match(/\bapplication_\d+_\d+/g))]);
+}
+
+function checkBudget(count: number): void {
+  process.stdout.write(
+    `The tests started ${count} of at most ${APPLICATIONS_MAX} YARN applications.\n`,
+  );
+  if (count <= APPLICATIONS_MAX) return;
+  process.stderr.write(
+    'Too many YARN applications. Use the local runner, or move a test to a *.full.test.ts file.\n',
+  );
+  process.exitCode = 1;
+}
+
+async function stopIfOurs(secure: boolean): Promise<void> {
+  const started = join(testRunDirectory(), `started-${secure}`);
+  const isOurs =
+    existsSync(started) && runningCluster(secure)?.nameNode === readFileSync(started, 'utf8');
+  if (isOurs) await stopCluster(secure);
 }

@@ -1,4 +1,5 @@
-// The list of all failure cases for test/submit/failures.test.ts.
+// The list of all failure cases. In test/submit, failures.hadoop.test.ts and failures.full.test.ts run them on a real
+// cluster, and recorded-failures.test.ts replays what YARN has answered.
 import { PREFLIGHT_FAILURES } from './preflight.ts';
 import { EXTERNAL_FAILURES } from './external.ts';
 import type { FailureCase } from './failure-case.ts';
@@ -14,30 +15,24 @@ export const FAILURE_CASES: readonly FailureCase[] = [
   ...EXTERNAL_FAILURES,
 ];
 
-/** One case for each way in which a running application can fail. Each needs a job on YARN. */
-const ON_YARN_IN_CI = [
-  'the ResourceManager becomes unreachable right after the submission', // first, because it waits longest
-  'reduce throws after every map has succeeded', // a task reports its own error
-  'the container exceeds its memory limit', // YARN kills a task
-  'Node runs out of heap', // only the task's log has the cause
-  'the application master fails to start', // no task starts
-  'the output exceeds the space quota', // HDFS refuses a task
-  'another client kills the job',
-  'the job succeeds although the response to its submission is lost',
-];
-
 /** These cases wait until the client stops retrying. The tests of the HDFS client reach the same errors sooner. */
 const WITH_LONG_RETRIES = ['the NameNode is in standby', 'the NameNode is in safe mode'].map(
   caseNamed,
 );
 
-/** The cases that CI runs: some on YARN, and all that fail promptly before a job is submitted. */
-export const CASES_IN_CI: readonly FailureCase[] = [
-  ...ON_YARN_IN_CI.map(caseNamed),
+/** The cases of the tier `hadoop`: one on YARN, and all that fail promptly before a job is submitted. */
+export const BASIC_CASES: readonly FailureCase[] = [
+  caseNamed('reduce throws after every map has succeeded'),
   ...FAILURE_CASES.filter(
     (each) => each.expected.beforeSubmission === true && !WITH_LONG_RETRIES.includes(each),
   ),
 ];
+
+/** The cases whose error follows from YARN's answers alone. For the other errors, the client or its network is the cause. */
+export const RECORDED_CASES: readonly FailureCase[] = FAILURE_CASES.filter(
+  ({ expected, output = 'none' }) =>
+    expected.beforeSubmission !== true && expected.exit !== 130 && output === 'none',
+);
 
 function caseNamed(name: string): FailureCase {
   const found = FAILURE_CASES.find((each) => each.name === name);

@@ -1,6 +1,7 @@
 // The type of a failure case: how to make a job fail on a real cluster, and what `lisping submit`
 // must report.
 import type { ChildProcess } from 'node:child_process';
+import { expect } from 'vitest';
 import type { Fixture } from './fixture.ts';
 
 export interface FailureCase {
@@ -51,6 +52,18 @@ interface Expectation {
   readonly hint?: RegExp;
   /** The command fails before it submits an application. */
   readonly beforeSubmission?: true;
+}
+
+/** Checks the error of a case, in the form that `--json` prints. */
+export function expectError({ expected }: FailureCase, error: unknown): void {
+  if (expected.error === undefined) expect(error).toBeUndefined();
+  else expect(error).toMatchObject(expected.error);
+  if (expected.message !== undefined) {
+    expect(error).toHaveProperty('message', expect.stringMatching(expected.message));
+  }
+  if (expected.hint !== undefined) {
+    expect(error).toHaveProperty('hint', expect.stringMatching(expected.hint));
+  }
 }
 
 /** Matches a location in the job file. The body starts on line 4. */

@@ -1,7 +1,9 @@
-// Runs one failure case: creates a fixture, submits the job, intervenes, and collects the result.
+// Runs one failure case: creates a fixture, submits the job, intervenes, and checks the result.
+import { expect } from 'vitest';
 import type { HadoopCluster } from '@lisping/test-support/hadoop';
 import { parseJson, createSandbox, type ProcessResult } from '../lisping.ts';
-import type { FailureCase } from './failure-case.ts';
+import { FAILURE_CASES } from './catalog.ts';
+import { expectError, type FailureCase } from './failure-case.ts';
 import { waitForApplication, createFixture, type Fixture } from './fixture.ts';
 
 export interface CaseResult {
@@ -14,12 +16,12 @@ export interface CaseResult {
   readonly staging: readonly string[];
 }
 
-/** `user` must be unique among the cases that run concurrently. */
+/** Each case has its own user, so cases can run concurrently. */
 export async function runCase(
   cluster: HadoopCluster,
   failureCase: FailureCase,
-  user: string,
 ): Promise<CaseResult> {
+  const user = `lisping-${process.pid}-${FAILURE_CASES.indexOf(failureCase)}`;
   const sandbox = createSandbox({ 'job.ts': jobSource(failureCase) });
   const fixture = await createFixture(cluster, user, failureCase.text);
   try {
@@ -51,6 +53,26 @@ export async function runCase(
     await fixture.cleanup();
     sandbox.remove();
   }
+}
+
+export function expectOutcome(failureCase: FailureCase, actual: CaseResult): void {
+  const { expected, output = 'none' } = failureCase;
+  const { error, application } = actual.json;
+  expectError(failureCase, error);
+  expect(actual.exit).toBe(expected.exit);
+  if (expected.beforeSubmission === true) expect(application).toBeUndefined();
+  else if (expected.error !== undefined) expect(application).toMatch(/^application_/);
+  switch (output) {
+    case 'none':
+      expect(actual.output).toBeNull();
+      break;
+    case 'complete':
+      expect(actual.output).toContain('_SUCCESS');
+      break;
+    case 'foreign':
+      expect(actual.output).not.toBeNull();
+  }
+  expect(actual.staging).toEqual([]);
 }
 
 async function collectResult(

@@ -1,0 +1,7 @@
+// The plans give the same files, counters and warnings on Hadoop's local runner as on the local engine.
+import { ALL_PLANS } from './conformance.ts';
+import { runOf, testOnHadoop, WITH_FAILED_TASKS } from './on-hadoop.ts';
+
+const plans = ALL_PLANS.filter((plan) => !WITH_FAILED_TASKS.includes(plan));
+
+testOnHadoop(plans.map((plan) => runOf(plan, 'the local runner')));

@@ -1,0 +1,69 @@
+// Some clusters keep the MapReduce framework in an archive in HDFS rather than on the nodes. This
+// test moves two essential jars from the nodes' class path into such an archive.
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import {
+  containerFlags,
+  hadoopCluster,
+  STARTING_MS,
+  type HadoopCluster,
+} from '@lisping/test-support/hadoop';
+import {
+  waitForApplication,
+  createFixture,
+  applicationState,
+  JOB_TIMEOUT_MS,
+} from '../support/failures/fixture.ts';
+import { jobFile } from '../support/jobs.ts';
+import { createSandbox } from '../support/lisping.ts';
+
+const ARCHIVED_JARS = /hadoop-(mapreduce-client-app|streaming)-/;
+
+describe('on a real cluster', () => {
+  let cluster: HadoopCluster;
+
+  beforeAll(async () => {
+    cluster = await hadoopCluster();
+  }, STARTING_MS);
+
+  test('supports mapreduce.application.framework.path', { timeout: JOB_TIMEOUT_MS }, async () => {
+    const job = jobFile('map(line, emit) { emit(line, 1); },');
+    const sandbox = createSandbox({ 'job.ts': job, 'nodes/README': 'jars\n' });
+    const fixture = await createFixture(cluster, `lisping-${process.pid}-framework`);
+    try {
+      const classpath = execFileSync(cluster.command, ['classpath'], { encoding: 'utf8' });
+      const library = classpath.trim().replace(/^.*:|\/\*$/g, '');
+      const jars = readdirSync(library).filter((name) => name.endsWith('.jar'));
+      const packed = jars.filter((name) => ARCHIVED_JARS.test(name));
+      expect(packed).toHaveLength(2);
+      for (const jar of jars.filter((name) => !packed.includes(name))) {
+        symlinkSync(join(library, jar), sandbox.file(`nodes/${jar}`));
+      }
+      execFileSync('tar', ['-czhf', sandbox.file('framework.tgz'), '-C', library, ...packed]);
+      const archive = `${fixture.directory}/framework.tgz`;
+      await fixture.hdfs.create(archive, readFileSync(sandbox.file('framework.tgz')));
+      // The cluster's own flags put all jars on the class path, for the sake of its class data archive.
+      const flags = containerFlags({ library, classArchive: null });
+      const properties = [
+        ...Object.entries(flags).map(([name, value]) => `${name}=${value}`),
+        `mapreduce.application.framework.path=${archive}#hadoop`,
+        `mapreduce.application.classpath=$HADOOP_CONF_DIR,$PWD/hadoop/*,${sandbox.file('nodes')}/*`,
+        'mapreduce.job.tags=here, there',
+        'mapreduce.job.priority=HIGH',
+        'mapreduce.job.acl-view-job=*',
+      ].flatMap((each) => ['--property', each]);
+      const paths = ['--input', fixture.input, '--output', fixture.output];
+      const site = ['--via', 'http', '--resource-manager', cluster.resourceManager];
+      const words = ['submit', 'job.ts', ...paths, ...site, ...properties];
+      const result = await sandbox.lispingWithEnv({ HADOOP_USER_NAME: fixture.user }, ...words);
+      expect([result.code, result.stderr]).toEqual([0, expect.any(String)]);
+      const found = await applicationState(fixture, await waitForApplication(fixture));
+      expect(found).toMatchObject({ applicationTags: 'here,there' });
+    } finally {
+      await fixture.cleanup();
+      sandbox.remove();
+    }
+  });
+});
