@@ -20,7 +20,7 @@ import {
   type FileSystem,
 } from '@lisping/io';
 import { describe, expect, test } from 'vitest';
-import { RUNS_ALL_CASES } from '@lisping/test-support/cases';
+import { HOST_WITHOUT_FILES } from './support/dry-run.ts';
 
 const MIB = 2 ** 20;
 const ORIGIN = 'hdfs://cluster';
@@ -77,11 +77,7 @@ function resultOf({ files, splits, reduces, hasCombine, role }: PassPlan): PassR
 async function plan(exported: unknown, table: Table, parts?: number) {
   const { files, requests } = remoteWith(table);
   const compiled = compileProgram(exported, {
-    parametersRead: [],
-    readBlocks: () => expect.unreachable(),
-    readBytes: () => expect.unreachable(),
-    createSpillFile: () => expect.unreachable(),
-    memoryBytes: TASK_MEMORY_BYTES,
+    ...HOST_WITHOUT_FILES,
     analyzer: createAnalyzer(),
   });
   const program = programOf(compiled, files);
@@ -153,10 +149,8 @@ describe.each([
     ['join', 2],
     ['sort', 1],
   ] as const;
-  // Listing the small files takes most of the time, and is the same for each program.
-  const selected = RUNS_ALL_CASES || table === TERABYTE ? programs : programs.slice(0, 1);
 
-  test.each(selected)('%s', async (name, tables) => {
+  test.each(programs)('%s', async (name, tables) => {
     const planned = await plan(PROGRAMS[name], table);
     expect(planned).toMatchObject({ tasks: tasks[name], parts: parts[name] });
     // The input is listed twice, to notice a commit in between (ADR 77).

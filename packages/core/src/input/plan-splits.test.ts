@@ -1,4 +1,4 @@
-// The expected splits were recorded on Hadoop 3.4.2.
+// Tests the division of files into splits. The splits of plain files were recorded on Hadoop 3.4.2.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { planSplits } from './plan-splits.ts';
@@ -63,21 +63,49 @@ test('does not divide files of an unsplittable format', () => {
   ]);
 });
 
-test(
-  'covers every byte once, with no split over 1.1 times the split size',
-  { tags: 'long' },
-  () => {
-    fc.assert(
-      fc.property(fc.nat(5000), fc.integer({ min: 1, max: 600 }), (size, splitBytes) => {
-        const splits = splitRanges(size, splitBytes).sort((a, b) => a[0] - b[0]);
-        let at = 0;
-        for (const [start, length] of splits) {
-          expect(start).toBe(at);
-          expect(length).toBeLessThanOrEqual(splitBytes * 1.1);
-          at += length;
-        }
-        expect(at).toBe(size);
-      }),
-    );
+test('divides at the blocks of each file, unless a size is given', () => {
+  const files = [
+    { path: 'a', size: 20, blockSize: 10 },
+    { path: 'b', size: 20 },
+  ];
+  const lengthsWith = (splitBytes: number | null): number[] =>
+    planSplits(files, splitBytes, () => true).map(({ length }) => length);
+  expect(lengthsWith(null)).toEqual([20, 10, 10]);
+  expect(lengthsWith(15)).toEqual([15, 15, 5, 5]);
+});
+
+test.each(['gz', 'GZ', 'deflate', 'bz2', 'snappy', 'zst'])(
+  'does not divide a .%s file',
+  (suffix) => {
+    const files = [`a.${suffix}`, `a.${suffix}.txt`, `a${suffix}`].map((path) => ({
+      path,
+      size: 2,
+    }));
+    expect(planSplits(files, 1, () => true).map(({ file }) => file)).toEqual([0, 1, 1, 2, 2]);
   },
 );
+
+test('takes the ranges of a format as they are', () => {
+  const ranges = [
+    { start: 4, length: 1 },
+    { start: 5, length: 90 },
+  ];
+  expect(planSplits([{ path: 'a', size: 100 }], 7, () => ranges)).toEqual([
+    { file: 0, start: 5, length: 90 },
+    { file: 0, start: 4, length: 1 },
+  ]);
+});
+
+test('covers every byte once, with no split over 1.1 times the split size', () => {
+  fc.assert(
+    fc.property(fc.nat(5000), fc.integer({ min: 1, max: 600 }), (size, splitBytes) => {
+      const splits = splitRanges(size, splitBytes).sort((a, b) => a[0] - b[0]);
+      let at = 0;
+      for (const [start, length] of splits) {
+        if (start !== at || length > splitBytes * 1.1) expect.unreachable(`${start}+${length}`);
+        at += length;
+      }
+      expect(at).toBe(size);
+    }),
+  );
+});
