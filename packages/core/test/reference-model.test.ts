@@ -100,7 +100,7 @@ test("the engine's output equals the reference model's", () => {
       expect(run.counters['lisping.map_input_records'] ?? 0).toBe(g.inputs.flat().length);
       expect(run.counters['lisping.map_output_records'] ?? 0).toBe(2 * g.inputs.flat().length);
     }),
-    { numRuns: caseCount(300) },
+    { numRuns: caseCount(300, { quick: 30 }) },
   );
 });
 
@@ -113,6 +113,6 @@ test('running a map task again produces the same bytes', () => {
       );
       expect(second!.maps).toEqual(first!.maps);
     }),
-    { numRuns: caseCount(50) },
+    { numRuns: caseCount(50, { quick: 4 }) },
   );
 });

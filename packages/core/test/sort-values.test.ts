@@ -1,6 +1,7 @@
 // Tests `sortValues`, which must partition and order like a two-field key on Hadoop.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { runMap, runRecords } from './support/run-records.ts';
 import { sortableInt } from '../src/codec/sortable-int.ts';
 import { hashKey, partitionOfHash } from '../src/bytes/hash.ts';
@@ -93,6 +94,7 @@ test('sorts numbers by value with sortableInt, with or without a combiner', () =
         expect(runRecords(folded, inputs).parts).toEqual([sorted(sums)]);
       },
     ),
+    { numRuns: caseCount(100, { quick: 15 }) },
   );
 });
 

@@ -4,6 +4,7 @@ import { jsonLines } from '@lisping/formats';
 import { duckdb } from '@lisping/test-support/duckdb';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { fromRows, read } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
@@ -70,6 +71,7 @@ test('a gap or an overlap fails the run only at a time within it', () => {
       const problem = valid.length === 0 ? 'no match' : 'more than one match';
       await expect(periodAt(at, periods)).rejects.toThrow(`${problem} for the key "a" as of ${at}`);
     }),
+    { numRuns: caseCount(100, { quick: 15 }) },
   );
 });
 

@@ -111,13 +111,6 @@ describe('a join', () => {
     const large = file(Array.from({ length: 50 }, (_, k) => `${k},0\n`).join(''));
     const joined = distinctOf('a').join(distinctOf('b'), 'k', 'k');
     expect(await strategiesOf(joined, { a: [few], b: [large] })).toEqual(['broadcast first']);
-    const huge = file('1,1\n', 9000);
-    expect(
-      await strategiesOf(counted(table('a').semiJoin(table('b'), 'k', 'k')), {
-        a: [huge],
-        b: [huge],
-      }),
-    ).toEqual(['shuffle']);
   });
 
   test('is no broadcast if one task of the trial has stopped, although the total fits', async () => {

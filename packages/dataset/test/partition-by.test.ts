@@ -44,10 +44,10 @@ test.each([
 
 test('each of many directories gets a header, and its rows in the sorted order', async () => {
   const format = csv({ header: true, schema: { a: 'int', n: 'int', b: 'int' } });
-  const rows = Array.from({ length: 2000 }, (_, n) => ({ a: n % 125, b: n % 8, n }));
+  const rows = Array.from({ length: 400 }, (_, n) => ({ a: n % 25, b: n % 8, n }));
   const sorted = fromRows(rows).sortBy(desc('n'));
   const { parts } = await runInMemory(sorted.write(format, { partitionBy: ['b', 'a'] }));
-  expect([Object.keys(parts).length, parts['b=1/a=9/part-00000']]).toEqual([1000, 'n\n1009\n9\n']);
+  expect([Object.keys(parts).length, parts['b=1/a=9/part-00000']]).toEqual([200, 'n\n209\n9\n']);
 });
 
 test('interleaved rows keep their order in files that are written in several pieces', async () => {

@@ -3,6 +3,7 @@ import { decimal, type InputFormat } from '@lisping/core';
 import { csv, jsonLines, lines } from '@lisping/formats';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 import { runOnTable } from './support/run-on-table.ts';
@@ -111,7 +112,6 @@ describe('tryRead', () => {
 
   test.each([true, false])(
     'the splits change nothing, with quotedNewlines: %s',
-    { tags: 'long' },
     (quotedNewlines) => {
       const unit = fc.constantFrom('1,a\n', '2,"b"\n', '"', ',', 'x', '\n', '\r\n', '3,"é');
       const both = tryRead('t', csv({ header: true, schema, quotedNewlines }));
@@ -126,7 +126,7 @@ describe('tryRead', () => {
           });
         },
       );
-      return fc.assert(property, { numRuns: 25 });
+      return fc.assert(property, { numRuns: caseCount(25, { quick: 2 }) });
     },
   );
 });

@@ -55,7 +55,7 @@ test.each([
   expect((await runInMemory(program, { t: [fileWith(19)] }, REMOTE)).tasks).toEqual([1]);
 });
 
-test('any file gives the same rows, wherever it is divided', { tags: 'long' }, async () => {
+test('any file gives the same rows, wherever it is divided', async () => {
   const text = fc.string({
     unit: fc.constantFrom('a', ',', '"', '\n', '\r', '\n1,'),
     maxLength: 3,
@@ -85,5 +85,5 @@ test('any file gives the same rows, wherever it is divided', { tags: 'long' }, a
     expect(remote.parts).toEqual(local.parts);
     if (notes.every((note) => !note.includes('\n'))) expect(remote.discarded).toBe(0);
   });
-  await fc.assert(property, { numRuns: caseCount(100) });
+  await fc.assert(property, { numRuns: caseCount(100, { quick: 6 }) });
 });

@@ -1,6 +1,7 @@
 // Tests the options `escape` and `quote: false` of CSV, for input and output.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import type { InputFormat, OutputFormat } from '@lisping/core';
 import { allRecords, readSplits } from './support/read-splits.ts';
 import { csv, type CsvDialect, type CsvTableOptions } from '../src/index.ts';
@@ -93,5 +94,6 @@ test.each<CsvDialect & CsvTableOptions>([
       const format = table(options);
       expect(read(format, write(format, written), chunkBytes)).toEqual(written);
     }),
+    { numRuns: caseCount(100, { quick: 15 }) },
   );
 });

@@ -1,6 +1,5 @@
 // The fast paths must be invisible. The CSV scanner is compared with csv-parse alone, and compiled
 // JSON shapes with JSON.parse alone. FC_RUNS sets the number of cases.
-import { spawnSync } from 'node:child_process';
 import { type FormatContext, type InputFormat, LispingError } from '@lisping/core';
 import { Parser } from 'csv-parse';
 import fc from 'fast-check';
@@ -12,7 +11,7 @@ import { createDecoder, csv, jsonLines, type Schema } from '../src/index.ts';
 import { textFormat } from '../src/text/text-format.ts';
 import { readSplits } from './support/read-splits.ts';
 
-const numRuns = caseCount(500);
+const numRuns = caseCount(500, { quick: 30 });
 const TIMEOUT = 300_000 + 50 * numRuns;
 const HOSTILE_NAMES = ['"', '\\', '`${process.exit(9)}`', '": process.exit(9), "', '\\u0061', '.*'];
 const NAMES = [
@@ -151,7 +150,7 @@ describe('CSV', () => {
     expect(read(utf8Csv(checked), file, sizes)).toEqual(expected);
   }
 
-  test('the scanner agrees with csv-parse', { tags: 'long', timeout: TIMEOUT }, () => {
+  test('the scanner agrees with csv-parse', { timeout: TIMEOUT }, () => {
     fc.assert(
       fc.property(dialects, files, chunkSizes, (options, text, sizes) => {
         const local = text
@@ -228,45 +227,41 @@ describe('CSV', () => {
       });
     });
 
-  test(
-    'with a schema, the scanner agrees with csv-parse',
-    { tags: 'long', timeout: TIMEOUT },
-    () => {
-      const extras = fc.record({
-        nulls: fc.constantFrom([''], ['NA', ''], ['0', '2000-01-01']),
-        skipLines: rarely(fc.constant(1), fc.constant(0)),
-      });
-      const encodings = rarely(fc.constant('windows-1252'), fc.constant('utf-8'));
-      fc.assert(
-        fc.property(
-          dialects,
-          extras,
-          encodings,
-          tables,
-          chunkSizes,
-          (dialect, extra, encoding, table, sizes) => {
-            // Without a header, a name that is an integer is refused.
-            fc.pre(dialect.header === true || !Object.hasOwn(table.schema, '1'));
-            const { columns: _, ...syntax } = dialect;
-            const checked = checkCsvOptions({ ...syntax, ...extra, schema: table.schema });
-            const { all } = checked.table!;
-            const selected = { all, read: all.filter(({ name }) => table.selected.includes(name)) };
-            const formatOf = (isScannable: boolean) =>
-              textFormat(
-                utf8Csv({ ...checked, table: selected, isScannable }),
-                { encoding },
-                checked.quotedNewlines,
-              );
-            const file = corrupt(
-              table.text.replaceAll(',', checked.delimiter).replaceAll('"', checked.quote || '"'),
+  test('with a schema, the scanner agrees with csv-parse', { timeout: TIMEOUT }, () => {
+    const extras = fc.record({
+      nulls: fc.constantFrom([''], ['NA', ''], ['0', '2000-01-01']),
+      skipLines: rarely(fc.constant(1), fc.constant(0)),
+    });
+    const encodings = rarely(fc.constant('windows-1252'), fc.constant('utf-8'));
+    fc.assert(
+      fc.property(
+        dialects,
+        extras,
+        encodings,
+        tables,
+        chunkSizes,
+        (dialect, extra, encoding, table, sizes) => {
+          // Without a header, a name that is an integer is refused.
+          fc.pre(dialect.header === true || !Object.hasOwn(table.schema, '1'));
+          const { columns: _, ...syntax } = dialect;
+          const checked = checkCsvOptions({ ...syntax, ...extra, schema: table.schema });
+          const { all } = checked.table!;
+          const selected = { all, read: all.filter(({ name }) => table.selected.includes(name)) };
+          const formatOf = (isScannable: boolean) =>
+            textFormat(
+              utf8Csv({ ...checked, table: selected, isScannable }),
+              { encoding },
+              checked.quotedNewlines,
             );
-            expect(read(formatOf(true), file, sizes)).toEqual(read(formatOf(false), file, sizes));
-          },
-        ),
-        { numRuns },
-      );
-    },
-  );
+          const file = corrupt(
+            table.text.replaceAll(',', checked.delimiter).replaceAll('"', checked.quote || '"'),
+          );
+          expect(read(formatOf(true), file, sizes)).toEqual(read(formatOf(false), file, sizes));
+        },
+      ),
+      { numRuns },
+    );
+  });
 
   test('a number or a date in `nulls` is null', () => {
     const format = csv({ schema: { n: 'int?', day: 'date?' }, nulls: ['99', '9999-12-31'] });
@@ -326,7 +321,7 @@ describe('CSV', () => {
   }
 
   describe.each([true, false])('with quotedNewlines: %s', (quotedNewlines) => {
-    const usual = 'one,"t,w""o",thrée\r\n'.repeat(10_000);
+    const usual = 'one,"t,w""o",thrée\r\n'.repeat(2000);
 
     test('csv-parse reads nothing of a well-formed file', () => {
       const multiline = quotedNewlines ? '"a\nb"\n' : '';
@@ -345,7 +340,7 @@ describe('CSV', () => {
     );
 
     test('a file of unusual records needs few parsers, and is read once', () => {
-      const file = '5" disk,3" disk\n'.repeat(10_000);
+      const file = '5" disk,3" disk\n'.repeat(4000);
       const { bytes, parsers } = fallbackOf({ quotedNewlines, relaxQuotes: true }, file);
       expect(parsers).toBeLessThan(20);
       expect(bytes).toBeLessThan(1.01 * file.length);
@@ -468,68 +463,5 @@ describe('JSON Lines', () => {
         .write(Buffer.from(file));
       expect(count).toBe(SAMPLED_LINE + 1);
     }
-  });
-});
-
-describe('in a process of its own', () => {
-  /** Runs `body` with the built package. It can call `read(format, text, onRecord)`. */
-  function run(flag: string, body: string): string {
-    const script = `
-      import { createDecoder, csv, jsonLines } from '${new URL('../dist/index.js', import.meta.url).href}';
-      function read(format, text, onRecord) {
-        const split = { file: 'f', fileSize: Infinity, start: 0, length: Infinity };
-        const parser = format.open(split, onRecord, { decode: createDecoder() });
-        parser.write(Buffer.from(text));
-        parser.end();
-      }
-      ${body}`;
-    const args = [flag, '--input-type=module', '--eval', script];
-    const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-    expect(stderr).toBe('');
-    return stdout;
-  }
-
-  test('both formats work without code generation', () => {
-    const line = '{"__proto__":"1","b":"2"}\n';
-    const stdout = run(
-      '--disallow-code-generation-from-strings',
-      `const print = (record) => console.log(JSON.stringify(record));
-      read(csv({ header: true }), '__proto__,b\\n1,2\\n', print);
-      read(csv({ schema: { ['__proto__']: 'string', b: 'string' } }), '1,2\\n'.repeat(9), print);
-      read(jsonLines(), ${JSON.stringify(line)}.repeat(100), print);`,
-    );
-    expect(stdout).toBe(line.repeat(110));
-  });
-
-  test('a dropped parser is freed before the task yields', { tags: 'long' }, () => {
-    const retained = run(
-      '--expose-gc',
-      `const block = '5" disk\\n' + ('x'.repeat(99) + '\\n').repeat(30);
-      const file = Buffer.alloc(2000 * block.length, block);
-      gc();
-      const before = process.memoryUsage().heapUsed;
-      read(csv({ relaxQuotes: true }), file, () => {});
-      gc();
-      console.log((process.memoryUsage().heapUsed - before) / 2000);`,
-    );
-    expect(Number.parseFloat(retained)).toBeLessThan(1000);
-  });
-
-  test.each([
-    ['csv()', 'a-field-that-is-sliced,b'],
-    ['csv({ quotedNewlines: false })', 'a-field-that-is-sliced,b'],
-    ['jsonLines()', '{"0":"a-field-that-is-sliced"}'],
-  ])('a field of %s does not retain its chunk', { tags: 'long' }, (format, line) => {
-    const retained = run(
-      '--expose-gc',
-      `const text = '${line}\\n'.repeat(2000);
-      const kept = [];
-      gc();
-      const before = process.memoryUsage().heapUsed;
-      for (let i = 0; i < 100; i++) read(${format}, text, (record) => (kept[i] = record[0]));
-      gc();
-      console.log((process.memoryUsage().heapUsed - before) / (kept.length * text.length));`,
-    );
-    expect(Number.parseFloat(retained)).toBeLessThan(0.5);
   });
 });

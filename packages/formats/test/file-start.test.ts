@@ -6,6 +6,7 @@ import { gzipSync } from 'node:zlib';
 import type { InputFormat } from '@lisping/core';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { expect, onTestFinished, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import {
   avro,
   csv,
@@ -57,7 +58,8 @@ test.each<[string, InputFormat<unknown>, Buffer]>([
   ['Avro', avro(), testdata('avro/sales-null.avro')],
   ['a SequenceFile', sequenceFile(), testdata('sequence-file/words-block-snappy.seq')],
 ])('cuts %s between two records', (_, format, bytes) => {
-  for (let limit = Math.ceil(bytes.length / 3); limit < bytes.length / 2; limit++)
+  const step = Math.ceil(bytes.length / 6 / caseCount(1000, { quick: 20 }));
+  for (let limit = Math.ceil(bytes.length / 3); limit < bytes.length / 2; limit += step)
     expectFirstRecords(format, bytes, startOf(format, bytes, limit).bytes);
 });
 

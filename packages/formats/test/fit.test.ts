@@ -1,17 +1,15 @@
 // Whether an output fits a file of its table. DuckDB writes the Parquet files.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { DuckDBInstance } from '@duckdb/node-api';
 import type { OutputFormat } from '@lisping/core';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { useDirectory } from '@lisping/test-support/directory';
+import { duckdb } from '@lisping/test-support/duckdb';
 import { compareWithFile, type Fate } from '../src/fit/index.ts';
 import { csv, jsonLines, lines, mapOf, parquet, type Schema } from '../src/index.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'lisping-fit-'));
-const duckDb = await (await DuckDBInstance.create()).connect();
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = useDirectory();
 
 /** Returns `fits`, `unknown` or the problem. The column `day` is in the path. */
 function compare(
@@ -34,7 +32,7 @@ function compare(
 
 async function parquetOf(columns: string): Promise<Uint8Array> {
   const path = join(directory, 'file.parquet');
-  await duckDb.run(`copy (select ${columns}) to '${path}'`);
+  await duckdb(`copy (select ${columns}) to '${path}'`);
   return readFileSync(path);
 }
 

@@ -9,7 +9,7 @@ import { columnsOf } from '../src/schema/schema.ts';
 import { withoutRounding } from '../src/types/exact.ts';
 import { nestedTables, recordingContext } from './support/nested-rows.ts';
 
-const numRuns = caseCount(600);
+const numRuns = caseCount(600, { quick: 25 });
 const timeout = 300_000 + 20 * numRuns;
 
 function readerOf(schema: Schema, { rejects = false, isRewrite = false } = {}) {

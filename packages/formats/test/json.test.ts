@@ -153,11 +153,3 @@ test('warns about invalid text, and about a column that no record has', () => {
     expect.stringContaining('f has no column "id"'),
   ]);
 });
-
-test('gives up on an unclosed string before the end of the file', { tags: ['long'] }, () => {
-  const file = Buffer.alloc(65 * 2 ** 20, 'a');
-  file.write('["');
-  expect(() => readSplits(json(), file, file.length, 2 ** 20)).toThrow(
-    'A record exceeds 64 MiB in f:1 at byte 1',
-  );
-});

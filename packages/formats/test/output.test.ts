@@ -12,6 +12,7 @@ import {
 import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { bytes, csv, json, inputFormatOf, jsonLines, keyValue, lines } from '../src/index.ts';
 
 type Pair = readonly [unknown, unknown?];
@@ -107,7 +108,7 @@ test('text reaches the next pass unchanged, without a warning', () => {
   );
 });
 
-test('a job without input receives the pairs with their types', { tags: 'long' }, () => {
+test('a job without input receives the pairs with their types', () => {
   const value = fc.anything({
     withBigInt: true,
     withDate: true,
@@ -129,6 +130,7 @@ test('a job without input receives the pairs with their types', { tags: 'long' }
       run(second!, run(first!).part);
       expect(seen).toEqual(pairs);
     }),
+    { numRuns: caseCount(100, { quick: 15 }) },
   );
 });
 

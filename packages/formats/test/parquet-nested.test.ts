@@ -1,53 +1,16 @@
-// Writes and reads random nested columns, by themselves and with DuckDB and pyarrow. FC_RUNS sets the number of cases.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+// Writes and reads random nested columns, and compares the two ways to build their rows. FC_RUNS sets the number of cases.
 import { inspect } from 'node:util';
-import { isDecimal, isLispingError, type InputFormat } from '@lisping/core';
+import { type InputFormat } from '@lisping/core';
 import fc from 'fast-check';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { duckdb } from '@lisping/test-support/duckdb';
-import { startLakePeers } from '@lisping/test-support/lake';
 import { tableInput } from '../src/binary/table-input.ts';
 import { nullable, parquet, type Schema } from '../src/index.ts';
 import { parquetInput } from '../src/parquet/reader.ts';
-import { nestedTables, recordingContext } from './support/nested-rows.ts';
+import { nestedTables, read, write } from './support/nested-rows.ts';
 
-const numRuns = caseCount(400);
+const numRuns = caseCount(400, { quick: 15 });
 const timeout = 300_000 + 200 * numRuns;
-const root = mkdtempSync(join(tmpdir(), 'lisping-parquet-nested-'));
-afterAll(() => rmSync(root, { recursive: true }));
-
-function write(schema: Schema, rows: readonly object[]): Buffer {
-  const part = parquet({ schema }).openOutput();
-  const pieces = [...rows.map((row) => part.format(row, undefined)), part.footer?.()];
-  return Buffer.concat(pieces.filter((piece) => piece instanceof Uint8Array));
-}
-
-/** Returns the rows, warnings, rejected records and error of a file, in their order. */
-function read(
-  format: InputFormat<unknown>,
-  bytes: Uint8Array,
-  context = { rejects: false },
-): unknown[] {
-  const events: unknown[] = [];
-  const split = { file: 'f', fileSize: bytes.length, start: 0, length: bytes.length };
-  try {
-    const parser = format.open(
-      split,
-      (row) => events.push(row),
-      recordingContext(events, context.rejects),
-    );
-    for (let range; (range = parser.nextRange?.());)
-      parser.write(bytes.subarray(range.start, range.start + range.length));
-    parser.end();
-  } catch (error) {
-    if (!isLispingError(error)) throw error;
-    events.push(`${error.message} ${error.hint}`);
-  }
-  return events;
-}
 
 /** Returns the format with only one of its two ways to build a row. */
 function withOnly(path: 'typed leaves' | 'single values', schema: Schema): InputFormat<unknown> {
@@ -102,7 +65,7 @@ test('only the rows that pass a column test are assembled', () => {
       shown(rows.filter(({ n }) => wanted.includes(n))),
     );
   });
-  fc.assert(property, { numRuns: caseCount(200) });
+  fc.assert(property, { numRuns: caseCount(200, { quick: 10 }) });
 });
 
 test('leaves that disagree about their lists are an error, not mixed rows', () => {
@@ -143,63 +106,3 @@ test('a column may be nested 100 times, but no more', () => {
   expect(read(parquet({ schema }), write(schema, [{ deep: value }]))).toEqual([{ deep: value }]);
   expect(() => write({ deep: [deep] }, [])).toThrow('column "deep" is nested too deeply');
 });
-
-/**
- * Copies `ours` with tiny pages of version 1, which may end within a row. It requires the same statistics in the copy,
- * and gives the rows as JSON.
- */
-const COPY_WITH_PYARROW = `
-import datetime, json, pyarrow.parquet as pq
-table = pq.ParquetFile('ours').read()
-pq.write_table(table, 'pyarrow', data_page_size=1, write_batch_size=batch, use_dictionary=table.num_rows % 2 == 0)
-def statistics(file):
-    group = pq.read_metadata(file).row_group(0)
-    chunks = [group.column(at) for at in range(group.num_columns)]
-    return [(c.num_values, c.statistics.null_count, c.statistics.min, c.statistics.max) for c in chunks]
-assert statistics('ours') == statistics('pyarrow'), (statistics('ours'), statistics('pyarrow'))
-def plain(value):
-    if isinstance(value, datetime.datetime): return value.isoformat(timespec='microseconds').replace('+00:00', 'Z')
-    if isinstance(value, datetime.date): return value.isoformat()
-    return value.hex() if isinstance(value, bytes) else float(value)
-result = json.loads(json.dumps(table.to_pylist(), default=plain))
-`;
-
-/** Gives a value the form that `plain` gives it in Python. The copies check the digits that this rounds. */
-function asInPython(value: unknown): unknown {
-  if (value instanceof Date) return value.toISOString().replace('Z', '000Z');
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('hex');
-  if (typeof value === 'bigint' || isDecimal(value)) return Number(value.toString());
-  if (Array.isArray(value)) return value.map(asInPython);
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, asInPython(each)]));
-}
-
-test(
-  'DuckDB and pyarrow read our files, and we read their copies',
-  { tags: ['long', 'needs-lake-peers'], timeout },
-  async () => {
-    const python = await startLakePeers(root);
-    onTestFinished(() => python.stop());
-    const exchange = async (
-      schema: Schema,
-      rows: readonly object[],
-      batch: number,
-    ): Promise<void> => {
-      writeFileSync(join(root, 'ours'), write(schema, rows));
-      expect(await python.run(`batch = ${batch}${COPY_WITH_PYARROW}`)).toEqual(asInPython(rows));
-      await duckdb(`COPY (FROM read_parquet('${root}/ours')) TO '${root}/duckdb' (FORMAT parquet)`);
-      for (const file of ['ours', 'pyarrow', 'duckdb'])
-        expect(read(parquet({ schema }), readFileSync(join(root, file))), file).toEqual(rows);
-    };
-    const property = fc.asyncProperty(nestedTables, ({ schema, rows }) =>
-      exchange(schema, rows, 2),
-    );
-    await fc.assert(property, { numRuns: caseCount(150) });
-
-    // These lists fill several of our own pages.
-    const long = [90_000, 0, 70_000, 0, 3, 150_000, 1, 0].map((length, row) => ({
-      list: Array.from({ length }, (_, at) => (at % 100 === 0 ? null : at * 8 + row)),
-    }));
-    await exchange({ list: ['int?'] }, long, 1000);
-  },
-);

@@ -1,23 +1,22 @@
 // DuckDB and Lisping must read the values of flat columns from our pages, and DuckDB must find the right
 // statistics (ADR 78). `FC_RUNS=1000` runs more cases.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { decimal, fromUnscaled, type Decimal } from '@lisping/core';
 import fc from 'fast-check';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { useDirectory } from '@lisping/test-support/directory';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { parquet, type Schema } from '../src/index.ts';
 import { orNull, SCALAR_NAMES } from '../src/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
-const numRuns = caseCount(100);
+const numRuns = caseCount(100, { quick: 5 });
 /** Like the default, this only catches hangs. */
-const timeout = 1000 * numRuns;
-const root = mkdtempSync(join(tmpdir(), 'lisping-parquet-writer-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const timeout = 300_000 + 1000 * numRuns;
+const root = useDirectory();
 
 /** A value in a form that `<` orders as Parquet does. Bytes and strings are hexadecimal. */
 type Ordered = number | bigint | string;
@@ -243,38 +242,31 @@ test('every scalar type has a model', () => {
   expect(() => SCALAR_NAMES.map(modelOf)).not.toThrow();
 });
 
-test(
-  'DuckDB reads the values and statistics of any flat columns',
-  { tags: 'long', timeout },
-  async () => {
-    const groupSize = fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 400 }));
-    const files = fc.array(groupSize, { minLength: 1, maxLength: 3 }).chain((groupSizes) => {
-      const rows = groupSizes.reduce((sum, size) => sum + size);
-      const columns = fc.array(columnsOf(rows), { minLength: 1, maxLength: 4 });
-      return fc.record({ columns, groupSizes: fc.constant(groupSizes) });
-    });
-    const encodings = new Set<unknown>();
-    const property = fc.asyncProperty(files, async ({ columns, groupSizes }) => {
-      for (const encoding of await check(columns, groupSizes)) encodings.add(encoding);
-    });
-    await fc.assert(property, { numRuns });
-    expect(encodings).toEqual(new Set(['PLAIN', 'PLAIN, RLE_DICTIONARY']));
-  },
-);
+test('DuckDB reads the values and statistics of any flat columns', { timeout }, async () => {
+  const groupSize = fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 400 }));
+  const files = fc.array(groupSize, { minLength: 1, maxLength: 3 }).chain((groupSizes) => {
+    const rows = groupSizes.reduce((sum, size) => sum + size);
+    const columns = fc.array(columnsOf(rows), { minLength: 1, maxLength: 4 });
+    return fc.record({ columns, groupSizes: fc.constant(groupSizes) });
+  });
+  const encodings = new Set<unknown>();
+  const property = fc.asyncProperty(files, async ({ columns, groupSizes }) => {
+    for (const encoding of await check(columns, groupSizes)) encodings.add(encoding);
+  });
+  await fc.assert(property, { numRuns });
+  // A few cases need not have both encodings.
+  if (numRuns >= 50) expect(encodings).toEqual(new Set(['PLAIN', 'PLAIN, RLE_DICTIONARY']));
+});
 
-test(
-  'long strings fill several pages, with nulls at their edges',
-  { tags: 'long', timeout },
-  async () => {
-    const length = fc.option(fc.constantFrom(0, 5, 2 ** 19 - 4, 2 ** 20), { freq: 2 });
-    const property = fc.asyncProperty(fc.array(length, { maxLength: 5 }), async (lengths) => {
-      const all = [...lengths, 2 ** 20, ...lengths.slice(0, 3)];
-      const values = all.map((each, at) => (each === null ? null : ''.padEnd(each, `${at}`)));
-      await check([{ model: modelOf('string'), isNullable: true, values }], [values.length]);
-    });
-    await fc.assert(property, { numRuns: Math.ceil(numRuns / 20) });
-  },
-);
+test('long strings fill several pages, with nulls at their edges', { timeout }, async () => {
+  const length = fc.option(fc.constantFrom(0, 5, 2 ** 19 - 4, 2 ** 20), { freq: 2 });
+  const property = fc.asyncProperty(fc.array(length, { maxLength: 5 }), async (lengths) => {
+    const all = [...lengths, 2 ** 20, ...lengths.slice(0, 3)];
+    const values = all.map((each, at) => (each === null ? null : ''.padEnd(each, `${at}`)));
+    await check([{ model: modelOf('string'), isNullable: true, values }], [values.length]);
+  });
+  await fc.assert(property, { numRuns: Math.ceil(numRuns / 20) });
+});
 
 test('a dictionary may have indexes of more than a byte, but a sorted key gets none', async () => {
   const rows = 20_000;

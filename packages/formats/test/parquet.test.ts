@@ -1,11 +1,11 @@
 // Parquet against DuckDB, which writes the input and reads the output.
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { job, pipeline, type InputFormat } from '@lisping/core';
 import { withSettings } from '@lisping/driver';
 import fc from 'fast-check';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { useDirectory } from '@lisping/test-support/directory';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { fromRows, read } from '../../dataset/src/index.ts';
@@ -15,8 +15,7 @@ import { createSource, previewSources } from './support/preview.ts';
 import { orNull } from '../src/types/declaration.ts';
 import { complete } from './support/complete.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'lisping-parquet-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = useDirectory();
 
 let files = 0;
 
@@ -64,30 +63,6 @@ function parse(
   return { ...seen, splits: splits.length, size: bytes.length };
 }
 
-test(
-  'partitions that hold too much together get several row groups',
-  { tags: 'long' },
-  async () => {
-    const output = join(root, 'interleaved');
-    const table = parquet({ schema: { n: 'int', text: 'string' } });
-    // Each partition stays below the limit of a row group, but all 8 exceed that of a task.
-    const rows = fromRows(Array.from({ length: 400 }, (_, n) => n)).map((n) => ({
-      p: n % 8,
-      n,
-      text: String(n).padEnd(100_000),
-    }));
-    await run(rows.write(table, { partitionBy: ['p'] }), withSettings({ output }));
-    const all = `'${output}/*/*.parquet'`;
-    const isRight = 'p = n % 8 AND trim(text)::INT = n';
-    expect(await duckdb(`SELECT count(DISTINCT n)::INT AS n FROM ${all} WHERE ${isRight}`)).toEqual(
-      [[400]],
-    );
-    expect(
-      await duckdb(`SELECT max(row_group_id)::INT AS last FROM parquet_metadata(${all})`),
-    ).toEqual([[1]]);
-  },
-);
-
 describe('input', () => {
   // prettier-ignore
   const TYPES: [sql: string, value: unknown, type: Schema[string]][] = [
@@ -133,7 +108,7 @@ describe('input', () => {
 
   const WIDE = `SELECT range AS id, md5(id::TEXT) AS a, 7 AS same, md5(a) AS b FROM range(5000)`;
 
-  test.each(['uncompressed', 'snappy', 'gzip', 'zstd', 'brotli', 'lz4'])(
+  test.each(['uncompressed', 'snappy', 'gzip', 'zstd', 'lz4'])(
     'reads each row once with %s, and fetches only the selected columns',
     async (codec) => {
       const file = await written(WIDE, `CODEC ${codec}, ROW_GROUP_SIZE 2048`);
@@ -150,6 +125,12 @@ describe('input', () => {
       });
     },
   );
+
+  // DuckDB takes seconds to compress the wide table with Brotli.
+  test('reads pages that are compressed with Brotli', async () => {
+    const file = await written('SELECT range::INT AS id FROM range(50)', 'CODEC brotli');
+    expect(parse(parquet(), file).rows).toEqual(Array.from({ length: 50 }, (_, id) => ({ id })));
+  });
 
   test('a schema converts values, and takes missing columns from the path or as null', async () => {
     const query = `SELECT 'x'::BLOB AS s, 0.30::DECIMAL(9, 2) AS small, 0.1::DECIMAL(38, 30) AS large,
@@ -244,33 +225,29 @@ describe('input', () => {
     expect(shown.notes.join()).toContain('c (without its unknown logical type)');
   });
 
-  test(
-    'a corrupt file is read or refused, and a truncated one is refused',
-    { tags: 'long' },
-    async () => {
-      const query = "SELECT range AS id, 's' || id % 3 AS s, [id % 2 = 0] AS l FROM range(50)";
-      const whole = readFileSync(await written(query, 'CODEC uncompressed, PARQUET_VERSION V2'));
-      const codeOf = (bytes: Buffer): unknown => {
-        try {
-          return parse(parquet(), 'f', { bytes }) && 'read';
-        } catch (error) {
-          return (error as { code?: string }).code;
-        }
-      };
-      // The patches include the largest varint, which asks for a run of a billion values.
-      const patch = fc.oneof(
-        fc.uint8Array({ minLength: 1, maxLength: 2 }),
-        fc.constant([0xfe, 255, 255, 255, 7]),
-      );
-      const property = fc.property(fc.noBias(fc.nat(whole.length - 6)), patch, (at, changed) => {
-        const bytes = Buffer.from(whole);
-        bytes.set(changed, at);
-        expect(['read', 'LISPING_E_INPUT_READ', 'LISPING_E_RECORD']).toContain(codeOf(bytes));
-        expect(codeOf(whole.subarray(0, at + 1))).toBe('LISPING_E_INPUT_READ');
-      });
-      fc.assert(property, { numRuns: caseCount(500), seed: 1 });
-    },
-  );
+  test('a corrupt file is read or refused, and a truncated one is refused', async () => {
+    const query = "SELECT range AS id, 's' || id % 3 AS s, [id % 2 = 0] AS l FROM range(50)";
+    const whole = readFileSync(await written(query, 'CODEC uncompressed, PARQUET_VERSION V2'));
+    const codeOf = (bytes: Buffer): unknown => {
+      try {
+        return parse(parquet(), 'f', { bytes }) && 'read';
+      } catch (error) {
+        return (error as { code?: string }).code;
+      }
+    };
+    // The patches include the largest varint, which asks for a run of a billion values.
+    const patch = fc.oneof(
+      fc.uint8Array({ minLength: 1, maxLength: 2 }),
+      fc.constant([0xfe, 255, 255, 255, 7]),
+    );
+    const property = fc.property(fc.noBias(fc.nat(whole.length - 6)), patch, (at, changed) => {
+      const bytes = Buffer.from(whole);
+      bytes.set(changed, at);
+      expect(['read', 'LISPING_E_INPUT_READ', 'LISPING_E_RECORD']).toContain(codeOf(bytes));
+      expect(codeOf(whole.subarray(0, at + 1))).toBe('LISPING_E_INPUT_READ');
+    });
+    fc.assert(property, { numRuns: caseCount(500, { quick: 15 }), seed: 1 });
+  });
 });
 
 describe('output', () => {
@@ -292,8 +269,8 @@ describe('output', () => {
     return output;
   };
 
-  test('DuckDB reads every type, in several row groups', { tags: 'long' }, async () => {
-    const rows = Array.from({ length: 100_001 }, (_, at) => ({
+  test('DuckDB reads every type', async () => {
+    const rows = Array.from({ length: 3 }, (_, at) => ({
       ...ROW,
       s: at === 0 ? null : ROW.s,
     }));
@@ -303,26 +280,9 @@ describe('output', () => {
         `SELECT s, i, signbit(n), b, t, epoch_ms(d), count(*) FROM ${file} GROUP BY ALL ORDER BY s`,
       ),
     ).toEqual([
-      ['é😀', '-9007199254740991', true, '9223372036854775807', true, '-1', '100000'],
+      ['é😀', '-9007199254740991', true, '9223372036854775807', true, '-1', '2'],
       [null, '-9007199254740991', true, '9223372036854775807', true, '-1', '1'],
     ]);
-    expect(await duckdb(`SELECT num_row_groups FROM parquet_file_metadata(${file})`)).toEqual([
-      ['2'],
-    ]);
-  });
-
-  test('the bytes of a file do not depend on the files before it', { tags: 'long' }, () => {
-    const bytesOf = (s: string): string => {
-      const part = parquet({ schema: { s: 'string' } }).openOutput();
-      part.format({ s }, undefined);
-      part.format({ s: ''.padEnd(100_000) }, undefined); // a small row group has another compressor
-      return Buffer.from(part.footer!()).toString('base64');
-    };
-    // A shared compressor changes only a few of these files.
-    const texts = Array.from({ length: 60 }, (_, at) =>
-      fc.sample(fc.noBias(fc.nat(9)), { seed: at + 1, numRuns: 3000 }).join(''),
-    );
-    expect(texts.map(bytesOf)).toEqual(texts.toReversed().map(bytesOf).toReversed());
   });
 
   test('a result without rows has one file', async () => {

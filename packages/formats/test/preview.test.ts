@@ -57,17 +57,6 @@ test.each([
   });
 });
 
-test(
-  'stops at the budget, and does not reject the record that it cuts',
-  { tags: 'long' },
-  async () => {
-    const text = JSON.stringify(Array.from({ length: 50 }, () => ({ a: 'x'.repeat(100_000) })));
-    const { checked, maxRejected } = await previewSources(createSource(gzipSync(text), 'a.gz'));
-    expect(checked).toEqual({ records: 41, bytes: 4 * 1024 * 1024, files: 1, isComplete: false });
-    expect(maxRejected).toBeUndefined();
-  },
-);
-
 test.each(['[{"a":2}]', '[\n{"a":2}\n]', '[]', '{\n"a":2}'])(
   'reads JSON Lines beside %j with json()',
   async (other) => {

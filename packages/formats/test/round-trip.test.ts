@@ -1,11 +1,11 @@
 // The law of schemas: reading what was written gives the same rows, or the write fails. DuckDB must read
 // the same values and types from Parquet, and `lisping head` must print them. `FC_RUNS=20000` runs more cases.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromUnscaled, isDecimal, type InputFormat, type OutputFormat } from '@lisping/core';
 import fc from 'fast-check';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { useDirectory } from '@lisping/test-support/directory';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { createPartitionNamer, csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
@@ -13,11 +13,10 @@ import { createSource, previewSources } from './support/preview.ts';
 import { orNull } from '../src/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
-const numRuns = caseCount(300);
+const numRuns = caseCount(300, { quick: 15 });
 /** Like the default, this only catches hangs. */
-const timeout = 1000 * numRuns;
-const root = mkdtempSync(join(tmpdir(), 'lisping-round-trip-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const timeout = 300_000 + 1000 * numRuns;
+const root = useDirectory();
 
 /** A type, its values, and how DuckDB spells both. */
 interface Model {
@@ -241,7 +240,7 @@ test.each<[string, depth: number, (schema: Schema) => Table]>([
     for (const file of files ?? []) expectRows(format, file);
   });
   fc.assert(property, { numRuns });
-  expect(accepted).toBeGreaterThan(numRuns / 2);
+  expect(accepted).toBeGreaterThan((numRuns - 10) / 2);
 });
 
 test.each([
@@ -260,7 +259,7 @@ async function schemaFromHead(bytes: Buffer): Promise<Schema> {
 
 test(
   "DuckDB reads the same values and types from Parquet, and from a copy with head's schema",
-  { tags: 'long', timeout },
+  { timeout },
   async () => {
     const unpartitioned = tables(3).filter(({ fields }) => fields.every(([name]) => name !== 'p'));
     const property = fc.asyncProperty(unpartitioned, async ({ fields, rows }) => {

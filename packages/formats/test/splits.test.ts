@@ -80,7 +80,7 @@ test('bytes() matches the naive reader', () => {
         naiveLines(input),
       );
     }),
-    { numRuns: caseCount(400) },
+    { numRuns: caseCount(400, { quick: 50 }) },
   );
 });
 
@@ -98,7 +98,7 @@ test('lines() matches the naive reader, and counts lines with invalid UTF-8', ()
       );
       expect(counters).toBe(naive.filter(([line]) => isInvalid(line)).length);
     }),
-    { numRuns: caseCount(400) },
+    { numRuns: caseCount(400, { quick: 50 }) },
   );
 });
 
@@ -114,7 +114,7 @@ test('a split reads the lines that start in (start, end]', () => {
         expect(records).toEqual(owned);
       }
     }),
-    { numRuns: caseCount(400) },
+    { numRuns: caseCount(400, { quick: 50 }) },
   );
 });
 
@@ -174,7 +174,7 @@ describe('csv()', () => {
         });
         expect(allRecords(readSplits(csv(), Buffer.from(input), 10, chunkBytes))).toEqual(expected);
       }),
-      { numRuns: caseCount(400) },
+      { numRuns: caseCount(400, { quick: 50 }) },
     );
   });
 

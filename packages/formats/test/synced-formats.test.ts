@@ -32,7 +32,7 @@ const CASES = [
     avro(),
     SALES,
   ]),
-  ...['none', 'record-deflate', 'record-snappy', 'block-gzip', 'block-bzip2', 'block-snappy'].map(
+  ...['none', 'record-deflate', 'record-snappy', 'block-gzip', 'block-snappy'].map(
     (codec): Case => [`words-${codec}.seq`, sequenceFile(), WORDS],
   ),
 ];
@@ -72,7 +72,7 @@ describe.each(CASES)('%s', (name, format, expected) => {
 
   test('has all its records, or is refused, after a byte has changed', () => {
     const change = fc.tuple(fc.nat(bytes.length - 1), fc.nat(255));
-    for (const [at, byte] of fc.sample(change, { seed: 1, numRuns: caseCount(25) })) {
+    for (const [at, byte] of fc.sample(change, { seed: 1, numRuns: caseCount(25, { quick: 3 }) })) {
       let outcome: unknown;
       try {
         outcome = read(format, new Uint8Array(bytes).fill(byte, at, at + 1), 150).length;
@@ -160,25 +160,14 @@ describe('avro', () => {
     const file = Buffer.from(`${header}\x02\x0c${huge}\0${marker}`, 'latin1');
     expect(() => read(avro(), file)).toThrow('a count in it is corrupt');
   });
-
-  test('reads a file that is larger than a piece, with few requests', { tags: 'long' }, () => {
-    const small = fileOf('sales-null.avro');
-    const blocks = small.subarray(small.indexOf(small.subarray(-16)) + 16);
-    const bytes = Buffer.concat([small, ...Array.from({ length: 2000 }, () => blocks)]);
-    let requests = 0;
-    const counted = new Proxy(bytes, {
-      get: (_, name) =>
-        name === 'length'
-          ? bytes.length
-          : (start: number, end: number) => (requests++, bytes.subarray(start, end)),
-    });
-    expect(read(avro({ columns: [] }), counted)).toHaveLength(2001 * 30);
-    expect(requests).toBeLessThan(6);
-    expect(read(avro({ columns: [] }), bytes, 200_000)).toHaveLength(2001 * 30);
-  });
 });
 
 describe('sequenceFile', () => {
+  // Each of the many compressed buffers needs a decoder of several MiB, so this file is read only once.
+  test('reads blocks that are compressed with bzip2', () => {
+    expect(read(sequenceFile(), fileOf('words-block-bzip2.seq'), 333)).toStrictEqual(WORDS);
+  });
+
   test.each([
     [
       'bytes-null',

@@ -1,9 +1,11 @@
+// Tests the analyzer's answers for each kind of syntax, and how it follows calls into the scripts of a process.
 import { Session } from 'node:inspector';
 import { runInThisContext } from 'node:vm';
 import { NOTHING, projectionOnto, unionOf, WHOLE, type Projection } from '@lisping/core';
 import { buildSync } from 'esbuild';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { evaluateSource } from '../../test/support/evaluate-source.ts';
+import { useSharedDebugger } from '../../test/support/shared-debugger.ts';
 import { createAnalyzer } from './index.ts';
 
 /** Reads paths such as `a b.c d?`. A path with `?` keeps only the type. `*` is the whole value. */
@@ -106,9 +108,11 @@ describe('projectionOf', () => {
   });
 });
 
+const H = '(x) => x.a';
+const F = 'const f = (r) => h(r.row);';
+
 describe('calls of outer functions', () => {
-  const H = '(x) => x.a';
-  const F = 'const f = (r) => h(r.row);';
+  useSharedDebugger();
 
   const DECLARATIONS = [
     ['function h(x) { return x.a; }', 'row.a'],
@@ -128,7 +132,6 @@ describe('calls of outer functions', () => {
     ['class h {}', 'row'],
   ] as const;
 
-  // The inspector is slow in a process with many scripts, so the cases share one.
   test('follows only a variable whose function the source fixes', () => {
     const scopes = DECLARATIONS.map(([text]) => `(() => { ${text} ${F} return f; })()`);
     const { all } = evaluateSource<{ all: object[] }>({
@@ -227,21 +230,21 @@ describe('calls of outer functions', () => {
     expectProjection(evaluate('(r) => h(r.a + 1) + Number(r.b) + h(r.c) + r.c'), 'a b c');
     expect(connect).not.toHaveBeenCalled();
   });
+});
 
-  test('leaves another debugger attached', () => {
-    const session = new Session();
-    session.connect();
-    try {
-      session.post('Debugger.enable');
-      expectProjection(evaluateSource({ 'job.mjs': `const h = ${H}; export ${F}` }).f, 'row.a');
-      const onPause = vi.fn<() => void>();
-      session.on('Debugger.paused', onPause);
-      runInThisContext('debugger');
-      expect(onPause).toHaveBeenCalledOnce();
-    } finally {
-      session.disconnect();
-    }
-  });
+test('the analyzer reads a script with its own debugger, and leaves another attached', () => {
+  const session = new Session();
+  session.connect();
+  try {
+    session.post('Debugger.enable');
+    expectProjection(evaluateSource({ 'job.mjs': `const h = ${H}; export ${F}` }).f, 'row.a');
+    const onPause = vi.fn<() => void>();
+    session.on('Debugger.paused', onPause);
+    runInThisContext('debugger');
+    expect(onPause).toHaveBeenCalledOnce();
+  } finally {
+    session.disconnect();
+  }
 });
 
 test.each([

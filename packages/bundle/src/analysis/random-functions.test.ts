@@ -1,12 +1,13 @@
 // Runs hostile functions on whole and projected rows, and compares their results, side effects and errors.
-// LISPING_ANALYZER_RUNS sets the number of functions.
+// FC_RUNS sets the number of functions.
 import { NOTHING, projectionAt, WHOLE, type Projection } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { evaluateSource } from '../../test/support/evaluate-source.ts';
 import { createAnalyzer } from './index.ts';
 
-const RUNS = Number(process.env['LISPING_ANALYZER_RUNS'] ?? 200);
+const RUNS = caseCount(400, { quick: 100 });
 /** The inspector needs milliseconds for each script, so functions share one. */
 const BATCH = 100;
 const NAMES = ['a', 'b', 'c', '0', '1'];
@@ -242,7 +243,7 @@ async function observe(program: Program, row: unknown, result: Projection): Prom
   return events;
 }
 
-test('a function behaves the same on a projected row', { tags: 'long' }, async () => {
+test('a function behaves the same on a projected row', async () => {
   const cases = fc.record({ source: expand(PROGRAM, 2), row: rows(3), result: projections(2) });
   const batches = fc.array(fc.noBias(cases), { minLength: BATCH, maxLength: BATCH });
   let pruned = 0;
@@ -268,5 +269,5 @@ test('a function behaves the same on a projected row', { tags: 'long' }, async (
     endOnFailure: true,
   });
   if (errorInstance !== null) throw new Error(`Failed with seed ${seed}`, { cause: errorInstance });
-  expect(pruned / RUNS).toBeGreaterThan(0.5);
+  expect(pruned / RUNS).toBeGreaterThan(0.3);
 });

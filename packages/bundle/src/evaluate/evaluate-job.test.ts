@@ -20,20 +20,16 @@ test('a compile error keeps the hint from the bundler', async () => {
   });
 });
 
-test(
-  'top-level code that throws only when it runs again is an error of the job',
-  { tags: 'long' },
-  async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'lisping-load-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    onTestFinished(() => void Reflect.deleteProperty(Math, 'loaded'));
-    const code = `import { job } from 'lisping';
+test('top-level code that throws only when it runs again is an error of the job', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'lisping-load-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  onTestFinished(() => void Reflect.deleteProperty(Math, 'loaded'));
+  const code = `import { job } from 'lisping';
     if (Math.loaded) throw new Error('again');
     Math.loaded = true;
     export default job({ map() {} });`;
-    writeFileSync(join(directory, 'job.ts'), code);
-    const core = import.meta.resolve('@lisping/core');
-    const loading = evaluateJob(directory, { lisping: core, 'lisping/job': core }, IN_THIS_THREAD);
-    await expect(loading).rejects.toMatchObject({ code: 'LISPING_E_JOB_LOAD' });
-  },
-);
+  writeFileSync(join(directory, 'job.ts'), code);
+  const core = import.meta.resolve('@lisping/core');
+  const loading = evaluateJob(directory, { lisping: core, 'lisping/job': core }, IN_THIS_THREAD);
+  await expect(loading).rejects.toMatchObject({ code: 'LISPING_E_JOB_LOAD' });
+});

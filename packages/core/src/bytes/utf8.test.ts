@@ -40,7 +40,7 @@ test('decodes arbitrary bytes like TextDecoder', () => {
       expect(decodeUtf8(input)).toBe(reference.decode(input));
       expect(isValidUtf8(input, 0, input.length)).toBe(isStrictlyValid(input));
     }),
-    { numRuns: caseCount(5000) },
+    { numRuns: caseCount(5000, { quick: 400 }) },
   );
 });
 

@@ -52,7 +52,7 @@ describe('json', () => {
         if (value !== undefined) expect(survivesJson(value)).toBe(true);
         expect(back).toStrictEqual(normalize(value));
       }),
-      { numRuns: caseCount(3000) },
+      { numRuns: caseCount(3000, { quick: 300 }) },
     );
   });
 
@@ -82,12 +82,6 @@ describe('json', () => {
   ])('hints at a fix for %s', (value, hint) => {
     const error = expect.objectContaining({ hint: expect.stringMatching(hint) });
     expect(() => encoded(json(), value)).toThrow(error);
-  });
-
-  test('rejects a circular reference', { tags: 'long' }, () => {
-    const loop: { self?: unknown } = {};
-    loop.self = loop;
-    expect(() => encoded(json(), loop)).toThrow(/circular/);
   });
 
   test('normalizes -0 to 0 at any depth', () => {

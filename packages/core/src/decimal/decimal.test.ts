@@ -49,7 +49,7 @@ test('arithmetic agrees with that of scaled integers, and equal results are deep
     const quotient = x.dividedBy(y, 3);
     expect(quotient).toEqual(decimal(quotient.toString()));
   });
-  fc.assert(property, { numRuns: 500 });
+  fc.assert(property, { numRuns: caseCount(500) });
 });
 
 test('every method agrees with big.js', () => {

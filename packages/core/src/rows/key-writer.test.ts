@@ -75,7 +75,7 @@ const nearDouble = fc
 
 const TAB = Buffer.from('\t');
 
-test('keys round-trip, and their lines sort in the order of the values', { tags: 'long' }, () => {
+test('keys round-trip, and their lines sort in the order of the values', () => {
   const lineOf = (text: string | Uint8Array): Buffer => Buffer.concat([Buffer.from(text), TAB]);
   const inArrays = fc.oneof(neighbors, nearDouble).map((pair) => pair.map((each) => [each, 1n]));
   const property = fc.property(
@@ -92,7 +92,7 @@ test('keys round-trip, and their lines sort in the order of the values', { tags:
         expect(Buffer.compare(lineOf(typed), lineOf(otherTyped))).toBe(compare(a, b));
     },
   );
-  fc.assert(property, { numRuns: caseCount(5000) });
+  fc.assert(property, { numRuns: caseCount(5000, { quick: 200 }) });
 });
 
 test.each([[NaN], [undefined], [new Map()], [{ a: undefined }], [new Date(NaN)], [[1, undefined]]])(

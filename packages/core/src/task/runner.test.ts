@@ -162,7 +162,7 @@ describe('any memory budget', () => {
           if (name in COMBINED && memoryBytes < ROOMY) return; // each spill is combined separately
           expect(actual.counters).toEqual(expected.counters);
         }),
-        { numRuns: caseCount(60) },
+        { numRuns: caseCount(60, { quick: 6 }) },
       );
     },
   );

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { createAddRow, interpretedAddRow } from './add-row.ts';
 import { meanAggregate, sumAggregate } from './sum.ts';
 
@@ -21,5 +22,5 @@ test('the generated sums equal those of tryAdd', () => {
   const property = fc.property(fc.array(value), (values) => {
     expect(addAll(createAddRow, values)).toEqual(addAll(interpretedAddRow, values));
   });
-  fc.assert(property, { numRuns: 1000 });
+  fc.assert(property, { numRuns: caseCount(1000) });
 });

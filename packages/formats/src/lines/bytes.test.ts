@@ -2,6 +2,7 @@
 // to other lines.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { caseCount } from '@lisping/test-support/cases';
 import { decodeUtf8 } from '@lisping/core';
 import { allRecords, readSplits } from '../../test/support/read-splits.ts';
 import { bytes } from '../index.ts';
@@ -33,7 +34,7 @@ test('lines read from a split can be retained', () => {
       });
       expect(kept).toHaveLength(drawn.length);
     }),
-    { numRuns: 60 },
+    { numRuns: caseCount(60, { quick: 10 }) },
   );
 });
 
@@ -62,6 +63,6 @@ test('numbered lines can be retained', () => {
       });
       expect(kept).toHaveLength(drawn.length);
     }),
-    { numRuns: 60 },
+    { numRuns: caseCount(60, { quick: 10 }) },
   );
 });

@@ -1,7 +1,13 @@
-// Random schemas with lists, structs and maps, and rows that fit them.
-import { decodeUtf8, fromUnscaled, type FormatContext } from '@lisping/core';
+// Random schemas with lists, structs and maps, rows that fit them, and their Parquet files.
+import {
+  decodeUtf8,
+  fromUnscaled,
+  isLispingError,
+  type FormatContext,
+  type InputFormat,
+} from '@lisping/core';
 import fc from 'fast-check';
-import { mapOf, timestamp, type Schema } from '../../src/index.ts';
+import { mapOf, parquet, timestamp, type Schema } from '../../src/index.ts';
 import { orNull, type Declaration, type ScalarName } from '../../src/types/declaration.ts';
 
 interface RandomType {
@@ -121,4 +127,35 @@ export function recordingContext(events: unknown[], rejects: boolean): FormatCon
     count: (counter, n) => events.push([counter, n]),
     ...(rejects && { reject: (record) => events.push(record) }),
   };
+}
+
+/** Returns a Parquet file of the rows. */
+export function write(schema: Schema, rows: readonly object[]): Buffer {
+  const part = parquet({ schema }).openOutput();
+  const pieces = [...rows.map((row) => part.format(row, undefined)), part.footer?.()];
+  return Buffer.concat(pieces.filter((piece) => piece instanceof Uint8Array));
+}
+
+/** Returns the rows, warnings, rejected records and error of a file, in their order. */
+export function read(
+  format: InputFormat<unknown>,
+  bytes: Uint8Array,
+  context = { rejects: false },
+): unknown[] {
+  const events: unknown[] = [];
+  const split = { file: 'f', fileSize: bytes.length, start: 0, length: bytes.length };
+  try {
+    const parser = format.open(
+      split,
+      (row) => events.push(row),
+      recordingContext(events, context.rejects),
+    );
+    for (let range; (range = parser.nextRange?.());)
+      parser.write(bytes.subarray(range.start, range.start + range.length));
+    parser.end();
+  } catch (error) {
+    if (!isLispingError(error)) throw error;
+    events.push(`${error.message} ${error.hint}`);
+  }
+  return events;
 }

@@ -1,18 +1,17 @@
 // `compress: 'gzip'` in `run()`.
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { job } from '@lisping/core';
 import { withSettings } from '@lisping/driver';
-import { afterAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
+import { useDirectory } from '@lisping/test-support/directory';
 import { run } from '../run/run.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'lisping-compress-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = useDirectory();
 const [input, output] = [join(root, 'in'), join(root, 'out')];
-writeFileSync(input, 'a\nb\na\n');
+beforeAll(() => writeFileSync(input, 'a\nb\na\n'));
 
 const count = job({
   map: (line: string, emit) => emit(line, 1),

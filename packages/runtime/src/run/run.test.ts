@@ -1,15 +1,14 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { job, sum, type Emit } from '@lisping/core';
 import { withSettings } from '@lisping/driver';
 import { FileSystems } from '@lisping/io';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { useDirectory } from '@lisping/test-support/directory';
 import { contentOf, treeOf } from '../../../io/test/support/contract.ts';
 import { run } from './run.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'lisping-source-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = useDirectory();
 
 test('does not retry a map over a source, whose records it may have mutated', async () => {
   const output = join(directory, 'emptied');

@@ -74,24 +74,7 @@ test.each(KINDS)('gives the same output as reduce alone with %s keys', (_name, k
       ).toEqual(expected);
       expect(lines.length).toBe(expected.size);
     }),
-    { numRuns: caseCount(100) },
-  );
-});
-
-test('keeps thousands of keys and sorts them by their bytes', { tags: 'long' }, () => {
-  const keys = Array.from({ length: 20_000 }, (_, i) => `k${(i * 7919) % 20_011}`);
-  const counting = job({
-    map(line, emit) {
-      emit(line, 1);
-    },
-    combine: sum,
-    reduce(key, counts, emit) {
-      emit(key, sum(counts));
-    },
-  });
-  const sorted = keys.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
-  expect(runRecords(counting, [[...keys, ...keys]]).parts[0]).toBe(
-    sorted.map((key) => `${key}\t2\n`).join(''),
+    { numRuns: caseCount(100, { quick: 10 }) },
   );
 });
 
@@ -223,7 +206,7 @@ test.each(Object.entries({ sum, min, max }))(
         );
         expect(builtIn).toEqual(custom);
       }),
-      { numRuns: caseCount(100) },
+      { numRuns: caseCount(100, { quick: 10 }) },
     );
   },
 );

@@ -45,11 +45,7 @@ test('counts strings as a Map does, whether or not they are encoded first', () =
   );
 });
 
-test(
-  'distinguishes long keys of one length, of which dozens share a 27-bit hash',
-  { tags: 'long' },
-  () => {
-    const keys = Array.from({ length: 150_000 }, (_, i) => `https://example.com/${1e6 + i}`);
-    expect(countAll(keys, (table, key) => table.find(encode(key))).length).toBe(keys.length);
-  },
-);
+test('distinguishes long keys of one length, of which several share a 27-bit hash', () => {
+  const keys = Array.from({ length: 50_000 }, (_, i) => `https://example.com/${1e6 + i}`);
+  expect(countAll(keys, (table, key) => table.find(encode(key))).length).toBe(keys.length);
+});

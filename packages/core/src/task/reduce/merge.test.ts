@@ -30,7 +30,7 @@ test('merges any number of segments of any length into sorted, distinct groups',
         .join('');
       expect(runRecords(counting, inputs).parts).toEqual([expected]);
     }),
-    { numRuns: caseCount(300) },
+    { numRuns: caseCount(300, { quick: 30 }) },
   );
 });
 

@@ -63,7 +63,7 @@ test.each([
       fc.property(inputs, (pairs) => {
         expect(reduceWith(one, pairs, decodeLatin1)).toEqual(reduceWith(one, pairs));
       }),
-      { numRuns: caseCount(50) },
+      { examples: [[[[['a'.repeat(20), 'b'.repeat(20)]]]]], numRuns: caseCount(50, { quick: 4 }) },
     );
     expect(calls).toBeGreaterThan(0);
   },

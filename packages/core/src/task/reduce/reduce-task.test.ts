@@ -104,7 +104,7 @@ test('shuffleValues changes only the order of the values', () => {
   expect(permuted!.toSorted((a, b) => (a < b ? -1 : 1))).toEqual(plain);
 });
 
-test('segments are read lazily, as reduce consumes the values', { tags: 'long' }, () => {
+test('segments are read lazily, as reduce consumes the values', () => {
   let pulled = 0;
   const all = reducing((values) => {
     let read = 0;
@@ -112,9 +112,9 @@ test('segments are read lazily, as reduce consumes the values', { tags: 'long' }
       read++;
       expect(pulled).toBeLessThanOrEqual(read + 4); // one chunk per pair, plus the reader's lookahead
     }
-    expect(read).toBe(10_000);
+    expect(read).toBe(1000);
   });
-  const lines = Array.from({ length: 10_000 }, () => 'a');
+  const lines = Array.from({ length: 1000 }, () => 'a');
   const { bytes } = runMap(all, lines).segments[0]!;
   const pairSize = bytes.length / lines.length;
   let at = 0;

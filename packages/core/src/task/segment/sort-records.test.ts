@@ -47,7 +47,7 @@ test('matches a stable sort by partition and key, including keys with long share
         .map(({ index }) => index);
       expect([...sortRecords(stored(list))]).toEqual(expected);
     }),
-    { numRuns: caseCount(300) },
+    { numRuns: caseCount(300, { quick: 25 }) },
   );
 });
 
