@@ -19,8 +19,9 @@ export function progressReporters(progress: (progress: SimProgress) => void): Re
   let scheduleBegan = performance.now();
   const send = (what: SimProgress): void => {
     const now = performance.now();
-    // Testing the job's properties may take long, so the first message of that phase is never dropped.
-    const isStart = what.kind === 'properties' && lastKind !== what.kind;
+    // The first message of a phase is never dropped: testing the job's properties may take long, and a long schedule ends
+    // right after its last task count.
+    const isStart = what.kind !== 'tasks' && lastKind !== what.kind;
     if (now - lastSent < PROGRESS_INTERVAL_MS && !isStart) return;
     lastSent = now;
     lastKind = what.kind;
