@@ -68,7 +68,7 @@ describe('usage errors', () => {
   });
 
   // One function renders all errors as text, but a flag and a command fail in different places.
-  it.each([
+  it.each<[string, RegExp]>([
     ['sim --replica 3', /Unknown flag --replica .*Did you mean "--replicas"/],
     ['smi job.ts', /Unknown command "smi".*Did you mean "sim"/],
   ])('%s, as text', async (line, expected) => {

@@ -162,7 +162,8 @@ describe('kill -9', () => {
         (name) => name + readFileSync(sandbox.file(`${directory}/${name}`), 'utf8'),
       );
     const began = performance.now();
-    await sandbox.lisping(...args, '--output=whole');
+    // The duration includes start-up, as that of the killed runs does.
+    await sandbox.start(...args, '--output=whole').result;
     const duration = performance.now() - began;
     for (let kill = 0; kill < KILLS; kill++) {
       const { process: child, result } = sandbox.start(...args, '--output=killed');
