@@ -1,7 +1,7 @@
 // How the primary accepts, commits and ends a job, for each result of each store operation.
 import { describe, expect, test } from 'vitest';
 import { jobId, partsDigest, type StoreOperation, type StoreStatus } from '../../src/index.ts';
-import { attempt, TIMING } from '../support/fixtures.ts';
+import { attempt, ERROR, TIMING } from '../support/fixtures.ts';
 import { PrimaryDriver, stored } from '../support/primary-driver.ts';
 
 const { storeRetryDelay, maxStoreDelay, retainedJobs } = TIMING;
@@ -213,6 +213,15 @@ describe('a job id', () => {
       'checkpoint',
       'job-submitted',
     ]);
+  });
+
+  test('whose job cannot be planned is remembered with a shortened error', () => {
+    const driver = new PrimaryDriver();
+    const error = { ...ERROR, message: 'x'.repeat(100_000) };
+    driver.results.set('plan', { kind: 'plan-failed', error });
+    expect(driver.submit('a', 1, 1)).toEqual(['journal job-rejected', 'a is failed']);
+    expect(driver.submit('a', 1, 1)).toEqual(['a is failed']);
+    expect(driver.last('job-status').error?.message).toHaveLength(8_000);
   });
 
   test('expires if more jobs are forgotten than had ended before its submission', () => {

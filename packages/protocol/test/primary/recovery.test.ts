@@ -57,16 +57,44 @@ describe('the journal', () => {
     expect(driver.journal.epochs()).toEqual([12]);
   });
 
-  test.each(['journal-list', 'journal-create', 'journal-read', 'journal-checkpoint'])(
+  test.each(['journal-list', 'journal-create', 'journal-read', 'journal-checkpoint'] as const)(
     'stays closed if a %s fails',
     (kind) => {
       const driver = new PrimaryDriver();
-      driver.journal.failing.add(kind);
+      driver.results.set(kind, { kind: 'journal-failed' });
       expect(driver.restart()).toEqual(['step down: journal-failed']);
       expect(driver.cancel('a')).toEqual([]);
       expect(driver.journal.epochs()).toContain(EPOCH);
     },
   );
+
+  test('ends the primary, which does not act on the entry, if a write fails', () => {
+    const driver = new PrimaryDriver();
+    driver.results.set('journal-write', { kind: 'journal-written', ok: false });
+    expect(driver.cancel('a')).toEqual(['journal job-rejected', 'step down: journal-failed']);
+  });
+
+  test.each(['exists', 'unknown'] as const)(
+    'skips an epoch whose marker %s, and reads its file',
+    (created) => {
+      const driver = new PrimaryDriver();
+      const empty = driver.journal.history();
+      driver.cancel('a');
+      // Another primary has written the next epoch's file since the list was taken.
+      driver.journal.replace(NEXT_EPOCH, driver.journal.history());
+      driver.journal.replace(EPOCH, empty);
+      driver.results.set('journal-list', { kind: 'journal-list', epochs: [EPOCH] });
+      driver.results.set('journal-create', { kind: 'journal-created', created });
+      driver.restart();
+      expect(driver.jobStatus()).toMatchObject({ epoch: NEXT_EPOCH + 1, status: 'cancelled' });
+    },
+  );
+
+  test('is not replaced by an older file if it is corrupt', () => {
+    const driver = new PrimaryDriver();
+    driver.results.set('journal-read', { kind: 'journal-corrupt' });
+    expect(driver.restart()).toEqual(['step down: journal-corrupt']);
+  });
 
   test('is compacted after the configured number of entries', () => {
     const driver = new PrimaryDriver();
@@ -82,6 +110,16 @@ describe('a superseded primary', () => {
     const driver = new PrimaryDriver();
     driver.journal.create(NEXT_EPOCH);
     expect(driver.cancel('a')).toEqual(['journal job-rejected', 'step down: superseded']);
+  });
+
+  test('does not trust an epoch check that was answered before a pause', () => {
+    const driver = new PrimaryDriver();
+    driver.holding.add('journal-list');
+    driver.cancel('a');
+    driver.results.set('journal-list', { kind: 'journal-list', epochs: [EPOCH] });
+    driver.journal.create(NEXT_EPOCH);
+    driver.now += 2 * tickInterval + 1;
+    expect(driver.release()).toEqual(['step down: superseded']);
   });
 
   test('notices its successor within an expiry timeout, even if it is idle', () => {

@@ -129,6 +129,20 @@ describe.each([UNAVAILABLE, aborted('disk-full')])('the outage $kind', (outage) 
     expect(statusAfter(driver, [outageBackoff])).toBe('failed');
   });
 
+  test('counts once for the attempts that a replica runs together', () => {
+    const driver = new PrimaryDriver({ A: 2 }, NO_SPECULATION);
+    driver.submit('a', 2, 0);
+    expect(statusAfter(driver, [0, 0, outageTimeout, 0])).toBe('running');
+  });
+
+  test('is timed anew after a pause of the primary', () => {
+    const driver = oneMap({ A: 1 });
+    statusAfter(driver, [0, outageBackoff]);
+    driver.tick(10 * outageTimeout);
+    expect(statusAfter(driver, [TIMING.expiryTimeout + outageTimeout - 1])).toBe('running');
+    expect(statusAfter(driver, [outageBackoff])).toBe('failed');
+  });
+
   test('ends with a success of the job', () => {
     const driver = new PrimaryDriver({ A: 1 }, NO_SPECULATION);
     driver.submit('a', 2, 0);
@@ -269,6 +283,47 @@ describe('a fetch failure', () => {
     expect(driver.failFetch('D', REDUCE, 'A', { failures })).toEqual(['assign map-0/3.1 to B']);
     expect(driver.heartbeat('A')).toEqual(['kill map-0/3.0']);
   });
+
+  test.each([
+    { reporter: 'D', isMoved: true },
+    { reporter: 'C', isMoved: false },
+  ] as const)(
+    'does not count against a reduce if another replica has it too: %j',
+    ({ reporter, isMoved }) => {
+      const driver = new PrimaryDriver({ A: 1, B: 1 }, { failedSourcesPerReporter: 2 });
+      driver.submit('a', 2, 2);
+      driver.join('D', { slots: reporter === 'D' ? 2 : 1 });
+      driver.join('C');
+      driver.failFetch(reporter, 'reduce-1/3.0', 'A');
+      driver.failFetch('D', REDUCE, 'A', { failures: 2 });
+      driver.failFetch('D', REDUCE, 'B', { failures: 2 });
+      expect(driver.primary.isLive(attempt(REDUCE))).toBe(!isMoved);
+    },
+  );
+
+  test('counts a source against the reduce even after its outputs have moved', () => {
+    const driver = shuffling({ failedSourcesPerReporter: 2 });
+    driver.failFetch('D', REDUCE, 'A', { failures: TIMING.fetchFailuresPerSource });
+    driver.failFetch('D', REDUCE, 'A', { failures: 2 });
+    expect(driver.primary.isLive(attempt(REDUCE))).toBe(true);
+    driver.failFetch('D', REDUCE, 'B', { failures: 2 });
+    expect(driver.primary.isLive(attempt(REDUCE))).toBe(false);
+  });
+
+  test.each([false, true])(
+    'between two replicas moves the second reporter, unless there is a third: %s',
+    (hasThird) => {
+      const driver = new PrimaryDriver({ A: 3, B: 3 });
+      driver.submit('a', 2, 2);
+      driver.finish('A', 'map-0/3.0');
+      driver.finish('B', 'map-1/3.0');
+      if (hasThird) driver.join('C');
+      const failures = TIMING.fetchFailuresPerSource;
+      driver.failFetch('A', REDUCE, 'B', { failures });
+      driver.failFetch('B', 'reduce-1/3.0', 'A', { failures });
+      expect(driver.primary.isLive(attempt('reduce-1/3.0'))).toBe(hasThird);
+    },
+  );
 
   test('is left to the failure detector if the source is suspect', () => {
     const driver = shuffling();

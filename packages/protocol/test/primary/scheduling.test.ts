@@ -93,6 +93,17 @@ describe('speculation', () => {
     },
   );
 
+  test('does not wait for the threshold on a replica that was overtaken', () => {
+    const driver = straggling(SECOND);
+    driver.advance(TIMING.speculationDelay);
+    driver.finish('A', 'map-1/3.1');
+    driver.submit('b', 3, 0);
+    driver.advance(SECOND);
+    const [fast = ''] = driver.running().filter((each) => each.endsWith('on A'));
+    driver.finish('A', fast.replace(' on A', ''));
+    expect(driver.tick()).toEqual([expect.stringMatching(/^assign b:map-.\/3\.1 to A$/)]);
+  });
+
   test('does not count a pause of the primary as running time', () => {
     const driver = straggling(SECOND);
     expect(driver.tick(100 * SECOND)).toEqual([]);

@@ -114,6 +114,16 @@ describe('registration', () => {
     ]);
   });
 
+  test('lists a bounded number of ended attempts', () => {
+    const driver = new ReplicaDriver({ slots: 2, timing: { pageSize: 3 } });
+    for (let number = 0; number < 7; number++) {
+      driver.assign(`map-0/3.${number}`);
+      if (number < 6) driver.complete('run-map', { kind: 'disk-full' });
+    }
+    driver.respond({ resync: true });
+    expect(driver.last('register').running.map(({ number }) => number)).toEqual([6, 0, 1, 2, 3, 4]);
+  });
+
   test('holds back reports, and ignores assignments and responses to heartbeats', () => {
     const driver = runningMap();
     driver.send({ kind: 'epoch-notice', epoch: epoch(EPOCH + 1) });

@@ -94,6 +94,8 @@ export class PrimaryDriver {
   readonly holding = new Set<Effect['kind']>();
   /** The result of the next store operation of a kind, if it is not `ok`. */
   readonly storeResults = new Map<StoreOperation['kind'], StoreStatus>();
+  /** A result to give to the next effect of a kind, which is then not performed. */
+  readonly results = new Map<Effect['kind'], EffectResult>();
   /** The replicas that send no heartbeats during {@link advance}. */
   readonly silent = new Set<NodeName>();
   /** The progress that heartbeats report, by the name of the attempt. */
@@ -337,7 +339,9 @@ export class PrimaryDriver {
 
   private perform(effect: Effect): EffectResult {
     const { journal } = this;
-    if (journal.failing.delete(effect.kind)) return { kind: 'journal-failed' };
+    const result = this.results.get(effect.kind);
+    this.results.delete(effect.kind);
+    if (result !== undefined) return result;
     if (effect.kind === 'store') {
       const status = this.storeResults.get(effect.operation.kind) ?? 'ok';
       this.storeResults.delete(effect.operation.kind);

@@ -1,3 +1,4 @@
+// The public function `simulateMachines`: its options, its faults, and how it reports a failure.
 import { describe, expect, test } from 'vitest';
 import { failingIoMachine, throwingMachine } from '../../test/support/throwing-machine.ts';
 import type { BaseFault } from '../faults/fault.ts';
