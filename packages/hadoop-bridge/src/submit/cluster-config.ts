@@ -62,7 +62,7 @@ export function readClusterConfig(
   const yarnClassPath =
     framework === null ? get('yarn.application.classpath', YARN_CLASS_PATH) : '';
   return {
-    fileSystem: get('fs.defaultFS', 'hdfs://').replace(/(?<=[^/])\/+$/, ''),
+    fileSystem: configuration?.get('fs.defaultFS')?.replace(/(?<=[^/])\/+$/, '') ?? 'hdfs://',
     staging: pathOf(get('yarn.app.mapreduce.am.staging-dir', '/tmp/hadoop-yarn/staging')),
     masterClassPath: [
       '$PWD',
