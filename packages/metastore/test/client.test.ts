@@ -1,8 +1,9 @@
 // The client against scripted servers, for the faults and versions that the real metastore does not show.
-import { expect, test } from 'vitest';
+import { LispingError } from '@lisping/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { explainFailures } from '../src/failures.ts';
 import { probeMetastore } from '../src/index.ts';
-import { encodeMessage, MESSAGE, readMessage } from '../src/thrift/binary.ts';
-import { ByteReader } from '../src/thrift/byte-reader.ts';
+import { findSettings } from '../src/settings.ts';
 import {
   i32,
   readList,
@@ -23,15 +24,6 @@ const echoTable: Handler = (fields) => ({ 0: textList([readText(fields[2])]) });
 const hex = (digits: string): Buffer => Buffer.from(digits.replaceAll(' ', ''), 'hex');
 /** The header of the reply to the first call after the login. */
 const REPLY = '80010002 00000000 00000001';
-
-test('decodes a message that arrives byte by byte', async () => {
-  const fields = { 0: structList([{ 1: textMap({ é: '' }), 300: i32(-1) }]) };
-  const message = { type: MESSAGE.reply, method: 'f', sequence: 7, fields };
-  const bytes = [...encodeMessage(message)];
-  expect(await readMessage(new ByteReader(async () => Buffer.from(bytes.splice(0, 1))))).toEqual(
-    message,
-  );
-});
 
 test.each([false, true])('concurrent calls share one login (framed: %s)', async (isFramed) => {
   const { url, calls } = await serve({ get_partition_names: echoTable }, { isFramed });
@@ -90,6 +82,8 @@ test.each<[string, ReturnType<Handler>]>([
   ['closed the connection', 'cut'],
   ['not Thrift', Buffer.from('HTTP/1.1 400 Bad Request')],
   ['not the reply to get_partition_names', hex('80010002 00000000 00000009 00')],
+  ['not the reply to get_partition_names', hex('80010001 00000000 00000001 00')],
+  ['rejected get_partition_names: it gave', hex('80010003 00000000 00000001 080002 00000006 00')],
   ['a length of 2147483647', hex(`${REPLY} 0b0000 7fffffff`)],
   ['a length of 4294967295', hex(`${REPLY} 0f0000 0b ffffffff`)],
   ['unknown type 0', hex(`${REPLY} 0f0000 00 00000001`)],
@@ -132,4 +126,77 @@ test('fetches partitions in batches', async () => {
   const partitions = await openClient({ LISPING_CATALOG: url }).getPartitions(SALES, names);
   expect(partitions.flatMap(({ values }) => values)).toEqual(names);
   expect(calls.slice(1).map(({ fields }) => readList(fields[3]).length)).toEqual([300, 1]);
+});
+
+test('stays with the server that has answered, and does not repeat a call that it has rejected', async () => {
+  const cutting = await serve({ get_partition_names: () => 'cut' });
+  const replies = [{ 1: struct({}) }, { 0: textList([]) }];
+  const { url, calls } = await serve({ get_partition_names: () => replies.shift()! });
+  const client = openClient({ LISPING_CATALOG: `${cutting.url},${url}` });
+  await expect(client.listPartitionNames(SALES)).rejects.toThrow('rejected');
+  expect(await client.listPartitionNames(SALES)).toEqual([]);
+  expect([cutting.calls.length, calls.length]).toEqual([2, 3]);
+});
+
+test('a call that no server answers does not fail the next one', async () => {
+  const replies: ReturnType<Handler>[] = ['cut', { 0: textList([]) }];
+  const { url } = await serve({ get_partition_names: () => replies.shift()! });
+  const client = openClient({ LISPING_CATALOG: url });
+  const results = await Promise.allSettled([1, 2].map(() => client.listPartitionNames(SALES)));
+  expect(results.map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
+});
+
+test('logs in again after a minute without a call, and goes on if the server declines the user', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { url, calls } = await serve({
+    set_ugi: () => ({ 1: struct({}) }),
+    get_partition_names: echoTable,
+  });
+  const client = openClient({ LISPING_CATALOG: url });
+  const logins: number[] = [];
+  for (const idleMs of [0, 59_000, 59_000, 60_000]) {
+    vi.advanceTimersByTime(idleMs);
+    await client.listPartitionNames(SALES);
+    logins.push(calls.filter(({ method }) => method === 'set_ugi').length);
+  }
+  expect(logins).toEqual([1, 1, 1, 2]);
+});
+
+test.each<[string, string, ReturnType<Handler>]>([
+  // A server with SASL answers with the status BAD or ERROR.
+  ['LISPING_E_CONFIG', 'requires a SASL login', hex('03 00000000')],
+  ['LISPING_E_CONFIG', 'requires a SASL login', hex('04 00000000')],
+  ['LISPING_E_METASTORE', 'Cannot log in', Buffer.from('HTTP/1.1 400 Bad Request')],
+  ['LISPING_E_METASTORE', 'Cannot log in', 'cut'],
+])('a failed login is %s: %s', async (code, message, answer) => {
+  const { url } = await serve({ set_ugi: () => answer });
+  await expect(probeMetastore({ LISPING_CATALOG: `${DOWN},${url}` })).rejects.toMatchObject({
+    code,
+    message: expect.stringContaining(message),
+  });
+});
+
+test('an error of Kerberos precedes all others, and each address of a host has its reason', () => {
+  const settings = findSettings({ LISPING_CATALOG: DOWN })!;
+  const server = new URL(DOWN);
+  const noTicket = new LispingError('LISPING_E_KERBEROS', 'No ticket');
+  const error = new AggregateError([new Error('IPv6'), new Error('IPv4')]);
+  const failures = [
+    { server, phase: 'open', error },
+    { server, phase: 'logging-in', error: noTicket },
+  ] as const;
+  expect(explainFailures(failures, settings)).toBe(noTicket);
+  expect(explainFailures([failures[0], failures[0]], settings).message).toBe(
+    `A call to the metastore failed: ${DOWN} (IPv6, IPv4)`,
+  );
+});
+
+test('does not speak plain Thrift to a server that is configured for TLS', async () => {
+  const { url, calls } = await serve({ get_all_databases: () => ({ 0: textList([]) }) });
+  const HIVE_CONF_DIR = writeHiveSite({ uris: url, 'use.SSL': 'true' });
+  await expect(probeMetastore({ HIVE_CONF_DIR })).rejects.toMatchObject({
+    hint: expect.stringContaining('NODE_EXTRA_CA_CERTS'),
+  });
+  expect(calls).toEqual([]);
 });

@@ -18,12 +18,13 @@ export function openClient(environment: Environment): MetastoreClient {
   return client;
 }
 
-/** Returns a directory with a hive-site.xml. The names of the properties lack `hive.metastore.`. */
+/** Returns a directory with a hive-site.xml. A name gets the prefix `hive.metastore.`, unless it has Hive 3's. */
 export function writeHiveSite(properties: Record<string, string>): string {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-hive-site-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const elements = Object.entries(properties).map(
-    ([name, value]) => `<property name="hive.metastore.${name}" value="${value}"/>`,
+    ([name, value]) =>
+      `<property name="${name.replace(/^(?!metastore\.)/, 'hive.metastore.')}" value="${value}"/>`,
   );
   writeFileSync(
     join(directory, 'hive-site.xml'),
