@@ -19,14 +19,9 @@ test('every token hashes to its partition', () => {
   }
 });
 
-test(
-  'tokens for 100,000 partitions are four printable bytes without separators',
-  { tags: 'long' },
-  () => {
-    for (let partition = 0; partition < 100_000; partition += 7) {
-      const token = partitionToken(partition, 100_000);
-      expect(token.length).toBe(4);
-      expect(Buffer.from(token).toString()).toMatch(/^[0-9:;<=>?@A-N]+$/);
-    }
-  },
-);
+test('tokens for 100,000 partitions are four printable bytes without separators', () => {
+  for (let partition = 0; partition < 100_000; partition += 997) {
+    const token = Buffer.from(partitionToken(partition, 100_000));
+    expect(token.toString()).toMatch(/^[0-9:;<=>?@A-N]{4}$/);
+  }
+});

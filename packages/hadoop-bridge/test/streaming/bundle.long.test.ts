@@ -1,12 +1,17 @@
-// A bundle is identified by its hash, so it must depend only on the sources.
+// The bundle of a job for Hadoop. It is identified by its hash, so it must depend only on the sources.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { job as defineJob } from '@lisping/core';
+import { beforeAll, expect, test } from 'vitest';
 import { bundleForHadoop } from '../../src/streaming/bundle.ts';
+import { prepareJob } from '../support/children.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'lisping-bundle-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+let scratch: string;
+beforeAll(() => {
+  scratch = mkdtempSync(join(tmpdir(), 'lisping-bundle-'));
+  return () => rmSync(scratch, { recursive: true });
+});
 const jobApi = new URL('../../../cli/dist/job.js', import.meta.url).href;
 
 const HELPER = `export const words = (line: string): string[] => line.split(' ');\n`;
@@ -78,4 +83,23 @@ test('reports the line of a compile error', async () => {
     code: 'LISPING_E_JOB_COMPILE',
     where: { file, line: 3 },
   });
+});
+
+const TRANSPILED = `Object.defineProperty(exports, '__esModule', { value: true });
+exports.default = require('lisping').job({ map(line, emit) { emit(line, 1); } });
+`;
+
+// An .mjs file that imports CommonJS gets all of `exports` as the default, so a transpiled job lies one level deeper.
+test('runs a CommonJS job that an .mjs file exports again', async () => {
+  const children = await prepareJob(
+    "export { default } from './built.cjs';",
+    defineJob({ map() {} }),
+    {
+      name: 'job.mjs',
+      siblings: { 'built.cjs': TRANSPILED },
+    },
+  );
+  const exit = children.map('0\ta\n');
+  children.remove();
+  expect(exit).toMatchObject({ failure: undefined, code: 0, out: 'a\t1\n' });
 });

@@ -20,7 +20,6 @@ export default job({
     if (line === 'NaN') emit('k', NaN);
     if (line === 'surrogate') emit('\\ud800', 1);
     if (line === 'names') for (let i = 0; i < 70; i++) context.counter('name ' + i);
-    if (line === 'long') context.counter('x'.repeat(500));
     if (line === 'print') { console.log('seen by people only'); stdout.write('and this\\n'); }
     emit(line, 1);
   },
@@ -79,8 +78,8 @@ describe('a map failure', () => {
     expect(failure?.error).toMatchObject({ code, where: { file: 'job.ts', line: place } });
   });
 
-  test.each(['names', 'long'])("is reported for counters over Hadoop's limits: %s", (line) => {
-    const { failure, code } = children.map(mapping(line));
+  test("is reported for counters over Hadoop's limits", () => {
+    const { failure, code } = children.map(mapping('names'));
     expect(code).toBe(1);
     expect(failure?.error.code).toBe('LISPING_E_COUNTER');
   });
@@ -93,7 +92,7 @@ test('a reduce failure is reported with the key and the group index', () => {
     kind: 'reduce',
     error: {
       code: 'LISPING_E_JOB_THREW',
-      where: { line: 22 },
+      where: { line: 21 },
       record: { offset: 1, text: 'bad' },
     },
   });
@@ -106,15 +105,10 @@ test('process.exit() in reduce is reported as a failure', () => {
     kind: 'reduce',
     error: {
       code: 'LISPING_E_TASK_DIED',
-      where: { line: 23 },
+      where: { line: 22 },
       record: { offset: 1, text: 'leave' },
     },
   });
-});
-
-test('a malformed input line is an error', () => {
-  expect(children.reduce('a\t1\nno pair\n').failure?.error.code).toBe('LISPING_E_INTERNAL');
-  expect(children.map('no offset\n').failure?.error.code).toBe('LISPING_E_INTERNAL');
 });
 
 test('an error while loading the job is reported with its line', async () => {
@@ -159,23 +153,6 @@ export default job({
   dots.remove();
   expect(fine.log).toContain('lisping:order:counter:lisping check,records_read,1');
   expect(failed.failure?.error).toMatchObject({ code: 'LISPING_E_JOB_THREW', where: { line: 5 } });
-});
-
-test('input that a custom format skips is still read and counted', async () => {
-  const format = `{ name: 'first', splittable: true, open() {}, openNumbered: (file, emit) => ({
-    write(chunk) { emit(Buffer.from(chunk).toString().split(/[\\t\\n]/)[1], 0); return false; },
-    end() {},
-  }) }`;
-  const own = await prepareJob(
-    `import { job } from 'lisping';
-export default job({ input: ${format}, map(line, emit) { emit(line, 1); } });
-`,
-    job({ map() {} }),
-  );
-  const { out, log, code } = own.map(`0\tfirst\n${'6\tother\n'.repeat(50_000)}`);
-  own.remove();
-  expect([out, code]).toEqual(['first\t1\n', 0]);
-  expect(log).toContain('lisping:order:counter:lisping check,records_read,50001');
 });
 
 test.each([

@@ -1,52 +1,78 @@
-// Counter names must survive the round trip through Hadoop, which truncates names and limits
-// groups.
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+// Counters must survive the round trip through Hadoop, which truncates names and limits their number.
+import { CounterSet, warningsIn, type Counters } from '@lisping/core';
+import { expect, test } from 'vitest';
+import {
+  captureWrites,
+  parseCounters,
+  TASK_COUNTERS,
+} from '../../../test/support/stub-streaming.ts';
 import { reportCounters } from '../../streaming/reporter.ts';
-import { jobCounters } from './counters.ts';
+import { checkRecordsRead, jobCounters, type HadoopCounter } from './counters.ts';
 
-let directory: string;
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'lisping-counters-'));
-});
-afterAll(() => rmSync(directory, { recursive: true }));
-
-/** Reports counters with these names, and parses the reporter lines as Hadoop does. */
-function report(names: readonly string[]): { group: string; name: string; total: number }[] {
-  const log = join(directory, 'log');
-  const fd = openSync(log, 'w');
-  try {
-    reportCounters(
-      Object.fromEntries(names.map((name) => [name, 2])),
-      0,
-      { kind: 'map', task: 0 },
-      fd,
-    );
-  } finally {
-    closeSync(fd);
-  }
-  const orders = readFileSync(log, 'utf8').matchAll(/^lisping:order:counter:([^,]*),(.*),(\d+)$/gm);
-  return [...orders].map(([, group = '', name = '', n]) => ({ group, name, total: Number(n) }));
+/** Reports counters after a line that the job has not ended, and parses the log as Hadoop does. */
+function report(counters: Counters, task = 0): HadoopCounter[] {
+  const log = captureWrites((fd) => reportCounters(counters, 0, { kind: 'map', task }, fd));
+  return parseCounters(`printed${log.toString()}`);
 }
 
+const named = (names: readonly string[]): Counters =>
+  Object.fromEntries(names.map((name) => [name, -2]));
+const numbered = (count: number, suffix = ''): string[] =>
+  Array.from({ length: count }, (_, at) => `${at} ${suffix}`);
+const LONG = 'x'.repeat(70);
+
 test.each([
-  [
-    'preserves names of Object.prototype members',
-    ['constructor', 'toString', '__proto__', 'hasOwnProperty'],
-  ],
-  [
-    'preserves a surrogate pair where a long name is split',
-    [`x${'😀'.repeat(40)}`, '😀'.repeat(40)],
-  ],
-])('%s', (_what, names) => {
-  const counters = jobCounters(report(names));
-  expect(Object.entries(counters)).toEqual(names.map((name) => [name, 2]));
+  ['names of members of Object.prototype', ['constructor', 'toString', '__proto__']],
+  ['a surrogate pair where a long name is split', [`x${'😀'.repeat(40)}`, '😀'.repeat(40)]],
+  ['names around the limits of a name and a group', [63, 64, 182].map((n) => 'x'.repeat(n))],
+  ['60 names', numbered(60)],
+  ['30 long names', numbered(30, LONG)],
+])('preserves %s', (_what, names) => {
+  expect(Object.entries(jobCounters(report(named(names))))).toEqual(Object.entries(named(names)));
 });
 
-test('rejects more long names than Hadoop has counter groups', () => {
-  const names = Array.from({ length: 40 }, (_, i) => `${i} ${'x'.repeat(70)}`);
-  expect(() => report(names)).toThrow(expect.objectContaining({ code: 'LISPING_E_COUNTER' }));
-  expect(report(names.map((name) => name.slice(0, 60)))).toHaveLength(41);
+test.each([
+  ['61 names', numbered(61)],
+  ['31 long names', numbered(31, LONG)],
+  ['a name that a group and a name cannot hold', ['x'.repeat(183)]],
+])('rejects %s', (_what, names) => {
+  expect(() => report(named(names))).toThrow(
+    expect.objectContaining({ code: 'LISPING_E_COUNTER' }),
+  );
 });
+
+test('every task counts a warning, and the first describes it if it has room', () => {
+  const message = 'é, '.repeat(100);
+  const warned = new CounterSet();
+  warned.warn('LISPING_W_ENVIRONMENT', () => ({ message }));
+  const counters = warned.snapshot();
+  const [first, second] = [report(counters, 0), report(counters, 1)];
+  expect(warningsIn(jobCounters([...second, ...first.toReversed()]))).toMatchObject([
+    { code: 'LISPING_W_ENVIRONMENT', message },
+  ]);
+  const crowded = report({ ...named(numbered(58)), ...counters });
+  for (const all of [second, crowded])
+    expect(warningsIn(jobCounters(all))).toMatchObject([{ isSummary: true, count: 1 }]);
+});
+
+test("adds up a counter that is listed twice, and ignores Hadoop's groups", () => {
+  const groups = ['lisping', 'lisping', 'lisping check', 'lisping progress', TASK_COUNTERS];
+  expect(jobCounters(groups.map((group) => ({ group, name: 'n', total: 2 })))).toEqual({ n: 4 });
+});
+
+test.each([TASK_COUNTERS, 'Map-Reduce Framework'])(
+  'the tasks must have read exactly the records that %s counts',
+  (group) => {
+    const check = (total: number) => () =>
+      checkRecordsRead([
+        { group: 'lisping', name: 'MAP_INPUT_RECORDS', total: 100 },
+        { group: 'lisping', name: 'records_read', total: 100 },
+        { group, name: 'MAP_INPUT_RECORDS', total: 3 },
+        { group, name: 'REDUCE_INPUT_RECORDS', total: 4 },
+        { group: 'lisping check', name: 'records_read', total },
+      ]);
+    expect(check(7)).not.toThrow();
+    for (const total of [6, 8]) expect(check(total)).toThrow(`sent 7 records to the tasks`);
+    expect(() => checkRecordsRead([])).not.toThrow();
+  },
+);

@@ -1,0 +1,199 @@
+// One loopback server that stands for a cluster: WebHDFS, the ResourceManager, an application master and the history
+// server. An application advances by one state each time that the client asks for its status.
+import { outlineProgram, errorMessage } from '@lisping/core';
+import { programOf, resolveSettings, type SettingOptions } from '@lisping/driver';
+import { compileExport } from '@lisping/host';
+import { asLocation } from '@lisping/io';
+import { assert } from 'vitest';
+import type { SubmitEvent, SubmitOptions } from '../../src/submit/options.ts';
+import type { HadoopCounter } from '../../src/submit/output/counters.ts';
+import { Submission } from '../../src/submit/submission.ts';
+import type { Application } from '../../src/yarn/resource-manager.ts';
+import {
+  FILE_SYSTEM,
+  pathOnCluster,
+  readStagedJob,
+  type StagedJob,
+  type SubmissionBody,
+} from './staged-job.ts';
+import { StubHdfs, WEBHDFS } from './stub-hdfs.ts';
+import { serveStub, skipSleeps, type StubReply, type StubRequest } from './stub-server.ts';
+import { StubStreaming } from './stub-streaming.ts';
+
+export const STAGING = '/tmp/hadoop-yarn/staging/ann/.staging';
+
+export interface StubApplication extends StagedJob {
+  readonly body: SubmissionBody;
+  status: Omit<Application, 'diagnostics' | 'queue'> & { readonly diagnostics?: string };
+  /** Null if the history server does not know the job. */
+  counters: readonly HadoopCounter[] | null;
+}
+
+type StubSubmitOptions = Partial<Omit<SubmitOptions, 'settings' | 'inputs' | 'output'>> & {
+  readonly settings?: SettingOptions;
+  readonly inputs?: readonly string[];
+  readonly output?: string;
+};
+
+const SCHEDULER = {
+  queueName: 'root',
+  queues: {
+    queue: [
+      { queueName: 'default', queuePath: 'root.default', state: 'RUNNING' },
+      { queueName: 'etl', queuePath: 'root.etl', state: 'RUNNING' },
+    ],
+  },
+};
+const METRICS = { activeNodes: 2, unhealthyNodes: 0, lostNodes: 0, availableMB: 1, totalMB: 9 };
+const PROGRESS = { mapsCompleted: 1, mapsTotal: 2, reducesCompleted: 0, reducesTotal: 3 };
+
+export class StubCluster {
+  url = '';
+  readonly hdfs = new StubHdfs();
+  /** What /conf reports. */
+  readonly configuration = new Map([['fs.defaultFS', FILE_SYSTEM]]);
+  /** In the order of their submission. */
+  readonly applications: StubApplication[] = [];
+  /** The events of all submissions. */
+  readonly events: SubmitEvent[] = [];
+  /** Called for each request. It may answer in place of the cluster. */
+  intercept: (request: StubRequest) => StubReply | undefined = () => undefined;
+  /** Called whenever the client polls a running application, which runs until this function changes its status. */
+  onRunning: (application: StubApplication) => unknown = (application) => this.finish(application);
+  #allocated = 0;
+  #exported: unknown;
+
+  /** Starts a cluster that has `files`, and ends with the current test. The client's sleeps take no time. */
+  static async start(files: Record<string, string | Uint8Array> = {}): Promise<StubCluster> {
+    skipSleeps();
+    const cluster = new StubCluster();
+    cluster.url = await serveStub(
+      (request) => cluster.intercept(request) ?? cluster.#answer(request),
+    );
+    const { host } = new URL(cluster.url);
+    cluster.configuration.set('dfs.namenode.http-address', host);
+    cluster.configuration.set('mapreduce.jobhistory.webapp.address', host);
+    cluster.hdfs.mkdirs(STAGING);
+    for (const [path, content] of Object.entries(files)) cluster.hdfs.write(path, content);
+    return cluster;
+  }
+
+  /** The options with which the user `ann` reaches this cluster. */
+  get route() {
+    const given = { via: 'http', resourceManager: this.url, nameNodes: [], user: 'ann' } as const;
+    return { ...given, properties: {}, environment: {}, queue: null, shipNode: false };
+  }
+
+  /** Submits the default export of a job file. By default, it reads /in and writes /out. */
+  submit(exported: unknown, options: StubSubmitOptions = {}): Submission {
+    const { inputs = ['/in'], output = '/out' } = options;
+    const settings = resolveSettings(options.settings);
+    const compiled = compileExport(exported, settings.parameters);
+    assert(compiled !== null, 'the export is a program');
+    this.#exported = exported;
+    return new Submission({
+      ...this.route,
+      outline: outlineProgram(compiled),
+      connect: (files) => programOf(compiled, files),
+      bundle: { code: Buffer.from('// the job\n'), hash: 'hash', exports: [], warnings: [] },
+      hdfsAccessBundle: async () => Buffer.from('// the HDFS client\n'),
+      mode: { kind: 'create' },
+      fetch: null,
+      onEvent: (event) => this.events.push(event),
+      ...options,
+      settings,
+      inputs: inputs.map(asLocation),
+      output: asLocation(output),
+    });
+  }
+
+  /** Runs the tasks of an application, and ends it as its application master does. */
+  async finish(application: StubApplication): Promise<void> {
+    try {
+      application.counters = await new StubStreaming(this.hdfs, application, this.#exported).run();
+      application.status = { state: 'FINISHED', finalStatus: 'SUCCEEDED' };
+    } catch (error) {
+      const diagnostics = errorMessage(error);
+      application.status = { state: 'FINISHED', finalStatus: 'FAILED', diagnostics };
+    }
+    this.hdfs.delete(pathOnCluster(application.properties['mapreduce.job.dir']));
+  }
+
+  async #answer(request: StubRequest): Promise<StubReply> {
+    const { method, path, body } = request;
+    if (path.startsWith(WEBHDFS)) return this.hdfs.answer(request);
+    const route = `${method} ${path.replaceAll(/(application|job)_\d+_\d+/g, 'ID')}`;
+    switch (route) {
+      case 'GET /conf':
+        return [
+          200,
+          { properties: [...this.configuration].map(([key, value]) => ({ key, value })) },
+        ];
+      case 'GET /ws/v1/cluster/info':
+        return [200, { clusterInfo: { hadoopVersion: '3.4.2' } }];
+      case 'GET /ws/v1/history/info':
+        return [200, { historyInfo: { hadoopVersion: '3.4.2' } }];
+      case 'GET /ws/v1/cluster/metrics':
+        return [200, { clusterMetrics: METRICS }];
+      case 'GET /ws/v1/cluster/scheduler':
+        return [200, { scheduler: { schedulerInfo: SCHEDULER } }];
+      case 'POST /ws/v1/cluster/apps/new-application': {
+        const id = `application_1_${++this.#allocated}`;
+        return [200, { 'application-id': id, 'maximum-resource-capability': { memory: 8192 } }];
+      }
+      case 'POST /ws/v1/cluster/apps':
+        return this.#receive(JSON.parse(body.toString()) as SubmissionBody); // a wrong shape is rejected
+      default: {
+        const id = `application${/_\d+_\d+/.exec(path)?.[0]}`;
+        const application = this.applications.find((each) => each.body['application-id'] === id);
+        return application === undefined
+          ? [404]
+          : await this.#answerAbout(application, route, body);
+      }
+    }
+  }
+
+  #receive(body: SubmissionBody): StubReply {
+    try {
+      const status = { state: 'SUBMITTED', finalStatus: 'UNDEFINED' } as const;
+      this.applications.push({ ...readStagedJob(this.hdfs, body), body, status, counters: null });
+      return [202];
+    } catch (error) {
+      return [400, errorMessage(error)];
+    }
+  }
+
+  async #answerAbout(
+    application: StubApplication,
+    route: string,
+    body: Buffer,
+  ): Promise<StubReply> {
+    const { state, finalStatus } = application.status;
+    switch (route) {
+      case 'GET /ws/v1/cluster/apps/ID':
+        if (state === 'SUBMITTED') application.status = { state: 'ACCEPTED', finalStatus };
+        if (state === 'ACCEPTED') application.status = { state: 'RUNNING', finalStatus };
+        if (state === 'RUNNING') await this.onRunning(application);
+        return [200, { app: { ...application.status, queue: 'default' } }];
+      case 'PUT /ws/v1/cluster/apps/ID/state':
+        if (body.toString() !== '{"state":"KILLED"}') return [400];
+        if (finalStatus !== 'UNDEFINED') return [200];
+        application.status = { state: 'KILLED', finalStatus: 'KILLED', diagnostics: 'By ann' };
+        return [202];
+      case 'GET /proxy/ID/ws/v1/mapreduce/jobs/ID':
+        return [200, { job: PROGRESS }];
+      case 'GET /ws/v1/history/mapreduce/jobs/ID/tasks':
+        return [200, { tasks: null }];
+      case 'GET /ws/v1/history/mapreduce/jobs/ID/counters':
+        if (application.counters === null) return [404];
+        return [200, { jobCounters: { counterGroup: application.counters.map(toCounterGroup) } }];
+      default:
+        return [404];
+    }
+  }
+}
+
+function toCounterGroup({ group, name, total }: HadoopCounter): object {
+  const values = { totalCounterValue: total, mapCounterValue: 0, reduceCounterValue: 0 };
+  return { counterGroupName: group, counter: [{ name, ...values }] };
+}
