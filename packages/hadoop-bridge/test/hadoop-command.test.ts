@@ -14,7 +14,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { CommandInput } from '../src/submit/cli/command-inputs.ts';
 import { submitThroughCommand, type CommandJob } from '../src/submit/cli/hadoop-command.ts';
+import type { StreamingInput, StreamingJob } from '../src/submit/streaming-job.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -37,11 +39,25 @@ interface Started {
   readonly killed: () => string;
 }
 
+interface Changes {
+  readonly job?: Partial<StreamingJob>;
+  readonly input?: CommandInput;
+}
+
+const INPUT: StreamingInput = {
+  files: [{ path: '/in/a', size: 10 }],
+  splits: [{ file: 0, start: 0, length: 10 }],
+  splitBytes: null,
+  paths: null,
+  recursive: false,
+  manifest: null,
+};
+
 /**
  * Starts a fake `hadoop` that runs `script` for a submission and exits with `killExitCode` for a
  * kill.
  */
-function started(script: readonly string[], killExitCode = 0): Started {
+function started(script: readonly string[], killExitCode = 0, changes: Changes = {}): Started {
   const [real, command, log] = ['real', 'hadoop', 'killed'].map((name) => join(directory, name));
   const lines = [
     '#!/bin/bash',
@@ -61,17 +77,11 @@ function started(script: readonly string[], killExitCode = 0): Started {
       files: [],
       archives: [],
       queue: null,
-      input: {
-        files: [],
-        splits: [{ file: 0, start: 0, length: 1 }],
-        splitBytes: null,
-        paths: null,
-        recursive: false,
-        manifest: null,
-      },
+      input: INPUT,
       output: '/out',
+      ...changes.job,
     },
-    input: { paths: ['/in'], splitBytes: null },
+    input: changes.input ?? { paths: ['/in'], splitBytes: null },
     fileSystem: 'hdfs://localhost:8020',
     onSubmitted: () => void events.push('named'),
     onAccepted: () => void events.push('accepted'),
@@ -177,4 +187,61 @@ test('reports a failed job as ended', async () => {
     message: 'application_1_0001 failed: Task failed',
   });
   expect(job.mayRun()).toBe(false);
+});
+
+test('reports a job that another user has killed', async () => {
+  const killed = 'echo "Job job_1_0001 failed with state KILLED due to: By bob"; exit 1';
+  const { job } = started([ID_ASSIGNED, SUBMITTED, killed]);
+  await expect(job.counters).rejects.toThrow('application_1_0001 was killed: By bob');
+});
+
+/** Returns the arguments of the command, each option on a line of its own. */
+async function argumentsFor(changes: Changes): Promise<string[]> {
+  const file = join(directory, 'args');
+  await started([`printf '%s\\n' "$@" > ${file}`], 0, changes).job.counters;
+  return readFileSync(file, 'utf8')
+    .trimEnd()
+    .replaceAll(/\n(?!-)/g, ' ')
+    .split('\n');
+}
+
+test("passes the generic options first, as Streaming requires, and Hadoop's split size", async () => {
+  const job = {
+    queue: 'etl',
+    reducer: 'node reduce',
+    properties: { 'mapreduce.job.reduces': '2' },
+    files: [{ name: 'job.mjs', bytes: Buffer.alloc(0) }],
+    links: [{ name: 'side', path: '/side' }],
+    archives: [{ name: 'node', path: '/a b.tgz' }],
+  };
+  expect(await argumentsFor({ job, input: { paths: ['/a', '/b'], splitBytes: 4 } })).toEqual([
+    'jar /nowhere/hadoop-streaming.jar',
+    '-D mapreduce.job.name=job',
+    '-D mapreduce.job.queuename=etl',
+    '-D mapreduce.job.maps=3',
+    '-D mapreduce.input.fileinputformat.split.minsize=4',
+    '-D mapreduce.job.reduces=2',
+    '-D mapreduce.framework.name=yarn',
+    expect.stringMatching(/^-files \/\S+\/job\.mjs,hdfs:\/\/localhost:8020\/side#side$/),
+    '-archives hdfs://localhost:8020/a%20b.tgz#node',
+    '-input /a',
+    '-input /b',
+    '-output /out',
+    '-mapper node map',
+    '-reducer node reduce',
+  ]);
+});
+
+test('names the formats for a manifest and for tasks that write their own files', async () => {
+  const input = { ...INPUT, manifest: { path: '/manifest', offsets: [0] } };
+  const job = { input, properties: { 'mapred.output.format.class': 'a.NullOutputFormat' } };
+  expect(await argumentsFor({ job })).toEqual(
+    expect.arrayContaining([
+      '-D mapreduce.job.maps=1',
+      '-D mapreduce.input.fileinputformat.split.minsize=1',
+      '-inputformat org.apache.hadoop.mapred.lib.NLineInputFormat',
+      '-outputformat a.NullOutputFormat',
+      '-reducer NONE',
+    ]),
+  );
 });

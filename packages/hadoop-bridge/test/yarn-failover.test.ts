@@ -7,6 +7,7 @@ import { killWithRetry, waitUntilEnded } from '../src/submit/http/poll.ts';
 import { submitApplication } from '../src/submit/http/submit-application.ts';
 import { findRoute } from '../src/submit/route.ts';
 import { createResourceManager } from '../src/yarn/resource-manager.ts';
+import { skipSleeps } from './support/stub-server.ts';
 
 const ID = 'application_1_1';
 const APPS = '/ws/v1/cluster/apps';
@@ -20,6 +21,7 @@ const JOB = {
 
 /** Two ResourceManagers with a shared state store. The first is active. */
 async function startPair() {
+  skipSleeps();
   const pair = {
     urls: [] as string[],
     active: 0 as number | null,
@@ -156,10 +158,8 @@ for (const given of [
   { isSaved: false, isAnswered: true, isRecoverable: false, submissions: [0] },
 ]) {
   const { isSaved, isAnswered, isRecoverable, submissions } = given;
-  // Without an answer, the client waits 3 s for the application to appear.
-  const tags = isSaved || isAnswered ? [] : ['long'];
 
-  test(`a failover during the submission: ${JSON.stringify(given)}`, { tags }, async () => {
+  test(`a failover during the submission: ${JSON.stringify(given)}`, async () => {
     const pair = await startPair();
     pair.onWrite = (index) => {
       if (index === 1 || isSaved) pair.state = 'ACCEPTED';

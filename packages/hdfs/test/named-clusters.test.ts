@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FileSystems } from '@lisping/io';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createHdfsResolver, hdfsConnector } from '../src/index.ts';
 import { areNamed, type NamedClusters } from '../src/security/named-clusters.ts';
 import { serve } from './support/serve.ts';
@@ -13,8 +13,6 @@ const TOKEN = Buffer.from('\x02id\x06secret\x12WEBHDFS delegation\x07nn:8020').t
 );
 const NOT_FOUND = '{"RemoteException":{"exception":"FileNotFoundException","message":"None"}}';
 
-const directory = mkdtempSync(join(tmpdir(), 'lisping-named-clusters-'));
-afterAll(() => rmSync(directory, { recursive: true }));
 const properties = Object.entries({
   'fs.defaultFS': 'hdfs://prod',
   'dfs.http.policy': 'HTTPS_ONLY',
@@ -24,16 +22,23 @@ const properties = Object.entries({
   'dfs.namenode.rpc-address.prod.b': 'nn2:8020',
   'dfs.namenode.rpc-address.archive': 'old:8020',
 }).map(([name, value]) => `<property><name>${name}</name><value>${value}</value></property>`);
-writeFileSync(
-  join(directory, 'core-site.xml'),
-  `<configuration>${properties.join('')}</configuration>`,
-);
+
+const environment = { HADOOP_CONF_DIR: '' };
+beforeAll(() => {
+  const directory = mkdtempSync(join(tmpdir(), 'lisping-named-clusters-'));
+  environment.HADOOP_CONF_DIR = directory;
+  writeFileSync(
+    join(directory, 'core-site.xml'),
+    `<configuration>${properties.join('')}</configuration>`,
+  );
+  return () => rmSync(directory, { recursive: true });
+});
 
 const NAMED_BY = {
   nothing: {},
   flag: { nameNode: 'https://nn:9871' },
   path: { namedOrigins: ['webhdfs://nn:9870'] },
-  configuration: { environment: { HADOOP_CONF_DIR: directory } },
+  configuration: { environment },
 } satisfies Record<string, Partial<NamedClusters>>;
 
 test.each<[keyof typeof NAMED_BY, string, boolean]>([

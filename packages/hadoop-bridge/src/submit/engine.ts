@@ -28,7 +28,6 @@ import {
   type RunSettings,
 } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
-import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';
 import {
   HDFS_ACCESS_NAME,
@@ -59,6 +58,8 @@ const CONCURRENCY = 8;
 export interface EngineOptions {
   readonly program: Program;
   readonly bundle: PortableBundle;
+  /** Returns the bundle with which tasks read or write HDFS themselves. */
+  readonly hdfsAccessBundle: () => Promise<Uint8Array>;
   readonly launcher: Launcher;
   readonly hdfs: Hdfs;
   readonly fileSystems: FileSystems;
@@ -229,7 +230,9 @@ export class HadoopEngine implements YarnRunner {
       },
       files: [
         { name: PROGRAM_NAME, bytes: buildProgram(bundle.code, streaming.settings) },
-        ...(usesHdfs ? [{ name: HDFS_ACCESS_NAME, bytes: await bundleHdfsAccess() }] : []),
+        ...(usesHdfs
+          ? [{ name: HDFS_ACCESS_NAME, bytes: await this.#options.hdfsAccessBundle() }]
+          : []),
         ...sideFiles.files,
       ],
       links: sideFiles.links,

@@ -1,6 +1,6 @@
 // A container holds both a JVM and Node. Extra memory must go to Node, where the job runs.
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { fitsClient, taskMemory } from './memory.ts';
+import { dataBytesOfTask, fitsClient, taskMemory } from './memory.ts';
 import { assertNotReserved } from './reserved-properties.ts';
 
 const MAP = 'mapreduce.map.memory.mb';
@@ -38,17 +38,45 @@ test.each([
   expect(memory.properties[MAP]).toBe(container?.toString());
 });
 
-test('allows tuning properties and rejects reserved ones', () => {
-  const [allowed, reserved] = [
-    ['mapreduce.job.reduce.slowstart.completedmaps', 'mapreduce.job.user.classpath.first'],
-    [
-      'mapreduce.job.reduces',
-      'mapreduce.job.map.class',
-      'mapreduce.input.fileinputformat.inputdir',
-    ],
-  ];
-  for (const name of allowed) expect(() => assertNotReserved({ [name]: '1' })).not.toThrow();
-  for (const name of reserved) expect(() => assertNotReserved({ [name]: '1' })).toThrow(name);
+test.each([
+  // The JVM takes 150 MB more than its heap, and Node needs 128 MB.
+  ['-Xmx746m', 8192, 128, undefined],
+  ['-Xmx747m', 8192, 256, '1153'],
+  ['-Xmx747m', 1100, 203, '1100'],
+  ['-Xmx2g', 1100, 128, '1100'],
+  ['-Xmx2g -Xmx524288K', 8192, 362, undefined],
+  [`-Xmx${2 ** 29}`, 8192, 362, undefined],
+])('with %s and containers of at most %i MB, Node gets %i MB', (options, max, heap, container) => {
+  const site = { 'mapred.child.java.opts': '-Xmx1m', 'mapreduce.map.java.opts': options };
+  const { nodeHeapMb, properties } = taskMemory(new Map(Object.entries(site)), max);
+  expect(nodeHeapMb.map).toBe(heap);
+  expect(properties).toEqual({ [MAP]: container });
+});
+
+test("takes Hadoop's -1 for the default size, and rejects a size with a unit", () => {
+  expect(taskMemory(new Map([[MAP, ' -1 ']]), 8192)).toEqual(taskMemory(null, 8192));
+  expect(() => taskMemory(new Map([[MAP, '2g']]), 8192)).toThrow('must be an integer');
+});
+
+test("a task's data must fit the smaller heap", () => {
+  const bytesOf = (map: number, reduce: number): number =>
+    dataBytesOfTask({ nodeHeapMb: { map, reduce }, properties: {} });
+  expect([bytesOf(256, 4096), bytesOf(4096, 256)]).toEqual([bytesOf(256, 256), bytesOf(256, 256)]);
+});
+
+test('allows tuning properties, and rejects those that define the job', () => {
+  const allowed = `job.reduce.slowstart.completedmaps job.user.classpath.first map.output.compress
+    input.fileinputformat.list-status.num-threads`;
+  const reserved = `framework.name job.name job.user.name job.queuename job.dir job.maps job.reduces job.cache.files
+    job.output.key.class job.inputformat.class job.outputformat.class job.map.class job.reduce.class job.ubertask.enable
+    input.fileinputformat.inputdir output.fileoutputformat.compress map.output.key.class map.output.value.class
+    partition.keypartitioner.options map.failures.maxpercent reduce.failures.maxpercent`;
+  const namesIn = (list: string): string[] => list.split(/\s+/).map((name) => `mapreduce.${name}`);
+  const others = ['stream.map.output', 'mapred.mapper.class', 'textinputformat.record.delimiter'];
+  for (const name of namesIn(allowed))
+    expect(() => assertNotReserved({ [name]: '1' })).not.toThrow();
+  for (const name of [...namesIn(reserved), ...others])
+    expect(() => assertNotReserved({ [name]: '1' })).toThrow(name);
 });
 
 test('a client in a container has room for default tasks, but not for large ones', () => {

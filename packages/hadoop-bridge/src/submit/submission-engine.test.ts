@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
   compileJobs,
   CounterSet,
@@ -57,7 +57,17 @@ const LOOP = graph([
 ]);
 const RESULT = 'end(round(round(round(initial(x) invariant(x)) invariant(x)) invariant(x)))';
 
-const files = new FileSystems(() => expect.unreachable());
+/** Writes the entries of a log without waiting for the disk, which would take most of the time of these tests. */
+class UnsyncedFiles extends FileSystems {
+  override async createExclusive(location: string, bytes: Uint8Array): Promise<boolean> {
+    if (existsSync(location)) return false;
+    mkdirSync(dirname(location), { recursive: true });
+    writeFileSync(location, bytes);
+    return true;
+  }
+}
+
+const files = new UnsyncedFiles(() => expect.unreachable());
 const createDirectory = async (path: string): Promise<void> =>
   void mkdirSync(path, { recursive: true });
 let root: string;

@@ -1,14 +1,16 @@
 // Tests when the `hadoop` command gets the user's paths, a list of files, or neither.
 import { planSplits } from '@lisping/core';
 import { FileSystems } from '@lisping/io';
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { contentOf } from '../../../../io/test/support/contract.ts';
 import type { StreamingInput } from '../streaming-job.ts';
 import { commandInput } from './command-inputs.ts';
 
 const { memory } = new FileSystems(() => expect.unreachable());
-for (const path of ['/t/_tmp/a', '/t/day/a', '/t/day/_SUCCESS', '/u/a', '/u/a._COPYING_'])
-  await memory.create(path, contentOf());
+beforeAll(async () => {
+  for (const path of ['/t/_tmp/a', '/t/day/a', '/t/day/_SUCCESS', '/u/a', '/u/a._COPYING_'])
+    await memory.create(path, contentOf());
+});
 
 function inputOf(paths: readonly string[], changes?: Partial<StreamingInput>) {
   const files = paths.map((path) => ({ path, size: 100, blockSize: 10 }));

@@ -13,11 +13,14 @@ import {
   toLocation,
   type FileRef,
 } from '@lisping/io';
-import { afterAll, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { findParts, readParts } from './parts.ts';
 
-const here = mkdtempSync(join(tmpdir(), 'lisping-fetch-'));
-afterAll(() => rmSync(here, { recursive: true }));
+let here: string;
+beforeEach(() => {
+  here = mkdtempSync(join(tmpdir(), 'lisping-fetch-'));
+  return () => rmSync(here, { recursive: true });
+});
 
 type Files = Parameters<typeof readParts>[0];
 

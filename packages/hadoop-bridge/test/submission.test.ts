@@ -1,0 +1,571 @@
+// Whole submissions to a stub cluster: what the tasks get, what is committed, and what remains after a failure, a kill
+// or a resumed run.
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { job, pipeline, sum } from '@lisping/core';
+import { read } from '@lisping/dataset';
+import { csv, lines, wholeFiles } from '@lisping/formats';
+import { toLocation } from '@lisping/io';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { readSettings } from '../src/streaming/program.ts';
+import type { Submission } from '../src/submit/submission.ts';
+import { STAGING, StubCluster, type StubApplication } from './support/stub-cluster.ts';
+import { temporaryDirectory } from './support/temporary-directory.ts';
+
+const INPUT = { '/in/1': 'the hello the\n', '/in/2': 'a the' };
+const WORD_COUNT = job({
+  name: 'count',
+  map(line, emit) {
+    for (const word of line.split(' ')) emit(word, 1);
+  },
+  reduce: (word, counts: Iterable<number>, emit) => emit(word, sum(counts)),
+});
+const COUNTS = { _SUCCESS: '', 'part-00000': 'a\t1\nhello\t1\nthe\t3\n' };
+
+const COPY = job({
+  name: 'copy',
+  map: ([word, n]: readonly [string, number], emit) => emit(word, n),
+});
+const TWO_PASSES = pipeline([WORD_COUNT, COPY]);
+const FAILED = { state: 'FINISHED', finalStatus: 'FAILED', diagnostics: 'Task failed' } as const;
+const APPS = '/ws/v1/cluster/apps';
+
+/** Returns what a submission has left in HDFS: the names beside /in and /tmp, and in the staging directory. */
+function remains({ hdfs }: StubCluster): string[] {
+  return [...hdfs.list('/'), ...hdfs.list(STAGING)].filter((name) => !['in', 'tmp'].includes(name));
+}
+
+const settingsOf = ({ cache }: StubApplication) => readSettings(cache.get('lisping-job.mjs')!);
+
+describe('a job that succeeds', () => {
+  test("has Hadoop's parts, reports its steps, and leaves only its output", async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.configuration.set('fs.permissions.umask-mode', '027');
+    const result = await cluster.submit(WORD_COUNT, { settings: { reduces: 3 } }).result;
+
+    const parts = { 'part-00000': '', 'part-00001': 'the\t3\n', 'part-00002': 'a\t1\nhello\t1\n' };
+    expect(cluster.hdfs.texts('/out')).toEqual({ _SUCCESS: '', ...parts });
+    expect(cluster.hdfs.stat('/out')?.permission).toBe('750');
+    expect(remains(cluster)).toEqual(['out']);
+    const application = 'application_1_1';
+    expect(result).toMatchObject({
+      output: '/out',
+      via: 'http',
+      applications: [application],
+      inputRecords: 2,
+      warnings: [],
+      passes: [{ ranOn: 'yarn', application, reused: false }],
+      parts: Object.entries(parts).map(([name, text], records) => ({
+        name,
+        records,
+        bytes: text.length,
+        sha256: createHash('sha256').update(text).digest('hex'),
+      })),
+    });
+    expect(cluster.events.filter(({ kind }) => kind !== 'progress')).toMatchObject([
+      { kind: 'route', via: 'http' },
+      { kind: 'pass', total: 1, ranOn: 'yarn' },
+      { kind: 'submitted', application },
+      { kind: 'accepted', application },
+      { kind: 'note', text: `Tracking URL: ${cluster.url}/proxy/${application}/` },
+    ]);
+    expect(cluster.events).toContainEqual({
+      kind: 'progress',
+      progress: expect.objectContaining({ phase: 'map', tasks: { done: 1, total: 2 } }),
+    });
+  });
+
+  test("gets the user's queue, properties, parameters, variables and side files", async () => {
+    const cluster = await StubCluster.start({ ...INPUT, '/side/linked.txt': 'linked' });
+    const local = join(temporaryDirectory(), 'uploaded.csv');
+    writeFileSync(local, 'uploaded');
+    const properties = {
+      'mapreduce.map.memory.mb': '4096',
+      'mapreduce.map.java.opts': '-server',
+      'mapreduce.map.output.compress': 'false',
+    };
+    const files = { a: 'hdfs:///side/linked.txt', b: local };
+    const settings = { parameters: { day: '1' }, env: { CITY: 'Oslo' }, files };
+    await cluster.submit(WORD_COUNT, { queue: 'etl', properties, settings }).result;
+
+    const application = cluster.applications[0]!;
+    expect(application.body).toMatchObject({ queue: 'etl', 'application-name': 'count' });
+    expect(application.properties).toMatchObject({
+      ...properties,
+      'mapreduce.job.queuename': 'etl',
+      'mapreduce.map.java.opts': '-server -Xmx820m',
+      'mapreduce.reduce.memory.mb': '1226',
+      'stream.map.streamprocessor': 'node+--max-old-space-size%3D3126+lisping-job.mjs+map',
+      'stream.reduce.streamprocessor': 'node+--max-old-space-size%3D256+lisping-job.mjs+reduce',
+    });
+    const { parameters, environment, files: links = {} } = settingsOf(application);
+    expect(parameters).toMatchObject({ day: '1' });
+    expect(environment.passed).toMatchObject({ CITY: 'Oslo' });
+    const texts = Object.values(links).map((link) => application.cache.get(link)?.toString());
+    expect(texts).toEqual(['linked', 'uploaded']);
+  });
+
+  test('gives each split the header of its file, and each record to one task', async () => {
+    const cluster = await StubCluster.start({
+      '/in/a b': 'x,y\n1,2\n3,4\n5,6\n',
+      '/in/c.gz': gzipSync('y,x\n8,7\n'),
+      '/in/empty.gz': '',
+    });
+    const columns = job({
+      input: csv({ header: true, quotedNewlines: false }),
+      map: ({ x, y }, emit, { input }) => emit(x, `${y} ${input.file} ${input.offset}`),
+      reduce: (x, values: Iterable<string>, emit) => emit(`${String(x)} ${[...values].join()}`),
+    });
+    await cluster.submit(columns, { settings: { splitBytes: 8 } }).result;
+    expect(cluster.hdfs.read('/out/part-00000').toString()).toBe(
+      '1 2 /in/a b 4\n3 4 /in/a b 8\n5 6 /in/a b 12\n7 8 /in/c.gz 4\n',
+    );
+    expect(remains(cluster)).toEqual(['out']);
+  });
+
+  test.each([
+    ["Hadoop's", {}, ['the 1 2 3\n', 'a 1 2 3\n', '']],
+    [
+      'its own',
+      { partition: (key: unknown) => (key === 'a' ? 0 : 2) },
+      ['a 1 2 3\n', '', 'the 1 2 3\n'],
+    ],
+  ])('sorts values, with %s partitions', async (_, partitioning, parts) => {
+    const cluster = await StubCluster.start({ '/in/f': '2\n3\n1\n' });
+    const sorting = job({
+      ...partitioning,
+      reduces: 3,
+      sortValues: true,
+      map(line, emit) {
+        for (const key of ['the', 'a']) emit(key, line);
+      },
+      reduce: (key, values, emit) => emit([key, ...values].join(' ')),
+    });
+    await cluster.submit(sorting).result;
+    expect(Object.values(cluster.hdfs.texts('/out')).slice(1)).toEqual(parts);
+  });
+
+  test('needs no input if it has a source', async () => {
+    const cluster = await StubCluster.start();
+    const generating = job({ source: ['a', 'b'], map: (item, emit) => emit(item) });
+    await cluster.submit(generating, { inputs: [] }).result;
+    expect(cluster.hdfs.texts('/out')).toEqual({ _SUCCESS: '', 'part-00000': 'a\nb\n' });
+  });
+
+  test('compresses its parts, and fetches them', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    const fetch = toLocation(join(temporaryDirectory(), 'copy'));
+    const { parts } = await cluster.submit(WORD_COUNT, { compress: 'gzip', fetch }).result;
+    expect(parts).toMatchObject([{ name: 'part-00000.gz', records: 3 }]);
+    expect(readdirSync(fetch).sort()).toEqual(['_SUCCESS', 'part-00000.gz']);
+    const fetched = gunzipSync(readFileSync(join(fetch, 'part-00000.gz')));
+    expect(fetched.toString()).toBe(COUNTS['part-00000']);
+  });
+
+  test('replaces only the partitions that a dataset writes, through tasks that read and write HDFS', async () => {
+    const cluster = await StubCluster.start({
+      '/in/1': 'a,1\n',
+      '/in/2': 'b,2\na,3\n',
+      '/out/key=a/part-00000.csv': 'old\n',
+      '/out/key=c/part-00000.csv': 'kept\n',
+    });
+    const rows = read('rows', lines()).map((line) => ({ key: line[0], value: line[2] }));
+    const program = rows.write(csv({ columns: ['value'] }), { partitionBy: ['key'] });
+    const { parts } = await cluster.submit(program, { mode: { kind: 'replace-written' } }).result;
+    expect(cluster.hdfs.texts('/out')).toEqual({
+      _SUCCESS: '',
+      'key=a/part-00000.csv': '1\n3\n',
+      'key=b/part-00000.csv': '2\n',
+      'key=c/part-00000.csv': 'kept\n',
+    });
+    expect(parts.map(({ name, records }) => [name, records])).toEqual([
+      ['key=a/part-00000.csv', 2],
+      ['key=b/part-00000.csv', 1],
+    ]);
+    expect(remains(cluster)).toEqual(['out']);
+  });
+
+  test('reads the columns of partition directories, and a file that is in two inputs once for each', async () => {
+    const cluster = await StubCluster.start({ '/in/day=1/f': 'a\n' });
+    const format = csv({ columns: ['name'] });
+    const days = read('all', format).map((row) => `all ${Object.values(row).join()}`);
+    const names = read('one', lines()).map((line) => `one ${line}`);
+    const inputs = ['all=/in', 'one=/in/day=1/f'];
+    await cluster.submit(days.union(names).write(lines()), { inputs }).result;
+    await cluster.submit(days.write(lines()), { output: '/days' }).result;
+    const rowsIn = (path: string) =>
+      Object.values(cluster.hdfs.texts(path)).join('').split('\n').sort();
+    expect(rowsIn('/out')).toEqual(['', 'all a,1', 'one a']);
+    expect(rowsIn('/days')).toEqual(['', 'all a,1']);
+  });
+
+  test('warns, and reports no count of its input, if the history server has no counters', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.intercept = ({ path }) => (path.endsWith('/counters') ? [500] : undefined);
+    expect(await cluster.submit(WORD_COUNT).result).toMatchObject({
+      inputRecords: null,
+      warnings: [{ code: 'LISPING_W_NO_COUNTERS' }],
+      parts: [{ records: 3 }],
+    });
+  });
+});
+
+describe('the preflight', () => {
+  type Options = Parameters<StubCluster['submit']>[1];
+  const STAGING_OF_USER = '/tmp/hadoop-yarn/staging/ann';
+
+  test.each<[string, string, Options, ((cluster: StubCluster) => unknown)?]>([
+    ['LISPING_E_HDFS_EXISTS', '/in/1', { output: '/in/1', inputs: ['/in/2'] }],
+    ['LISPING_E_HDFS_MISSING', '/user/ann/nothing', { inputs: ['nothing'] }],
+    ['LISPING_E_CONFIG', 'is not on this cluster', { inputs: ['hdfs://other/in'] }],
+    ['LISPING_E_CONFIG', 'is reserved', { properties: { 'mapreduce.job.maps': '1' } }],
+    ['LISPING_E_YARN', 'Unknown queue', { queue: 'none' }],
+    ['LISPING_E_YARN', '8193 MB', { properties: { 'mapreduce.reduce.memory.mb': '8193' } }],
+    ['LISPING_E_HDFS_PATH', 'The output path', { output: '/${user.name}' }],
+    ['LISPING_E_HDFS_PATH', 'The input path', {}, ({ hdfs }) => hdfs.write('/in/${a}', 'x')],
+    [
+      'LISPING_E_HDFS_DENIED',
+      'Cannot create the output directory',
+      { output: '/tmp/new/out' },
+      ({ hdfs }) => hdfs.readOnly.add('/tmp'),
+    ],
+    [
+      'LISPING_E_HDFS_QUOTA',
+      'of / exceeded: the job needs 13 files',
+      { settings: { reduces: 10 } },
+      ({ hdfs }) => hdfs.quotas.set('/', { names: 12 }),
+    ],
+    [
+      'LISPING_E_HDFS_QUOTA',
+      'of /tmp exceeded: no space',
+      {},
+      ({ hdfs }) => hdfs.quotas.set('/tmp', { bytes: 0 }),
+    ],
+  ])('fails with %s (%s) before it writes anything', async (code, text, options, prepare) => {
+    const cluster = await StubCluster.start(INPUT);
+    prepare?.(cluster);
+    const writes: string[] = [];
+    cluster.intercept = ({ method, path }) => {
+      if (method !== 'GET' && !path.endsWith('/new-application')) writes.push(path);
+      return undefined;
+    };
+    await expect(cluster.submit(WORD_COUNT, options).result).rejects.toMatchObject({
+      code,
+      message: expect.stringContaining(text),
+    });
+    expect(writes).toEqual([]);
+  });
+
+  test('accepts a quota that just suffices, and a writable directory in a read-only one', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.hdfs.readOnly.add('/');
+    cluster.hdfs.quotas.set('/in', { names: 4, bytes: 1 }).set(STAGING_OF_USER, { names: 8 });
+    const properties = { 'mapreduce.reduce.memory.mb': '8192' };
+    await cluster.submit(WORD_COUNT, { inputs: ['/in/?'], output: '/in/out', properties }).result;
+    expect(cluster.hdfs.texts('/in/out')).toEqual(COUNTS);
+  });
+});
+
+describe('a job that fails', () => {
+  test.each<[string, string, (cluster: StubCluster, application: StubApplication) => unknown]>([
+    [
+      'LISPING_E_HADOOP_JOB',
+      'application_1_1 failed: Task failed',
+      ({ hdfs }, application) => {
+        hdfs.write('/out/_temporary/part-00000', '');
+        application.status = FAILED;
+      },
+    ],
+    [
+      'LISPING_E_YARN',
+      'application_1_1 was killed: Over its lifetime',
+      (_, application) => {
+        application.status = {
+          ...FAILED,
+          finalStatus: 'KILLED',
+          diagnostics: 'Over\nits lifetime',
+        };
+      },
+    ],
+    [
+      'LISPING_E_HADOOP_JOB',
+      'Hadoop sent 7 records to the tasks, but they read 0',
+      async (cluster, application) => {
+        await cluster.finish(application);
+        application.counters = application.counters!.filter(({ name }) => name !== 'records_read');
+      },
+    ],
+    [
+      'LISPING_E_INPUT_CHANGED',
+      '/in/1',
+      async (cluster, application) => {
+        cluster.hdfs.write('/in/1', 'the other the\n');
+        await cluster.finish(application);
+      },
+    ],
+  ])('leaves nothing: %s, %s', async (code, text, onRunning) => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.onRunning = (application) => onRunning(cluster, application);
+    const submission = cluster.submit(WORD_COUNT);
+    await expect(submission.result).rejects.toMatchObject({
+      code,
+      message: expect.stringContaining(text),
+    });
+    expect(submission.mayRun()).toBe(false);
+    expect(remains(cluster)).toEqual([]);
+  });
+
+  test('keeps an output that another job has completed meanwhile', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.onRunning = (application) => {
+      cluster.hdfs.write('/out/_SUCCESS', '');
+      application.status = FAILED;
+    };
+    await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow('Task failed');
+    expect(cluster.hdfs.list('/out')).toEqual(['_SUCCESS']);
+  });
+
+  test('keeps an output that another client has created after the preflight', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.intercept = ({ query }) => {
+      if (query.get('op') === 'MKDIRS') cluster.hdfs.write('/out/theirs', '');
+      return undefined;
+    };
+    await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow('Another client has just');
+    expect([remains(cluster), cluster.hdfs.list('/out')]).toEqual([['out'], ['theirs']]);
+  });
+
+  test('keeps the output that Hadoop has committed, if a later check fails', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.onRunning = async (application) => {
+      await cluster.finish(application);
+      cluster.hdfs.write('/out/part-00001', '');
+    };
+    await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow('Found 2 parts in /out');
+    expect(cluster.hdfs.texts('/out')).toMatchObject(COUNTS);
+  });
+
+  test('keeps all files if the client loses contact, since the job may be running', async () => {
+    const cluster = await StubCluster.start();
+    cluster.onRunning = () => {
+      cluster.intercept = ({ path }) => (path.startsWith(APPS) ? [503] : undefined);
+    };
+    const submission = cluster.submit(job({ source: ['a'], map() {} }), { inputs: [] });
+    await expect(submission.result).rejects.toMatchObject({ code: 'LISPING_E_NETWORK' });
+    expect([submission.mayRun(), submission.commitsInPlace()]).toEqual([true, true]);
+    expect(remains(cluster)).toEqual(['out', 'job_1_1']);
+    expect(cluster.hdfs.list('/out/_temporary/lisping')).toHaveLength(1);
+  });
+});
+
+describe('through the hadoop command', () => {
+  /** Submits with a command that records its arguments, and fails. */
+  async function failThrough(cluster: StubCluster, inputs: string[]) {
+    const directory = temporaryDirectory();
+    const file = join(directory, 'arguments');
+    const command = `#!/bin/sh\necho "$@" > ${file}\nexit 5\n`;
+    writeFileSync(join(directory, 'hadoop'), command, { mode: 0o755 });
+    vi.stubEnv('HADOOP_STREAMING_JAR', 'streaming.jar');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const options = { via: 'cli', inputs, environment: { PATH: directory } } as const;
+    await expect(cluster.submit(COPY, options).result).rejects.toThrow('could not submit');
+    return readFileSync(file, 'utf8');
+  }
+
+  test("passes the user's patterns, and neither creates nor deletes the output before YARN has the job", async () => {
+    const cluster = await StubCluster.start(INPUT);
+    const changes: string[] = [];
+    cluster.intercept = ({ method, path }) => {
+      if (method !== 'GET') changes.push(path);
+      return undefined;
+    };
+    expect(await failThrough(cluster, ['/in/?'])).toContain(' -input /in/? -output /out ');
+    expect(changes).toEqual([]);
+  });
+
+  test('passes a manifest for a file that Hadoop hides, and lets the mappers number their own parts', async () => {
+    const cluster = await StubCluster.start({ '/in/_a=1': 'a' });
+    expect(await failThrough(cluster, ['/in/_a=1'])).toMatch(
+      /lisping-hdfs\.mjs -input \S+manifest-0 -inputformat \S+ -outputformat \S+NullOutputFormat /,
+    );
+    expect(remains(cluster)).toEqual([]);
+  });
+});
+
+describe('with Kerberos', () => {
+  async function startSecure(): Promise<StubCluster> {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.hdfs.user = 'kerberos-user';
+    cluster.configuration.set('hadoop.security.authentication', 'kerberos');
+    cluster.configuration.set('yarn.resourcemanager.principal', 'rm/_HOST@REALM');
+    return cluster;
+  }
+
+  test("the job runs as the ticket's user, with a token that YARN cancels", async () => {
+    const cluster = await startSecure();
+    await cluster.submit(job({ input: wholeFiles(), map() {} })).result;
+    const { body, properties } = cluster.applications[0]!;
+    expect(settingsOf(cluster.applications[0]!).hdfs).toEqual({
+      nameNodes: [cluster.url],
+      user: 'kerberos-user',
+      authority: 'nn:8020',
+      ca: null,
+    });
+    const tokens = body['am-container-spec'].credentials?.tokens.entry.map(({ value }) => value);
+    expect(tokens).toHaveLength(1);
+    expect([...cluster.hdfs.tokens]).toEqual(tokens);
+    expect(properties).toMatchObject({
+      'mapreduce.job.user.name': 'kerberos-user',
+      'hadoop.http.filter.initializers': expect.stringMatching(/\.AmFilterInitializer$/),
+    });
+  });
+
+  test.each(['refuses', 'fails'])(
+    'the client cancels the token and leaves nothing, if YARN %s the application at once',
+    async (how) => {
+      const cluster = await startSecure();
+      cluster.intercept = ({ path }) => {
+        if (how === 'refuses') return path === APPS ? [400, 'No access'] : undefined;
+        const app = { state: 'FAILED', finalStatus: 'FAILED', diagnostics: 'No access', queue: '' };
+        return path === `${APPS}/application_1_1` ? [200, { app }] : undefined;
+      };
+      await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow(/rejected .*No access/);
+      expect([...cluster.hdfs.tokens, ...remains(cluster)]).toEqual([]);
+      expect(cluster.hdfs.texts('/tmp')).toEqual({});
+    },
+  );
+});
+
+describe('an interruption', () => {
+  /** Interrupts a submission when the cluster gets the first request that matches `pattern`. */
+  function interruptAt(cluster: StubCluster, submission: Submission, pattern: RegExp) {
+    const { intercept } = cluster;
+    submission.result.catch(() => undefined); // `interrupt` reports the outcome
+    return new Promise((resolve) => {
+      cluster.intercept = (request) => {
+        if (!pattern.test(request.target)) return intercept(request);
+        cluster.intercept = intercept;
+        resolve(submission.interrupt());
+        return intercept(request);
+      };
+    });
+  }
+
+  test.each([
+    [/^\/conf/, 'Interrupted before YARN accepted the job', []],
+    [/op=CHECKACCESS/, 'Interrupted before YARN accepted the job', []],
+    [/job\.xml/, 'Interrupted before YARN accepted the job', []],
+    [/apps\?/, 'Interrupted and killed application_1_1', ['KILLED']],
+    [/^\/proxy/, 'Interrupted and killed application_1_1', ['KILLED']],
+  ])('at the request %s leaves nothing', async (pattern, message, states) => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.onRunning = () => {};
+    const error = await interruptAt(cluster, cluster.submit(WORD_COUNT), pattern);
+    expect(error).toMatchObject({ code: 'LISPING_E_INTERRUPTED', message });
+    expect(cluster.applications.map(({ status }) => status.state)).toEqual(states);
+    expect(remains(cluster)).toEqual([]);
+  });
+
+  test('after the job has succeeded keeps its output', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    const error = await interruptAt(cluster, cluster.submit(WORD_COUNT), /part-00000\?op=OPEN/);
+    expect(error).toMatchObject({ message: 'Interrupted after application_1_1 had succeeded' });
+    expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
+  });
+
+  test('whose kill YARN refuses says how to kill the job, and deletes nothing', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.onRunning = () => {};
+    cluster.intercept = ({ path }) => (path.endsWith('/state') ? [403] : undefined);
+    const submission = cluster.submit(WORD_COUNT);
+    expect(await interruptAt(cluster, submission, /^\/proxy/)).toMatchObject({
+      message: expect.stringContaining('application_1_1 may still be running'),
+      hint: 'Kill it with `yarn application -kill application_1_1`.',
+    });
+    expect(remains(cluster)).toEqual(['out', 'job_1_1']);
+    cluster.applications[0]!.status = FAILED;
+    await expect(submission.result).rejects.toThrow();
+  });
+});
+
+describe('a run of two passes', () => {
+  /** Starts a run whose client loses contact during the second pass, and returns that pass's application. */
+  async function loseSecondPass(cluster: StubCluster): Promise<StubApplication> {
+    const { onRunning, intercept } = cluster;
+    cluster.onRunning = (application) => {
+      if (cluster.applications.length === 1) return onRunning(application);
+      cluster.intercept = ({ path }) => (path.startsWith(APPS) ? [503] : undefined);
+      return undefined;
+    };
+    await expect(cluster.submit(TWO_PASSES).result).rejects.toMatchObject({
+      hint: expect.stringMatching(/--resume.*once application_1_2 has ended/s),
+    });
+    cluster.onRunning = onRunning;
+    cluster.intercept = intercept;
+    return cluster.applications[1]!;
+  }
+
+  test('leaves nothing if its first pass fails', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.onRunning = (application) => {
+      application.status = FAILED;
+    };
+    await expect(cluster.submit(TWO_PASSES).result).rejects.toThrow('Task failed');
+    expect(remains(cluster)).toEqual([]);
+  });
+
+  test('is resumed only with the same flags, and adopts the application that is still running', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    await loseSecondPass(cluster);
+    expect(cluster.hdfs.stat('/out')).toBeUndefined();
+    const changed = cluster.submit(TWO_PASSES, { resume: true, compress: 'gzip' });
+    await expect(changed.result).rejects.toThrow('--compress has changed');
+
+    const { passes } = await cluster.submit(TWO_PASSES, { resume: true }).result;
+    expect(passes).toMatchObject([
+      { application: 'application_1_1', reused: true },
+      { application: 'application_1_2', reused: true },
+    ]);
+    expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
+    expect(remains(cluster)).toEqual(['out']);
+    await expect(cluster.submit(TWO_PASSES, { resume: true }).result).rejects.toMatchObject({
+      hint: expect.stringContaining('There is nothing to resume'),
+    });
+  });
+
+  test.each<[string, (cluster: StubCluster, application: StubApplication) => unknown]>([
+    [
+      'has failed',
+      (_, application) => {
+        application.status = FAILED;
+      },
+    ],
+    ['is unknown to YARN', (cluster) => cluster.applications.pop()],
+    [
+      'has no counters',
+      async (cluster, application) => {
+        await cluster.finish(application);
+        application.counters = null;
+      },
+    ],
+  ])('repeats the pass if the adopted application %s', async (_, end) => {
+    const cluster = await StubCluster.start(INPUT);
+    await end(cluster, await loseSecondPass(cluster));
+    const { applications } = await cluster.submit(TWO_PASSES, { resume: true }).result;
+    expect(applications).toEqual(['application_1_1', 'application_1_3']);
+    expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
+    expect(remains(cluster)).toEqual(['out']);
+  });
+
+  test('does not repeat a pass whose adopted application may still be running', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    await loseSecondPass(cluster);
+    cluster.intercept = ({ path }) => (path === `${APPS}/application_1_2` ? [503] : undefined);
+    await expect(cluster.submit(TWO_PASSES, { resume: true }).result).rejects.toThrow(
+      'Lost contact',
+    );
+    expect(cluster.applications).toHaveLength(2);
+  });
+});
