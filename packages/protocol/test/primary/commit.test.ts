@@ -1,8 +1,8 @@
 // How the primary accepts, commits and ends a job, for each result of each store operation.
 import { describe, expect, test } from 'vitest';
 import { jobId, partsDigest, type StoreOperation, type StoreStatus } from '../../src/index.ts';
-import { attempt, ERROR, TIMING } from '../support/fixtures.ts';
-import { PrimaryDriver, stored } from '../support/primary-driver.ts';
+import { attempt, ERROR, FAILED, TIMING } from '../support/fixtures.ts';
+import { mapped, PrimaryDriver, stored } from '../support/primary-driver.ts';
 
 const { storeRetryDelay, maxStoreDelay, retainedJobs } = TIMING;
 
@@ -189,6 +189,19 @@ describe('the outcome of a job', () => {
     driver.finish('A', 'map-0/3.0');
     expect(driver.release()).not.toContain('publish');
   });
+
+  test.each([FAILED, { kind: 'process-lost', record: 0 } as const, mapped(0, 1)])(
+    'is not changed by the outcome $kind that is journaled after it',
+    (outcome) => {
+      const driver = new PrimaryDriver({ A: 1 }, { attemptsPerTask: 1 });
+      driver.submit('a', 1, 1);
+      driver.holding.add('journal-write');
+      driver.cancel('a');
+      driver.report('A', 'map-0/3.0', outcome);
+      expect(driver.release().at(-1)).toBe('a is cancelled');
+      expect(driver.primary.scoreboard()).toMatchObject([{ running: 0, mapOutputs: 0 }]);
+    },
+  );
 
   test('is a failure if the counters of its tasks are too large together', () => {
     const driver = new PrimaryDriver({ A: 2 });

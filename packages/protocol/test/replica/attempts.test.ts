@@ -199,6 +199,13 @@ describe('the shuffle', () => {
     expect(driver.effects.at(-1)).toMatchObject({ sources: log });
   });
 
+  test('does not request a segment that has arrived from its earlier location', () => {
+    const driver = reducer(2, { fetchesInFlight: 1 });
+    driver.locate(0, [location(0, 'B')]);
+    driver.locate(1, [location(0, 'C'), location(1, 'C')]);
+    expect(driver.complete('fetch from B', fetched('ok'))).toEqual(['fetch from C [1]']);
+  });
+
   test('doubles its backoff up to the maximum, and starts over after a success', () => {
     const driver = reducer(2);
     driver.locate(0, [location(0, 'B')]);
