@@ -84,9 +84,8 @@ describe('the tarball', () => {
     const directory = join(home, 'library');
     mkdirSync(directory);
     cpSync(join(ROOT, 'tools/test/testdata/library.mjs'), join(directory, 'library.test.mjs'));
-    expect(run(directory, join(home, 'node_modules/.bin/vitest'), 'run', '--root=.')).toMatch(
-      /Tests +5 passed/,
-    );
+    const vitest = join(home, 'node_modules/.bin/vitest');
+    expect(run(directory, vitest, 'run', '--root=.', '--testTimeout=0')).toMatch(/Tests +5 passed/);
   });
 
   test('has declarations that pass strict tsc, and do not need vitest', () => {

@@ -23,15 +23,17 @@ test('the entry points export the same objects', () => {
 });
 
 test('the entry points throw the same class of error', async () => {
-  expect(() => simulateMachines({ unknown: true })).toThrow(LispingError);
+  const nodes = { a: () => ({ effects: [] }) };
+  expect(() => simulateMachines({ nodes, seed: 'a', unknown: true })).toThrow(LispingError);
   await expect(expect(fromRows([1])).toPassCheck({ unknown: true })).rejects.toThrow(LispingError);
 });
 
 test("run() locates an error in the user's file", async () => {
   const error = await run(fromRows([1]).map(fail)).catch((thrown) => thrown);
   expect(error.code).toBe('LISPING_E_JOB_THREW');
-  const innermostFrame = error.stack.split('\n').find((line) => /^ +at /.test(line));
-  expect(innermostFrame).toMatch(new RegExp(HERE));
+  // The error's stack is that of the call of map(). Its cause is the user's own error.
+  expect(error.stack).toMatch(new RegExp(`at Dataset\\.map .*\n +at .*${HERE}`));
+  expect(error.cause.stack).toMatch(new RegExp(`^Error: mine\n +at fail .*${HERE}`));
 });
 
 test("the simulator locates an error in the user's machine", () => {
