@@ -181,7 +181,7 @@ test('the inputs recorded from a live run give the same effects on fresh state m
   expect(await sandbox.lispingWithEnv(environment, ...args)).toMatchObject({ code: 0 });
   // A restart adds recovery from the journal, and registration in a new epoch.
   await cluster.primary.restart();
-  expect(await sandbox.lispingWithEnv(environment, ...args.with(1, 'count.ts'))).toMatchObject({
+  expect(await sandbox.lispingWithEnv(environment, ...args)).toMatchObject({
     code: 0,
   });
   await Promise.all([cluster.primary, ...cluster.replicas].map((daemon) => daemon.kill()));

@@ -193,7 +193,7 @@ describe('the reuse of a process', () => {
   async function processesOf(action: string, input = 'three.txt'): Promise<number[]> {
     const flags = [`--input=${input}`, '--split-bytes=2', `--param=do=${action}`, ...cluster.flags];
     const result = await run('job.ts', ...flags);
-    expect(result['error']).toBeUndefined();
+    expect(result['error'], JSON.stringify(result)).toBeUndefined();
     const lines = Object.values(sandbox.readDirectory(String(result['output'])))
       .join('')
       .trim()
