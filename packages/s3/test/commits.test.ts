@@ -16,6 +16,7 @@ import {
   testFileSystem,
   treeOf,
 } from '../../io/test/support/contract.ts';
+import { testLoads } from '../../io/test/support/load-contract.ts';
 import type { Request } from '../src/client.ts';
 import type { S3FileSystem } from '../src/index.ts';
 import { MemoryBucket, type Reply } from './support/memory-bucket.ts';
@@ -54,6 +55,7 @@ function loseResponse(execute: () => Reply): never {
 
 describe('file system', () => testFileSystem((use) => use(files, ROOT)));
 describe('committer', () => testCommitter((use) => use(files, ROOT)));
+describe('loads', () => testLoads((use) => use(files, ROOT)));
 
 test('a commit succeeds if the first response to each of its changes is lost', async () => {
   await createTree(files, ROOT, { 'day=1/part-00000': 'old', 'day=1/part-00001': 'old' });
@@ -146,6 +148,20 @@ test('a commit restores the old partition if its uploads were aborted', async ()
   const committer = await stage(files, ROOT, { 'day=1/part-00000': 'new' }, BY_DAY);
   bucket.uploads.clear();
   await expect(committer.commitJob()).rejects.toEqual(TAKEN);
+  expect(await treeOf(files, ROOT)).toEqual({ _SUCCESS: '', 'day=1/part-00000': 'old' });
+});
+
+test('a request to publish that has timed out cannot take effect during the undo', async () => {
+  await commit(files, ROOT, { 'day=1/part-00000': 'old' }, BY_DAY);
+  const committer = await stage(files, ROOT, { 'day=2/part-00000': 'new' }, BY_DAY);
+  let arrive: (() => Reply) | undefined;
+  bucket.intercept = (request, execute) => {
+    if (request.method === 'DELETE' && request.key.endsWith('.intent')) arrive?.();
+    if (!isCompletion(request)) return execute();
+    arrive = execute;
+    return { status: 400 };
+  };
+  await expect(committer.commitJob()).rejects.toEqual(hasCode('LISPING_E_S3'));
   expect(await treeOf(files, ROOT)).toEqual({ _SUCCESS: '', 'day=1/part-00000': 'old' });
 });
 

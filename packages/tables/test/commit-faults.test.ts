@@ -15,7 +15,7 @@ import { checkpointLocation, commitLocation, readVersion } from '../src/delta/lo
 import { deltaStore } from '../src/delta/store.ts';
 import { CommitRefusedError } from '../src/errors.ts';
 import { MemberTables, restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
-import type { LakeKind, WritableTable } from '../src/lake-table.ts';
+import type { LakeKind, PreparedCommit, WritableTable } from '../src/lake-table.ts';
 import type { KeptTable } from '../src/upkeep/open.ts';
 import type { CommitOptions } from '../src/write/committer.ts';
 import { deleteRow } from './support/delete-row.ts';
@@ -59,6 +59,8 @@ function connect(lake: Lake, client: string, perform: Perform): KeptTable {
 
 interface RunOptions extends Partial<CommitOptions> {
   readonly readsTable?: boolean;
+  /** The day whose files an update keeps. */
+  readonly keptDay?: string;
 }
 
 /** A run whose files are staged. A test can intercept the steps of its commit. */
@@ -74,7 +76,14 @@ class Run {
     const defaults = { mode: WRITTEN, backOff: async () => {} };
     const output = await TableOutput.inStore(files, store, ROOT, { ...defaults, ...options });
     const sources = options.readsTable ? [{ table: await loadTable(lake), isCurrent: true }] : [];
-    run.#committer = await stageRows(output, [row], sources);
+    const { keptDay } = options;
+    const kept = sources[0]?.table.files.filter(({ constants }) => constants['day'] === keptDay);
+    run.#committer = await stageRows(
+      output,
+      [row],
+      sources,
+      keptDay === undefined ? undefined : kept,
+    );
     return run;
   }
 
@@ -112,7 +121,14 @@ async function write(lake: Lake, row: Row, options: RunOptions = {}): Promise<Ru
   return run;
 }
 
-const prepared = new Map<LakeKind, Lake>();
+async function prepareNewColumn(lake: Lake): Promise<PreparedCommit> {
+  const columns = [{ name: 'note', type: 'string', isNullable: true }];
+  const table = (await loadTable(lake)).withColumnsOf(columns) ?? expect.unreachable();
+  const change = { runId: 'other', program: undefined, appendName: undefined, removedRows: 0 };
+  return await table.writer('add').prepare({ ...change, mode: 'append', added: [], removed: [] });
+}
+
+const originals = new Map<LakeKind, Lake>();
 
 beforeAll(async () => {
   for (const format of FORMATS) {
@@ -120,13 +136,13 @@ beforeAll(async () => {
     const store = lake.storeOn(lake.files, lake.catalog);
     const output = await TableOutput.inStore(lake.files, store, ROOT, { mode: append('first') });
     await (await stageRows(output, [monday(1), tuesday(2)])).commitJob();
-    prepared.set(format, lake);
+    originals.set(format, lake);
   }
 });
 
 /** Returns a table with the row 1 on Monday, and the row 2 on Tuesday. */
 const createLake = (format: LakeKind): Promise<Lake> =>
-  prepared.get(format)?.copy() ?? expect.unreachable();
+  originals.get(format)?.copy() ?? expect.unreachable();
 
 /** Returns the text of a commit in the log of Delta Lake. */
 const readEntry = async ({ files }: Lake, version: number): Promise<string> =>
@@ -220,18 +236,26 @@ describe.each(FORMATS)('a commit to %s', (format) => {
 
   const OTHERS: Readonly<Record<string, (lake: Lake) => Promise<unknown>>> = {
     'appends to its day': (lake) => write(lake, monday(4), { mode: append('other') }),
+    'appends to a new day': (lake) => write(lake, { day: 'wed', id: 4 }, { mode: append('other') }),
     'replaces another day': (lake) => write(lake, tuesday(4)),
+    'empties another day': async (lake) => {
+      const mode = { kind: 'replace-named', partitions: ['day=tue'] } as const;
+      const store = lake.storeOn(lake.files, lake.catalog);
+      const output = await TableOutput.inStore(lake.files, store, ROOT, { mode });
+      await (await stageRows(output, [])).commitJob();
+    },
     'deletes a row of its day': async (lake) => deleteRow(lake, await loadTable(lake), 1),
   };
 
   // Each result is for one of `OTHERS`: the ids after both commits, or null if the run fails.
   // prettier-ignore
   test.each<[string, RunOptions, (number[] | null)[]]>([
-    ['an append', { mode: append('a') }, [[1, 2, 3, 4], [1, 3, 4], [2, 3]]],
-    ['an append that reads the table', { mode: append('a'), readsTable: true }, [null, null, null]],
-    ['a named partition', { mode: { kind: 'replace-named', partitions: ['day=mon'] } }, [null, [3, 4], null]],
-    ['a rewrite of a partition', { readsTable: true }, [null, [3, 4], null]],
-    ['the whole table', { mode: { kind: 'replace-all', mayChangeSchema: false } }, [null, null, null]],
+    ['an append', { mode: append('a') }, [[1, 2, 3, 4], [1, 2, 3, 4], [1, 3, 4], [1, 3], [2, 3]]],
+    ['an append that reads the table', { mode: append('a'), readsTable: true }, [null, null, null, null, null]],
+    ['a named partition', { mode: { kind: 'replace-named', partitions: ['day=mon'] } }, [null, [2, 3, 4], [3, 4], [3], null]],
+    ['a rewrite of a partition', { readsTable: true }, [null, [2, 3, 4], [3, 4], [3], null]],
+    ['an update of one file', { mode: { kind: 'update' }, readsTable: true, keptDay: 'tue' }, [null, null, null, null, null]],
+    ['the whole table', { mode: { kind: 'replace-all', mayChangeSchema: false } }, [null, null, null, null, null]],
   ])('of %s is retried after a lost race, unless that has changed what it depends on', async (_, options, results) => {
     for (const [at, [name, other]] of Object.entries(OTHERS).entries()) {
       const lake = await createLake(format);
@@ -253,12 +277,7 @@ describe.each(FORMATS)('a commit to %s', (format) => {
   test('fails if the winner of a race has added a column', async () => {
     const lake = await createLake(format);
     const run = await Run.stage(lake, monday(3), { mode: append('a') });
-    const outcome = await run.commitAfter(async () => {
-      const columns = [{ name: 'note', type: 'string', isNullable: true }];
-      const writer = (await loadTable(lake)).withColumnsOf(columns)?.writer('add');
-      const change = { runId: 'other', program: undefined, appendName: undefined, removedRows: 0 };
-      await (await writer?.prepare({ ...change, mode: 'append', added: [], removed: [] }))?.send();
-    });
+    const outcome = await run.commitAfter(async () => (await prepareNewColumn(lake)).send());
     expect([outcome, await idsIn(lake)]).toEqual([TAKEN, [1, 2]]);
   });
 
@@ -293,15 +312,16 @@ describe.each(FORMATS)('a commit to %s', (format) => {
 });
 
 describe.each(FORMATS)('the upkeep of %s', (format) => {
-  test('a vacuum deletes no current file, at whichever of its steps a load commits', async () => {
+  test('a vacuum deletes no current file, at whichever of its stages a load commits', async () => {
     const original = await createLake(format);
     await write(original, monday(3));
     for (let at = 0, steps = 1; at < steps; at++) {
       const lake = await original.copy();
       steps = 0;
       const table = connect(lake, 'vacuum', async ({ label }, effect) => {
-        // A commit changes no existing file, so the reads of single files need no step of their own.
-        if (!/^(status|read) /.test(label) && steps++ === at) await write(lake, tuesday(4));
+        // What matters is the order of the load, the listing of the table, and the requests for its metadata.
+        if (/^(load|commit|list .*(rows|_delta_log))$/.test(label) && steps++ === at)
+          await write(lake, tuesday(4));
         return await effect();
       });
       await vacuum(table, { retain: '0s', force: true });
@@ -375,6 +395,20 @@ describe('Iceberg', () => {
       breakCatalog(lake);
       expect([await run.commit(), await hasFilesOf(lake, run)]).toEqual([code, false]);
     }
+  });
+
+  test('a run fails if the table has moved', async () => {
+    const lake = await createLake('Iceberg');
+    const run = await Run.stage(lake, monday(3), { mode: append('a') });
+    lake.catalog.metadata['location'] = '/lake/moved';
+    expect(await run.commit()).toBe(TAKEN);
+  });
+
+  test('a commit that adds a column requires that its field id is still free', async () => {
+    const lake = await createLake('Iceberg');
+    const prepared = await prepareNewColumn(lake);
+    lake.catalog.metadata['last-column-id'] = 3;
+    expect(await prepared.send()).toBeNull();
   });
 
   test('a snapshot follows its parent, and has the totals on which other tools rely', async () => {

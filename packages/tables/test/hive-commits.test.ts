@@ -190,6 +190,14 @@ describe('the record of an unregistered commit', () => {
   });
 });
 
+test('a load drops the second name of a directory, which would repeat its rows', async () => {
+  const warehouse = await new Warehouse().addDays('a');
+  const { metastore } = warehouse;
+  metastore.partitions.set('dt=%61', metastore.partitions.get('dt=a') ?? expect.unreachable());
+  const load = { mode: ALL, readsTable: false, days: ['a'] };
+  expect(await warehouse.load(load)).toMatchObject({ registered: 1, dropped: 1 });
+});
+
 test.each([
   ['numRows', true],
   ['COLUMN_STATS_ACCURATE', true],

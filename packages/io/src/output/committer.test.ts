@@ -22,6 +22,7 @@ import { errorCode, LispingError } from '@lisping/core';
 import { toLocation } from '../native-path.ts';
 import type { LockOptions } from './lock.ts';
 import { respell } from './naming.ts';
+import { waitForCommit } from './recovery.ts';
 import { repairTable } from './repair.ts';
 
 const OUT = `${MEMORY}/lake/out`;
@@ -119,6 +120,24 @@ describe('the mode `written`', () => {
     });
     await commit(racing, OUT, { 'day=1/part-00000': 'new' }, written('day'));
     expect(await treeOf(files, OUT)).toEqual({ _SUCCESS: '', 'day=1/part-00000': 'new' });
+  });
+
+  test('reports a rename that has failed, even if the partition has appeared', async () => {
+    await createTree(files, OUT, treeWith('day=1/part-00000'));
+    const move = async (): Promise<void> => {
+      await createTree(files, OUT, treeWith('day=2/part-00000'));
+      throw new LispingError('LISPING_E_OUTPUT_WRITE', 'ENOTEMPTY');
+    };
+    const racing = replacing(files, {
+      stage: async (location) => ({ ...(await files.stage(location)), publish: move }),
+    });
+    const committed = commit(
+      racing,
+      `${OUT}/day=2`,
+      { 'part-00000': 'new' },
+      { mode: MODES.create },
+    );
+    await expect(committed).rejects.toThrow('created by another process');
   });
 
   test('commits even if the old files cannot be deleted', async () => {
@@ -235,6 +254,62 @@ describe('a run that reads its table', () => {
     await expect(slower.commitJob()).rejects.toEqual(hasCode('LISPING_E_OUTPUT_TAKEN'));
   });
 
+  describe.each<[string, (path: string) => Promise<void>]>([
+    [
+      'replaced a file by one of the same size',
+      (path) => createTree(files, OUT, { [path]: 'new' }),
+    ],
+    ['added a file', (path) => createTree(files, OUT, { [`${path}.csv`]: 'new' })],
+  ])('fails if another has %s', (_, change) => {
+    const path = 'day=1/part-00000';
+
+    test('in a partition that it replaces without reading it', async () => {
+      await createTree(files, OUT, treeWith(path));
+      const options = { ...written('day'), input: await skippingAll() };
+      const slower = await stage(files, OUT, { [path]: 'a' }, options);
+      await change(path);
+      await expect(slower.commitJob()).rejects.toEqual(hasCode('LISPING_E_OUTPUT_TAKEN'));
+    });
+
+    test('between the listing of its input and its plan', async () => {
+      await createTree(files, OUT, treeWith(path));
+      const options = { ...written('day'), input: await reading(files, OUT) };
+      await change(path);
+      await expect(commit(files, OUT, { [path]: 'a' }, options)).rejects.toEqual(
+        hasCode('LISPING_E_OUTPUT_TAKEN'),
+      );
+    });
+  });
+
+  test('fails if another has created the table that it has read as empty', async () => {
+    const input = { ...(await reading(files, OUT)), newTables: [OUT] };
+    const slower = await stage(
+      files,
+      OUT,
+      { 'day=1/part-00000': 'a' },
+      { ...written('day'), input },
+    );
+    await commit(files, OUT, { 'day=2/part-00000': 'b' }, written('day'));
+    await expect(slower.commitJob()).rejects.toEqual(hasCode('LISPING_E_OUTPUT_TAKEN'));
+  });
+
+  test('must read all of each partition that it rewrites', async () => {
+    await createTree(files, OUT, treeWith('day=1/a', 'day=1/b'));
+    const options = { ...written('day'), input: await reading(files, `${OUT}/day=1/a`) };
+    await expect(commit(files, OUT, { 'day=1/part-00000': 'a' }, options)).rejects.toThrow(
+      /does not read its file .*day=1\/b/,
+    );
+    await commit(files, OUT, { 'day=2/part-00000': 'a' }, options);
+  });
+
+  test('must write each member that it reads and replaces', async () => {
+    await createTree(files, OUT, treeWith('_SUCCESS', 'a/part-00000', 'b/part-00000'));
+    const layouts = [{ directory: 'a', partitionBy: [] }];
+    const options = { mode: MODES.all, layouts, input: await reading(files, OUT) };
+    await expect(stage(files, OUT, {}, options)).rejects.toThrow('writes nothing in place of');
+    await stage(files, OUT, {}, { ...options, mode: { ...MODES.all, mayChangeSchema: true } });
+  });
+
   test('replaces the files that it has read, whatever their names', async () => {
     await createTree(files, OUT, treeWith('data_0.csv', 'export.csv'));
     const partly = { ...written(), input: await reading(files, `${OUT}/data_*`) };
@@ -278,6 +353,14 @@ describe('the fit of a load', () => {
   test('is checked again if another run has created the table meanwhile', async () => {
     const options = { mode: MODES.written, layouts: tableIn(IDS, 'day') } as const;
     const committer = await stage(files, OUT, { 'day=2/part-00000': '{"id":2}' }, options);
+    await createTree(files, OUT, { 'day=1/part-00000': '{"id":"one"}' });
+    await expect(committer.commitJob()).rejects.toEqual(misfit('the value "one"'));
+  });
+
+  test('is checked again before one rename creates a partition', async () => {
+    const options = { mode: MODES.create, layouts: tableIn(IDS) } as const;
+    await createTree(files, OUT, { 'day=1/part-00000': '{"id":1}' });
+    const committer = await stage(files, `${OUT}/day=2`, { 'part-00000': '{"id":2}' }, options);
     await createTree(files, OUT, { 'day=1/part-00000': '{"id":"one"}' });
     await expect(committer.commitJob()).rejects.toEqual(misfit('the value "one"'));
   });
@@ -352,6 +435,18 @@ describe('a reader', () => {
       await committed;
     };
     expect(await sizes(files, { processes: { ...processes, sleep } })).toEqual([1, 1, 1]);
+  });
+
+  test('does not mistake the next commit for the one that it has waited for', async () => {
+    const lock = JSON.stringify({ id: 'a', pidNamespace: 'there' });
+    await createTree(files, OUT, {
+      ...TABLE,
+      '_lisping.lock': lock,
+      '_lisping.intent': '{"id":"a"}',
+    });
+    const sleep = vi.fn(() => createTree(files, OUT, { '_lisping.intent': '{"id":"b"}' }));
+    await waitForCommit(files, OUT, { processes: { ...machine('here', false), sleep } });
+    expect(sleep).toHaveBeenCalledOnce();
   });
 
   test('accepts a directory into which files keep arriving', async () => {
@@ -476,6 +571,19 @@ describe('an interrupted commit', () => {
     const layouts = [{ directory: next === '' ? 'good' : '', partitionBy: [{ name: 'day' }] }];
     await stage(files, OUT + next, {}, { mode: MODES.written, layouts });
     expect(await treeOf(files, OUT)).toEqual({});
+  });
+
+  test.each([
+    ['its table', ''],
+    ['an outer directory', '/good'],
+  ])('to %s is undone by a run that was staged before it', async (_, output) => {
+    await createTree(files, OUT + output, treeWith('day=1/part-00000'));
+    const staged = { 'day=2/part-00000': 'new' };
+    const committer = await stage(files, OUT + output, staged, written('day'));
+    await createTree(files, OUT, { ...interrupted({ added: ['x'], files: ['x'] }), x: 'new' });
+    await committer.commitJob();
+    expect(await files.status(`${OUT}/x`)).toBeNull();
+    expect(await treeOf(files, OUT + output)).toMatchObject(staged);
   });
 
   test('is not undone over the files of another program', async () => {

@@ -50,6 +50,27 @@ test('a lock stays if its socket cannot be probed', async () => {
   expect(await tryLock(table, { processes: machine('here', false) })).toEqual(locked('may still'));
 });
 
+test('a lock is taken over only by its own id', async () => {
+  const { table } = lockedTable(false);
+  expect(await tryLock(table, { takeOver: ['ab', 'abcd'] })).toEqual(locked('may still'));
+  expect(await tryLock(table, { takeOver: ['other', 'abc'] })).toBe('acquired');
+  expect(readdirSync(table)).toEqual([]);
+});
+
+test("a dead owner's lock stays while another process is breaking it", async () => {
+  const { table } = lockedTable(false);
+  writeFileSync(join(table, '_lisping.lock-abc'), JSON.stringify({ id: 'breaker' }));
+  expect(await tryLock(table, { takeOver: ['abc'] })).toMatchObject({ lockId: 'breaker' });
+  expect(readdirSync(table)).toEqual(['_lisping.lock', '_lisping.lock-abc']);
+  expect(await tryLock(table, { takeOver: ['abc', 'breaker'] })).toBe('acquired');
+});
+
+test('a lock without a socket lasts as long as its pid, in the same PID namespace', async () => {
+  const { table } = lockedTable(false);
+  expect(await tryLock(table, { processes: machine('other', true) })).toEqual(locked('may still'));
+  expect(await tryLock(table, { processes: machine('other', false) })).toBe('acquired');
+});
+
 test('a file system of an unknown type is not local', { tags: 'needs-proc' }, () => {
   expect(isLocalDisk('/proc')).toBe(false);
 });

@@ -101,6 +101,8 @@ function holds(metadata: TableMetadata, requirement: Instruction): boolean {
       return requirement['uuid'] === metadata['table-uuid'];
     case 'assert-current-schema-id':
       return requirement['current-schema-id'] === metadata['current-schema-id'];
+    case 'assert-last-assigned-field-id':
+      return requirement['last-assigned-field-id'] === metadata['last-column-id'];
     case 'assert-default-spec-id':
       return requirement['default-spec-id'] === metadata['default-spec-id'];
     default:
