@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { LispingError } from '@lisping/core';
+import { compareStrings, LispingError } from '@lisping/core';
 import { read } from '@lisping/dataset';
 import { withSettings } from '@lisping/driver';
 import { hive, jsonLines, type Schema } from '@lisping/formats';
@@ -25,7 +25,7 @@ export const days = (ids: Record<string, number>) =>
 
 export const failure = (code: string, message: RegExp): object => ({
   code: `LISPING_E_${code}`,
-  message: expect.stringMatching(message),
+  message: expect.stringMatching(message) as unknown,
 });
 
 export function createTable(
@@ -65,6 +65,6 @@ export function createTable(
     const error = new LispingError('LISPING_E_METASTORE', 'The connection has broken');
     vi.spyOn(metastore, 'registerPartitions').mockRejectedValueOnce(error);
   };
-  const names = () => [...metastore.partitions.keys()].sort();
+  const names = () => [...metastore.partitions.keys()].sort(compareStrings);
   return { root, files, metastore, execute, put, load, query, names, loseRegistration };
 }

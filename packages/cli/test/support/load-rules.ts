@@ -1,6 +1,7 @@
 // One table of cases for the rules of a load. Each must give the same rows or the same error in a directory, Delta Lake
 // and Iceberg.
 import { cpSync } from 'node:fs';
+import type { LispingError } from '@lisping/core';
 import { fromRows, parquet, read, run, type Output, type RunOptions } from 'lisping';
 import { expect, test } from 'vitest';
 
@@ -99,9 +100,8 @@ export function testRules(newOutput: NewOutput): void {
     const running = run(program, { ...flags, ...into, input: flags.input && into.output });
     if ('error' in result) {
       await expect(running).rejects.toMatchObject({ code: `LISPING_E_${result.error}` });
-      expect(await running.catch(({ message, hint }) => message + hint)).toContain(
-        result.says ?? '',
-      );
+      const text = await running.catch(({ message, hint }: LispingError) => `${message} ${hint}`);
+      expect(text).toContain(result.says ?? '');
     } else expect((await running).partitions ?? {}).toMatchObject(result.partitions ?? {});
     expect(await idsIn(into.output)).toEqual('ids' in result ? result.ids : OLD);
   });
@@ -146,7 +146,7 @@ export function testLakeRules(newOutput: NewOutput): void {
         run(flat(2), { ...into, output: `${into.output}@${text}` }),
       ).rejects.toMatchObject({
         code: 'LISPING_E_USAGE',
-        message: expect.stringContaining('selects a version'),
+        message: expect.stringContaining('selects a version') as unknown,
       });
     },
   );

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
-import { LispingError } from '@lisping/core';
+import { compareStrings, LispingError } from '@lisping/core';
 import { onTestFinished, vi } from 'vitest';
 import { Client, type Request } from '../../src/client.ts';
 import { s3Connector, type S3FileSystem } from '../../src/index.ts';
@@ -111,7 +111,8 @@ export class MemoryBucket {
       return end < 0 ? key : key.slice(0, end + 1);
     };
     const keys = [...this.objects.keys()].filter((key) => key.startsWith(prefix));
-    const entries = [...new Set(keys.map(entryOf))].filter((entry) => entry > after).sort();
+    const entries = [...new Set(keys.map(entryOf))].filter((entry) => entry > after);
+    entries.sort(compareStrings);
     const page = entries.slice(0, Number(query['max-keys'] ?? PAGE_LENGTH));
     const describe = (entry: string): string => {
       const object = this.objects.get(entry);
