@@ -107,6 +107,24 @@ describe('passes', () => {
     expect(showPasses(counted(distinct), OPTIMIZER)[0]).toBe('t | distinct copy');
     expect(showPasses(counted(cached), OPTIMIZER)[0]).toBe('t filter copy');
     expect(showPasses(cached, OPTIMIZER)[0]).toBe('t filter');
+    expect(showPasses(counted(u.semiJoin(t, 'k', 'k', BROADCAST)), OPTIMIZER)[0]).toBe(
+      't copy | byteOrder',
+    );
+  });
+
+  test('the search of an update leaves the counters to the rewrite', () => {
+    expect(showPasses(large, { searchedInput: 't' })).toEqual([
+      't* search search search | distinct',
+      't filter',
+    ]);
+  });
+
+  test('the sample of a sort has its own, narrower read', () => {
+    const wide = read('t', jsonLines({ schema: { ...schema, c: 'int', d: 'int', e: 'int' } }));
+    const [sample] = listPasses(planPasses(rewrite(wide.sortBy('k')))).flatMap(auxiliaryPassesOf);
+    expect(branchesOf(sample!.pass)).toMatchObject([
+      { source: { node: { columns: ['k', 'n', 'c', 'd'] } } },
+    ]);
   });
 
   test.each<[string, Dataset<Row>, string]>([
@@ -177,6 +195,16 @@ describe('an adaptive join', () => {
     expect([join?.standIn !== null, join?.orderingStandIn !== null]).toEqual(expected);
   });
 
+  test('as a broadcast validates the rows of its steps once, as its shuffle would', () => {
+    const [, consumer] = passesOf(joined.map(same).join(v, 'k', 'k', SHUFFLE));
+    const steps = branchesOf(consumer!)
+      .filter((branch) => !isDefault(branch))
+      .map((branch) => branch.steps.map(({ node }) => node.kind));
+    expect(steps).toEqual([['broadcastJoin', 'map', 'copy']]);
+    const [, counting] = passesOf(counted(joined.map(same)));
+    expect(branchesOf(counting!).at(-1)?.steps.at(-1)?.node.kind).toBe('copy');
+  });
+
   test('counts once if the branches of its consumer are planned twice', () => {
     const union = joined.filter(isLarge).union(v);
     const [, ...consumers] = passesOf(outputs({ a: counted(union), b: counted(union) }));
@@ -242,4 +270,12 @@ test.each<[string, Program, string]>([
 ])('the flow of rows states the effect of %s on each parent', (_, program, effects) => {
   const beforeWrite = describeRowFlow(planOf(program)).at(-2);
   expect(beforeWrite?.parents.map(({ effect }) => effect).join(' ')).toBe(effects);
+});
+
+test.each([
+  [1, 1],
+  [5, 2],
+])('the flow of rows shows a loop of %d rounds as %d', (times, rounds) => {
+  const flow = describeRowFlow(planOf(t.iterate((rows) => rows.map(same), { times })));
+  expect(flow.filter(({ method }) => method === 'map')).toHaveLength(rounds);
 });

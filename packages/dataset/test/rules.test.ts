@@ -152,6 +152,14 @@ describe('the warning about dropped rows', () => {
   });
 });
 
+test('a tryRead gets a format that warns only if nothing handles its rejected records', () => {
+  const tried = tryRead('t', jsonLines());
+  const isReplaced = (program: Program): boolean =>
+    nodesOfKind(rewrite(program, {}), 'read')[0]?.format !==
+    nodesOfKind(planOf(program), 'read')[0]?.format;
+  expect([tried.rows, outputs({ ...tried }), t].map(isReplaced)).toEqual([true, false, false]);
+});
+
 describe('the warning about tied changes', () => {
   const latest = u.groupBy('k').sortBy('n').limit(1);
   const merging = <T extends { k: number }>(changes: Dataset<T>) =>
@@ -328,6 +336,19 @@ describe('pruning', () => {
     expect(columnsOf(program)).toBe(expected);
   });
 
+  test('narrows a struct only in a columnar format, and only if a field is unused', () => {
+    const nested = { user: { id: 'int', age: 'int' } } as const;
+    const isNarrowed = (program: Program): boolean =>
+      nodesOfKind(rewrite(program), 'read')[0]?.format !==
+      nodesOfKind(planOf(program), 'read')[0]?.format;
+    const users = read('t', parquet({ schema: nested }));
+    expect(isNarrowed(users.map(({ user }) => user.id))).toBe(true);
+    expect(isNarrowed(users.map(({ user }) => user))).toBe(false);
+    expect(isNarrowed(read('t', jsonLines({ schema: nested })).map(({ user }) => user.id))).toBe(
+      false,
+    );
+  });
+
   test('needs the optimizer', () => {
     expect(columnsOf(summed(t), {})).toBe('t: all');
   });
@@ -409,6 +430,12 @@ describe('an update', () => {
     expect(reads.map(({ name, update = '' }) => `${name} ${update}`.trim())).toEqual(expected);
   });
 
+  test('searches only the columns of its tests and keys', () => {
+    const plan = rewrite(old.filter(isLarge).antiJoin(u, 'x', 'k'), { ...OPTIMIZER, ...UPDATE });
+    const search = nodesOfKind(plan, 'read').find(({ update }) => update === 'search');
+    expect(search?.columns).toEqual(['n', 'x']);
+  });
+
   test('computes the changes once, for the search and the rewrite', () => {
     const plan = rewrite(old.merge(u, 'k', 'k'), UPDATE);
     const others = new Set(nodesOfKind(plan, 'join').map(({ other }) => other));
@@ -430,6 +457,7 @@ describe('an update', () => {
     ['one column less', writtenAs({ k: 'int', n: 'int', x: 'int' }), 'schema differ'],
     ['another written format', old.write(csv({ schema, header: true })), 'schema differ'],
     ['another read format', t.write(format), 'schema differ'],
+    ['another dialect', old.write({ ...format, fileSchema: { ...format.fileSchema, dialect: 'hive' } } as typeof format), 'schema differ'],
     ['a nested date', read('t', dated).write(dated), 'rounds'],
   ])('keeps files only if their rows would be written unchanged: %s', (_, program, obstacle) => {
     const facts = updateFactsOf(planOf(program)).find(({ input }) => input === 't');

@@ -15,6 +15,7 @@ import { FileSystems, localFileSystem, readAll, toLocation, type FileRef } from 
 import { describe, expect, test } from 'vitest';
 import { sampleHeaders, warningsWithHeaders } from '../src/inputs/headers.ts';
 import type { InputRequest } from '../src/inputs/input-request.ts';
+import { inputFilesOf } from '../src/inputs/inputs.ts';
 import { InputJudge } from '../src/inputs/skipped-partitions.ts';
 import { dryRun, HOST_WITHOUT_FILES, table } from './support/dry-run.ts';
 
@@ -133,6 +134,16 @@ describe('partitions', () => {
     expect([await judge.rejects([]), judge.obstacle]).toEqual([[true, false], accepts]);
     expect([await judge.rejects([]), judge.obstacle]).toEqual([[true], accepts]);
   });
+});
+
+test('only the read that an update rewrites is limited to the changed files', async () => {
+  const { resolved } = await resolve(t, ['d/a', 'd/b'], ['~d']);
+  const changedFiles = { includes: (file: FileRef) => pathOf(file) === 'd/b' };
+  const pathsWith = (onlyChanged: boolean): string[] =>
+    inputFilesOf({ input: 't', onlyChanged }, { inputs: resolved, output: { changedFiles } }).map(
+      pathOf,
+    );
+  expect([pathsWith(true), pathsWith(false)]).toEqual([['d/b'], ['d/a', 'd/b']]);
 });
 
 describe('headers', () => {

@@ -204,6 +204,49 @@ describe('with the host limit', () => {
     expect(plans.filter(({ role }) => role === 'trial')).toHaveLength(trials);
   });
 
+  test('a loop does not repeat the failed trial for a filter', async () => {
+    const looped = b.iterate((rows) => a.semiJoin(rows, 'k', 'k'), { times: 2 });
+    const report = ({ role, step }: PassPlan): Report =>
+      role === 'trial' ? { tableMib: 1e6 } : { partMib: step === 1 ? HUGE : 1000 };
+    const options = { report, settings: { reduces: 1 } };
+    const mapped = b.iterate(
+      (rows) =>
+        a.semiJoin(
+          rows.map((row) => row),
+          'k',
+          'k',
+        ),
+      { times: 2 },
+    );
+    expect(await decisions(counted(mapped), small, options)).toBe(
+      'full other 800 → shuffle, shuffle',
+    );
+    // The size of the stored rows is known, so they need no trial at all.
+    expect(await decisions(counted(looped), small, options)).toBe('→ filter second, filter second');
+  });
+
+  test('each round of a loop chooses anew, and reads what its own choice has stored', async () => {
+    const looped = b.iterate((rows) => a.antiJoin(rows, 'k', 'k').distinct(), { times: 2 });
+    const report = ({ index, step, role }: PassPlan): Report => {
+      if (role === 'trial') return { tableMib: 1e6 };
+      return step === 1 ? { partMib: HUGE } : { tableMib: index === 0 ? 1 : 1e6 };
+    };
+    const { plans, summary } = await run(counted(looped), small, { report });
+    expect(summary.joins.map(({ strategy }) => strategy)).toEqual(['broadcast', 'shuffle']);
+    const [join, distinct] = plans.slice(-3);
+    expect(distinct?.files[0]?.location).toBe(`/step-${join?.step}/0`);
+    expect(plans.map(({ broadcasts }) => broadcasts.length)).toEqual([0, 0, 1, 0, 0, 0]);
+  });
+
+  test.each<[string, Dataset<unknown>, Inputs, number | undefined]>([
+    ['a table, after at least 1 MiB', left, small, MIB],
+    ['a filter, after the size of a table', semi, { a: HUGE, b: 1000 }, 50 * MIB],
+    ['an empty input, never', left, { a: HUGE, b: 0 }, undefined],
+  ])('a quick trial predicts the size of %s', async (_, program, inputs, afterBytes) => {
+    const { plans } = await run(counted(program), inputs, CHEAP_PASSES);
+    expect(instructionsIn(plans[0]!.parameters).quota?.rate?.afterBytes).toBe(afterBytes);
+  });
+
   test('the output of every trial is deleted', async () => {
     const reports = { other: { tableMib: 51 }, left: { tableMib: 1 } };
     expect((await run(counted(inner), { a: 100, b: 10 }, { reports })).deleted).toEqual([0, 1]);

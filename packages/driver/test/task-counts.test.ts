@@ -1,10 +1,11 @@
 // Tests each threshold and condition by which the driver chooses the splits, the reduce tasks and the samples of a
 // dataset's passes, and the rounds of its loops. Sizes are in MiB.
-import { instructionsIn, LispingError, splitLength } from '@lisping/core';
+import { createWarning, instructionsIn, LispingError, splitLength } from '@lisping/core';
 import { outputs, read, type Dataset } from '@lisping/dataset';
 import { DISCARDED, isDiscardable, stepsMax, type PassPlan } from '@lisping/driver';
 import { csv, parquet } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
+import { PassCursor, storedOutput } from '../src/running/pass-cursor.ts';
 import { BYTE, dryRun, MIB, table, type DryRunOptions, type Report } from './support/dry-run.ts';
 
 const [t, u] = [table('t'), table('u')];
@@ -128,6 +129,7 @@ describe('splits', () => {
     ['have at least what the engine wants', grouped(t), { t: 2 }, { ...TWO_SLOTS, taskBytesMin: MIB }, [1, 1]],
     ['follow --split-bytes', grouped(t), { t: 90 }, { ...TWO_SLOTS, settings: { splitBytes: 30 * MIB } }, [30, 30, 30]],
     ['divide no compressed file', grouped(t), { t: { mib: 100, path: 't.gz' } }, TWO_SLOTS, [100]],
+    ['divide no rows from memory', grouped(t), { t: { mib: 100, path: 't (rows in memory)' } }, TWO_SLOTS, [100]],
     ['combine files of one input, longest first', grouped(t.union(u)), { t: [1, 2], u: [3, 4] }, {}, [7, 3]],
     ['count the cost of opening a file', grouped(t), { t: Array<number>(8).fill(0) }, TWO_SLOTS, [0, 0]],
     ['scan a CSV file for several slots', grouped(inCsv), { t: 100 }, TWO_SLOTS, [50, 50]],
@@ -140,6 +142,7 @@ describe('splits', () => {
     ['ignore slots and blocks', t, { t: { mib: 48 - BYTE, blockSize: MIB } }, TWO_SLOTS, [48]],
     ['have at least 24 MiB', t, { t: 48 }, {}, [24, 24]],
     ['are a power of two', t, { t: 90 }, {}, [45, 45]],
+    ['share the cost of opening files', t, { t: Array<number>(12).fill(5) }, {}, [30, 30]],
     ['keep the order of the input', t.union(u), { t: 1, u: 2 }, {}, [1, 2]],
     ['follow --split-bytes', t, { t: 4 }, { settings: { splitBytes: 2 * MIB } }, [2, 2]],
     ['divide no CSV file', inCsv, { t: 100 }, TWO_SLOTS, [100]],
@@ -250,6 +253,21 @@ describe('a loop', () => {
     expect(await roundsUntil(4, { endsLoop: ({ isLast }) => isLast })).toBe(3);
   });
 
+  test('that converges early counts with all its rounds in the progress', async () => {
+    const { program } = await dryRun(
+      counted(converging),
+      { t: 1 },
+      { report: () => ({ partMib: 0 }) },
+    );
+    const cursor = new PassCursor(program.passes);
+    const fractions: number[] = [];
+    while (!cursor.isAtEnd) {
+      fractions.push(cursor.fractionOfRun(0));
+      await cursor.advance(storedOutput(0, { parts: [], counters: {} }));
+    }
+    expect(fractions).toEqual([0, 1 / 8, 2 / 8, 7 / 8]);
+  });
+
   test('within another starts again from its initial rows, in each outer round', async () => {
     const nested = t.iterate((outer) => totals(outer).iterate(grouped, { times: 2 }), { times: 2 });
     const { plans, program } = await dryRun(counted(nested), { t: 1 });
@@ -266,4 +284,21 @@ test.each<[string, unknown, number]>([
   ['a join', t.join(u, 'k', 'k'), 6],
 ])('the most steps of a run include the auxiliary passes of %s', async (_, exported, steps) => {
   expect(stepsMax((await dryRun(exported, { t: 1, u: 1 })).program.passes)).toBe(steps);
+});
+
+test('the tasks are told which of their inputs the commit may replace', async () => {
+  const output = {
+    root: '',
+    warnings: [],
+    rewrittenInputs: ['u'],
+    createCommitter: () => expect.unreachable(),
+  };
+  const { plans } = await dryRun(t.union(u), { t: 1, u: 1 }, { request: { output } });
+  expect(instructionsIn(plans[0]!.parameters).rewrittenInputs).toEqual([1]);
+});
+
+test('--strict fails a run for a warning that only a pass has found', async () => {
+  const warnings = [createWarning('LISPING_W_LOCALE', 'Careful')];
+  const options = { settings: { strict: true }, report: () => ({ result: { warnings } }) };
+  await expect(dryRun(t, { t: 1 }, options)).rejects.toMatchObject({ code: 'LISPING_E_STRICT' });
 });
