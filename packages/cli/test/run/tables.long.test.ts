@@ -1,6 +1,5 @@
 // Loads into a Delta Lake table with commands: on a disk, on a live cluster and in S3.
 import { startProxy, startSeaweedFs } from '@lisping/test-support/seaweedfs';
-import { parquet } from 'lisping';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';

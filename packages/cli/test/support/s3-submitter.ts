@@ -16,11 +16,11 @@ const OBJECTS = {
 };
 
 /** The unit of a row is the side file, followed by the names of any credentials in the task's environment. */
-const PROGRAM = `import { readFileSync } from 'node:fs';
-import { csv, read } from 'lisping';
+const PROGRAM = `import { csv, read, sideFile } from 'lisping';
+const unit = sideFile('unit', (bytes) => new TextDecoder().decode(bytes));
 const secrets = () => Object.keys(process.env).filter((name) => /^AWS_(ACCESS|SECRET)/.test(name));
 export default read('sales', csv({ header: true, schema: { day: 'string', item: 'string', n: 'int' } }))
-  .map((row, context) => ({ ...row, unit: readFileSync(context.file('unit'), 'utf8') + secrets() }))
+  .map((row, context) => ({ ...row, unit: unit.get(context) + secrets() }))
   .distinct()
   .groupBy('day', 'item', 'unit')
   .aggregate((a) => ({ n: a.sum('n') }))

@@ -57,7 +57,7 @@ export async function keepTable(lake: string, table: string): Promise<void> {
   const row = { id: 2, points: [{ x: 2, y: 3 }], note: 'new' };
   const widening = fromRows([row]).write(parquet({ schema: wider }));
   await expect(run(widening, { output: table, append: '2' })).rejects.toMatchObject({
-    hint: expect.stringContaining('--add-columns'),
+    hint: expect.stringContaining('--add-columns') as unknown,
   });
   await run(widening, { output: table, append: '2', addColumns: true });
   expect(await rowsOf(table, wider)).toEqual([

@@ -9,6 +9,9 @@ import { markTestRun, stateDirectory, testRunDirectory } from './paths.ts';
 /** The most YARN applications that the tier `hadoop` may start. Each takes about half a minute of CPU time. */
 const APPLICATIONS_MAX = 10;
 
+/** Matches the id in the ResourceManager's audit entry for a submission. */
+const SUBMITTED_ID = /application_\d+_\d+(?<=OPERATION=Submit Application Request.*)/g;
+
 export function setup(): () => Promise<void> {
   markTestRun();
   const hasBudget = SELECTED_TIERS.includes('hadoop') && !SELECTED_TIERS.includes('full');
@@ -25,7 +28,7 @@ function submittedApplications(): string[] {
   return [false, true]
     .map((secure) => logOf(join(stateDirectory(secure), 'logs'), 'ResourceManager'))
     .filter((log) => existsSync(log))
-    .flatMap((log) => [...new Set(readFileSync(log, 'utf8').match(/\bapplication_\d+_\d+/g))]);
+    .flatMap((log) => [...new Set(readFileSync(log, 'utf8').match(SUBMITTED_ID))]);
 }
 
 function checkBudget(count: number): void {

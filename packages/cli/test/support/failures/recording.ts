@@ -18,9 +18,23 @@ export const RECORDED_ADDRESS = 'cluster.example.org:8042';
 
 /** The fields of YARN's JSON that a recording keeps. */
 const FIELDS = [
-  ...['app', 'appAttempts', 'appAttempt', 'tasks', 'task', 'taskAttempts', 'taskAttempt'],
-  ...['id', 'type', 'queue', 'state', 'finalStatus', 'successfulAttempt', 'diagnostics'],
-  ...['nodeHttpAddress', 'containerId', 'assignedContainerId'],
+  'app',
+  'appAttempts',
+  'appAttempt',
+  'tasks',
+  'task',
+  'taskAttempts',
+  'taskAttempt',
+  'id',
+  'type',
+  'queue',
+  'state',
+  'finalStatus',
+  'successfulAttempt',
+  'diagnostics',
+  'nodeHttpAddress',
+  'containerId',
+  'assignedContainerId',
 ];
 
 /** The parts of those responses that lead to further requests. */
