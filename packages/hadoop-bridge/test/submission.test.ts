@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { job, pipeline, sum } from '@lisping/core';
 import { read } from '@lisping/dataset';
-import { csv, lines, wholeFiles } from '@lisping/formats';
+import { csv, lines, parquet, wholeFiles } from '@lisping/formats';
 import { toLocation } from '@lisping/io';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { readSettings } from '../src/streaming/program.ts';
@@ -115,8 +115,8 @@ describe('a job that succeeds', () => {
     });
     const columns = job({
       input: csv({ header: true, quotedNewlines: false }),
-      map: ({ x, y }, emit, { input }) => emit(x, `${y} ${input.file} ${input.offset}`),
-      reduce: (x, values: Iterable<string>, emit) => emit(`${String(x)} ${[...values].join()}`),
+      map: ({ x, y }, emit, { input }) => emit(String(x), `${y} ${input.file} ${input.offset}`),
+      reduce: (x, values: Iterable<string>, emit) => emit(`${x} ${[...values].join()}`),
     });
     await cluster.submit(columns, { settings: { splitBytes: 8 } }).result;
     expect(cluster.hdfs.read('/out/part-00000').toString()).toBe(
@@ -184,21 +184,41 @@ describe('a job that succeeds', () => {
       ['key=a/part-00000.csv', 2],
       ['key=b/part-00000.csv', 1],
     ]);
+    expect(cluster.applications.at(-1)?.properties).toMatchObject({
+      'mapreduce.fileoutputcommitter.marksuccessfuljobs': 'false',
+    });
     expect(remains(cluster)).toEqual(['out']);
   });
 
   test('reads the columns of partition directories, and a file that is in two inputs once for each', async () => {
     const cluster = await StubCluster.start({ '/in/day=1/f': 'a\n' });
-    const format = csv({ columns: ['name'] });
+    const format = csv({ columns: ['name'], quotedNewlines: false });
     const days = read('all', format).map((row) => `all ${Object.values(row).join()}`);
     const names = read('one', lines()).map((line) => `one ${line}`);
     const inputs = ['all=/in', 'one=/in/day=1/f'];
-    await cluster.submit(days.union(names).write(lines()), { inputs }).result;
-    await cluster.submit(days.write(lines()), { output: '/days' }).result;
+    const settings = { splitBytes: 2 }; // Hadoop could read these splits itself
+    await cluster.submit(days.union(names).write(lines()), { inputs, settings }).result;
+    await cluster.submit(days.write(lines()), { output: '/days', settings }).result;
     const rowsIn = (path: string) =>
       Object.values(cluster.hdfs.texts(path)).join('').split('\n').sort();
     expect(rowsIn('/out')).toEqual(['', 'all a,1', 'one a']);
     expect(rowsIn('/days')).toEqual(['', 'all a,1']);
+  });
+
+  test('appends to a new lake table beside an unfinished append, and only once under one name', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.configuration.set('fs.permissions.umask-mode', '027');
+    const rows = read('rows', lines()).map((line) => ({ line }));
+    const program = rows.write(parquet({ schema: { line: 'string' } }));
+    const append = (name: string) =>
+      cluster.submit(program, { output: '/lake/t', delta: true, mode: { kind: 'append', name } })
+        .result;
+    cluster.intercept = ({ path }) => (path === `${APPS}/application_1_1` ? [503] : undefined);
+    await expect(append('first')).rejects.toThrow('Lost contact');
+    expect(cluster.hdfs.stat('/lake')?.permission).toBe('750');
+    expect((await append('second')).parts).toMatchObject([{ records: 2 }]);
+    expect(await append('second')).toMatchObject({ applications: [], parts: [] });
+    expect(cluster.hdfs.list('/lake/t/_delta_log')).toEqual([`${'0'.repeat(20)}.json`]);
   });
 
   test('warns, and reports no count of its input, if the history server has no counters', async () => {

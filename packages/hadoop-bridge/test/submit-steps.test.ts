@@ -5,7 +5,14 @@ import { join } from 'node:path';
 import { createWarning, LispingError, type ErrorCode } from '@lisping/core';
 import { resolveSettings, type PassPlan, type RunSummary } from '@lisping/driver';
 import { hdfsFileSystem, webHdfs } from '@lisping/hdfs';
-import { asLocation, contentOf, DEFAULT_NAMING, fileAt, FileSystems, localFile } from '@lisping/io';
+import {
+  asLocation,
+  contentOf,
+  DEFAULT_NAMING,
+  fileAt,
+  localFile,
+  localFileSystem,
+} from '@lisping/io';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { storePart } from '../src/streaming/store-part.ts';
 import { belongsOnClient } from '../src/submit/client-passes.ts';
@@ -161,7 +168,7 @@ test('a side file is linked if it is in HDFS under a plain path, and otherwise u
   const locations = ['hdfs:///a=1/b.csv', 'hdfs:///a,b', 'hdfs:///a b', 's3://bucket/a', '/local'];
   const files = locations.map((location) => ({ location, path: location, size: 1, version: '' }));
   const fileSystem = {
-    ...new FileSystems(() => expect.unreachable()).memory,
+    ...localFileSystem,
     read: () => contentOf('x')(),
   };
   const prepared = await prepareSideFiles(fileSystem, Object.fromEntries(files.entries()));
@@ -196,7 +203,7 @@ test('a task uploads its part to S3, and leaves the receipt in HDFS', async () =
   const path = join(temporaryDirectory(), 'part');
   writeFileSync(path, 'rows');
   const created: Record<string, unknown> = {};
-  const receipt = { key: 'key', id: 'id', etags: [], size: 4, token: 'token' };
+  const receipt = { key: 'key', uploadId: 'id', etags: [], size: 4, token: 'token' };
   await storePart(localFile(path, path), 3, {
     writesArchives: false,
     naming: { ...DEFAULT_NAMING, suffix: '.csv' },
@@ -249,7 +256,7 @@ test.each([
   [{ sideFiles: { side: { size: 1 } } }, false],
 ])('a pass of 10 bytes with %j runs on a client that takes 10: %s', (change, runsThere) => {
   const plan = { step: 1, kind: 'dataset', files: [{ size: 10 }], sideFiles: {}, ...change };
-  expect(belongsOnClient(plan as PassPlan, 10)).toBe(runsThere); // the function reads no other member
+  expect(belongsOnClient(plan as unknown as PassPlan, 10)).toBe(runsThere); // the function reads no other member
 });
 
 test.each([

@@ -157,8 +157,8 @@ describe('a login with Kerberos', () => {
     const replies = ['re', 'ply'].map((part) =>
       frame(offer === 1 ? part : wrapped('signed', part)),
     );
-    const received = [...Buffer.concat([...offering(offer), ...replies])];
-    const socket = transportOf(...received.map((byte) => Buffer.of(byte)));
+    const received = Buffer.concat([...offering(offer), ...replies]);
+    const socket = transportOf(...Array.from(received, (byte) => Buffer.of(byte)));
     const transport = await logIn(socket);
     await transport.write(Buffer.from('call'));
     expect(Buffer.concat(socket.sent)).toEqual(

@@ -123,7 +123,7 @@ describe('a mapper', () => {
       slices: [{ ...slice, range: { start: 0, length: 1 } }],
       read: () => [],
     };
-    const numbered = job({ map() {}, mapCleanup: (emit, { task }) => emit(task) });
+    const numbered = job({ map() {}, mapCleanup: (emit, { task }) => emit(String(task)) });
     const result = run('map', numbered, '', { input: 'manifest', direct });
     expect(result).toMatchObject({ out: '3\n', recordsRead: 1 });
   });
@@ -162,7 +162,11 @@ describe('a reducer', () => {
 
   test('counts the values that the job does not read, and reports progress for each group', () => {
     const keys = job({ map() {}, reduce: (key, _, emit) => emit(key) });
-    const { out, recordsRead, heartbeats } = run('reduce', keys, [...'aabcdefg', ''].join('\t1\n'));
+    const { out, recordsRead, heartbeats } = run(
+      'reduce',
+      keys,
+      'aabcdefg'.replaceAll(/./g, '$&\t1\n'),
+    );
     expect({ out, recordsRead }).toEqual({ out: 'a\nb\nc\nd\ne\nf\ng\n', recordsRead: 8 });
     expect(heartbeats).toBeGreaterThanOrEqual(7);
   });

@@ -1,5 +1,6 @@
 // A file system in memory that answers WebHDFS requests, as both the NameNode and a DataNode of Hadoop 3.4 do.
 import { posix } from 'node:path';
+import { compareStrings } from '@lisping/core';
 import type { StubReply, StubRequest } from './stub-server.ts';
 
 export const WEBHDFS = '/webhdfs/v1';
@@ -81,7 +82,7 @@ export class StubHdfs {
     return [...this.#inodes.keys()]
       .filter((path) => path !== '/' && posix.dirname(path) === directory)
       .map((path) => posix.basename(path))
-      .sort();
+      .sort(compareStrings);
   }
 
   /** Returns the text of each file at any depth below `directory`, by its relative path. */
@@ -95,7 +96,7 @@ export class StubHdfs {
   answer(request: StubRequest): StubReply {
     const { query, target, headers, body } = request;
     const path = request.path.slice(WEBHDFS.length) || '/';
-    const op = query.get('op');
+    const op = query.get('op') ?? '';
     if ((op === 'OPEN' || op === 'CREATE') && !query.has('datanode'))
       return [307, '', `http://${headers.host}${target}&datanode=true`];
     if ((op === 'MKDIRS' || op === 'CREATE') && this.readOnly.has(posix.dirname(path)))
@@ -198,6 +199,8 @@ export class StubHdfs {
   }
 
   #tree(directory: string): string[] {
-    return [...this.#inodes.keys()].filter((path) => isWithin(path, directory)).sort();
+    return [...this.#inodes.keys()]
+      .filter((path) => isWithin(path, directory))
+      .sort(compareStrings);
   }
 }

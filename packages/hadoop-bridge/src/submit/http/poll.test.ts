@@ -94,7 +94,10 @@ describe('the wait for the end', () => {
 
 describe('a kill', () => {
   test('is repeated until the application has ended', async () => {
-    await killWithRetry(track({ kill: scripted(REFUSED, false, true, new Error()) }), () => false);
+    await killWithRetry(
+      track({ kill: scripted<boolean>(REFUSED, false, true, new Error()) }),
+      () => false,
+    );
     expect(delays).toHaveLength(2);
   });
 
@@ -105,7 +108,7 @@ describe('a kill', () => {
   });
 
   test('ends after 15 s, and fails only if its last request has failed', async () => {
-    await killWithRetry(track({ kill: scripted(REFUSED, false) }), () => false);
+    await killWithRetry(track({ kill: scripted<boolean>(REFUSED, false) }), () => false);
     expect(secondsSlept()).toBeCloseTo(15, 0);
     const failing = track({ kill: scripted(false, REFUSED) });
     await expect(killWithRetry(failing, () => false)).rejects.toBe(REFUSED);

@@ -92,8 +92,8 @@ describe('the identity of a run', () => {
 
   test('does not change with --strict, and lists five changes at most', () => {
     expect(identify({ settings: resolveSettings({ strict: true }) })).toEqual(identify({}));
-    expect(describeChanges([...'abcde'])).toBe('a, b, c, d, e');
-    expect(describeChanges([...'abcdef'])).toBe('a, b, c, d, e, and 1 more');
+    expect(describeChanges('abcde'.split(''))).toBe('a, b, c, d, e');
+    expect(describeChanges('abcdef'.split(''))).toBe('a, b, c, d, e, and 1 more');
   });
 });
 
