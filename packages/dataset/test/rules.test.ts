@@ -162,8 +162,7 @@ test('a tryRead gets a format that warns only if nothing handles its rejected re
 
 describe('the warning about tied changes', () => {
   const latest = u.groupBy('k').sortBy('n').limit(1);
-  const merging = <T extends { k: number }>(changes: Dataset<T>) =>
-    t.merge(changes as Dataset<{ k: number }>, 'k', 'k');
+  const merging = (changes: Dataset<{ k: number }>) => t.merge(changes, 'k', 'k');
 
   test.each<[string, Program, boolean]>([
     ['the changes', merging(latest), true],
@@ -329,7 +328,7 @@ describe('pruning', () => {
     ['a written shuffle semi join', t.semiJoin(u, 'k', 'y', SHUFFLE).select('n'), 't: all, u: y'],
     ['a written broadcast semi join', t.semiJoin(u, 'k', 'y', BROADCAST).select('n'), 't: k n, u: y'],
     ['a shuffle join that is not written', summed(added(t.join(u, 'k', 'y', SHUFFLE))), 't: k n, u: x y'],
-    ['a misspelled key', t.filter(isLarge).groupBy('m' as 'n').aggregate((a) => ({ n: a.count() })), 't: all'],
+    ['a misspelled key', t.filter(isLarge).groupBy('m' as 'n').aggregate((a) => ({ m: a.count() })), 't: all'],
     ['only misspelled columns', t.map((row) => row['m' as 'n']), 't: all'],
     ['a format that skips malformed records', summed(read('t', csv({ schema, header: true, malformed: 'skip' }))), 't: all'],
   ])('reads what is needed for %s', (_, program, expected) => {
