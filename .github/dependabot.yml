@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directories: [/, /site]
+    directories: [/, /site, /tools]
     schedule:
       interval: monthly
     groups:
