@@ -29,7 +29,7 @@ jobs:
       - run: .ci/run static
       - run: npm run site
 
-  short:
+  quick:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     strategy:
@@ -44,13 +44,11 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: .ci/run short
+      - run: .ci/run quick
 
   macos:
     runs-on: macos-latest
     timeout-minutes: 25
-    env:
-      CI: 'false' # leaves out the long tests
     steps:
       - uses: actions/checkout@v5
         with:
@@ -66,8 +64,6 @@ jobs:
   windows:
     runs-on: windows-latest
     timeout-minutes: 25
-    env:
-      CI: 'false' # leaves out the long tests
     steps:
       - uses: actions/checkout@v5
         with:
@@ -81,8 +77,12 @@ jobs:
       - run: npm test
       - run: node tools/scripts/golden.mjs
 
-  long:
+  debian:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [long, hadoop]
     uses: ./.github/workflows/debian.yml
     with:
-      stage: long
-      minutes: 75
+      stage: ${{ matrix.stage }}
+      minutes: 45

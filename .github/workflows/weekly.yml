@@ -10,12 +10,18 @@ permissions:
   contents: read
 
 jobs:
+  full:
+    uses: ./.github/workflows/debian.yml
+    with:
+      stage: full
+      minutes: 120
+
   soak:
     strategy:
       fail-fast: false
       matrix:
-        # The suites of tools/scripts/programs.mjs. `fresh` includes `engines` and `failures`.
-        suite: [fresh, swarm, exhaustive, hadoop, yarn, clusters, webhdfs, chaos]
+        # The suites of tools/scripts/programs.mjs.
+        suite: [swarm, exhaustive, hadoop, yarn, clusters]
     uses: ./.github/workflows/debian.yml
     with:
       stage: soak ${{ matrix.suite }}

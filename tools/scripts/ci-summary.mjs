@@ -1,12 +1,12 @@
 // Ends .ci/run: prints the time of each stage, the slowest test files, the failed tests, and
 // `N passed, N failed, N skipped`. It exits with 1 on any failure.
-// Arguments: the seconds of the whole run, the file of the checks, and vitest's JSON report if the tests ran.
+// Arguments: the seconds of the whole run, the file of the checks, and the JSON report of each run of vitest.
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
 const SLOWEST_FILES = 30;
 
-const [totalSeconds, checksFile, report] = process.argv.slice(2);
+const [totalSeconds, checksFile, ...reports] = process.argv.slice(2);
 const counts = { passed: 0, failed: 0, skipped: 0 };
 
 function printTimes(title, rows) {
@@ -30,8 +30,16 @@ function addChecks() {
   ]);
 }
 
-function addTests() {
-  const tests = JSON.parse(readFileSync(report, 'utf8'));
+/** Counts the tests of one report, and returns its files. */
+function addTests(report) {
+  let tests;
+  try {
+    tests = JSON.parse(readFileSync(report, 'utf8'));
+  } catch (error) {
+    console.log(`Cannot read a test report: ${error.message}`);
+    counts.failed += 1;
+    return [];
+  }
   counts.passed += tests.numPassedTests;
   counts.failed += tests.numFailedTests;
   counts.skipped += tests.numPendingTests + tests.numTodoTests;
@@ -39,14 +47,17 @@ function addTests() {
   counts.failed += tests.testResults.filter(
     (file) => file.status === 'failed' && !file.assertionResults.some((t) => t.status === 'failed'),
   ).length;
-  // A file's time runs from the start of its first test to the end of its last.
-  const files = tests.testResults.map(({ name, startTime, endTime }) => ({
+  return tests.testResults;
+}
+
+/** A file's time runs from the start of its first test to the end of its last. */
+function printSlowest(files) {
+  const times = files.map(({ name, startTime, endTime }) => ({
     name: relative('.', name),
     seconds: (endTime - startTime) / 1000,
   }));
-  files.sort((a, b) => b.seconds - a.seconds);
-  printTimes('the slowest test files', files.slice(0, SLOWEST_FILES));
-  printFailures(tests.testResults);
+  times.sort((a, b) => b.seconds - a.seconds);
+  printTimes('the slowest test files', times.slice(0, SLOWEST_FILES));
 }
 
 /** Repeats the failures at the end, since a CI service may show only the last part of a long log. */
@@ -59,12 +70,9 @@ function printFailures(files) {
 }
 
 addChecks();
-try {
-  if (report !== undefined) addTests();
-} catch (error) {
-  console.log(`Cannot read the test report: ${error.message}`);
-  counts.failed += 1;
-}
+const testFiles = reports.flatMap(addTests);
+if (testFiles.length > 0) printSlowest(testFiles);
+printFailures(testFiles);
 
 console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
 process.exitCode = counts.failed === 0 ? 0 : 1;

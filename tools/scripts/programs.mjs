@@ -3,7 +3,6 @@
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 
-const VITEST = ['vitest', 'run', '--mode=built'];
 const NEW_SEED = String(randomInt(2 ** 31));
 
 const benchmark = (path, ...nodeFlags) => ({
@@ -13,11 +12,6 @@ const benchmark = (path, ...nodeFlags) => ({
 const fidelity = (name) => ({
   project: 'tools/fidelity',
   command: ['node', `tools/fidelity/dist/${name}.js`],
-});
-const tests = (path, environment) => ({
-  project: 'packages/test-support',
-  command: [...VITEST, path],
-  environment: { LISPING_LONG: 'true', ...environment },
 });
 const YOUNG_SPACE = '--max-semi-space-size=32';
 
@@ -39,24 +33,6 @@ const PROGRAMS = {
     webhdfs: benchmark('webhdfs'),
   },
   soak: {
-    // What CI fixes or leaves out: every test with a new seed and all its cases, and then every mutant.
-    fresh: [
-      {
-        project: 'packages/test-support',
-        command: VITEST,
-        environment: {
-          CI: 'true',
-          LISPING_ALL_CASES: 'true',
-          FC_SEED: NEW_SEED,
-          LISPING_CHAOS_SEED: NEW_SEED,
-          LISPING_LONG: 'true',
-        },
-      },
-      {
-        project: 'packages/test-support',
-        command: 'npm run -s mutants -- --schedules 3000'.split(' '),
-      },
-    ],
     swarm: {
       project: 'packages/test-support',
       command: ['node', 'tools/scripts/swarm.mjs', '100000', '--seed', NEW_SEED],
@@ -69,21 +45,12 @@ const PROGRAMS = {
     hadoop: fidelity('main'),
     yarn: fidelity('on-yarn'),
     clusters: fidelity('on-clusters'),
-    webhdfs: tests('packages/hdfs/test/', {
-      LISPING_ALL_CASES: 'true',
-      LISPING_FAULTED_OPERATIONS: '10000',
-      LISPING_FAULT_SEED: NEW_SEED,
-    }),
-    engines: tests('packages/cli/test/engines/', { LISPING_ALL_CASES: 'true' }),
-    failures: tests('packages/cli/test/submit/failures.test.ts', { LISPING_FAILURES: 'all' }),
-    chaos: tests('packages/cli/test/cluster/chaos.test.ts', { LISPING_CHAOS_RUNS: '100' }),
   },
 };
 
-/** Exits if the command fails. The caller's variables override `environment`. */
-function execute([file, ...args], environment = {}) {
-  const env = { ...environment, ...process.env };
-  const { status, error } = spawnSync(file, args, { stdio: 'inherit', env });
+/** Exits if the command fails. */
+function execute([file, ...args]) {
+  const { status, error } = spawnSync(file, args, { stdio: 'inherit' });
   if (error !== undefined) throw error;
   if (status !== 0) process.exit(status ?? 1);
 }
@@ -98,10 +65,7 @@ if (given !== undefined && !Object.hasOwn(programs, given)) {
 const defaults = script === 'bench' ? ['compare'] : Object.keys(programs);
 execute(['npm', 'run', '-s', 'build']);
 const names = given === undefined ? defaults : [given];
-for (const { project, command, environment = {} } of names.flatMap((name) => programs[name])) {
+for (const { project, command } of names.map((name) => programs[name])) {
   execute(['tsc', '-b', project].flat());
-  // Printing the variables, among them a random seed, lets a failure be repeated.
-  for (const [name, value] of Object.entries(environment))
-    console.error(`${name}=${process.env[name] ?? value}`);
-  execute([...command, ...args], environment);
+  execute([...command, ...args]);
 }
