@@ -39,8 +39,11 @@ export function load(name: string): unknown {
  */
 function evaluateScript(name: string): Evaluate {
   const url = new URL(name, import.meta.url);
-  if (!IS_MAIN_REALM)
-    return globalThis.eval(`${readFileSync(url, 'utf8')}\n//# sourceURL=${url.href}`) as Evaluate;
+  if (!IS_MAIN_REALM) {
+    const source = `${readFileSync(url, 'utf8')}\n//# sourceURL=${url.href}`;
+    // oxlint-disable-next-line no-eval -- only `eval` reaches this realm, and the source is Lisping's own
+    return globalThis.eval(source) as Evaluate;
+  }
   compile ??= openCodeCache(cacheKey(name));
   return compile(fileURLToPath(url)).runInThisContext() as Evaluate;
 }
