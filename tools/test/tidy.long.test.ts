@@ -1,5 +1,5 @@
 // Checks the style rules that the linter cannot, and that each lint and compiler ban takes effect.
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   mkdirSync,
@@ -11,10 +11,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { REGISTRY_ENV } from '@lisping/test-support/cli';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -145,9 +146,11 @@ describe('oxlint rejects', () => {
       const file = join(copy, 'packages', name, 'src', `ban-${index}.ts`);
       writeFileSync(file, `${code}\n`);
     });
-    const bin = join(root, 'node_modules', '.bin', 'oxlint');
-    const { stdout } = spawnSync(bin, ['--type-aware', '-f', 'unix', 'packages'], {
+    execFileSync('npm', ['run', '-s', 'pretool'], { cwd: root, env: { ...process.env, ...REGISTRY_ENV } });
+    const tools = join(root, 'tools/node_modules/.bin');
+    const { stdout } = spawnSync('oxlint', ['--type-aware', '-f', 'unix', 'packages'], {
       cwd: copy,
+      env: { ...process.env, PATH: `${tools}${delimiter}${process.env['PATH']}` },
       encoding: 'utf8',
     });
     for (const line of stdout.split('\n')) {

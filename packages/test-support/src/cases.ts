@@ -15,6 +15,3 @@ export const SEED: number = Number(process.env['FC_SEED'] ?? 20_261_128);
 export function caseCount(all: number, { quick = Math.ceil(all / 4) } = {}): number {
   return Number(process.env['FC_RUNS'] ?? (IS_QUICK_RUN ? quick : all));
 }
-
-// TRANSITION: delete with its last use.
-export const RUNS_ALL_CASES: boolean = false;

@@ -5,7 +5,7 @@
  * failing, which shows that the simulator can find such a bug.
  */
 import { parseArgs } from 'node:util';
-import { mutantNamed, MUTANTS, SAMPLE } from '../mutants/index.ts';
+import { mutantNamed, MUTANTS } from '../mutants/index.ts';
 import type { Mutant } from './mutant.ts';
 import { findKill } from './search.ts';
 
@@ -15,8 +15,7 @@ Runs the swarm against the named mutants, or against all of them.
 Exits with 1 if a mutant survives that is not marked as a known survivor.
 
   --schedules N    Schedules per mutant [default: 3000]
-  --seed TEXT      Seed of the schedules [default: mutants]
-  --sample         Run one mutant of each source file, as CI does`;
+  --seed TEXT      Seed of the schedules [default: mutants]`;
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
@@ -34,17 +33,15 @@ function parseCommandLine(): { mutants: readonly Mutant[]; schedules: number; se
       options: {
         schedules: { type: 'string', default: '3000' },
         seed: { type: 'string', default: 'mutants' },
-        sample: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h' },
       },
     });
-    const { sample, seed, help } = values;
+    const { seed, help } = values;
     if (help === true) {
       print(USAGE);
       process.exit(0);
     }
-    const byDefault = sample ? SAMPLE : MUTANTS;
-    const mutants = positionals.length > 0 ? positionals.map(mutantNamed) : byDefault;
+    const mutants = positionals.length > 0 ? positionals.map(mutantNamed) : MUTANTS;
     return { mutants, schedules: positiveInteger('--schedules', values.schedules), seed };
   } catch (error) {
     process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n\n${USAGE}\n`);

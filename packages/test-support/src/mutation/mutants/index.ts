@@ -21,7 +21,7 @@ import { mutants as replica } from './replica.ts';
 import { mutants as replicaShuffle } from './replica-shuffle.ts';
 import { mutants as reduceTask } from './reduce-task.ts';
 
-const BY_FILE: readonly (readonly Mutant[])[] = [
+export const MUTANTS: readonly Mutant[] = [
   client,
   primaryApply,
   primaryAttempts,
@@ -42,14 +42,7 @@ const BY_FILE: readonly (readonly Mutant[])[] = [
   replica,
   replicaShuffle,
   reduceTask,
-];
-
-export const MUTANTS: readonly Mutant[] = BY_FILE.flat();
-
-/** The first mutant of each source file that the swarm can kill. */
-export const SAMPLE: readonly Mutant[] = BY_FILE.flatMap(
-  (mutants) => mutants.find(({ knownSurvivor }) => knownSurvivor === undefined) ?? [],
-);
+].flat();
 
 /** @throws If there is no mutant with this name. */
 export function mutantNamed(name: string): Mutant {
