@@ -146,7 +146,10 @@ describe('oxlint rejects', () => {
       const file = join(copy, 'packages', name, 'src', `ban-${index}.ts`);
       writeFileSync(file, `${code}\n`);
     });
-    execFileSync('npm', ['run', '-s', 'pretool'], { cwd: root, env: { ...process.env, ...REGISTRY_ENV } });
+    execFileSync('npm', ['run', '-s', 'pretool'], {
+      cwd: root,
+      env: { ...process.env, ...REGISTRY_ENV },
+    });
     const tools = join(root, 'tools/node_modules/.bin');
     const { stdout } = spawnSync('oxlint', ['--type-aware', '-f', 'unix', 'packages'], {
       cwd: copy,

@@ -5,7 +5,7 @@ export const TIERS = ['quick', 'long', 'hadoop', 'full'] as const;
 export type Tier = (typeof TIERS)[number];
 
 /** Parses a list such as `quick,long`. Without one, only the quick tests run. */
-export function parseTiers(list: string | undefined): Tier[] {
+function parseTiers(list: string | undefined): Tier[] {
   if (list === undefined || list === '') return ['quick'];
   return list.split(',').map((name) => {
     const tier = TIERS.find((each) => each === name);

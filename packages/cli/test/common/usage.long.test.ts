@@ -55,7 +55,7 @@ const CASES: readonly (readonly [args: string, message: RegExp, hint?: RegExp])[
 ];
 
 describe('usage errors', () => {
-  it.each(CASES)('%s', async (line, message, hint = /lisping/) => {
+  it.for(CASES)('%s', async ([line, message, hint = /lisping/]) => {
     const asJson = await sandbox.lisping(...line.split(' '), '--json');
     expect(asJson).toMatchObject({ code: 2, stderr: '' });
     expect(parseJson(asJson)).toMatchObject({

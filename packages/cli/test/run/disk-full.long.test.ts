@@ -30,18 +30,15 @@ describe('a full disk', { tags: 'needs-mount' }, () => {
     return () => unmount(disk);
   });
 
-  it.each(['spills.ts', 'prints.ts', 'amplifies.ts'])(
-    '%s reports the error',
-    async (job) => {
-      const result = await sandbox.lisping('run', job, '--input', 'in.txt', '--output', 'disk/out');
-      expect(result.stderr).toContain('LISPING_E_DISK_FULL');
-      expect(result.stderr).toMatch(/No space left to write disk\/out/);
-      expect(result.stderr).not.toContain('.lisping-');
-      expect(result.stderr).not.toMatch(/^ +(at|record) /m);
-      expect(result.code).toBe(4);
-      expect(readdirSync(disk)).toEqual([]);
-    },
-  );
+  it.each(['spills.ts', 'prints.ts', 'amplifies.ts'])('%s reports the error', async (job) => {
+    const result = await sandbox.lisping('run', job, '--input', 'in.txt', '--output', 'disk/out');
+    expect(result.stderr).toContain('LISPING_E_DISK_FULL');
+    expect(result.stderr).toMatch(/No space left to write disk\/out/);
+    expect(result.stderr).not.toContain('.lisping-');
+    expect(result.stderr).not.toMatch(/^ +(at|record) /m);
+    expect(result.code).toBe(4);
+    expect(readdirSync(disk)).toEqual([]);
+  });
 
   it('a spill reports the error, even if the job catches it', async () => {
     const args = ['catches.ts', '--input', 'in.txt', '--output', 'disk/out', '--max-memory', '1'];

@@ -36,7 +36,7 @@ function finishCommand() {
 
 /** The listener keeps the process alive only while it is idle. */
 function awaitCommand() {
-  process.once('message', runCommand);
+  process.once('message', (command) => void runCommand(command));
 }
 
 awaitCommand();

@@ -1,6 +1,6 @@
 // Each file in testdata/plans has a program and its `lisping explain`, so that a changed plan shows in a
 // diff. To re-record them:
-//   REWRITE=1 LISPING_TIERS=long npm test -- golden-plans
+//   REWRITE=1 npm test -- golden-plans
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { createSandbox } from '../support/lisping.ts';
