@@ -3,6 +3,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   realpathSync,
   rmSync,
   statSync,
@@ -51,6 +52,12 @@ async function build(api = 'file:///api.js'): Promise<{ text: string; isHit: boo
   return { text: outputFiles[0]?.text ?? '', isHit };
 }
 
+/** Builds app/job.js until it is cached. The first build only finds the probes. */
+async function fillCache(): Promise<{ text: string }> {
+  await build();
+  return await build();
+}
+
 const job = (specifier: string): Record<string, string> => ({
   'app/job.js': `import 'lisping'; export { default } from '${specifier}';`,
 });
@@ -82,7 +89,7 @@ test.each([
   ],
 ])('rebuilds after %s', async (_name, specifier, before, after) => {
   write({ ...job(specifier), ...before });
-  const { text } = await build();
+  const { text } = await fillCache();
   expect(text).toContain('OLD');
   write({ 'app/output/part-00000': 'unrelated' });
   expect(await build()).toEqual({ text, isHit: true });
@@ -93,7 +100,7 @@ test.each([
 test('rebuilds after a symbolic link is redirected', async () => {
   write({ ...job('./lib/a.js'), 'old/a.js': OLD, 'new/a.js': NEW });
   symlinkSync('../old', join(root, 'app/lib'));
-  await build();
+  await fillCache();
   rmSync(join(root, 'app/lib'));
   symlinkSync('../new', join(root, 'app/lib'));
   expect((await build()).text).toContain('NEW');
@@ -101,32 +108,54 @@ test('rebuilds after a symbolic link is redirected', async () => {
 
 test('rebuilds with other options, and after a glob gains a match', async () => {
   write({ ...job('./a.js'), 'app/a.js': OLD });
-  await build();
+  await fillCache();
   expect((await build('file:///other.js')).text).toContain('other.js');
   write({
     'app/a.js': 'export default (name) => import(`./all/${name}.js`);',
     'app/all/x.js': OLD,
   });
-  await build();
+  await fillCache();
   write({ 'app/all/y.js': NEW });
   expect((await build()).text).toContain('NEW');
 });
 
-test('does not store a build during which a file changed', async () => {
-  let edits = 0;
-  await cachedBuild({ directory: root }, async () => {
-    write({ 'a.js': `// ${edits++}` });
-    return {
-      outputFiles: [],
-      metafile: { inputs: { 'a.js': { bytes: 0, imports: [] } }, outputs: {} },
-    };
-  });
-  expect(readdirSync(cache)).toEqual([]);
+test('caches the first build after an edit that keeps the imports', async () => {
+  write({ ...job('./a.js'), 'app/a.js': OLD });
+  await fillCache();
+  write({ 'app/a.js': NEW });
+  const { text } = await build();
+  expect(await build()).toEqual({ text, isHit: true });
 });
+
+test.each(['before', 'after'])(
+  'builds once per call, and does not cache a build during which a file changed %s it was read',
+  async (when) => {
+    const read = (): string => readFileSync(join(root, 'a.js'), 'utf8');
+    let builds = 0;
+    const buildWithEdit = async (edit?: string): Promise<string | undefined> => {
+      const { outputFiles } = await cachedBuild({ directory: root }, async () => {
+        builds++;
+        if (edit !== undefined && when === 'before') write({ 'a.js': edit });
+        const text = read();
+        if (edit !== undefined && when === 'after') write({ 'a.js': edit });
+        const inputs = { 'a.js': { bytes: 0, imports: [] } };
+        return { outputFiles: [{ text }], metafile: { inputs, outputs: {} } };
+      });
+      return outputFiles[0]?.text;
+    };
+    write({ 'a.js': OLD });
+    await buildWithEdit();
+    await buildWithEdit(NEW);
+    // The file gets the contents that the last build has not seen.
+    write({ 'a.js': when === 'before' ? OLD : NEW });
+    expect(await buildWithEdit()).toBe(read());
+    expect(builds).toBe(3);
+  },
+);
 
 test('is private, and is ignored once other users have access', async () => {
   write({ ...job('./a.js'), 'app/a.js': OLD });
-  await build();
+  await fillCache();
   expect(statSync(cache).mode & 0o777).toBe(0o700);
   chmodSync(cache, 0o777);
   expect((await build()).isHit).toBe(false);
@@ -147,7 +176,7 @@ test('keeps at most 100 entries', async () => {
   write({ ...job('./a.js'), 'app/a.js': OLD });
   mkdirSync(cache, { recursive: true, mode: 0o700 });
   for (let i = 0; i < 120; i++) writeFileSync(join(cache, `${i}.json`), '');
-  await build();
+  await fillCache();
   expect(readdirSync(cache)).toHaveLength(100);
   expect((await build()).isHit).toBe(true);
 });

@@ -1,6 +1,10 @@
 // Caches builds on disk, so that running an unchanged job does not start esbuild. An entry has probes, which name the
 // files and directories that the build depends on, and a hash of their state. It is used only while that hash is the
 // same. The cache is optional: any problem with it results in an ordinary build.
+//
+// A file may change while esbuild runs, so a build is stored only if the state is the same before and after it. But only
+// a build reveals the probes. So the first build of a job stores just its probes, and the second can store its result.
+// After an edit that adds or removes no import, the probes are still right, and the next build is stored at once.
 import { readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -17,8 +21,8 @@ export interface BuiltModule {
 
 interface Entry {
   readonly probes: readonly Probe[];
-  readonly state: string;
-  readonly built: BuiltModule;
+  /** Null if the state of these probes before the build is unknown, or has changed during it. */
+  readonly result: { readonly state: string; readonly built: BuiltModule } | null;
 }
 
 /**
@@ -34,25 +38,23 @@ export async function cachedBuild(
   const key = nullOnError(() => sha256Of(JSON.stringify([options, builderVersion()])));
   if (directory === null || key === null) return await build();
   const file = join(directory, `${key}.json`);
-  const cached = nullOnError(() => read(file));
-  if (cached !== null) return cached;
-
-  // Only a build reveals which files to probe, and they may have changed since it read them. So
-  // store a second build, and only if the state is the same before and after it.
-  const entryOf = (built: BuiltModule): Entry => {
-    const probes = probesOf(built.metafile, options.directory);
-    return { probes, state: stateOf(probes), built };
-  };
-  const first = await build();
-  const before = nullOnError(() => entryOf(first));
-  if (before === null) return first;
-  const second = await build();
-  const after = nullOnError(() => entryOf(second));
-  if (after?.state === before.state) {
-    nullOnError(() => writeEntry(file, JSON.stringify(after)));
-    nullOnError(() => evict(directory));
+  const entry = nullOnError(() => JSON.parse(readFileSync(file, 'utf8')) as Entry); // written below
+  const before = entry && nullOnError(() => stateOf(entry.probes));
+  if (entry?.result?.state === before) {
+    nullOnError(() => utimesSync(file, new Date(), new Date())); // for `evict`
+    return entry.result.built;
   }
-  return second;
+
+  const built = await build();
+  nullOnError(() => {
+    const probes = probesOf(built.metafile, options.directory);
+    // A state includes its probes, so it also differs if the build has found other probes.
+    const isUnchanged = before !== null && stateOf(probes) === before;
+    const next: Entry = { probes, result: isUnchanged ? { state: before, built } : null };
+    writeEntry(file, JSON.stringify(next));
+    evict(directory);
+  });
+  return built;
 }
 
 /**
@@ -67,11 +69,4 @@ function builderVersion(): string[] {
   );
   const files = [...code.map((name) => new URL(name, here)), ...manifests];
   return [process.version, ...files.map((path) => sha256Of(readFileSync(path)))];
-}
-
-function read(file: string): BuiltModule | null {
-  const { probes, state, built } = JSON.parse(readFileSync(file, 'utf8')) as Entry; // from `cachedBuild`
-  if (stateOf(probes) !== state) return null;
-  nullOnError(() => utimesSync(file, new Date(), new Date())); // for `evict`
-  return built;
 }
