@@ -2,13 +2,20 @@
 // once. The job module is a function, which evaluates the job file and its libraries for each attempt.
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildPortableBundle, toAsyncFactory, type PortableBundleOptions } from '@lisping/bundle';
+import {
+  buildPortableBundle,
+  toAsyncFactory,
+  type PortableBundle,
+  type PortableBundleOptions,
+} from '@lisping/bundle';
 import { HOST_MODULE, JOB_MODULE } from './messages.ts';
 
 // Tests run this module from src/, everything else from dist/.
 const MAIN = import.meta.url.endsWith('.ts') ? './main.ts' : './main.js';
 /** The host module does not contain this byte, since esbuild escapes it. */
 const SEPARATOR = 0;
+/** The free variable from which the host module takes the name of the job file. */
+const JOB_NAME = '__lispingJobName';
 
 /**
  * Bundles a job file for the live cluster. The same sources always produce the same bytes. In the
@@ -23,13 +30,7 @@ export async function bundleForCluster(
   options: Pick<PortableBundleOptions, 'file' | 'jobApi'>,
 ): Promise<{ readonly code: Uint8Array }> {
   const name = basename(options.file);
-  const host = await buildPortableBundle({
-    ...options,
-    entry: `import { main } from ${JSON.stringify(fileURLToPath(new URL(MAIN, import.meta.url)))};
-import * as api from 'lisping';
-export * from 'lisping';
-await main(${JSON.stringify(name)}, api);`,
-  });
+  const host = await bundleHost(options.jobApi);
   const external = { variable: '__lispingApi', names: host.exports };
   const job = await buildPortableBundle({
     ...options,
@@ -37,7 +38,20 @@ await main(${JSON.stringify(name)}, api);`,
     entry: `import * as file from ${JSON.stringify(`./${name}`)};\nexport default file.default;`,
   });
   const factory = await toAsyncFactory(Buffer.from(job.code).toString(), external.variable);
-  return { code: Buffer.concat([host.code, Buffer.of(SEPARATOR), Buffer.from(factory)]) };
+  // The declaration shares the first line with esbuild's banner, so the source map stays right.
+  const declaration = Buffer.from(`const ${JOB_NAME} = ${JSON.stringify(name)};`);
+  const pieces = [declaration, host.code, Buffer.of(SEPARATOR), Buffer.from(factory)];
+  return { code: Buffer.concat(pieces) };
+}
+
+/** Bundles the host module. That takes seconds, so it depends on nothing of the job, and all jobs share its cache entry. */
+function bundleHost(jobApi: string): Promise<PortableBundle> {
+  const file = fileURLToPath(new URL(MAIN, import.meta.url));
+  const entry = `import { main } from ${JSON.stringify(file)};
+import * as api from 'lisping';
+export * from 'lisping';
+await main(${JOB_NAME}, api);`;
+  return buildPortableBundle({ file, jobApi, entry });
 }
 
 /** Splits a bundle into the files of a task process. */
