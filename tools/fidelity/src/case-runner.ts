@@ -85,9 +85,10 @@ interface ReadyJob {
 }
 
 const JOBS = fileURLToPath(new URL('../jobs/', import.meta.url));
+/** The entry points as separate modules. This file imports `@lisping/*`, of which the bundle would be a second copy. */
 const RUNNING = {
-  lisping: resolved('lisping'),
-  'lisping/job': resolved('lisping/job'),
+  lisping: unbundled('index'),
+  'lisping/job': unbundled('job'),
 };
 /** The parameters passed to every job. */
 export const PARAMETERS = { greeting: 'grüß "dich"' };
@@ -294,8 +295,9 @@ async function prepare(name: string): Promise<ReadyJob> {
   return { job, bundle: code };
 }
 
-function resolved(name: string): string {
-  return pathToFileURL(createRequire(import.meta.url).resolve(name)).href;
+function unbundled(module: string): string {
+  const manifest = createRequire(import.meta.url).resolve('lisping/package.json');
+  return new URL(`dist/${module}.js`, pathToFileURL(manifest)).href;
 }
 
 /** Reads and hashes the files of an output directory. */
