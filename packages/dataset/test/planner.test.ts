@@ -174,6 +174,13 @@ describe('an adaptive join', () => {
     expect(shown).toEqual([expected]);
   });
 
+  test.each<[string, Program]>([
+    ['fullJoin', t.fullJoin(u, 'k', 'k')],
+    ['merge', t.merge(u, 'k', 'k')],
+  ])('filters neither side of %s, which keeps the unmatched rows of both', (_, program) => {
+    expect(joinsOf(program).flatMap((join) => join.filteringSides)).toEqual([]);
+  });
+
   test.each<[string, Program, (number | undefined)[]]>([
     ['is written', joined.map(same), [1]],
     ['is the left side of a written join', joined.map(same).semiJoin(v, 'k', 'k'), [0.5, 0.5]],
