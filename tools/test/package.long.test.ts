@@ -88,6 +88,14 @@ describe('the tarball', () => {
     expect(run(directory, vitest, 'run', '--root=.', '--testTimeout=0')).toMatch(/Tests +5 passed/);
   });
 
+  test('works in a test runner that gives each file its own realm', () => {
+    const directory = join(home, 'realm');
+    mkdirSync(directory);
+    cpSync(join(ROOT, 'tools/test/testdata/realm.mjs'), join(directory, 'realm.test.mjs'));
+    const vitest = join(home, 'node_modules/.bin/vitest');
+    run(directory, vitest, 'run', '--root=.', '--pool=vmForks', '--testTimeout=0');
+  });
+
   test('has declarations that pass strict tsc, and do not need vitest', () => {
     const exports = ENTRY_POINTS.map((name, index) => `export * as e${index} from '${name}';\n`);
     writeFileSync(join(home, 'entries.ts'), exports.join(''));
