@@ -36,6 +36,8 @@ const OPTIONS = {
   plugin: ['typedoc-plugin-markdown', 'typedoc-plugin-missing-exports'],
   entryPoints: ENTRY_POINTS.map((name) => join(CLI, `src/${name}.ts`)),
   tsconfig: join(CLI, 'tsconfig.json'),
+  // vitest.ts imports this name. Its declarations in dist would be documented a second time.
+  compilerOptions: { paths: { 'lisping/testing': [join(CLI, 'src/testing.ts')] } },
   skipErrorChecking: true,
   logLevel: 'Warn',
   readme: 'none',
