@@ -88,6 +88,15 @@ describe('the tarball', () => {
     expect(run(directory, vitest, 'run', '--root=.', '--testTimeout=0')).toMatch(/Tests +5 passed/);
   });
 
+  test("can be bundled by an application's own bundler", () => {
+    const source = "import { sum } from 'lisping/job'; console.log(sum([1, 2]));";
+    writeFileSync(join(home, 'application.js'), source);
+    const esbuild = join(home, 'node_modules/.bin/esbuild');
+    const options = '--bundle --platform=node --format=esm --outfile=bundled/application.js';
+    run(home, esbuild, 'application.js', ...options.split(' '));
+    expect(run(home, 'node', 'bundled/application.js')).toBe('3\n');
+  });
+
   test('works in a test runner that gives each file its own realm', () => {
     const directory = join(home, 'realm');
     mkdirSync(directory);
