@@ -40,7 +40,7 @@ export async function cachedBuild(
   const file = join(directory, `${key}.json`);
   const entry = nullOnError(() => JSON.parse(readFileSync(file, 'utf8')) as Entry); // written below
   const before = entry && nullOnError(() => stateOf(entry.probes));
-  if (entry?.result?.state === before) {
+  if (before !== null && entry?.result?.state === before) {
     nullOnError(() => utimesSync(file, new Date(), new Date())); // for `evict`
     return entry.result.built;
   }

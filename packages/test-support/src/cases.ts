@@ -3,7 +3,7 @@
 import { IS_QUICK_RUN } from './tiers.ts';
 
 /** The seed of the property tests and of other generated cases. `FC_SEED` overrides it. */
-export const SEED: number = Number(process.env['FC_SEED'] ?? 20_261_128);
+export const SEED: number = integerVariable('FC_SEED', 0) ?? 20_261_128;
 
 /**
  * Returns the number of random cases. A plain `npm test` runs `quick` of them, by default a quarter, and a run with any
@@ -13,5 +13,13 @@ export const SEED: number = Number(process.env['FC_SEED'] ?? 20_261_128);
  * await fc.assert(property, { numRuns: caseCount(600, { quick: 20 }) });
  */
 export function caseCount(all: number, { quick = Math.ceil(all / 4) } = {}): number {
-  return Number(process.env['FC_RUNS'] ?? (IS_QUICK_RUN ? quick : all));
+  return integerVariable('FC_RUNS', 1) ?? (IS_QUICK_RUN ? quick : all);
+}
+
+/** Reads an environment variable, if it is set. With an invalid count, a property would pass without a single case. */
+function integerVariable(name: string, least: number): number | undefined {
+  const text = process.env[name];
+  if (text === undefined) return undefined;
+  if (/^\d+$/.test(text) && Number(text) >= least) return Number(text);
+  throw new Error(`${name} must be an integer of at least ${least}, got "${text}"`);
 }
