@@ -1,4 +1,4 @@
-# For a tag such as v0.1.0: runs CI, then attaches the tarball to a release. Nothing goes to npm.
+# For a tag such as v0.1.0: runs CI and the tier full, then attaches the tarball to a release. Nothing goes to npm.
 name: Release
 
 on:
@@ -12,8 +12,14 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
+  full:
+    uses: ./.github/workflows/debian.yml
+    with:
+      stage: full
+      minutes: 120
+
   release:
-    needs: ci
+    needs: [ci, full]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:

@@ -21,7 +21,7 @@ export const tierReporter: Reporter = {
   onTestRunEnd() {
     if (!IS_QUICK_RUN) return;
     process.stderr.write(
-      'This was the tier `quick`. For another, set LISPING_TIERS to `long`, `hadoop` or `full`.\n',
+      'This was the tier `quick`. The others are `long`, `hadoop` and `full`, as in: LISPING_TIERS=long npm test -- PATH\n',
     );
   },
 };
