@@ -33,9 +33,12 @@ export async function bundleForHadoop(
   return await buildPortableBundle({ ...options, entry: entry.join('\n') });
 }
 
-/** Bundles hdfs-access.ts, for the passes whose tasks read or write HDFS themselves. */
+let hdfsAccess: Uint8Array | undefined;
+
+/** Bundles hdfs-access.ts, for the passes whose tasks read or write HDFS themselves. It has no job, so a process builds it once. */
 export async function bundleHdfsAccess(): Promise<Uint8Array> {
   const file = siblingPath('hdfs-access');
   const entry = `export * from ${JSON.stringify(file)};`;
-  return (await buildPortableBundle({ file, entry, jobApi: import.meta.url })).code; // it has no job
+  hdfsAccess ??= (await buildPortableBundle({ file, entry, jobApi: import.meta.url })).code;
+  return hdfsAccess;
 }

@@ -28,6 +28,7 @@ import {
   type RunSettings,
 } from '@lisping/driver';
 import { parentOf, type Hdfs } from '@lisping/hdfs';
+import { bundleHdfsAccess } from '../streaming/bundle.ts';
 import { encodeManifest } from '../streaming/manifest.ts';
 import {
   HDFS_ACCESS_NAME,
@@ -58,8 +59,6 @@ const CONCURRENCY = 8;
 export interface EngineOptions {
   readonly program: Program;
   readonly bundle: PortableBundle;
-  /** Returns the bundle with which tasks read or write HDFS themselves. */
-  readonly hdfsAccessBundle: () => Promise<Uint8Array>;
   readonly launcher: Launcher;
   readonly hdfs: Hdfs;
   readonly fileSystems: FileSystems;
@@ -230,9 +229,7 @@ export class HadoopEngine implements YarnRunner {
       },
       files: [
         { name: PROGRAM_NAME, bytes: buildProgram(bundle.code, streaming.settings) },
-        ...(usesHdfs
-          ? [{ name: HDFS_ACCESS_NAME, bytes: await this.#options.hdfsAccessBundle() }]
-          : []),
+        ...(usesHdfs ? [{ name: HDFS_ACCESS_NAME, bytes: await bundleHdfsAccess() }] : []),
         ...sideFiles.files,
       ],
       links: sideFiles.links,

@@ -22,8 +22,6 @@ export interface SubmitOptions
   readonly settings: RunSettings;
   /** The bundle that contains all passes. */
   readonly bundle: PortableBundle;
-  /** Returns the second bundle of the passes whose tasks read or write HDFS themselves. Default: builds it. */
-  readonly hdfsAccessBundle?: () => Promise<Uint8Array>;
   /** Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a `source`. */
   readonly inputs: readonly InputArgument[];
   readonly output: Location;

@@ -96,7 +96,6 @@ export class StubCluster {
       outline: outlineProgram(compiled),
       connect: (files) => programOf(compiled, files),
       bundle: { code: Buffer.from('// the job\n'), hash: 'hash', exports: [], warnings: [] },
-      hdfsAccessBundle: async () => Buffer.from('// the HDFS client\n'),
       mode: { kind: 'create' },
       fetch: null,
       onEvent: (event) => this.events.push(event),
