@@ -35,6 +35,7 @@ test.runIf(isLocalDisk(tmpdir()))(
     const { socket, table } = lockedTable(true);
     const listening = await listenAt(socket);
     expect(await tryLock(table)).toEqual(locked('is still running'));
+    expect(await tryLock(table, { takeOver: ['abc'] })).toEqual(locked('is still running'));
     listening.close();
     expect(await tryLock(table)).toBe('acquired');
     expect(readdirSync(table)).toEqual(['_lisping.socket-abc']);

@@ -143,10 +143,11 @@ export class LockWatcher {
   }
 
   async #stateOf({ id, pid, pidNamespace: namespace, hasSocket }: Owner): Promise<OwnerState> {
-    if (this.#options.takeOver?.includes(id) === true) return 'ended';
     const socket = hasSocket ? await this.processes.probe(this.socketOf(id)) : 'unknown';
     if (socket === 'listening') return 'running';
     if (socket !== 'unknown') return 'ended';
+    // `--take-over` counts only after the socket, because breaking the lock of a running owner can lose rows.
+    if (this.#options.takeOver?.includes(id) === true) return 'ended';
     // A live process with the same pid does not prove that the owner is alive: pids and namespace ids are
     // reused.
     const isVisible = namespace === this.processes.current.pidNamespace;
