@@ -1,10 +1,8 @@
-// Ends .ci/run: prints the time of each stage, the slowest test files, the failed tests, and
+// Ends .ci/run: prints the time of each stage, the failed tests, and
 // `N passed, N failed, N skipped`. It exits with 1 on any failure.
 // Arguments: the seconds of the whole run, the file of the checks, and the JSON report of each run of vitest.
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-
-const SLOWEST_FILES = 30;
 
 const [totalSeconds, checksFile, ...reports] = process.argv.slice(2);
 const counts = { passed: 0, failed: 0, skipped: 0 };
@@ -50,16 +48,6 @@ function addTests(report) {
   return tests.testResults;
 }
 
-/** A file's time runs from the start of its first test to the end of its last. */
-function printSlowest(files) {
-  const times = files.map(({ name, startTime, endTime }) => ({
-    name: relative('.', name),
-    seconds: (endTime - startTime) / 1000,
-  }));
-  times.sort((a, b) => b.seconds - a.seconds);
-  printTimes('the slowest test files', times.slice(0, SLOWEST_FILES));
-}
-
 /** Repeats the failures at the end, since a CI service may show only the last part of a long log. */
 function printFailures(files) {
   for (const file of files.filter(({ status }) => status === 'failed')) {
@@ -70,9 +58,7 @@ function printFailures(files) {
 }
 
 addChecks();
-const testFiles = reports.flatMap(addTests);
-if (testFiles.length > 0) printSlowest(testFiles);
-printFailures(testFiles);
+printFailures(reports.flatMap(addTests));
 
 console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
 process.exitCode = counts.failed === 0 ? 0 : 1;
