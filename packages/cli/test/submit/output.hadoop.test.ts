@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { submittedApplications } from '@lisping/test-support/hadoop';
 import type * as Lisping from 'lisping';
 import { expect, test } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
@@ -68,7 +69,10 @@ test(
     const inputs = ['nested/table', 'nested/logs/**/*.log'];
     await hdfs.mkdirs(`${root}/word-count-out`, '777');
     await hdfs.create(`${root}/word-count-out/part-00009`, Buffer.from('old\t1\n'));
+    const earlier = submittedApplications().length;
     await expectSameResult('word-count', inputs, '--recursive', '--overwrite');
+    // The budget of applications depends on the wording of Hadoop's log.
+    expect(submittedApplications().length).toBeGreaterThan(earlier);
     expect(await hdfs.list(`${root}/word-count-out`)).toHaveLength(3);
     const text = Object.values(sandbox.readDirectory('word-count-fetched')).join('');
     expect(text.trim().split('\n').toSorted()).toEqual(['elm\t1', 'oak\t2']);

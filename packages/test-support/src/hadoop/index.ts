@@ -20,6 +20,7 @@ import { SELECTED_TIERS } from '../tiers.ts';
 import type { HadoopCluster, HiveMetastore } from './state.ts';
 
 export { adminOf, failOver, killNodeManager, killWorker } from './admin.ts';
+export { submittedApplications } from './applications.ts';
 export { clear, installSoftware, startCluster, stopCluster } from './cluster.ts';
 export { containerFlags } from './configuration.ts';
 export { startGateway, type HadoopGateway } from './gateway.ts';

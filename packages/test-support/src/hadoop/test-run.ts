@@ -3,14 +3,12 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { SELECTED_TIERS } from '../tiers.ts';
-import { logOf, runningCluster, stopCluster } from './cluster.ts';
-import { markTestRun, stateDirectory, testRunDirectory } from './paths.ts';
+import { submittedApplications } from './applications.ts';
+import { runningCluster, stopCluster } from './cluster.ts';
+import { markTestRun, testRunDirectory } from './paths.ts';
 
 /** The most YARN applications that the tier `hadoop` may start. Each takes about half a minute of CPU time. */
 const APPLICATIONS_MAX = 10;
-
-/** Matches the id in the ResourceManager's audit entry for a submission. */
-const SUBMITTED_ID = /application_\d+_\d+(?<=OPERATION=Submit Application Request.*)/g;
 
 export function setup(): () => Promise<void> {
   markTestRun();
@@ -21,14 +19,6 @@ export function setup(): () => Promise<void> {
     await Promise.all([false, true].map(stopIfOurs));
     rmSync(testRunDirectory(), { recursive: true, force: true });
   };
-}
-
-/** Returns the ids of the applications in the ResourceManager's log, for both shared clusters. */
-function submittedApplications(): string[] {
-  return [false, true]
-    .map((secure) => logOf(join(stateDirectory(secure), 'logs'), 'ResourceManager'))
-    .filter((log) => existsSync(log))
-    .flatMap((log) => [...new Set(readFileSync(log, 'utf8').match(SUBMITTED_ID))]);
 }
 
 function checkBudget(count: number): void {
