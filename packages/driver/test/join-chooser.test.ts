@@ -225,6 +225,22 @@ describe('with the host limit', () => {
     expect(await decisions(counted(looped), small, options)).toBe('→ filter second, filter second');
   });
 
+  test('a loop does not repeat the quick trial of a doubtful side whose table did not fit', async () => {
+    const step = (rows: typeof b) => {
+      const some = rows.filter((row) => row.n > 0);
+      return a.semiJoin(some, 'k', 'k');
+    };
+    const report = (plan: PassPlan): Report => {
+      if (plan.role !== 'trial') return { partMib: plan.step === 1 ? HUGE : 100 };
+      const isForTable = instructionsIn(plan.parameters).quota?.bytes === 50 * MIB;
+      return isForTable ? { tableMib: 1, earlyTasks: 1 } : { tableMib: 51 };
+    };
+    const options = { ...CHEAP_PASSES, report, settings: { reduces: 1 } };
+    expect(await decisions(counted(b.iterate(step, { times: 2 })), small, options)).toBe(
+      'quick other 50, quick other 1600, quick other 1600 → filter second, filter second',
+    );
+  });
+
   test('each round of a loop chooses anew, and reads what its own choice has stored', async () => {
     const looped = b.iterate((rows) => a.antiJoin(rows, 'k', 'k').distinct(), { times: 2 });
     const report = ({ index, step, role }: PassPlan): Report => {
