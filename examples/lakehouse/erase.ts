@@ -7,13 +7,13 @@ if (!customer) throw new Error('Usage: erase.ts LAKE CUSTOMER');
 
 const remaining = {
   raw: read('raw', raw)
-    .filter((row) => row.customer.id !== customer)
+    .deleteWhere((row) => row.customer.id === customer)
     .write(raw),
   quarantine: read('quarantine', quarantine)
-    .filter((row) => !row.text.includes(customer))
+    .deleteWhere((row) => row.text.includes(customer))
     .write(quarantine),
   clean: read('clean', clean)
-    .filter((row) => row.customer !== customer)
+    .deleteWhere((row) => row.customer === customer)
     .write(clean),
 };
 for (const [name, rows] of Object.entries(remaining)) {

@@ -2,7 +2,7 @@
 import { decimal, type Decimal } from '@lisping/core';
 import { csv, lines, type RowOf, type Schema } from '@lisping/formats';
 import { expectTypeOf } from 'vitest';
-import { desc, outputs, read, type Dataset } from './index.ts';
+import { DELETE, desc, outputs, read, type Dataset } from './index.ts';
 
 declare function rowOf<T>(dataset: Dataset<T>): T;
 
@@ -28,6 +28,14 @@ expectTypeOf(
 ).toEqualTypeOf<Trip>();
 // @ts-expect-error The change must return a whole row.
 trips.updateWhere(Boolean, () => ({ delay: 0 }));
+
+// `DELETE` is no row, so it is no part of the result's type.
+expectTypeOf(rowOf(trips.merge(trips, 'stop', 'stop', () => DELETE))).toEqualTypeOf<Trip>();
+expectTypeOf(
+  trips.merge(trips, 'stop', 'stop', (trip, change) => (change.stop > 1 ? DELETE : trip)),
+).toEqualTypeOf(trips);
+// @ts-expect-error A test returns a boolean.
+trips.deleteWhere((trip) => trip.stop);
 
 outputs(trips.tryMap(({ stop }) => stop));
 

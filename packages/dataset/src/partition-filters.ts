@@ -129,15 +129,15 @@ class DirectoryJudge {
   }
 
   /** Returns null if a filter rejects all rows with the `known` values, and otherwise what it has done. */
-  #ask({ f }: LeadingFilter, probe: Probe, known: ReadonlyMap<string, unknown>): Unknown | null {
-    let outcome = probe.call(f, probe.rowWith(known));
+  #ask(filter: LeadingFilter, probe: Probe, known: ReadonlyMap<string, unknown>): Unknown | null {
+    let outcome = probe.call(filter, probe.rowWith(known));
     if (outcome === 'rejects' && probe.hasReadColumn) {
       // Native code, such as `structuredClone`, sees the proxy as an empty object. So confirm with a plain object.
-      outcome = probe.call(f, probe.plainRowWith(known));
+      outcome = probe.call(filter, probe.plainRowWith(known));
       if (outcome === 'rejects') return null;
       if (outcome === 'accepts') return { cause: 'row' }; // native code has looked into the row
     }
-    return this.#explain(f, probe, outcome);
+    return this.#explain(filter.f, probe, outcome);
   }
 
   /**
@@ -171,7 +171,7 @@ function rejectsNonRows(steps: readonly LeadingStep[], host: ProbeHost): boolean
   const filters = steps.filter((step) => step.kind === 'filter');
   return NON_ROWS.every((record) => {
     for (const filter of filters) {
-      const outcome = seesOnlyType(filter) ? new Probe(host).call(filter.f, record) : 'unknown';
+      const outcome = seesOnlyType(filter) ? new Probe(host).call(filter, record) : 'unknown';
       if (outcome === 'rejects' || outcome === 'throws') return true;
       if (outcome === 'unknown' && filter.mayUseContext) return false;
     }

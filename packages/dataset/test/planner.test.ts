@@ -3,7 +3,6 @@ import { compileProgram, outlineProgram } from '@lisping/core';
 import { csv, jsonLines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
-import { describeRowFlow } from '../src/logical/row-flow.ts';
 import {
   auxiliaryPassesOf,
   branchesOf,
@@ -113,7 +112,7 @@ describe('passes', () => {
   });
 
   test('the search of an update leaves the counters to the rewrite', () => {
-    expect(showPasses(large, { searchedInput: 't' })).toEqual([
+    expect(showPasses(t.deleteWhere(isLarge), { searchedInput: 't' })).toEqual([
       't* search search search | distinct',
       't filter',
     ]);
@@ -240,49 +239,4 @@ describe('an adaptive join', () => {
     ).passes;
     expect(pass?.join?.trial.inputs.at(-1)?.alternative?.steps).toBe(steps);
   });
-});
-
-test.each<[string, Program, string]>([
-  ['cache', t.cache(), 'keeps'],
-  ['sortBy', t.sortBy('k'), 'keeps'],
-  ['expect', t.expect('large', isLarge), 'keeps'],
-  ['union', t.union(u), 'unites unites'],
-  ['select', t.select('k'), 'narrows'],
-  ['map', t.map(same), 'changes'],
-  ['updateWhere', t.updateWhere(isLarge, same), 'updates'],
-  ['filter', t.filter(isLarge), 'selects'],
-  ['distinct', t.distinct(), 'selects'],
-  ['limit', t.sortBy('k').limit(1), 'selects'],
-  ['a limit of each group', t.groupBy('k').sortBy('n').limit(1), 'selects'],
-  [
-    'a window',
-    t
-      .groupBy('k')
-      .sortBy('n')
-      .window((w) => ({ rank: w.rank() })),
-    'changes',
-  ],
-  ['flatMapGroups', t.groupBy('k').flatMapGroups((_, rows) => [...rows]), 'reshapes'],
-  ['flatMap', t.flatMap((row) => [row]), 'reshapes'],
-  ['the rows of a tryRead', tryRead('t', jsonLines()).rows, 'selects'],
-  ['the rejected rows of a tryRead', tryRead('t', jsonLines()).rejected, 'reshapes'],
-  ['merge', t.merge(u, 'k', 'k'), 'merges applies'],
-  ['semiJoin', t.semiJoin(u, 'k', 'k'), 'selects consults'],
-  ['antiJoin', t.antiJoin(u, 'k', 'k'), 'excludes consults'],
-  ['leftJoin', t.leftJoin(u, 'k', 'k'), 'changes consults'],
-  ['fullJoin', t.fullJoin(u, 'k', 'k'), 'changes changes'],
-  ['a cross join with a total', t.crossJoin(counted(u)), 'changes consults'],
-  ['a cross join with rows', t.crossJoin(u), 'reshapes reshapes'],
-  ['a join with a total', t.join(counted(u), 'k', 'rows'), 'reshapes reshapes'],
-])('the flow of rows states the effect of %s on each parent', (_, program, effects) => {
-  const beforeWrite = describeRowFlow(planOf(program)).at(-2);
-  expect(beforeWrite?.parents.map(({ effect }) => effect).join(' ')).toBe(effects);
-});
-
-test.each([
-  [1, 1],
-  [5, 2],
-])('the flow of rows shows a loop of %d rounds as %d', (times, rounds) => {
-  const flow = describeRowFlow(planOf(t.iterate((rows) => rows.map(same), { times })));
-  expect(flow.filter(({ method }) => method === 'map')).toHaveLength(rounds);
 });

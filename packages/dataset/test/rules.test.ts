@@ -398,21 +398,20 @@ describe('an update', () => {
 
   // prettier-ignore
   test.each<[string, Program, string[]]>([
-    ['a filter drops', old.filter(isLarge), ['test false']],
+    ['a deleteWhere deletes', old.deleteWhere(isLarge), ['test true']],
     ['an updateWhere changes', old.updateWhere(isLarge, same), ['test true']],
-    ['a semi join drops', old.semiJoin(u, 'k', 'k'), ['anti']],
-    ['an anti join drops', old.antiJoin(u, 'k', 'k'), ['semi']],
+    ['a deleteMatching deletes', old.deleteMatching(u, 'k', 'k'), ['semi']],
     ['a merge matches', old.merge(u, 'k', 'k'), ['semi']],
     ['a union changes, which is none', u.union(old), []],
+    ['a filter in another branch drops, which is none', old.filter(isLarge).union(old), []],
     [
       'each operator touches, of those that the earlier ones have left',
-      old.filter(isLarge).updateWhere(isLarge, same).semiJoin(u, 'k', 'k').antiJoin(u, 'n', 'n').filter(isLarge),
+      old.deleteWhere(isLarge).updateWhere(isLarge, same).deleteMatching(u, 'n', 'n').deleteWhere(isLarge),
       [
-        'test false',
-        'test true, test true',
-        'test true, test false, anti',
-        'test true, test false, semi, semi',
-        'test true, test false, semi, anti, test false',
+        'test true',
+        'test false, test true',
+        'test false, test false, semi',
+        'test false, test false, anti, test true',
       ],
     ],
   ])('searches for the rows that %s', (_, program, expected) => {
@@ -421,16 +420,19 @@ describe('an update', () => {
   });
 
   test.each<[string, Program, string[]]>([
-    ['the path', u.union(old.filter(isLarge)), ['u', 't rewrite', 't search']],
+    ['the path', u.union(old.deleteWhere(isLarge)), ['u', 't rewrite', 't search']],
     ['no verdict', old.expect('large', isLarge), ['t rewrite', 't']],
-    ['no other side of a join', old.antiJoin(old, 'k', 'n'), ['t rewrite', 't', 't search']],
+    ['no other side of a join', old.deleteMatching(old, 'k', 'n'), ['t rewrite', 't', 't search']],
   ])('reads only the changed files for %s', (_, program, expected) => {
     const reads = nodesOfKind(rewrite(program, UPDATE), 'read');
     expect(reads.map(({ name, update = '' }) => `${name} ${update}`.trim())).toEqual(expected);
   });
 
   test('searches only the columns of its tests and keys', () => {
-    const plan = rewrite(old.filter(isLarge).antiJoin(u, 'x', 'k'), { ...OPTIMIZER, ...UPDATE });
+    const plan = rewrite(old.deleteWhere(isLarge).deleteMatching(u, 'x', 'k'), {
+      ...OPTIMIZER,
+      ...UPDATE,
+    });
     const search = nodesOfKind(plan, 'read').find(({ update }) => update === 'search');
     expect(search?.columns).toEqual(['n', 'x']);
   });
@@ -446,12 +448,12 @@ describe('an update', () => {
 
   // prettier-ignore
   test.each<[string, Program, string | null]>([
-    ['the same schema', old.filter(isLarge).write(format), null],
+    ['the same schema', old.deleteWhere(isLarge).write(format), null],
     ['another order of columns', writtenAs({ y: 'int', x: 'int', n: 'int', k: 'int' }), null],
-    ['a map', old.map(same).filter(isLarge).write(format), 'pass through map()'],
+    ['a map', old.map(same).deleteWhere(isLarge).write(format), 'pass through map()'],
     ['the other side of a join', fromRows<Row>([]).semiJoin(old, 'k', 'k').write(format), 'pass through semiJoin()'],
     ['a left join', old.leftJoin(u, 'k', 'k'), 'pass through leftJoin()'],
-    ['a tryRead', tryRead('t', format).rows.write(format), 'may skip or change rows'],
+    ['a tryRead', tryRead('t', format).rows.write(format), 'pass through tryRead()'],
     ['another type', writtenAs({ ...schema, y: 'int?' }), 'schema differ'],
     ['one column less', writtenAs({ k: 'int', n: 'int', x: 'int' }), 'schema differ'],
     ['another written format', old.write(csv({ schema, header: true })), 'schema differ'],

@@ -555,6 +555,34 @@ describe('a run of two passes', () => {
     });
   });
 
+  test.each([false, true])(
+    'is resumed with --allow-shrink, and repeats no pass, with delta: %s',
+    async (delta) => {
+      const words = Array.from({ length: 5000 }, (_, n) => `${n * 7919}\n`).join('');
+      const cluster = await StubCluster.start({ '/in/all': words, '/in/late': '1\n' });
+      const format = parquet({ schema: { word: 'string', day: 'int' } });
+      const program = read('words', lines())
+        .map((word) => ({ word, day: 1 }))
+        .write(format, { partitionBy: ['day'] });
+      const load = (input: string, options = {}) =>
+        cluster.submit(program, {
+          inputs: [input],
+          mode: { kind: 'replace-written' },
+          delta,
+          ...options,
+        }).result;
+      await load('/in/all');
+      await expect(load('/in/late')).rejects.toMatchObject({
+        code: 'LISPING_E_SHRINK',
+        hint: expect.stringMatching(/--allow-shrink.*--resume/s),
+      });
+      const started = cluster.applications.length;
+      const result = await load('/in/late', { resume: true, allowShrink: true });
+      expect(result).toMatchObject({ parts: [{ records: 1 }], partitions: { replaced: 1 } });
+      expect(cluster.applications).toHaveLength(started);
+    },
+  );
+
   test.each<[string, (cluster: StubCluster, application: StubApplication) => unknown]>([
     [
       'has failed',

@@ -186,6 +186,13 @@ export interface OutputFile {
   readonly content: Content;
   /** A file that has the content. If it is in the `workspace` of the staging area, it may be moved. */
   readonly location?: string | undefined;
+  /** The number of its records, if that is known. */
+  readonly records?: number | undefined;
+}
+
+export interface StagedFile extends ListedFile {
+  /** The `records` of its `OutputFile`. Only an area whose files cannot be read keeps that number. */
+  readonly records?: number | undefined;
 }
 
 /** Holds the files of an output until they are committed. Readers of the output cannot see them. */
@@ -199,7 +206,7 @@ export interface StagingArea {
   /** Stages a file. Calls may be concurrent. */
   add(file: OutputFile): Promise<void>;
   /** Lists the staged files, in any order. */
-  list(): Promise<ListedFile[]>;
+  list(): Promise<StagedFile[]>;
   /**
    * Moves a staged file or directory to the same path in the output, where nothing must be. The path
    * '' stands for the whole output.

@@ -27,9 +27,12 @@ export function findMetastore(environment: Environment): MetastoreClient | null 
 }
 
 export class MetastoreClient implements Metastore {
+  /** The servers that it may connect to. */
+  readonly servers: readonly URL[];
   readonly #rpc: RpcClient;
 
   constructor(settings: MetastoreSettings) {
+    this.servers = settings.servers;
     this.#rpc = new RpcClient(settings);
   }
 

@@ -1,19 +1,28 @@
 // The staging area in S3, which has no rename (ADR 52). A staged file is a multipart upload to its
 // final key, which stays invisible until it is completed.
-import { inParallel, isWithin, type FoundWorkspace, type StagingArea } from '@lisping/io';
+import {
+  inParallel,
+  isWithin,
+  type FoundWorkspace,
+  type OutputFile,
+  type StagingArea,
+} from '@lisping/io';
 import { CONCURRENCY, type Bucket, type PendingUpload, type UploadId } from './bucket.ts';
 
 const PART = /\/part-\d+[^/]*$/;
 
+/** A pending upload, with the `records` of its `OutputFile`. */
+export type StagedUpload = PendingUpload & Pick<OutputFile, 'records'>;
+
 export interface S3Staging extends StagingArea {
   /** Adds a file that a task's successful attempt has uploaded itself. */
-  addUpload(upload: PendingUpload): void;
+  addUpload(upload: StagedUpload): void;
 }
 
 /** Implements `FileSystem.stage`. `prefix` is the start of the keys in the output directory. */
 export function s3Staging(bucket: Bucket, prefix: string): S3Staging {
   const location = bucket.client.locationOf(prefix.slice(0, -1));
-  const pending = new Set<PendingUpload>();
+  const pending = new Set<StagedUpload>();
   const pathOf = ({ key }: UploadId): string => key.slice(prefix.length);
   const abort = (uploads: readonly UploadId[]): Promise<unknown> =>
     inParallel(CONCURRENCY, uploads, (upload) => bucket.abort(upload));
@@ -22,9 +31,16 @@ export function s3Staging(bucket: Bucket, prefix: string): S3Staging {
     workspace: location,
     directory: location,
     isAtomic: false,
-    add: async ({ name, content }) => void pending.add(await bucket.upload(prefix + name, content)),
+    async add({ name, content, records }) {
+      pending.add({ ...(await bucket.upload(prefix + name, content)), records });
+    },
     addUpload: (upload) => void pending.add(upload),
-    list: async () => [...pending].map((upload) => ({ path: pathOf(upload), size: upload.size })),
+    list: async () =>
+      [...pending].map((upload) => ({
+        path: pathOf(upload),
+        size: upload.size,
+        records: upload.records,
+      })),
 
     async publish(path) {
       const uploads = [...pending].filter((upload) => isWithin(pathOf(upload), path));

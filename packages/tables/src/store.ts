@@ -1,20 +1,17 @@
 // Finds the place where a table is changed: the log of a Delta Lake directory, or a name in an Iceberg catalog.
 import { LispingError } from '@lisping/core';
 import { isTableName, type FileSystem } from '@lisping/io';
-import type { Variables } from './catalog/authorization.ts';
 import { restTable } from './catalog/catalog.ts';
 import { RestClient } from './catalog/rest-client.ts';
 import { deltaStore } from './delta/store.ts';
 import { icebergStore } from './iceberg/store.ts';
 import type { LakeTable, TableStore } from './lake-table.ts';
+import type { ClientSettings } from './metadata/trust.ts';
 
-/**
- * Returns an Iceberg store for `table://NAMESPACE.NAME`, and a Delta Lake store for any other location. `environment`
- * has the variables that configure the catalog, such as LISPING_CATALOG.
- */
-export function storeAt(files: FileSystem, location: string, environment: Variables): TableStore {
+/** Returns an Iceberg store for `table://NAMESPACE.NAME`, and a Delta Lake store for any other location. */
+export function storeAt(files: FileSystem, location: string, settings: ClientSettings): TableStore {
   if (!isTableName(location)) return deltaStore(files, location);
-  return icebergStore(files, restTable(new RestClient(environment), location));
+  return icebergStore(files, restTable(new RestClient(settings.environment), location, settings));
 }
 
 /**

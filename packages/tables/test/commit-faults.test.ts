@@ -241,7 +241,10 @@ describe.each(FORMATS)('a commit to %s', (format) => {
     'empties another day': async (lake) => {
       const mode = { kind: 'replace-named', partitions: ['day=tue'] } as const;
       const store = lake.storeOn(lake.files, lake.catalog);
-      const output = await TableOutput.inStore(lake.files, store, ROOT, { mode });
+      const output = await TableOutput.inStore(lake.files, store, ROOT, {
+        mode,
+        allowShrink: true,
+      });
       await (await stageRows(output, [])).commitJob();
     },
     'deletes a row of its day': async (lake) => deleteRow(lake, await loadTable(lake), 1),

@@ -57,7 +57,13 @@ class Warehouse {
       { store: this.store, hasRename: true },
       this.#perform,
     );
-    const options = { mode, metastore: this.#connect(), layouts: [LAYOUT], processes };
+    const options = {
+      mode,
+      metastore: this.#connect(),
+      layouts: [LAYOUT],
+      processes,
+      allowShrink: true,
+    };
     const output = await HiveOutput.open(files, NAME, options);
     const { committer, completeEarlierRun } = await output.plan({ readsTable, digest });
     if (completeEarlierRun !== undefined) return (await completeEarlierRun()).metastore;

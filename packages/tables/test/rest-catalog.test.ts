@@ -23,13 +23,18 @@ function tableWith(environment: Variables, answer: Answer) {
       return { status: response.status, isOk: response.ok, text: await response.text() };
     },
   );
-  return { table: restTable(client, 'table://shop.north.sales'), requests };
+  return { table: restTable(client, 'table://shop.north.sales', { environment: {} }), requests };
 }
 
 const serve: Answer = ({ url }) =>
   Response.json(
     url.includes('/v1/config') ? { overrides: { prefix: 'p' } } : { metadata: { n: 1 } },
   );
+
+test('a catalog on another machine cannot place a table on this one', async () => {
+  const { table } = tableWith({}, () => Response.json({ metadata: { location: 'file:/home' } }));
+  await expect(table.load()).rejects.toThrow('the catalog is on catalog.test');
+});
 
 test('client credentials get a token, and another when it has expired', async () => {
   let issued = 0;

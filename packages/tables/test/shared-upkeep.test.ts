@@ -1,4 +1,5 @@
 // Vacuums and restores of tables that other tools also own, move or change, and their races with loads.
+import { randomUUID } from 'node:crypto';
 import {
   appendFileSync,
   cpSync,
@@ -110,13 +111,36 @@ describe.each(['Delta Lake', 'Iceberg'] as const)('%s', (format) => {
         writeOld(`${partition}/.hoodie/hoodie.properties`);
       }
       writeOld(`${table.name}/schema`); // a file of this name is no sign of Paimon
-      const orphan = writeOld(`${table.name}/orphan.parquet`);
+      const orphan = writeOld(`${table.name}/lisping-${randomUUID()}/orphan.parquet`);
       const planned = await vacuum(table, { ...NOW, dryRun: true });
       expect(planned.leftFiles).toEqual([{ location: table.expired, reason }]);
       expect(await vacuum(table, NOW)).toEqual(planned);
       expect([table.expired, orphan].map(existsSync)).toEqual([true, false]);
     },
   );
+
+  test("a vacuum deletes a file that no version lists only where it must be the table's", async () => {
+    const table = await createTable(format);
+    const paths = ['day=1', `data/lisping-${randomUUID()}/day=1`, 'data/.lisping-1/output'];
+    const orphans = paths.map((path) => writeOld(`${table.name}/${path}/a.parquet`));
+    await vacuum(table, NOW);
+    expect(orphans.map(existsSync)).toEqual([format === 'Iceberg', false, false]);
+  });
+
+  test('a compaction leaves a file that is a link, and a read warns of it', async () => {
+    const table = await createTable(format);
+    await (await table.stage(3)).commitJob();
+    const options = { dryRun: true, copyRows: () => expect.unreachable() };
+    const [file = expect.unreachable()] = (await loadCurrent(table)).files;
+    expect(await compact(table, options)).toMatchObject({ skippedFiles: 0, warnings: [] });
+    renameSync(file.location, `${table.name}-private`);
+    symlinkSync(`${table.name}-private`, file.location);
+    expect(await compact(table, options)).toMatchObject({
+      files: [],
+      skippedFiles: 1,
+      warnings: [{ code: 'LISPING_W_OUTSIDE_TABLE', message: expect.stringContaining('a link') }],
+    });
+  });
 
   test.each(['staged', 'published'])(
     'a load fails if a vacuum has deleted its %s file',

@@ -1,13 +1,22 @@
 // A table that is corrupt, or that has an unknown feature, gives an error that names the file or the feature.
 import { jsonLines } from '@lisping/formats';
 import { DeletedRowsEncoder } from '@lisping/formats/tables';
-import { contentOf, locateTable, MemoryFileSystem } from '@lisping/io';
-import { expect, test } from 'vitest';
+import { contentOf, locateTable, MemoryFileSystem, type Metastore } from '@lisping/io';
+import { findMetastore } from '@lisping/metastore';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { catalogFileSystem } from '../src/catalog/file-system.ts';
+import { openInputTable } from '../src/read/input-table.ts';
+import { MemoryMetastore } from './support/memory-metastore.ts';
 import { MetadataBudget } from '../src/metadata/budget.ts';
 import { decodeDeletionVector } from '../src/metadata/deletion-vector.ts';
 import { readRecords, resolveUrl } from '../src/metadata/files.ts';
 import { parseExactJson, stringifyExactJson } from '../src/metadata/json.ts';
-import { warnOfOutsideFiles } from '../src/metadata/outside-files.ts';
+import {
+  createCopyTest,
+  createLocationCheck,
+  type ClientSettings,
+  warnOfOutsideFiles,
+} from '../src/metadata/trust.ts';
 import { openTable } from '../src/read/open.ts';
 import { scanTable } from '../src/read/scan.ts';
 
@@ -107,6 +116,53 @@ test.each<[object, string]>([
 ])('a warning names the outside file of %j', async (action, file) => {
   const { warnings } = await openTable(await createDelta([START, [add(action)]]), { kind: 'delta', location: '/t' });
   expect(warnings).toMatchObject([{ code: 'LISPING_W_OUTSIDE_TABLE', message: expect.stringContaining(file) }]);
+});
+
+test.each([
+  ['hdfs://dev/t/day=1/a', true],
+  ['hdfs://dev/t/../private/a', false],
+  ['hdfs://dev/t2/a', false],
+  ['hdfs://prod/t/a', false],
+  ['s3://dev/t/a', false],
+])('a compaction of hdfs://dev/t may copy %s: %s', (location, expected) => {
+  expect(createCopyTest('hdfs://dev/t')(location)).toBe(expected);
+});
+
+describe('a location from a catalog', () => {
+  const REMOTE = { LISPING_CATALOG: 'thrift://hive:9083' };
+  const check = (servers: string, settings: Partial<ClientSettings>, url: string) => () =>
+    createLocationCheck(
+      servers.split(' ').map((host) => new URL(`thrift://${host}:9083`)),
+      { environment: {}, ...settings },
+    )('table://shop.t', url);
+
+  test.each<[string, Partial<ClientSettings>, string]>([
+    ['hive', {}, 'the catalog is on hive'],
+    ['localhost 127.0.0.1.example.com', {}, 'the catalog is on 127.0.0.1.example.com'],
+    ['localhost', { nameNode: 'http://nn' }, '--namenode'],
+    ['localhost', { environment: { LISPING_NAMENODE: 'http://nn' } }, 'LISPING_NAMENODE'],
+    ['localhost', { environment: { HADOOP_CONF_DIR: '/etc/hadoop' } }, 'HADOOP_CONF_DIR'],
+  ])('on %s with %j must not be local', (servers, settings, reason) => {
+    for (const url of ['file:/home/ann', 'FILE:///home/ann', '/home/ann', 'notes', 'C:/Users'])
+      expect(check(servers, settings, url)).toThrow(reason);
+    for (const url of ['hdfs://prod/t', 's3a://lake/t']) check(servers, settings, url)();
+  });
+
+  test('may be local if the catalog is, and there is no cluster', () => {
+    const environment = { LISPING_NAMENODE: '' };
+    expect(check('localhost 127.0.0.2 [::1]', { environment }, 'file:/t')).not.toThrow();
+  });
+
+  test('is checked in the reply of a metastore', async () => {
+    const stub = new MemoryMetastore('/home/ann', { columns: { id: 'int' } });
+    const spy = vi
+      .spyOn(Object.getPrototypeOf(findMetastore(REMOTE)) as Metastore, 'getTable')
+      .mockImplementation((name) => stub.getTable(name));
+    onTestFinished(() => spy.mockRestore());
+    const files = await catalogFileSystem({ environment: REMOTE });
+    const location = { kind: 'catalog', location: 'table://shop.sales' } as const;
+    await expect(openInputTable(files, location)).rejects.toThrow('the catalog is on hive');
+  });
 });
 
 test("another name of the table's directory gives no warning", () => {

@@ -233,7 +233,9 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
         const { lake } = history;
         vi.advanceTimersByTime(8 * DAY_MS);
         await vacuum(lake, {});
-        const stored = (await listTable(lake.files, ROOT)).files.map(({ location }) => location);
+        const stored = (await listTable(lake.files, { root: ROOT, kind: 'Delta Lake' })).files.map(
+          ({ location }) => location,
+        );
         const current = (await lake.store.load())?.locations;
         const isParquet = (location: string): boolean => location.endsWith('.parquet');
         expect(new Set(stored.filter(isParquet))).toEqual(new Set(current?.filter(isParquet)));

@@ -34,7 +34,7 @@ export const guards = {
     const options = {
       input: 't/*/part-00000.parquet',
       output: 't',
-      overwritePartitions: 'written',
+      overwritePartitions: ['city=Oslo'],
     };
     await assertRefused(eraseFirst, options, /does not read its file .*part-00077/);
   },

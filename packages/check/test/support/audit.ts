@@ -4,7 +4,7 @@ import { appendFileSync } from 'node:fs';
 import { createAnalyzer } from '@lisping/bundle/analysis';
 import { checkProgram, type CheckResult } from '@lisping/check';
 import { type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
-import { fromRows, outputs, read, type Dataset } from '@lisping/dataset';
+import { DELETE, fromRows, outputs, read, type Dataset } from '@lisping/dataset';
 import { resolveSettings } from '@lisping/driver';
 import { csv } from '@lisping/formats';
 import { compileExport } from '@lisping/host';
@@ -83,6 +83,11 @@ export const WRONG_PROGRAMS: readonly [string, RegExp, () => unknown][] = [
       ),
   ],
   [
+    'the clock in the test of deleteWhere',
+    /deleteWhere\(\) depends on the clock/,
+    () => table().deleteWhere(() => Math.abs(Date.now() - LOADED) > 3_600_000),
+  ],
+  [
     'the clock in the change of updateWhere',
     /updateWhere\(\) depends on the clock/,
     () => table().updateWhere(isLate, (row) => ({ ...row, group: Date.now() })),
@@ -125,7 +130,7 @@ export const WRONG_PROGRAMS: readonly [string, RegExp, () => unknown][] = [
     /^retry: .*merge\(\) depends on Math.random/,
     () =>
       table().merge(table().filter(isLate), 'id', 'id', (row) =>
-        Math.random() > 1e-6 ? row : null,
+        Math.random() > 1e-6 ? row : DELETE,
       ),
   ],
   [

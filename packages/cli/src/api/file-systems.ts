@@ -41,6 +41,7 @@ export function connector(
   signal?: AbortSignal,
 ): Connect {
   const environment = { ...process.env };
+  const nameNode = settings['hdfs']?.['nameNode'];
   let hdfs: Promise<Connect> | undefined;
   let s3: Promise<Connect> | undefined;
   let catalog: Promise<FileSystem> | undefined;
@@ -48,7 +49,7 @@ export function connector(
     const [scheme] = origin.split(':');
     if (isTableName(origin))
       return await (catalog ??= import('@lisping/tables').then(({ catalogFileSystem }) =>
-        catalogFileSystem(environment),
+        catalogFileSystem({ environment, nameNode }),
       ));
     if (scheme === 's3') {
       s3 ??= import('@lisping/s3').then(({ s3Connector }) =>
@@ -63,7 +64,6 @@ export function connector(
         hint: 'Use a local path, or one of hdfs://, webhdfs://, swebhdfs://, s3:// and table://.',
       });
     }
-    const nameNode = settings['hdfs']?.['nameNode'];
     const namedOrigins = settings['hdfs']?.['namedOrigins']?.split(',').filter(Boolean) ?? [];
     hdfs ??= import('@lisping/hdfs').then(({ hdfsConnector }) =>
       hdfsConnector({ nameNode, namedOrigins, environment, onWait }),

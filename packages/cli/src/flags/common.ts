@@ -70,7 +70,11 @@ export const overwriteFlags = {
   update: Flags.boolean({
     ...TABLE,
     summary:
-      'Give a table that the program reads its new rows. Delta Lake and Iceberg keep the files without a change',
+      'Change a table that the program reads. Only deleteWhere, deleteMatching and the DELETE of a merge remove rows',
+  }),
+  'allow-shrink': Flags.boolean({
+    ...TABLE,
+    summary: 'Let a replacement leave less than a tenth of a partition, or of a whole table',
   }),
   'add-columns': Flags.boolean({
     ...TABLE,
@@ -99,6 +103,7 @@ export function toOverwriteOptions(
     overwriteSchema: flags['overwrite-schema'],
     append: flags.append,
     update: flags.update,
+    allowShrink: flags['allow-shrink'],
     addColumns: flags['add-columns'],
     delta: flags.delta,
   };

@@ -72,7 +72,7 @@ test('a named year keeps the spelling of its months, and drops those without row
   metastore.addPartition(['2', '3'], { location: `file://${root}/y=2/m=03` });
   await load(
     [2, 3, 4].map((m) => ({ id: 1, Y: 2, m })),
-    { overwritePartitions: ['y=2'] },
+    { overwritePartitions: ['y=2'], allowShrink: true },
   );
   expect(names()).toEqual(['y=1/m=01', 'y=2/m=02', 'y=2/m=3', 'y=2/m=4']);
   expect(readdirSync(`${root}/y=2`)).toEqual(['m=02', 'm=03', 'm=4']);
@@ -116,7 +116,8 @@ test('--overwrite replaces the files of any writer, but no foreign directory', a
   await load([{ id: 2 }], { overwrite: true });
   expect(await query()).toEqual([{ id: 2 }]);
   expect(metastore.calls).toContain('clearStatistics');
-  await load([], { overwrite: true });
+  await expect(load([], { overwrite: true })).rejects.toMatchObject(failure('SHRINK', /to 0/));
+  await load([], { overwrite: true, allowShrink: true });
   expect(await query()).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 // Loads that read the table that they replace, through `run()`. @lisping/io tests the rules.
-import { csv, lines, read, run } from 'lisping';
+import { csv, fromRows, lines, parquet, read, run } from 'lisping';
 import { expect, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
 
@@ -30,9 +30,29 @@ test('a rewrite does not turn columns into lines', async () => {
 test('a rewrite does not delete a file that it has not read', async () => {
   const input = { table: sandbox.file('two/day=1/a.csv'), feed };
   await expect(
-    run(merge, { input, output: sandbox.file('two'), overwritePartitions: 'written' }),
+    run(merge, { input, output: sandbox.file('two'), overwritePartitions: ['day=1'] }),
   ).rejects.toThrow('does not read its file');
 });
+
+test.each([false, true])(
+  'an input without the filtered partition warns, unless the run loads it, with delta: %s',
+  async (delta) => {
+    const typed = parquet({ schema: { id: 'int', day: 'int' } });
+    const options = { output: sandbox.file(`late-${delta}`), delta, strict: true };
+    const rows = (day: number) => fromRows([{ id: day, day }]);
+    await run(rows(1).write(typed, { partitionBy: ['day'] }), options);
+    const addDay = (day: number) =>
+      read('old', typed)
+        .filter((row) => row.day === day)
+        .union(rows(day))
+        .write(typed, { partitionBy: ['day'] });
+    const input = options.output;
+    const elsewhere = { input, output: sandbox.file(`other-${delta}`), strict: true };
+    await expect(run(addDay(2), elsewhere)).rejects.toThrow(/"old".*LISPING_W_INPUT_SKIPPED/);
+    await run(addDay(1), elsewhere);
+    await run(addDay(2), { ...options, input, overwritePartitions: ['day=2'] });
+  },
+);
 
 test('only the table that a load creates may be missing', async () => {
   const options = { output: sandbox.file('lake/table'), strict: true };
@@ -40,7 +60,7 @@ test('only the table that a load creates may be missing', async () => {
     run(merge, {
       ...options,
       input: { table: sandbox.file(table), feed },
-      overwritePartitions: 'written',
+      overwritePartitions: ['day=1'],
     });
   const missing = { code: 'LISPING_E_INPUT_MISSING' };
 

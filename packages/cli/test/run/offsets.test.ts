@@ -51,7 +51,9 @@ test.each([true, false])(
   async (optimize) => {
     const path = await createTable(`updated-${optimize}`);
     const [, , third] = await readOffsets(table, { input: path });
-    const kept = table.filter(({ id }) => id >= 0).filter((_, { input }) => input.offset !== third);
+    const kept = table
+      .deleteWhere(({ id }) => id < 0)
+      .deleteWhere((_, { input }) => input.offset === third);
     await run(kept.write(format), { input: path, output: path, update: true, optimize });
     const ids: number[] = [];
     for await (const { id } of await run(table, { input: path })) ids.push(id);

@@ -17,7 +17,7 @@ describe.each<[RunOptions, Case[]]>([
     if (typeof result === 'string') {
       await expect(running).rejects.toMatchObject({
         message: expect.stringContaining(result),
-        hint: expect.stringMatching(/all` instead, which deletes[^.]*\.$/),
+        hint: expect.not.stringContaining('--overwrite-partitions all'),
       });
       expect(await readCities(output)).toEqual(OLD);
     } else {

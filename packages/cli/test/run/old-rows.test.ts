@@ -1,7 +1,7 @@
 // A run is refused if it would lose or repeat the old rows of its table. old-rows.long.test.ts also has the programs that
 // are accepted.
 import { scratch } from '@lisping/test-support/cli';
-import { job, outputs, read, run, type RunOptions } from 'lisping';
+import { fromRows, job, lines, outputs, read, run, type RunOptions } from 'lisping';
 import { expect, test } from 'vitest';
 import { BY_CITY, FORMAT, readCities, TABLE, writeCities } from '../support/city-table.ts';
 import {
@@ -37,10 +37,31 @@ test('an update of a directory keeps its partitioning, and every partition', asy
   await expect(run(job({ map() {} }), { ...options, recursive: true })).rejects.toThrow(
     'a job() may drop',
   );
-  const consulting = TABLE.semiJoin(read('all', FORMAT), ...ON_ID).write(FORMAT, BY_CITY);
+  const consulting = TABLE.deleteMatching(read('all', FORMAT), ...ON_ID).write(FORMAT, BY_CITY);
   const input = { t: `${output}/city=Oslo`, all: output };
-  await expect(run(consulting, { ...options, input })).rejects.toThrow('only consults the rows');
+  await expect(run(consulting, { ...options, input })).rejects.toThrow('only the input "all" has');
+  const filtering = TABLE.union(read('all', FORMAT).filter(({ id }) => id > 5)).write(
+    FORMAT,
+    BY_CITY,
+  );
+  await expect(run(filtering, { ...options, input })).rejects.toThrow('only the input "all" has');
   expect(await readCities(output)).toEqual(OLD);
+});
+
+test('the error for a filter gives its line, and says that deleteWhere takes the opposite test', async () => {
+  const output = await createTable(false);
+  const program = TABLE.filter(({ id }) => id === 1).write(FORMAT, BY_CITY);
+  await expect(run(program, { input: output, output, update: true })).rejects.toMatchObject({
+    hint: expect.stringMatching(/deleteWhere.*opposite/),
+    stack: expect.stringContaining('old-rows.test.ts'),
+  });
+});
+
+test('a job() cannot replace the written partitions of its own input', async () => {
+  const output = `${scratch()}/t`;
+  await run(fromRows(['a']).write(lines()), { output });
+  const running = run(job({ map() {} }), { input: output, output, overwritePartitions: 'written' });
+  await expect(running).rejects.toThrow('can reach the output');
 });
 
 test('replacing a partition empties no member that holds appends', async () => {

@@ -95,7 +95,7 @@ describe('the files of a desktop', () => {
     await run(writeCities('Lima', 'Oslo'), { output });
     for (const city of ['Lima', 'Oslo']) addDesktopFiles(`${output}/city=${city}`);
     const input = `${output}/*/*.parquet`;
-    await run(TABLE.write(FORMAT, BY_CITY), { input, output, overwritePartitions: 'written' });
+    await run(TABLE.write(FORMAT, BY_CITY), { input, output, update: true });
     expect(await readCities(output)).toEqual(['0 Lima', '1 Oslo']);
   });
 

@@ -29,7 +29,11 @@ testKeepsDeletes(catalog, 'delta/vectors', 'iceberg/deletes');
 
 test('equality deletes apply to a file after its manifest is rewritten, and not to new files', async () => {
   const output = await copySparkTable('iceberg/equality', catalog);
-  await run(fromRows([]).write(format), { output, overwritePartitions: ['day=b'] });
+  await run(fromRows([]).write(format), {
+    output,
+    overwritePartitions: ['day=b'],
+    allowShrink: true,
+  });
   await expect(readRows(output)).rejects.toThrow('equality deletes');
   await run(load, { output, overwritePartitions: ['day=a'] });
   expect(await readRows(output)).toEqual([NEW_ROW]);
@@ -146,7 +150,7 @@ describe('Delta Lake', () => {
       ...features.map(addFeature),
       addProperty('delta.appendOnly', 'false'),
     );
-    await run(load, { output, overwritePartitions: 'all' });
+    await run(load, { output, overwritePartitions: 'all', allowShrink: true });
     expect(await readRows(output)).toEqual([NEW_ROW]);
   });
 

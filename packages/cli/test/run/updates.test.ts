@@ -1,7 +1,17 @@
 // `update: true` must give a table the rows that a whole rewrite would, and keep the files that need no change.
+import { readdirSync } from 'node:fs';
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
-import { fromRows, outputs, parquet, read, run, type Dataset, type RunOptions } from 'lisping';
+import {
+  DELETE,
+  fromRows,
+  outputs,
+  parquet,
+  read,
+  run,
+  type Dataset,
+  type RunOptions,
+} from 'lisping';
 import { expect, test } from 'vitest';
 import { deleteFirstRows } from '../support/delta-log.ts';
 import { useSandbox } from '../support/lisping.ts';
@@ -64,9 +74,9 @@ test('updateWhere rewrites only the file of a row that passes, which may move', 
 
 test('the search counts nothing, and a run without a change commits nothing', async () => {
   const path = await append(newPath(), OLD);
-  const erased = table.filter(({ id }, { counter }) => {
+  const erased = table.deleteWhere(({ id }, { counter }) => {
     if (id === 2) counter('erased');
-    return id !== 2;
+    return id === 2;
   });
   expect(await update(path, erased, { strict: true })).toMatchObject({
     counters: { erased: 1 },
@@ -88,7 +98,6 @@ test('an expectation tests the rows of the kept files too', async () => {
 
 test.each<[string, Rows]>([
   ['pass through map()', table.map((row) => row)],
-  ['may skip', read('table', parquet({ schema, malformed: 'skip' }))],
   ['schema differ', read('table', parquet({ schema: { ...schema, n: 'number' } }))],
 ])('all files are rewritten with the reason "%s"', async (reason, rows) => {
   expect(await update(await append(newPath(), OLD), rows)).toMatchObject({
@@ -108,18 +117,7 @@ test.each([true, false])(
   async (delta) => {
     const path = newPath();
     await update(path, table.union(fromRows(OLD)), { delta });
-    const today = table.filter(({ day }) => day === 2);
-    await expect(update(path, today.merge(CHANGE, 'id', 'id').expectUnique('id'))).rejects.toThrow(
-      'filter() comes before merge()',
-    );
-    const sorted = today
-      .map((row) => row)
-      .merge(CHANGE, 'id', 'id')
-      .sortBy('id');
-    await expect(update(path, sorted)).rejects.toThrow('filter() comes before map()');
-    await expect(update(path, CHANGE, { input: undefined })).rejects.toThrow(
-      'does not read the current rows',
-    );
+    await expect(update(path, CHANGE, { input: undefined })).rejects.toThrow('no current row');
     await expect(update(path, table, { append: 'a' })).rejects.toThrow(
       'Cannot use --update with --append',
     );
@@ -129,7 +127,7 @@ test.each([true, false])(
     expect(await rowsOf(path)).toHaveLength(3);
     await update(
       path,
-      table.filter(({ day }) => day === 9),
+      table.deleteWhere(({ day }) => day !== 9),
     );
     await update(path, table.merge(CHANGE, 'id', 'id'));
     expect(await rowsOf(path)).toEqual(['2 5 null']);
@@ -148,43 +146,130 @@ test.each<[string, Rows]>([
   });
 });
 
-/** `changes` have unique keys, and `limit` is a small number. */
-const OPERATORS: Record<string, (rows: Rows, changes: Rows, limit: number) => Rows> = {
-  upsert: (rows, changes) => rows.merge(changes, 'id', 'id'),
-  insert: (rows, changes) => rows.merge(changes, 'id', 'id', (row, change) => row ?? change),
-  addOrDelete: (rows, changes) =>
-    rows.merge(
-      changes,
-      (row) => [row.id],
-      ['id'],
-      (row, change) => (change.n === 0 ? null : { ...change, n: change.n + (row?.n ?? 0) }),
-    ),
-  insertMissing: (rows, changes) => changes.antiJoin(rows, 'id', 'id').union(rows),
-  union: (rows, changes) => rows.union(changes),
-  twice: (rows) => rows.union(rows),
-  antiJoin: (rows, changes) => rows.antiJoin(changes, ['id', 'n'], ['id', 'n']),
-  broadcast: (rows, changes) => rows.antiJoin(changes, 'id', 'id', { broadcast: true }),
-  semiJoin: (rows, changes) => rows.semiJoin(changes, 'n', 'n'),
-  selfJoin: (rows, _, limit) =>
-    rows.antiJoin(
-      table.filter((row) => row.n === limit),
-      'id',
-      'day',
-    ),
-  byValue: (rows, _, limit) => rows.filter((row) => row.n !== limit),
-  byRange: (rows, _, limit) => rows.filter((row) => row.n >= limit),
-  byPartition: (rows, _, limit) => rows.filter((row) => row.day !== limit),
-  updateValue: (rows, _, limit) =>
-    rows.updateWhere(
-      (row) => row.n === limit,
-      (row) => ({ ...row, id: row.day, n: row.n + 1 }),
-    ),
-  movePartition: (rows, _, limit) =>
-    rows.updateWhere(
-      (row) => row.day === limit,
-      (row) => ({ ...row, day: row.n || null }),
-    ),
-  map: (rows) => rows.map((row) => ({ ...row, n: row.n + 1 })),
+/** A row of the model. `origin` numbers the old row whose successor it is. */
+type Traced = Row & { readonly origin?: number | undefined };
+
+/** The arguments of an operator. `changes` have unique keys, and `limit` is a small number. */
+interface Given {
+  readonly changes: readonly Row[];
+  readonly limit: number;
+}
+
+interface Model extends Given {
+  readonly old: readonly Traced[];
+  /** Removes the rows that pass a test, and records that the program has named them. */
+  readonly without: (rows: readonly Traced[], test: (row: Row) => boolean) => Traced[];
+}
+
+/** Each operator is written twice: for a dataset, and for an array. */
+type Operator = [
+  (rows: Rows, changes: Rows, limit: number) => Rows,
+  (rows: readonly Traced[], model: Model) => readonly Traced[],
+];
+
+const hasId = (rows: readonly Row[], id: number | null): boolean =>
+  id !== null && rows.some((row) => row.id === id);
+const unmatched = (rows: readonly Row[], others: readonly Row[]): Row[] =>
+  rows.filter(({ id }) => !hasId(others, id));
+const increment = <R extends Row>(row: R): R => ({ ...row, n: row.n + 1 });
+
+function upsert(rows: readonly Traced[], changes: readonly Row[]): Traced[] {
+  return rows.map((row) => ({ ...row, ...changes.find(({ id }) => id === row.id) }));
+}
+
+// prettier-ignore
+const ACCEPTED: Record<string, Operator> = {
+  upsert: [
+    (rows, changes) => rows.merge(changes, 'id', 'id'),
+    (rows, { changes }) => [...upsert(rows, changes), ...unmatched(changes, rows)],
+  ],
+  insert: [
+    (rows, changes) => rows.merge(changes, 'id', 'id', (row, change) => row ?? change),
+    (rows, { changes }) => [...rows, ...unmatched(changes, rows)],
+  ],
+  upsertOrDelete: [
+    (rows, changes) => rows.merge(changes, (row) => [row.id], ['id'], (_, change) => (change.n < 2 ? DELETE : change)),
+    (rows, { changes, without }) => {
+      const [deletes, upserts] = [changes.filter(({ n }) => n < 2), changes.filter(({ n }) => n >= 2)];
+      return [...upsert(without(rows, ({ id }) => hasId(deletes, id)), upserts), ...unmatched(upserts, rows)];
+    },
+  ],
+  insertMissing: [
+    (rows, changes) => changes.antiJoin(rows, 'id', 'id').union(rows),
+    (rows, { changes }) => [...unmatched(changes, rows), ...rows],
+  ],
+  insertFiltered: [
+    (rows, _, limit) => rows.filter((row) => row.n === limit).union(rows),
+    (rows, { limit }) => [...rows.filter((row) => row.n === limit), ...rows],
+  ],
+  deleteMatching: [
+    (rows, changes, limit) => rows.deleteMatching(changes, 'day', 'day', limit === 0 ? { broadcast: true } : {}),
+    (rows, { changes, without }) => without(rows, ({ day }) => day !== null && changes.some((change) => change.day === day)),
+  ],
+  deleteBySelf: [
+    (rows, _, limit) => rows.deleteMatching(table.filter((row) => row.n === limit), 'day', 'id'),
+    (rows, { old, limit, without }) => without(rows, ({ day }) => hasId(old.filter((row) => row.n === limit), day)),
+  ],
+  deleteValue: [
+    (rows) => rows.deleteWhere((row) => row.n === 1),
+    (rows, { without }) => without(rows, (row) => row.n === 1),
+  ],
+  deleteRange: [
+    (rows, _, limit) => rows.deleteWhere((row) => row.n >= limit),
+    (rows, { limit, without }) => without(rows, (row) => row.n >= limit),
+  ],
+  deleteRangeOfNullable: [
+    (rows) => rows.deleteWhere(({ id }) => id !== null && id < 7),
+    (rows, { without }) => without(rows, ({ id }) => id !== null && id < 7),
+  ],
+  deleteNulls: [
+    (rows) => rows.deleteWhere(({ id }) => id === null),
+    (rows, { without }) => without(rows, ({ id }) => id === null),
+  ],
+  deletePartitions: [
+    (rows, _, limit) => rows.deleteWhere((row) => row.day !== limit),
+    (rows, { limit, without }) => without(rows, (row) => row.day !== limit),
+  ],
+  updateValue: [
+    (rows, _, limit) => rows.updateWhere((row) => row.n === limit, increment),
+    (rows, { limit }) => rows.map((row) => (row.n === limit ? increment(row) : row)),
+  ],
+  movePartition: [
+    (rows, _, limit) => rows.updateWhere((row) => row.day === limit, (row) => ({ ...row, day: row.n || null })),
+    (rows, { limit }) => rows.map((row) => (row.day === limit ? { ...row, day: row.n || null } : row)),
+  ],
+  map: [(rows) => rows.map(increment), (rows) => rows.map(increment)],
+  // Whatever has happened to the rows so far, this branch has all old rows.
+  addTable: [(rows) => rows.union(table), (rows, { old }) => [...rows, ...old]],
+};
+
+/** The operators that drop rows without naming them. */
+// prettier-ignore
+const DROPPING: Record<string, Operator> = {
+  filter: [
+    (rows, _, limit) => rows.filter((row) => row.n !== limit),
+    (rows, { limit }) => rows.filter((row) => row.n !== limit),
+  ],
+  twoFilters: [
+    (rows) => rows.filter((row) => row.day === 0).union(rows.filter((row) => row.day === 1)),
+    (rows) => rows.filter((row) => row.day === 0 || row.day === 1),
+  ],
+  antiJoin: [
+    (rows, changes) => rows.antiJoin(changes, 'id', 'id').union(changes),
+    (rows, { changes }) => [...unmatched(rows, changes), ...changes],
+  ],
+  semiJoin: [
+    (rows, changes) => rows.semiJoin(changes, 'id', 'id'),
+    (rows, { changes }) => rows.filter(({ id }) => hasId(changes, id)),
+  ],
+  flatMap: [
+    (rows) => rows.flatMap((row) => (row.id === null ? [] : [row])),
+    (rows) => rows.filter((row) => row.id !== null),
+  ],
+  onlyConsult: [
+    (rows, changes) => changes.deleteMatching(rows, 'id', 'id'),
+    (rows, { changes }) => unmatched(changes, rows),
+  ],
 };
 
 const row = fc.record(
@@ -193,7 +278,10 @@ const row = fc.record(
 );
 const batch = fc.array(row, { maxLength: 8 });
 const step = fc.record({
-  name: fc.constantFrom(...Object.keys(OPERATORS)),
+  name: fc.oneof(
+    { arbitrary: fc.constantFrom(...Object.keys(ACCEPTED)), weight: 5 },
+    fc.constantFrom(...Object.keys(DROPPING)),
+  ),
   changes: fc.uniqueArray(
     row.filter(({ id }) => id !== null),
     { selector: ({ id }) => id, maxLength: 3 },
@@ -201,37 +289,68 @@ const step = fc.record({
   limit: fc.nat(2),
 });
 
-test('random updates give the rows of the whole program', async () => {
-  let partial = 0;
+test('an accepted update loses exactly the rows that its program names', async () => {
+  const seen = { refused: 0, partial: 0, skipping: 0 };
   const steps = fc.array(step, { minLength: 1, maxLength: 3 });
+  const kinds = fc.constantFrom('directory', 'Delta Lake', 'Delta Lake with deleted rows');
   const property = fc.asyncProperty(
     batch,
-    fc.boolean(),
+    kinds,
     batch,
     steps,
-    async (first, hasDeletedRows, second, chain) => {
-      const path = await append(newPath(), first);
-      if (hasDeletedRows) deleteFirstRows(path);
-      await append(path, second, 'second');
+    async (first, kind, second, chain) => {
+      const path = newPath();
+      if (kind === 'directory') {
+        await run(byDay(fromRows([...first, ...second, ...OLD])), { output: path });
+      } else {
+        await append(path, first);
+        if (kind === 'Delta Lake with deleted rows') deleteFirstRows(path);
+        await append(path, second, 'second');
+      }
+      const old: Traced[] = [];
+      for await (const each of await run(table, { input: path }))
+        old.push({ ...each, origin: old.length });
+
+      const named = new Set<number | undefined>();
+      const without: Model['without'] = (rows, isNamed) => {
+        for (const { origin } of rows.filter(isNamed) as Traced[]) named.add(origin);
+        return rows.filter((each) => !isNamed(each));
+      };
       let program: Rows = table;
-      for (const { name, changes, limit } of chain)
-        program = OPERATORS[name]?.(program, fromRows(changes), limit) ?? expect.unreachable();
-      const before = await rowsOf(path);
-      const expected = await rowsOf(path, program);
-      const { commit } = await update(path, program).catch((error: Error) => {
-        fc.pre(
-          !/^Cannot use --update: (filter|semiJoin|antiJoin)\(\) comes before/.test(error.message),
-        );
-        throw error;
+      let expected: readonly Traced[] = old;
+      for (const { name, ...given } of chain) {
+        const [onDataset, onArray] = ACCEPTED[name] ?? DROPPING[name] ?? expect.unreachable();
+        program = onDataset(program, fromRows(given.changes), given.limit);
+        expected = onArray(expected, { ...given, old, without });
+      }
+
+      const show = (rows: readonly Row[]) =>
+        rows.map(({ id, n, day }) => `${id} ${n} ${day}`).sort();
+      const result = await update(path, program).catch((error: Error) => {
+        if (!error.message.startsWith('Cannot use --update')) throw error;
+        return null;
       });
-      expect(await rowsOf(path)).toEqual(expected);
-      const removed = commit?.removedRows ?? expect.unreachable();
-      expect(commit?.addedRows).toBe(expected.length - before.length + removed);
-      if (removed > 0 && removed < before.length) partial++;
+      if (result === null) {
+        expect(chain.some(({ name }) => name in DROPPING)).toBe(true);
+        expect(await rowsOf(path)).toEqual(show(old));
+        seen.refused++;
+        return;
+      }
+      const successors = new Set(expected.map(({ origin }) => origin));
+      expect(old.filter(({ origin }) => !successors.has(origin) && !named.has(origin))).toEqual([]);
+      // A directory without rows has no file to read.
+      if (kind === 'directory' && expected.length === 0)
+        expect(readdirSync(path)).toEqual(['_SUCCESS']);
+      else expect(await rowsOf(path)).toEqual(show(expected));
+      if (result.commit === undefined) return;
+      const removed = result.commit.removedRows ?? expect.unreachable();
+      expect(result.commit.addedRows).toBe(expected.length - old.length + removed);
+      if (removed > 0 && removed < old.length) seen.partial++;
+      if (result.tables?.some(({ skippedFiles }) => skippedFiles > 0) === true) seen.skipping++;
     },
   );
-  const numRuns = caseCount(80, { quick: 2 });
+  const numRuns = caseCount(120, { quick: 6 });
   await fc.assert(property, { numRuns, unbiased: true });
-  if (numRuns < 80) return; // fewer cases may all keep or rewrite the whole table
-  expect(partial).toBeGreaterThan(0);
+  if (numRuns < 120) return; // fewer cases may miss one of these
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(0);
 });

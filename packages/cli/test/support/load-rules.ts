@@ -54,7 +54,9 @@ const CASES: Case[] = [
   ['written, by another column', WRITTEN, 'by day', rows(11).write(format, { partitionBy: ['note'] }), { error: 'OUTPUT_EXISTS' }],
   ['written, with partitions that the table lacks', WRITTEN, 'flat', byDay(11), { error: 'OUTPUT_EXISTS' }],
   ['a name in another spelling', named('day=01//'), 'by day', byDay(11), { ids: [1, 11, 20] }],
-  ['a name without rows', named('day=1'), 'by day', byDay(), { ids: [1, 20], partitions: { removed: 1, kept: 2 } }],
+  ['a name without rows', named('day=1'), 'by day', byDay(), { error: 'SHRINK', says: '/day=1 from' }],
+  ['all, without rows', ALL, 'by day', byDay(), { error: 'SHRINK', says: '`--allow-shrink`' }],
+  ['a name without rows, with allowShrink', { ...named('day=1'), allowShrink: true }, 'by day', byDay(), { ids: [1, 20], partitions: { removed: 1, kept: 2 } }],
   ['the name of null', named('day=__HIVE_DEFAULT_PARTITION__'), 'by day', byDay(2), { ids: [2, 10, 20] }],
   ['a row of another partition', named('day=1'), 'by day', byDay(11, 21), { error: 'OTHER_PARTITION', says: 'The row {"id":' }],
   ['a name without a value', named('day='), 'by day', byDay(2), { error: 'USAGE', says: 'is empty' }],
@@ -110,16 +112,19 @@ export function testRules(newOutput: NewOutput): void {
     ['writes the same partition', [20], 12],
     ['creates the table', [], 21],
   ])('a run that reads its table conflicts with another that %s', async (_title, old, other) => {
-    const into = { ...newOutput(), ...WRITTEN };
+    const into = newOutput();
     if (old.length > 0) await run(byDay(...old), into);
     // A run reads its streams after it has found its other inputs, so the other run commits in between.
     async function* added() {
-      await run(byDay(other), into);
+      await run(byDay(other), { ...into, ...WRITTEN });
       yield rowOf(11);
     }
-    const program = table.union(read('added', format)).write(format, BY_DAY);
+    const program = table
+      .filter(({ day }) => day === 1)
+      .union(read('added', format))
+      .write(format, BY_DAY);
     await expect(
-      run(program, { ...into, input: { table: into.output, added: added() } }),
+      run(program, { ...into, ...named('day=1'), input: { table: into.output, added: added() } }),
     ).rejects.toMatchObject({
       code: 'LISPING_E_OUTPUT_TAKEN',
     });
@@ -130,6 +135,14 @@ export function testRules(newOutput: NewOutput): void {
 /** Declares the tests of what only Delta Lake and Iceberg have. */
 export function testLakeRules(newOutput: NewOutput): void {
   testRules(newOutput);
+
+  test('a replacement must leave a tenth of the rows, also without partitions', async () => {
+    const into = { ...newOutput(), overwrite: true };
+    await run(flat(...Array.from({ length: 20 }, (_, id) => id)), into);
+    await expect(run(flat(1), into)).rejects.toThrow('from 20 rows to 1,');
+    await run(flat(1, 2), into);
+    expect(await idsIn(into.output)).toEqual([1, 2]);
+  });
 
   test('an append without rows leaves its name free', async () => {
     const into = { ...newOutput(), append: 'monday' };

@@ -12,7 +12,7 @@ export const load = fromRows([NEW_ROW]).write(format);
 export const readRows = (input: string) => sortById(run(table, { input }));
 export const append = (output: string) => run(load, { output, append: 'new' });
 export const deleteFirstRow = (output: string) =>
-  run(table.filter(({ id }) => id !== 0).write(format), {
+  run(table.deleteWhere(({ id }) => id === 0).write(format), {
     input: output,
     output,
     update: true,

@@ -1,15 +1,21 @@
 // The order in which a session connects and bundles.
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { resolveSettings } from '@lisping/driver';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import * as bundle from '../task/bundle.ts';
 import { Connection } from './connection.ts';
 import { createSession } from './session.ts';
 
 test('does not bundle the job during the handshake, which would then time out on a busy machine', async () => {
-  onTestFinished(() => void vi.restoreAllMocks());
-  const bundleForCluster = vi
-    .spyOn(bundle, 'bundleForCluster')
-    .mockResolvedValue({ code: Buffer.of() });
+  // A build starts by creating the directory of its cache.
+  const cache = mkdtempSync(join(tmpdir(), 'lisping-session-'));
+  vi.stubEnv('XDG_CACHE_HOME', cache);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    vi.restoreAllMocks();
+    rmSync(cache, { recursive: true });
+  });
   vi.spyOn(Connection, 'open').mockRejectedValue(new Error('No handshake'));
   const session = createSession({
     on: '127.0.0.1:1',
@@ -21,5 +27,5 @@ test('does not bundle the job during the handshake, which would then time out on
   });
   const connecting = session.connect({ jobFile: 'job.ts' } as never); // the rest serves the passes
   await expect(connecting).rejects.toThrow('No handshake');
-  expect(bundleForCluster).not.toHaveBeenCalled();
+  expect(readdirSync(cache)).toEqual([]);
 });

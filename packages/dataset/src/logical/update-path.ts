@@ -1,7 +1,7 @@
 // Finds out whether `--update` can keep files of its table (ADR 91).
 //
-// In `orders.filter(isValid).write(format)`, an old row either reaches the output unchanged, or is dropped. So a file
-// whose rows all pass the filter would be written again as it is. The operators that lead from the read to the write in
+// In `orders.deleteWhere(isVoid).write(format)`, an old row either reaches the output unchanged, or is deleted. So a file
+// without a void order would be written again as it is. The operators that lead from the read to the write in
 // this way are the *path*. A `map` ends it, since that may change any row.
 import { isOutputFormat, type DeclaredColumns, type UpdateFacts } from '@lisping/core';
 import type { Node, Plan, ReadNode, WriteNode } from './nodes.ts';
@@ -15,7 +15,10 @@ export interface UpdatePath {
 
 /** Returns the first path from a read of `input` to `node`, or null if there is none. */
 export function findPath(node: Node, input: string): UpdatePath | null {
-  if (node.kind === 'read') return node.name === input ? { read: node, steps: [] } : null;
+  if (node.kind === 'read') {
+    const givesAllRows = node.keeps === undefined && node.format.skipsMalformed !== true;
+    return node.name === input && givesAllRows ? { read: node, steps: [] } : null;
+  }
   for (const parent of passedParents(node)) {
     const path = findPath(parent, input);
     if (path !== null) return { ...path, steps: [...path.steps, node] };
@@ -23,12 +26,12 @@ export function findPath(node: Node, input: string): UpdatePath | null {
   return null;
 }
 
-/** Returns the parents of which a node passes each row on unchanged, unless it drops the row or has a change for it. */
+/** Returns the parents of which a node passes each row on unchanged, unless it deletes the row or has a change for it. */
 function passedParents(node: Node): readonly Node[] {
-  if (node.kind === 'filter' || node.kind === 'updateWhere' || node.kind === 'expect')
-    return [node.parent];
-  if (node.kind === 'union') return node.parents;
-  return node.kind === 'join' && ['semi', 'anti', 'merge'].includes(node.type) ? [node.left] : [];
+  if (node.kind === 'updateWhere' || node.kind === 'expect') return [node.parent];
+  if (node.kind === 'filter' && node.isDelete) return [node.parent];
+  if (node.kind === 'join' && (node.isDelete === true || node.type === 'merge')) return [node.left];
+  return node.kind === 'union' ? node.parents : [];
 }
 
 /** Says for each input of a program with one output what `--update` could do, if that input were its table. */
@@ -55,11 +58,10 @@ function describeEnd(node: Node, input: string): string {
   return `the table's rows pass through ${node.call.method}()`;
 }
 
-/** Says why reading and writing a row might change or drop it, or returns null. */
-function findSchemaObstacle({ format, keeps }: ReadNode, write: WriteNode): string | null {
-  // `keeps` marks a `tryRead()`. A format is not prunable if it skips malformed records, or is the user's own.
-  if (keeps !== undefined || format.table?.prunable === undefined)
-    return "the table's read may skip or change rows";
+/** Says why reading and writing a row might change it, or returns null. */
+function findSchemaObstacle({ format }: ReadNode, write: WriteNode): string | null {
+  // A format is not prunable if it is the user's own.
+  if (format.table?.prunable === undefined) return "the table's read may change rows";
   const read = isOutputFormat(format) ? format.fileSchema : undefined;
   const written = write.format.fileSchema;
   if (

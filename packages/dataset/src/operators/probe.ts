@@ -6,16 +6,19 @@
 // `unknown`, and the partition must be read.
 import { isDate, type ColumnRange, type ProgramHost, type SkipObstacle } from '@lisping/core';
 import type { RowContext } from '../api/context-types.ts';
-import type { RowFunction } from '../logical/expressions.ts';
+import type { FilterNode } from '../logical/nodes.ts';
 import { TASK_FILES } from '../logical/task-files.ts';
 import type { Choices } from './choices.ts';
 
 export type ProbeHost = Pick<ProgramHost, 'parameter' | 'takeImpureSource'>;
 
+/** The function of a `filter` or of a `deleteWhere`. This file calls both a filter. */
+export type ProbedFilter = Pick<FilterNode, 'f' | 'isDelete'>;
+
 /** What a filter has accessed that a probe does not know. */
 export type Unknown = Pick<SkipObstacle, 'cause' | 'column'>;
 
-/** The result of probing a filter. `unknown` means that the filter accessed something that the probe does not know. */
+/** The result of probing a filter. `accepts` means that the row stays. `unknown` means that the filter accessed something that the probe does not know. */
 export type Outcome = 'accepts' | 'rejects' | 'throws' | 'unknown';
 
 /** Thrown to abort a filter that accesses an unknown value. One instance is reused, because stack traces are slow. */
@@ -134,7 +137,7 @@ export class Probe {
   }
 
   /* oxlint-disable no-restricted-globals, no-restricted-properties -- it guards against their use */
-  call(f: RowFunction, record: unknown): Outcome {
+  call({ f, isDelete }: ProbedFilter, record: unknown): Outcome {
     this.unknown = null;
     // A filter must be pure. But if one samples rows at random, a single false must not drop all rows with this value,
     // so the outcome becomes `unknown`. There are two detectors. The host notices even a function that the program has
@@ -148,7 +151,7 @@ export class Probe {
     try {
       const result = f(record as never, this.#context as never);
       if (result instanceof Promise) result.catch(() => {}); // a task reports the async filter as an error
-      return this.#unlessUnknown(result ? 'accepts' : 'rejects');
+      return this.#unlessUnknown(outcomeOf(result, isDelete));
     } catch {
       return this.#unlessUnknown('throws');
     } finally {
@@ -186,4 +189,11 @@ export class Probe {
   }
 
   readonly #refuseRow = (): never => this.#refuse({ cause: 'row' });
+}
+
+function outcomeOf(result: unknown, isDelete: boolean): Outcome {
+  if (!isDelete) return result ? 'accepts' : 'rejects';
+  if (result === true) return 'rejects';
+  // The step of a `deleteWhere` fails at any other truthy result.
+  return result ? 'throws' : 'accepts';
 }

@@ -6,7 +6,7 @@
 import type { ColumnRange, ComparedColumn, Constant } from '@lisping/core';
 import type { LeadingFilter } from '../logical/nodes.ts';
 import { Choices } from './choices.ts';
-import type { Outcome, Probe } from './probe.ts';
+import type { Outcome, Probe, ProbedFilter } from './probe.ts';
 
 /** What is known about all of some rows, by column. */
 export interface KnownValues {
@@ -36,12 +36,12 @@ export function listRangedColumns(compares: readonly ComparedColumn[]): string[]
  */
 export function probeRanges(
   probe: Probe,
-  { f, compares }: Pick<LeadingFilter, 'f' | 'compares'>,
+  filter: ProbedFilter & Pick<LeadingFilter, 'compares'>,
   known: KnownValues,
 ): Outcome {
   const choices = new Choices();
   const cases = new Map<string, unknown[]>();
-  for (const compared of compares)
+  for (const compared of filter.compares)
     cases.set(compared.column, listCases(compared, known, probe, choices));
   for (const [column, value] of known.constants) cases.set(column, [value]);
   // A case is chosen when the filter first reads the column, so a column that it does not reach costs no calls.
@@ -55,7 +55,7 @@ export function probeRanges(
   });
   do {
     chosen.clear();
-    const outcome = probe.call(f, row);
+    const outcome = probe.call(filter, row);
     if (outcome !== 'rejects') return outcome;
     // A filter that rejects without reading a column decides by something else, which may change.
     if (chosen.size === 0 || choices.areTooMany) return 'unknown';

@@ -190,9 +190,9 @@ function isTestableFilter(node: Node): node is TestableFilter {
 }
 
 /** Returns the column that a filter reads first, which is the only one by which it can decide alone. */
-function firstColumnOf({ f, observedColumns }: TestableFilter): string | undefined {
+function firstColumnOf(filter: TestableFilter): string | undefined {
   const probe = new Probe({});
-  probe.call(f, probe.rowOfColumn(null, observedColumns));
+  probe.call(filter, probe.rowOfColumn(null, filter.observedColumns));
   return probe.unknown?.column;
 }
 
@@ -206,7 +206,7 @@ function createFilterJudge(
   const row = probe.rowOfColumn(column, filter.observedColumns);
   const judge = (value: unknown): ColumnVerdict => {
     row[column] = value;
-    const outcome = probe.call(filter.f, row);
+    const outcome = probe.call(filter, row);
     // If the filter throws, keep the row, so that the step reports the error with it. If the filter assigns the
     // column, keep the row too, because later steps must see the new value.
     const isDecided =
@@ -225,7 +225,7 @@ function createFilterJudge(
 }
 
 function statefulFilterError({ call }: FilterNode, column: string): Error {
-  const message = `filter() gave two different answers for the same value of "${column}"`;
+  const message = `${call.method}() gave two different answers for the same value of "${column}"`;
   const hint =
     'A filter must not keep state or draw random numbers. Use distinct() to drop repeated rows, sample() for a random share, and no flag g or y in a regular expression.';
   return callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });

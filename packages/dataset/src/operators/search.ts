@@ -1,7 +1,7 @@
 // The steps with which `--update` finds the files of a lake table that a program changes, so that it can keep the rest.
 //
 // For `orders.merge(changes, 'id', 'id')`, `locate` pairs each order with its file, and `key` adds the order's id. A
-// semi join with `changes` keeps the affected orders, and `report` outputs their files. `test` applies a filter of the
+// semi join with `changes` keeps the affected orders, and `report` outputs their files. `test` applies a test of the
 // program to such a pair. `rules/search-changed-files.ts` puts these steps together.
 import { withOverrides } from '@lisping/core';
 import type { SearchAction } from '../logical/nodes.ts';
@@ -23,7 +23,7 @@ export function search(operator: Operator, action: SearchAction): Step {
     case 'test': {
       const test = operator.bind(action.f);
       return (push, task) => {
-        // The filter runs again on the changed files, and must increment the user's counters only then.
+        // The test runs again on the changed files, and must increment the user's counters only then.
         const context = withOverrides(task.context, { counter() {} });
         return (located) => {
           if (Boolean(test((located as Located).row, context)) === action.keeps) push(located);

@@ -26,9 +26,9 @@ export function pushFiltersIntoRead(plan: Plan, { analyzer }: RuleContext): Plan
 function asLeadingStep(node: Node, analyzer: SourceAnalyzer): LeadingStep | null {
   if (node.kind === 'select') return { kind: 'select', columns: node.columns };
   if (node.kind !== 'filter') return null;
-  const { f, call } = node;
+  const { f, isDelete, call } = node;
   const mayUseContext = analyzer.mayUseContext(f);
   const observes = analyzer.projectionOf(f, NOTHING);
   const compares = analyzer.assignsOutside(f) ? [] : analyzer.comparedColumnsOf(f);
-  return { kind: 'filter', f, call, mayUseContext, observes, compares };
+  return { kind: 'filter', f, isDelete, call, mayUseContext, observes, compares };
 }

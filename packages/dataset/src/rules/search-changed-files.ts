@@ -69,27 +69,19 @@ function planSearch({ read, steps }: UpdatePath): Node | undefined {
   return { kind: 'distinct', call, parent: { kind: 'union', call, parents: files } };
 }
 
+/** On a path, a filter is a `deleteWhere`, and a join is a `deleteMatching` or a `merge`. */
 function divide(rows: Node, step: Node): Record<'touched' | 'untouched', Node> | null {
-  if (step.kind === 'filter') {
+  if (step.kind === 'filter' || step.kind === 'updateWhere') {
+    const f = step.kind === 'filter' ? step.f : step.test;
     return {
-      touched: searchStep(rows, step, { kind: 'test', f: step.f, keeps: false }),
-      untouched: searchStep(rows, step, { kind: 'test', f: step.f, keeps: true }),
-    };
-  }
-  if (step.kind === 'updateWhere') {
-    return {
-      touched: searchStep(rows, step, { kind: 'test', f: step.test, keeps: true }),
-      untouched: searchStep(rows, step, { kind: 'test', f: step.test, keeps: false }),
+      touched: searchStep(rows, step, { kind: 'test', f, keeps: true }),
+      untouched: searchStep(rows, step, { kind: 'test', f, keeps: false }),
     };
   }
   if (step.kind !== 'join') return null;
-  const matched = searchJoin(rows, step, 'semi');
-  const unmatched = searchJoin(rows, step, 'anti');
   // A merge touches a matched row even if `resolve` keeps it. In a kept file, the rewrite would not see that row, and
   // would insert its change.
-  return step.type === 'semi'
-    ? { touched: unmatched, untouched: matched }
-    : { touched: matched, untouched: unmatched };
+  return { touched: searchJoin(rows, step, 'semi'), untouched: searchJoin(rows, step, 'anti') };
 }
 
 function searchJoin(rows: Node, join: JoinNode, type: 'semi' | 'anti'): Node {

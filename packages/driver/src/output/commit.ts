@@ -165,7 +165,7 @@ async function copy(
       yield chunk;
     }
   };
-  await options.committer.commitTask([{ name, content }]);
+  await options.committer.commitTask([{ name, content, records }]);
   return { name, bytes, records, sha256: hash.digest('hex') };
 }
 

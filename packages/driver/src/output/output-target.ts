@@ -11,6 +11,7 @@ import {
 import {
   childOf,
   createReplacementTest,
+  isLoad,
   isTableName,
   locateTable,
   OutputCommitter,
@@ -28,9 +29,12 @@ import {
 import type { Compaction, TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from '../inputs/input-request.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import { assertDirectoryFitsMode, readsDirectory } from './old-rows/directory.ts';
-import { assertFitsMode } from './old-rows/rules.ts';
-import { traceOldRows } from './old-rows/trace.ts';
+import {
+  assertDirectoryFitsMode,
+  assertFitsMode,
+  findOwnPaths,
+  listKeptInputs,
+} from './old-rows.ts';
 import { outputLayouts } from './output-layouts.ts';
 import { digestRun } from './run-digest.ts';
 import type { RunSettings } from '../settings.ts';
@@ -58,6 +62,8 @@ export interface OutputPlan {
   /** The locations of the tables' directories. */
   readonly tableRoots?: readonly string[];
   readonly warnings: readonly Warning[];
+  /** The names of the inputs that read the table which the run loads. */
+  readonly ownInputs?: readonly string[];
   /** The names of the inputs with a file that the commit may replace. */
   readonly rewrittenInputs: readonly string[];
   readonly update?: UpdateSummary;
@@ -197,7 +203,7 @@ async function openHiveTable(
     async plan(inputs) {
       const run = { ...context, inputs, programHash: options.programHash };
       const { committer, layout, target, completeEarlierRun } = await table.plan({
-        readsTable: readsDirectory(inputs, table.root),
+        readsTable: findOwnPaths(inputs, table.root).length > 0,
         digest: digestRun(run, table.root),
       });
       const plan = planDirectory(committer, [layout], run);
@@ -252,18 +258,19 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
   const tables = inputs.tables?.filter(isLakeScan) ?? [];
   const scans = tables.filter((scan) => scan.isCurrent && table.isSameAs(scan));
   const tableInputs = [...scans, ...newTables].map(({ input }) => input);
-  const oldRows = traceOldRows(program.facts.rowFlow, '', tableInputs);
-  assertFitsMode(oldRows, mode, location);
+  const carried = program.facts.carried.filter(({ input }) => tableInputs.includes(input));
+  assertFitsMode(carried, mode, location);
   const ofTable = await table.plan(outputLayouts(program.passes), tables, newTables.length > 0);
   const plan = {
     ...ofTable,
     targets: { '': ofTable.target },
     tableRoots: [ofTable.root],
+    ownInputs: tableInputs,
     rewrittenInputs: inputsWith(inputs, ofTable.mayReplace),
   };
   if (mode.kind !== 'update') return plan;
 
-  const { input, obstacle } = chooseSearch(program, oldRows.inputs, inputs, settings);
+  const { input, obstacle } = chooseSearch(program, listKeptInputs(carried), inputs, settings);
   if (obstacle !== null) return { ...plan, update: { rewritesAll: true, reason: obstacle } };
   const changedFiles = new ChangedFiles(
     files,
@@ -280,8 +287,10 @@ function planDirectory(
 ): OutputPlan {
   const root = committer.location;
   const rewrittenInputs = inputsWith(inputs, createReplacementTest(root, mode, layouts));
-  const plan = { root, warnings: [], rewrittenInputs, createCommitter: () => committer };
-  assertDirectoryFitsMode(program, inputs, mode, root, location);
+  const own = isLoad(mode) ? findOwnPaths(inputs, root) : [];
+  assertDirectoryFitsMode(program, own, mode, location);
+  const ownInputs = [...new Set(own.map(({ input }) => input))];
+  const plan = { root, warnings: [], ownInputs, rewrittenInputs, createCommitter: () => committer };
   if (mode.kind !== 'update') return plan;
   return { ...plan, update: { rewritesAll: true, reason: 'the table is a plain directory' } };
 }

@@ -84,8 +84,8 @@ function findInputObstacle(
 
 /**
  * The files of a table that an update rewrites. There are none until `readSearch` finds some. The other files of the
- * scan are kept. A file that the program's filters have skipped is not in the scan, so the commit removes it. That is
- * right, since the filters would drop all its rows.
+ * scan are kept. A file that a `deleteWhere` has skipped is not in the scan, so the commit removes it. That is right,
+ * since all its rows are deleted.
  */
 export class ChangedFiles {
   readonly #files: Pick<FileSystem, 'read'>;

@@ -18,7 +18,7 @@ import {
 import { emptyFileOf, type EmptyFile } from '../output/empty-file.ts';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from '../engine.ts';
 import { sampleHeaders } from '../inputs/headers.ts';
-import { withDesktopFileHint } from '../inputs/input-warnings.ts';
+import { skippedInputWarnings, withDesktopFileHint } from '../inputs/input-warnings.ts';
 import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
 import type { Quota } from '../planning/joins/trials.ts';
 import { planPass, type PlanRequest } from '../planning/plan.ts';
@@ -67,6 +67,7 @@ export async function runPasses(
     ...request.warnings,
     ...(request.output?.warnings ?? []),
     ...(request.inputs.warnings ?? []),
+    ...skippedInputWarnings(request.inputs, request.output?.ownInputs),
     ...program.facts.warnings,
   ];
   const { strict, allow } = request.settings;

@@ -123,6 +123,7 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
   const mayHaveNonRows = !checked.header && checked.columns === null;
   return {
     ...csvInput(checked, options),
+    skipsMalformed: checked.skipsMalformed,
     table: { ...UNTYPED_TEXT_TABLE, mayHaveNonRows },
     ...output,
   };

@@ -2,7 +2,6 @@
 import { findJsonTokens, parseJson, type InputFormat, type OutputFormat } from '@lisping/core';
 import { lineFormat } from '../lines/line-format.ts';
 import { malformedError } from '../malformed.ts';
-import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
 import {
   type DiagnosedSchema,
   tableOf,
@@ -16,6 +15,7 @@ import { jsonOutput } from './output.ts';
 import {
   checkJsonOptions,
   prepareJsonReader,
+  untypedJson,
   type Framing,
   type JsonLinesOptions,
   type RecordSource,
@@ -59,7 +59,11 @@ export function jsonLines(
 ): InputFormat<unknown> & OutputFormat<never> {
   const type = checkJsonOptions('jsonLines', options);
   if (type.kind === 'untyped')
-    return { ...createInput(options, type), table: UNTYPED_TEXT_TABLE, ...jsonOutput(null) };
+    return {
+      ...createInput(options, type),
+      ...untypedJson('jsonLines', options),
+      ...jsonOutput(null),
+    };
   return tableOf(
     'jsonLines',
     type.columns,

@@ -7,7 +7,6 @@ import {
   type RecordParser,
 } from '@lisping/core';
 import { malformedError, type MalformedRecord } from '../malformed.ts';
-import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
 import {
   inputOf,
   type DiagnosedSchema,
@@ -21,6 +20,7 @@ import { textFormat } from '../text/text-format.ts';
 import {
   checkJsonOptions,
   prepareJsonReader,
+  untypedJson,
   type Framing,
   type JsonLinesOptions,
   type OpenReader,
@@ -73,7 +73,8 @@ export function json<const S extends DiagnosedSchema<S>>(
 export function json(options?: JsonLinesOptions & Partial<SchemaOptions>): InputFormat<unknown> {
   if (options === undefined) return { ...json({}), ...jsonCodec() };
   const type = checkJsonOptions('json', options);
-  if (type.kind === 'untyped') return { ...createInput(options, type), table: UNTYPED_TEXT_TABLE };
+  if (type.kind === 'untyped')
+    return { ...createInput(options, type), ...untypedJson('json', options) };
   return inputOf(
     'json',
     type.columns,

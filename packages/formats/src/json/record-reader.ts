@@ -7,6 +7,7 @@ import {
   replaceBigIntegers,
   type FormatContext,
   type OnRecord,
+  type InputFormat,
 } from '@lisping/core';
 import type { LineReader } from '../lines/line-format.ts';
 import {
@@ -17,6 +18,7 @@ import {
   type OnMalformed,
   skipsMalformed,
 } from '../malformed.ts';
+import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
 import { assertChoice, assertFormatOptions } from '../options.ts';
 import { columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
 import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts';
@@ -100,6 +102,14 @@ export function checkJsonOptions(
     columns,
     policy: refuses ? { kind: 'fail', schema: columns } : { kind: 'ignore' },
   };
+}
+
+/** Returns what a dataset must know of a JSON format without a schema. */
+export function untypedJson(
+  format: string,
+  options: JsonLinesOptions,
+): Pick<InputFormat<unknown>, 'table' | 'skipsMalformed'> {
+  return { table: UNTYPED_TEXT_TABLE, skipsMalformed: skipsMalformed(format, options) };
 }
 
 /** @throws `LISPING_E_FORMAT` if `malformed` or `bigints` is invalid. */

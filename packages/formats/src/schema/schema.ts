@@ -163,6 +163,7 @@ export function inputOf(
   };
   const own: ColumnsInput = {
     ...createInput(columns, reader, skipsMalformed(format, options)),
+    skipsMalformed: skipsMalformed(format, options),
     table,
   };
   return own;

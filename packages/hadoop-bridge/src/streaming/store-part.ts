@@ -28,9 +28,9 @@ export async function storePart(
   { writesArchives, naming, create, s3, signal }: PartDestination,
 ): Promise<void> {
   const commitTask = async (files: readonly OutputFile[]): Promise<void> => {
-    for (const { name, content } of files) {
+    for (const { name, content, records } of files) {
       const pending = await s3?.bucket.upload(`${s3.directory}/${name}`, content);
-      await create(name, pending ? contentOf(JSON.stringify(pending)) : content);
+      await create(name, pending ? contentOf(JSON.stringify({ ...pending, records })) : content);
     }
   };
   // The submitter describes the files when it reads them back.

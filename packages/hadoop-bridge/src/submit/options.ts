@@ -9,7 +9,9 @@ import type { PassPlace } from './submission-engine.ts';
 
 /** The options of a `Submission`. */
 export interface SubmitOptions
-  extends Omit<RouteOptions, 'environment'>, Pick<OverwriteOptions, 'addColumns' | 'delta'> {
+  extends
+    Omit<RouteOptions, 'environment'>,
+    Pick<OverwriteOptions, 'addColumns' | 'allowShrink' | 'delta'> {
   readonly outline: ProgramOutline;
   /** Returns the program of `outline`, which reads from `files`. */
   readonly connect: (files: FileSystems) => Program;

@@ -22,6 +22,7 @@ import { errorCode, LispingError } from '@lisping/core';
 import { toLocation } from '../native-path.ts';
 import type { LockOptions } from './lock.ts';
 import { respell } from './naming.ts';
+import type { OutputLayout } from './partitions.ts';
 import { waitForCommit } from './recovery.ts';
 import { repairTable } from './repair.ts';
 
@@ -34,6 +35,59 @@ const treeWith = (...paths: string[]): Tree =>
 
 let files: MemoryFileSystem;
 beforeEach(() => void (files = new MemoryFileSystem()));
+
+describe('a replacement that leaves less than a tenth', () => {
+  const bytes = (sizes: Record<string, number>): Tree =>
+    Object.fromEntries(
+      Object.entries(sizes).map(([path, size]) => [`${path}part-00000`, 'x'.repeat(size)]),
+    );
+  const flat = { directory: '', partitionBy: [] };
+  const byDay = partitionedBy('day');
+  const member = (directory: string, layout: OutputLayout = byDay[0]!) => ({
+    ...layout,
+    directory,
+  });
+  const named = (...partitions: string[]) => ({ kind: 'replace-named', partitions }) as const;
+  const all = { kind: 'replace-all', mayChangeSchema: false } as const;
+  const overwrite = { kind: 'replace-unpartitioned' } as const;
+  const DAYS = { 'day=1/': 100, 'day=2/': 100 };
+  type Sizes = Record<string, number>;
+
+  // prettier-ignore
+  test.each<[string, Sizes, Sizes, Parameters<typeof commit>[3], string]>([
+    ['of a written partition', DAYS, { 'day=1/': 9, 'day=2/': 900 }, written('day'), 'out/day=1 from 100 bytes to 9'],
+    ['of two named partitions', DAYS, {}, { mode: named('day=1', 'day=2'), layouts: byDay }, 'The same goes for 1 other partition'],
+    ['of one month of a named year', { 'y=1/m=1/': 100, 'y=1/m=2/': 1 }, { 'y=1/m=1/': 100 }, { mode: named('y=1'), layouts: partitionedBy('y', 'm') }, 'out/y=1/m=2 from 1 byte to 0'],
+    ['of the whole table', DAYS, { 'day=1/': 19 }, { mode: all, layouts: byDay }, 'out from 200 bytes to 19'],
+    ['of a table that loses its partitions', DAYS, { '': 19 }, { mode: all }, 'out from 200 bytes to 19'],
+    ['of one member', { 'a/day=1/': 100 }, { 'b/day=1/': 100 }, { mode: all, layouts: [member('a'), member('b')] }, 'out/a from 100 bytes to 0'],
+    ['of a Hive table without partitions', { '': 100 }, { '': 9 }, { mode: overwrite, tableName: 'table://t' }, 'table://t from 100 bytes to 9'],
+  ])('%s needs allowShrink', async (_, old, staged, options, message) => {
+    await createTree(files, OUT, { _SUCCESS: '', ...bytes(old) });
+    await expect(commit(files, OUT, bytes(staged), options)).rejects.toMatchObject({
+      code: 'LISPING_E_SHRINK',
+      message: expect.stringContaining(message),
+    });
+    expect(await treeOf(files, OUT)).toEqual({ _SUCCESS: '', ...bytes(old) });
+    await commit(files, OUT, bytes(staged), { ...options, allowShrink: true });
+    expect(await treeOf(files, OUT)).toEqual({ _SUCCESS: '', ...bytes(staged) });
+  });
+
+  // prettier-ignore
+  test.each<[string, Sizes, Sizes, Parameters<typeof commit>[3]]>([
+    ['exactly a tenth', DAYS, { 'day=1/': 10 }, written('day')],
+    ['a tenth of the table, in one of its partitions', DAYS, { 'day=1/': 20 }, { mode: all, layouts: byDay }],
+    ['a new partition without rows', DAYS, {}, { mode: named('day=3'), layouts: byDay }],
+    ['a table that only loses its partitions', DAYS, { '': 200 }, { mode: all }],
+    ['an update', DAYS, {}, { mode: { kind: 'update' }, layouts: byDay }],
+    ['an output without partitions', { '': 100 }, { '': 0 }, { mode: overwrite }],
+    ['a member without partitions', { 'a/day=1/': 1, 'b/': 100 }, { 'a/day=1/': 1 }, { mode: all, layouts: [member('a'), member('b', flat)] }],
+  ])('is not %s', async (_, old, staged, options) => {
+    await createTree(files, OUT, { _SUCCESS: '', ...bytes(old) });
+    await commit(files, OUT, bytes(staged), options);
+    expect(await treeOf(files, OUT)).toMatchObject(bytes(staged));
+  });
+});
 
 describe('the mode `written`', () => {
   test('replaces a partition with any files, and leaves all other files alone', async () => {
@@ -191,12 +245,10 @@ describe('the mode `named`', () => {
     const old = treeWith('sales/year=2/month=1/a', 'sales/year=2/month=2/a', 'total/part-00000');
     await createTree(files, OUT, { ...kept, ...old });
     const staged = { 'sales/year=2/month=2/part-00000': 'new' };
-    const changes = await commit(
-      files,
-      OUT,
-      staged,
-      named('sales/year=02/', 'sales/year=2/month=1'),
-    );
+    const changes = await commit(files, OUT, staged, {
+      ...named('sales/year=02/', 'sales/year=2/month=1'),
+      allowShrink: true,
+    });
     expect(changes).toMatchObject({ added: 0, replaced: 1, removed: 1, kept: 1 });
     expect(await treeOf(files, OUT)).toEqual({ _SUCCESS: '', ...kept, ...staged });
   });

@@ -4,6 +4,7 @@ import { assert, LispingError, type Warning } from '@lisping/core';
 import { asOutputErrors } from '../errors.ts';
 import { contentOf, type FileSystem, type OutputFile, type StagingArea } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
+import type { OverwriteOptions } from '../load-rules/flags.ts';
 import { isLoad } from '../load-rules/modes.ts';
 import type { PartitionChanges } from '../load-rules/partition-changes.ts';
 import { childOf, isS3 } from '../location.ts';
@@ -20,7 +21,7 @@ import { assertStagedInNamed } from './staged-rows.ts';
 import { assertNoCommit, assertNoTableFormat } from './table-checks.ts';
 import { INTENT, LOCK, SUCCESS, tableOf, type TableOutput } from './table.ts';
 
-export type CommitterOptions = LoadOptions & LockOptions;
+export type CommitterOptions = LoadOptions & LockOptions & Pick<OverwriteOptions, 'allowShrink'>;
 
 /** What a run has committed to a Delta Lake or Iceberg table. */
 export interface TableCommit {
@@ -157,18 +158,18 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
    * output has no partitions and the mode is not a form of `--overwrite-partitions`.
    *
    * @throws The errors of `open` and `setupJob`, since another process may have changed the output meanwhile,
-   * `LISPING_E_OTHER_PARTITION`, or `LISPING_E_OUTPUT_TAKEN` if the run would undo another commit.
+   * `LISPING_E_OTHER_PARTITION`, `LISPING_E_SHRINK`, or `LISPING_E_OUTPUT_TAKEN` if the run would undo another commit.
    */
   async commitJob(): Promise<PartitionChanges | null> {
     const job = this.#currentJob();
     const { staging, load } = job;
-    const { mode } = this.#options;
+    const { mode, allowShrink, tableName } = this.#options;
     const summary = await this.#betweenCommits(async () => {
       const staged = await staging.list();
       await assertStagedInNamed(this.#files, staging, load);
       await load.checkRewritten(staged);
       if (staging.isAtomic) await load.checkWritten(staged, staging.directory);
-      const request = { location: this.location, mode, load, staged };
+      const request = { location: this.location, mode, allowShrink, tableName, load, staged };
       // A new table needs no lock, because only one rename can create it. A new partition needs the lock,
       // because other runs may be changing its table.
       if (this.#target.output === '' && (await this.#tryCreate(job, request)))

@@ -93,7 +93,12 @@ export function testLoads(withFileSystem: WithFileSystem): void {
       errorWith('LISPING_E_OTHER_PARTITION', 'the partition day=01'),
     );
     expect(await treeOf(files, out)).toEqual(TABLE);
-    const changes = await commit(files, out, added, named('day=2', 'day=3'));
+    const emptying = named('day=2', 'day=3');
+    await expect(commit(files, out, added, emptying)).rejects.toEqual(
+      errorWith('LISPING_E_SHRINK', 'day=02'),
+    );
+    expect(await treeOf(files, out)).toEqual(TABLE);
+    const changes = await commit(files, out, added, { ...emptying, allowShrink: true });
     expect(changes).toMatchObject({ added: 1, replaced: 0, removed: 1, kept: 1 });
     const { 'day=02/data_0.csv': _, ...kept } = TABLE;
     expect(await treeOf(files, out)).toEqual({ ...kept, ...added });

@@ -4,6 +4,7 @@ import { LispingError } from '@lisping/core';
 import { TABLE_SCHEME } from '@lisping/io';
 import * as v from 'valibot';
 import { CommitRefusedError } from '../errors.ts';
+import { createLocationCheck, type ClientSettings } from '../metadata/trust.ts';
 import type { RestClient } from './rest-client.ts';
 
 /** An atomic change to a table. The catalog applies the `updates` only if all `requirements` hold. */
@@ -39,7 +40,12 @@ const LoadedTable = v.object({
 });
 
 /** @throws `LISPING_E_USAGE` unless the name is `table://NAMESPACE.NAME`. */
-export function restTable(client: RestClient, name: string): CatalogTable {
+export function restTable(
+  client: RestClient,
+  name: string,
+  settings: ClientSettings,
+): CatalogTable {
+  const checkLocation = createLocationCheck([client.server], settings);
   const namespace = name.slice(TABLE_SCHEME.length).split('.');
   const table = namespace.pop() ?? '';
   if (
@@ -57,7 +63,12 @@ export function restTable(client: RestClient, name: string): CatalogTable {
     name,
     async load() {
       const reply = await client.request(await tablePath());
-      return reply.status === NOT_FOUND ? null : client.parse(LoadedTable, reply).metadata;
+      if (reply.status === NOT_FOUND) return null;
+      const { metadata } = client.parse(LoadedTable, reply);
+      // `parseMetadata` refuses metadata without a location.
+      if ('location' in metadata && typeof metadata.location === 'string')
+        checkLocation(name, metadata.location);
+      return metadata;
     },
     async create(definition) {
       const reply = await client.request(await tablesPath(), { name: table, ...definition });

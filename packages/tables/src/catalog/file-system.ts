@@ -2,9 +2,10 @@
 // A thread that resolves inputs can then reach the catalog as it reaches S3, through the main thread, and never holds
 // its secrets. A Hive metastore has no such files, and is reached through `openMetastore`.
 import { createHash } from 'node:crypto';
-import { LispingError } from '@lisping/core';
-import { inputChangedError, type FileSystem } from '@lisping/io';
-import type { Variables } from './authorization.ts';
+import { LispingError, withOverrides } from '@lisping/core';
+import { inputChangedError, TABLE_SCHEME, type FileSystem, type Metastore } from '@lisping/io';
+import { findUrlOfTable } from '../hive/table.ts';
+import { createLocationCheck, type ClientSettings, type LocationCheck } from '../metadata/trust.ts';
 import { restTable } from './catalog.ts';
 import { RestClient } from './rest-client.ts';
 
@@ -33,30 +34,43 @@ const NO_DIRECTORIES = {
  *
  * @throws `LISPING_E_CONFIG` if they configure neither.
  */
-export async function catalogFileSystem(environment: Variables): Promise<FileSystem> {
+export async function catalogFileSystem(settings: ClientSettings): Promise<FileSystem> {
   const { findMetastore } = await import('@lisping/metastore');
-  const metastore = findMetastore(environment);
-  if (metastore === null) return restFileSystem(environment);
+  const metastore = findMetastore(settings.environment);
+  if (metastore === null) return restFileSystem(settings);
+  const checked = withLocationCheck(metastore, createLocationCheck(metastore.servers, settings));
   return {
     ...NO_DIRECTORIES,
     status: async () => null,
     read(file) {
       throw inputChangedError(file);
     },
-    openMetastore: async () => metastore,
+    openMetastore: async () => checked,
     close: async () => metastore.close(),
   };
 }
 
-function restFileSystem(environment: Variables): FileSystem {
-  const client = new RestClient(environment);
+function withLocationCheck(metastore: Metastore, checkLocation: LocationCheck): Metastore {
+  return withOverrides(metastore, {
+    async getTable(name) {
+      const table = await metastore.getTable(name);
+      const url = table && findUrlOfTable(table);
+      // A view has no location, and `lookUpTable` refuses it.
+      if (url) checkLocation(`${TABLE_SCHEME}${name.database}.${name.table}`, url);
+      return table;
+    },
+  });
+}
+
+function restFileSystem(settings: ClientSettings): FileSystem {
+  const client = new RestClient(settings.environment);
   /** The metadata that `status` has fetched, by its hash. `read` serves these bytes without another request. */
   const contents = new Map<string, Buffer>();
   return {
     ...NO_DIRECTORIES,
     close: async () => client.close(),
     async status(location) {
-      const metadata = await restTable(client, location).load();
+      const metadata = await restTable(client, location, settings).load();
       if (metadata === null) return null;
       const bytes = Buffer.from(JSON.stringify(metadata));
       const version = createHash('sha256').update(bytes).digest('hex');

@@ -39,6 +39,8 @@ const CATALOG_HINT =
   "That catalog must speak Iceberg's REST protocol. For a Hive metastore, set it to thrift://HOST:PORT, or unset it and set HIVE_CONF_DIR to a directory whose hive-site.xml has hive.metastore.uris.";
 
 export class RestClient {
+  /** The address of the catalog. */
+  readonly server: URL;
   readonly #url: string;
   readonly #environment: Variables;
   readonly #backoff: Backoff;
@@ -50,6 +52,7 @@ export class RestClient {
   /** @throws `LISPING_E_CONFIG` if a variable is missing or invalid. */
   constructor(environment: Variables, exchange?: Exchange, backoff: Backoff = new Backoff()) {
     const url = parseUrl(environment, 'LISPING_CATALOG', CATALOG_HINT);
+    this.server = url;
     this.#url = url.href.replace(/\/+$/, '');
     this.#environment = environment;
     this.#backoff = backoff;

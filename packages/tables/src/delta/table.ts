@@ -2,7 +2,7 @@
 import { createWarning, formatCount, type TableColumn, type Warning } from '@lisping/core';
 import { corruptError, unsupportedError } from '../errors.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
-import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
+import { warnOfOutsideFiles } from '../metadata/trust.ts';
 import { canonicalText } from '../metadata/values.ts';
 import type { DataFile, LakeTable } from '../lake-table.ts';
 import type { AddAction, FileAction } from './actions.ts';

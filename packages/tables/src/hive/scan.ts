@@ -21,7 +21,7 @@ import {
   type MetastoreReader,
 } from '@lisping/io';
 import { resolveUrl } from '../metadata/files.ts';
-import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
+import { warnOfOutsideFiles } from '../metadata/trust.ts';
 import { describePartition, rootPathOf, type FileFilter, type TableFiles } from '../table.ts';
 import { parsePartitionValues } from './partition-names.ts';
 import { identifyFormat, parseTextLayout } from './storage.ts';

@@ -47,28 +47,37 @@ export async function lookUpTable(
   const name = parseTableName(location);
   const definition = await metastore.getTable(name);
   if (definition === null) return null;
-  const { storage, properties } = definition;
-  const metadataUrl = properties['metadata_location'];
-  if (properties['table_type']?.toUpperCase() === 'ICEBERG' && metadataUrl !== undefined)
-    return { kind: 'Iceberg', metadataLocation: resolveUrl(metadataUrl) };
+  const url = findUrlOfTable(definition);
+  if (findIcebergMetadata(definition) !== undefined)
+    return { kind: 'Iceberg', metadataLocation: resolveUrl(url) };
   const refuse = createRefuse(location, access);
   assertKnownProvider(definition, refuse);
   assertPlainFiles(definition, refuse);
   const sparkColumns = findSparkColumns(definition, location);
   if (sparkColumns !== null && access === 'write') refuse('columns that only Spark knows');
-  const storedColumns = (sparkColumns ?? storage.columns).map(parseColumn);
+  const storedColumns = (sparkColumns ?? definition.storage.columns).map(parseColumn);
   const partitionColumns = definition.partitionColumns.map(parseColumn);
   return {
     kind: 'Hive',
     location,
     name,
-    root: resolveUrl(findLocation(definition)),
+    root: resolveUrl(url),
     version: null,
     columns: [...storedColumns, ...partitionColumns],
     storedColumns,
     partitionColumns,
     definition,
   };
+}
+
+/** Returns the URL of a table's directory, or for an Iceberg table that of its current metadata file. */
+export function findUrlOfTable(definition: MetastoreTable): string {
+  return findIcebergMetadata(definition) ?? findLocation(definition);
+}
+
+function findIcebergMetadata({ properties }: MetastoreTable): string | undefined {
+  const isIceberg = properties['table_type']?.toUpperCase() === 'ICEBERG';
+  return isIceberg ? properties['metadata_location'] : undefined;
 }
 
 function parseTableName(location: string): TableName {

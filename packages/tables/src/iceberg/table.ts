@@ -4,7 +4,7 @@ import { countDeletedRows } from '@lisping/formats/tables';
 import { toLocation } from '@lisping/io';
 import { corruptError, missingVersionError, unsupportedError } from '../errors.ts';
 import { resolveUrl, type ReadableFiles } from '../metadata/files.ts';
-import { warnOfOutsideFiles } from '../metadata/outside-files.ts';
+import { warnOfOutsideFiles } from '../metadata/trust.ts';
 import { hasRanges, integerText, isTime } from '../metadata/values.ts';
 import type { DataFile, PartitionValues, LakeTable } from '../lake-table.ts';
 import { DeleteIndex, type PartitionedEntry } from './deletes.ts';

@@ -5,7 +5,7 @@ import { readAvroColumns } from '../hive/avro-schema.ts';
 import { previewHiveTable } from '../hive/preview.ts';
 import { listDirectories, selectDirectories } from '../hive/scan.ts';
 import { lookUpTable, type HiveTable } from '../hive/table.ts';
-import type { LakeTable } from '../lake-table.ts';
+import type { DataFile, LakeTable } from '../lake-table.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
 import type { FileFilter, TableFiles } from '../table.ts';
 import { openTable } from './open.ts';
@@ -65,10 +65,15 @@ function createLakeInput(files: ReadableFiles, table: LakeTable): InputTable {
     async select(filter) {
       const selected = await scanTable(files, table, filter);
       const skippedFiles = table.files.length - selected.length;
-      return async () => ({ files: selected, skippedFiles, warnings });
+      const skipsAllPartitions = selected.length === 0 && table.files.some(isInPartition);
+      return async () => ({ files: selected, skippedFiles, skipsAllPartitions, warnings });
     },
     preview: async (count) => ({ ...(await previewTable(files, table, count)), warnings }),
   };
+}
+
+function isInPartition({ partition }: DataFile): boolean {
+  return partition === null || partition.length > 0;
 }
 
 function createHiveInput(

@@ -7,7 +7,7 @@ import { missingVersionError } from '../errors.ts';
 import { IcebergHistory } from '../iceberg/history.ts';
 import { readMetadata } from '../iceberg/metadata.ts';
 import { SnapshotReader } from '../iceberg/table.ts';
-import type { ReadableFiles } from '../metadata/files.ts';
+import { resolveUrl, type ReadableFiles } from '../metadata/files.ts';
 import type { LakeTable, TableHistory } from '../lake-table.ts';
 
 /** A version of a table that a run reads. */
@@ -65,9 +65,10 @@ export async function openHistory(
   if (kind === 'iceberg-metadata') {
     const [, root] =
       /^(?:(.*)\/)?metadata\/[^/]+$/s.exec(location)?.map((part) => part ?? '.') ?? [];
-    return new IcebergHistory(
-      new SnapshotReader(files, await readMetadata(files, location), { root }),
-    );
+    const metadata = await readMetadata(files, location);
+    // A metadata file in HDFS or S3 must not place its table on this machine.
+    const options = { root: root ?? resolveUrl(metadata.location, location) };
+    return new IcebergHistory(new SnapshotReader(files, metadata, options));
   }
   const status = await files.status(location);
   if (status === null) {

@@ -5,6 +5,7 @@ import { LispingError, type TableColumn, type TableTarget, type Warning } from '
 import type { Schema } from '@lisping/formats';
 import { requestAll, type FileRef, type TableCommit } from '@lisping/io';
 import type { DataFile, WritableTable } from '../lake-table.ts';
+import { createCopyTest } from '../metadata/trust.ts';
 import { declareReadable } from '../read/preview.ts';
 import { createFileScanner } from '../read/scan.ts';
 import { assertCanCommit } from '../store.ts';
@@ -32,7 +33,10 @@ export interface CompactResult {
   readonly bytes: number;
   /** The number of partitions that have these files. A table without partitions counts as one. */
   readonly partitions: number;
-  /** The number of small files that were left, because they have an earlier partitioning or an empty partition value. */
+  /**
+   * The number of small files that were left, because they lie outside the table's directory or behind a link, or have an
+   * earlier partitioning or an empty partition value.
+   */
   readonly skippedFiles: number;
   /** If nothing was committed, it has the current version, and all its counts are 0. */
   readonly commit: TableCommit;
@@ -76,7 +80,10 @@ async function mergeSmallFiles(
 ): Promise<CompactResult> {
   const { targetBytes = TARGET_BYTES_DEFAULT, dryRun = false } = options;
   const small = candidates.filter((file) => isSmall(file, targetBytes));
-  const mergeable = small.filter((file) => file.partition !== null && !file.hasEmptyPartitionValue);
+  const mayCopy = createCopyTest(table.root);
+  const mergeable = small.filter(
+    (file) => file.partition !== null && !file.hasEmptyPartitionValue && mayCopy(file.location),
+  );
   const partitions = groupByPartition(mergeable, targetBytes);
   const groups = partitions.flat();
   const planned: CompactResult = {

@@ -6,14 +6,9 @@
 // - The log of a copied table may name the original's files by absolute paths. The copied files then look like orphans,
 //   so no orphan is deleted while a needed file lies outside.
 import { compareStrings, LispingError } from '@lisping/core';
-import {
-  contains,
-  createRelativizer,
-  LocationResolver,
-  requestAll,
-  type FileSystem,
-} from '@lisping/io';
+import { contains, LocationResolver, requestAll, type FileSystem } from '@lisping/io';
 import type { Expiry, LakeTable, WritableTable } from '../lake-table.ts';
+import { createPlaceFinder } from '../metadata/trust.ts';
 import type { StoredFile, TableListing } from './listing.ts';
 
 /** A file that only expired versions need, but that a vacuum has not deleted. Its rows are still in storage. */
@@ -103,17 +98,14 @@ async function findOtherTable({ listing, current }: Findings): Promise<string | 
 /** Returns the files of all versions that lie where the listing does not go, sorted. */
 function findUnreached({ listing, current: { root }, expiry }: Findings): LeftFile[] {
   const resolver = new LocationResolver();
-  const relativize = createRelativizer(root);
+  const findPlace = createPlaceFinder(root);
   const stored = new Set(listing.files.map(({ location }) => location));
   const unreached = [...expiry.listed].flatMap((location): LeftFile | [] => {
     if (stored.has(location)) return [];
     if (listing.nestedTables.some((nested) => contains(nested, location, resolver)))
       return { location, reason: 'in a nested table' };
-    if (contains(root, location, resolver)) return [];
-    return {
-      location,
-      reason: relativize(location) === null ? 'outside the table' : 'behind a link',
-    };
+    const place = findPlace(location);
+    return place === 'inside' ? [] : { location, reason: place };
   });
   return sortByLocation(unreached);
 }

@@ -1,8 +1,16 @@
 // Lists the files in a lake table's directory, from which a vacuum chooses those to delete. It skips symbolic links,
 // nested tables and Delta Lake's log. An "orphan" is a data file that no version lists, such as one of a failed run.
 import { posix } from 'node:path';
-import { isSymbolicLink, requestAll, type DirectoryEntry, type FileSystem } from '@lisping/io';
+import {
+  isSymbolicLink,
+  isWorkspace,
+  requestAll,
+  type DirectoryEntry,
+  type FileSystem,
+} from '@lisping/io';
+import type { LakeTable } from '../lake-table.ts';
 import { listIcebergMetadata } from '../metadata/files.ts';
+import { ownsDirectory } from '../metadata/trust.ts';
 import { isRunDirectory } from '../run-directory.ts';
 
 /** The names of data files, and of Delta Lake's deletion vectors. */
@@ -50,10 +58,17 @@ export interface TableListing {
 
 interface Directory {
   readonly location: string;
-  readonly mayHaveOrphans: boolean;
+  /** False in and below a directory that belongs to another tool. */
+  readonly mayHoldData: boolean;
+  /** True if no data file in it can be another owner's. */
+  readonly isOwned: boolean;
 }
 
-export async function listTable(files: FileSystem, root: string): Promise<TableListing> {
+export async function listTable(
+  files: FileSystem,
+  table: Pick<LakeTable, 'root' | 'kind'>,
+): Promise<TableListing> {
+  const { root } = table;
   const listing: TableListing = { files: [], runDirectories: [], metadata: [], nestedTables: [] };
   /** Adds the entries of a directory to the listing, and returns its subdirectories. */
   const visit = async (directory: Directory): Promise<Directory[]> => {
@@ -74,19 +89,23 @@ export async function listTable(files: FileSystem, root: string): Promise<TableL
         modifiedMs = Infinity,
       } = listed ?? (await files.status(location)) ?? {};
       if (kind === 'file') {
-        const mayBeOrphan = directory.mayHaveOrphans && TABLE_FILE.test(name);
+        const mayBeOrphan = directory.mayHoldData && directory.isOwned && TABLE_FILE.test(name);
         listing.files.push({ location, size, modifiedMs, mayBeOrphan });
         if (ICEBERG_METADATA.test(name) && directory.location !== `${root}/metadata`)
           listing.metadata.push({ format: 'Iceberg', location });
       } else if (kind === 'directory') {
-        inner.push({ location, mayHaveOrphans: directory.mayHaveOrphans && mayHoldData(name) });
-        if (directory.mayHaveOrphans && isRunDirectory(name))
+        inner.push({
+          location,
+          mayHoldData: directory.mayHoldData && mayHoldData(name),
+          isOwned: directory.isOwned || isRunDirectory(name) || isWorkspace(name),
+        });
+        if (directory.mayHoldData && isRunDirectory(name))
           listing.runDirectories.push({ location, modifiedMs });
       }
     }
     return inner;
   };
-  let level: Directory[] = [{ location: root, mayHaveOrphans: true }];
+  let level: Directory[] = [{ location: root, mayHoldData: true, isOwned: ownsDirectory(table) }];
   while (level.length > 0) level = (await requestAll(level, visit)).flat();
   return listing;
 }
@@ -96,7 +115,7 @@ export async function listTable(files: FileSystem, root: string): Promise<TableL
  * tools, and hold such things as the state of a stream.
  */
 function mayHoldData(name: string): boolean {
-  if (name === '_change_data' || name.startsWith('.lisping-')) return true;
+  if (name === '_change_data' || isWorkspace(name)) return true;
   return name !== 'metadata' && !/^[._]/.test(name);
 }
 

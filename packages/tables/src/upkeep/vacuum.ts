@@ -63,7 +63,7 @@ async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumRe
   // which may take long. The second decides what is deleted.
   const before = await loadCurrent(table);
   chooseRetention(table.name, before.retention(), rules);
-  const listing = await listTable(table.files, before.root);
+  const listing = await listTable(table.files, before);
   const current = await loadCurrent(table);
   if (current.root !== before.root) return null;
 

@@ -198,6 +198,7 @@ class MembersCommitter implements Committer {
   }
 
   async commitJob(): Promise<null> {
+    for (const member of this.members.values()) await member.checkStaged();
     try {
       for (const member of this.members.values()) await member.prepareJob();
       for (const member of this.members.values()) await member.commitJob();

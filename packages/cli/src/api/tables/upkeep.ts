@@ -34,14 +34,18 @@ export function restoreVersion(
       "Pass it as in `restoreTable('sales', '6')`.",
     );
   return withFiles(table, options, async (files, location) =>
-    restore(await openToChange(files, location, process.env), version, options),
+    restore(
+      await openToChange(files, location, { ...options, environment: process.env }),
+      version,
+      options,
+    ),
   );
 }
 
 export function deleteOldFiles(table: string, options: VacuumOptions): Promise<VacuumResult> {
   validateOptions('vacuumTable', options, VACUUM);
   return withFiles(table, options, async (files, location) =>
-    vacuum(await openToChange(files, location, process.env), options),
+    vacuum(await openToChange(files, location, { ...options, environment: process.env }), options),
   );
 }
 
@@ -52,7 +56,7 @@ export async function mergeSmallFiles(
   validateOptions('compactTable', options, COMPACT);
   const { copyRows } = await import('./copy-rows.ts');
   return await withFiles(table, options, async (files, location) =>
-    compact(await openToChange(files, location, process.env), {
+    compact(await openToChange(files, location, { ...options, environment: process.env }), {
       ...options,
       copyRows: (compaction) => copyRows(table, compaction, options),
     }),

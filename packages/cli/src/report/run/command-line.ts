@@ -24,6 +24,7 @@ export function commandOf(jobFile: string, options: ResolvedRunOptions): string 
     ...flag('update', options.update),
     ...flag('overwrite-schema', options.overwriteSchema),
     ...flag('append', options.append),
+    ...flag('allow-shrink', options.allowShrink),
     ...flag('add-columns', options.addColumns),
     ...flag('delta', options.delta),
     ...flag('compress', options.compress),

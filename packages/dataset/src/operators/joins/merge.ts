@@ -1,10 +1,10 @@
 // The reduce side of `rows.merge(changes, …)`, which updates, inserts and deletes rows by key. Its map side is that of
 // a full join, so a reducer gets the changes of a key, and then its rows. The user's function `resolve(row, change)`
-// returns the new row, or null to delete it.
+// returns the new row, or `DELETE`.
 //
 // For example, the change { id: 1, n: 5 } and the rows { id: 1, n: 2 } and { id: 1, n: 3 } make two calls of `resolve`.
 // Without those rows, the change makes one call, with null as the row. A row without a change passes unchanged.
-import type { Selector } from '../../logical/expressions.ts';
+import { DELETE, type Selector } from '../../logical/expressions.ts';
 import type { Join } from '../../logical/nodes.ts';
 import { KeyBuffer } from '../encoding.ts';
 import { getterOf, type Getter } from '../keys.ts';
@@ -41,7 +41,7 @@ export function mergerOf(operator: Operator, join: Join): (push: Push, task: Tas
     };
     const insert = (change: unknown): void => {
       const row = decide(null, change);
-      if (row === null) return;
+      if (row === null || row === DELETE) return;
       const otherKey = findOtherKey(row, change);
       if (otherKey === undefined) return operator.pass(row, push);
       // In a sample, the change's row may be unread. The function may give a matched row another key.
@@ -71,7 +71,13 @@ export function mergerOf(operator: Operator, join: Join): (push: Push, task: Tas
         rows.matched++;
         current.isMatched = true;
         const result = decide(row, current.change);
-        if (result !== null) operator.pass(result, push);
+        if (result === null)
+          throw mergeError(
+            'The function of merge() returned null for the existing row with the key',
+            current.change,
+            RETURN_HINT,
+          );
+        if (result !== DELETE) operator.pass(result, push);
       },
       end() {
         if (current === null) return;
@@ -84,7 +90,7 @@ export function mergerOf(operator: Operator, join: Join): (push: Push, task: Tas
 }
 
 const RETURN_HINT =
-  'Return the new row, or the old one to leave it as it is. Returning null deletes it.';
+  "Return the new row, or the function's first argument to ignore the change. To delete the row, return `DELETE`, which is imported from 'lisping'.";
 const NULL_HINT =
   'A null matches no row, so each run would add that change again. Give it a key, or filter it out.';
 const DUPLICATE_HINT =

@@ -13,7 +13,7 @@ import {
   type FileSystem,
   type StagingArea,
 } from '@lisping/io';
-import type { PendingUpload, S3FileSystem } from '@lisping/s3';
+import type { StagedUpload, S3FileSystem } from '@lisping/s3';
 import type { Context } from '../context.ts';
 import { CLUSTER } from '../engine.ts';
 import { ignoreFileErrors } from './directory.ts';
@@ -82,10 +82,10 @@ export async function openInS3(
   };
 }
 
-function readReceipts(files: FileSystem, receipts: readonly FileRef[]): Promise<PendingUpload[]> {
+function readReceipts(files: FileSystem, receipts: readonly FileRef[]): Promise<StagedUpload[]> {
   return inParallel(CONCURRENCY, receipts, async (file) => {
     const receipt = parseJson(Buffer.from(await readAll(files, file)).toString());
-    if (receipt !== undefined) return receipt as PendingUpload; // written by uploadPart
+    if (receipt !== undefined) return receipt as StagedUpload; // written by uploadPart
     throw new LispingError('LISPING_E_HADOOP_JOB', `The receipt ${file.path} is incomplete`);
   });
 }
