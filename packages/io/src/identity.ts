@@ -92,6 +92,13 @@ export function isSameLocation(a: string, b: string): boolean {
   return resolver.identify(a) === resolver.identify(b);
 }
 
+/** Returns a function that tests whether a location is among `locations`, even if spelled otherwise or via a link. */
+export function createMatcher(locations: Iterable<string>): (location: string) => boolean {
+  const resolver = new LocationResolver();
+  const known = new Set(Array.from(locations, (location) => resolver.identify(location)));
+  return (location) => known.has(resolver.identify(location));
+}
+
 /** Returns whether `location` is `directory`, or lies below it once its links are resolved. */
 export function contains(
   directory: string,

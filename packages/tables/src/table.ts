@@ -30,7 +30,7 @@ export interface TableFiles {
   readonly files: readonly FileRef[];
   /** The number of files that a lake table lists, and that the filters reject. */
   readonly skippedFiles: number;
-  /** True if a lake table has partitions, and the filters reject all files of each. */
+  /** True if a lake table has partitions, and the filters reject each of them by its partition columns. */
   readonly skipsAllPartitions?: boolean;
   /** For a Hive table with partitions. The files of a skipped partition are never listed, and so not counted. */
   readonly partitions?: {

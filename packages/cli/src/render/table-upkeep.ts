@@ -40,7 +40,7 @@ export function formatCompaction(
     lines.push(
       row(
         'Left',
-        `${plural(skippedFiles, 'small file')} outside the table, or with an earlier partitioning or an empty partition value`,
+        `${plural(skippedFiles, 'small file')} outside the table, behind a link, or with an earlier partitioning or an empty partition value`,
         output,
       ),
     );

@@ -50,6 +50,12 @@ test.each([false, true])(
     const elsewhere = { input, output: sandbox.file(`other-${delta}`), strict: true };
     await expect(run(addDay(2), elsewhere)).rejects.toThrow(/"old".*LISPING_W_INPUT_SKIPPED/);
     await run(addDay(1), elsewhere);
+    // Statistics skip every file here, but no partition is missing.
+    const none = read('old', typed).filter((row) => row.id > 5);
+    await run(
+      none.aggregate((a) => ({ n: a.count() })),
+      { input, strict: true },
+    );
     await run(addDay(2), { ...options, input, overwritePartitions: ['day=2'] });
   },
 );

@@ -57,6 +57,16 @@ test('the error for a filter gives its line, and says that deleteWhere takes the
   });
 });
 
+test('an input that names a version carries the table, as long as that has its files', async () => {
+  const output = await createTable(true);
+  const lima = TABLE.filter(({ city }) => city === 'Lima').write(FORMAT, BY_CITY);
+  const options = { input: `${output}@0`, output };
+  await expect(run(lima, { ...options, append: 'a' })).rejects.toThrow('there twice');
+  await run(writeCities('Lima'), { output, overwritePartitions: 'written' });
+  await run(lima, { ...options, overwritePartitions: 'written' });
+  expect(await readCities(output)).toEqual(OLD);
+});
+
 test('a job() cannot replace the written partitions of its own input', async () => {
   const output = `${scratch()}/t`;
   await run(fromRows(['a']).write(lines()), { output });

@@ -3,10 +3,15 @@
 //
 // For example, `orders.filter(isOpen).lookup(shops, …)` carries `orders`, and its `filter` may drop some of them. It
 // only consults `shops`.
-import type { CarriedInput } from '@lisping/core';
-import type { MethodCall } from './call.ts';
-import type { JoinNode, Node, Plan, ReadNode } from './nodes.ts';
-import { isGlobalAggregate } from './properties.ts';
+import type { CarriedInput, DroppingOperator } from '@lisping/core';
+import type { JoinNode, Node, Plan } from './nodes.ts';
+import {
+  dropsRecords,
+  isGlobalAggregate,
+  isOneToOne,
+  isStep,
+  streamedParent,
+} from './properties.ts';
 import { nodesOf, parentsOf } from './traverse.ts';
 
 /** What an operator does with the rows of one parent. */
@@ -19,19 +24,20 @@ type Effect =
   | 'consults';
 
 /** For each input whose rows reach a node: an operator that may drop them, or null if some path has none. */
-type Droppers = Map<string, CarriedInput['droppedBy']>;
+type Droppers = Map<string, DroppingOperator | null>;
 
 /** `plan` is the plan as the API has built it. */
 export function listCarriedInputs(plan: Plan): CarriedInput[] {
   const droppers = new Map<Node, Droppers>();
   for (const node of nodesOf(plan)) {
     const own: Droppers = new Map();
-    if (node.kind === 'read') own.set(node.name, findDropperOfRead(node));
+    if (node.kind === 'read') own.set(node.name, dropsRecords(node) ? describe(node) : null);
     for (const [parent, effect] of effectsOn(node)) {
       if (effect === 'consults') continue;
       for (const [input, earlier] of droppers.get(parent) ?? []) {
-        const hasWholePath = own.get(input) === null;
-        if (!hasWholePath) own.set(input, earlier ?? (effect === 'drops' ? describe(node) : null));
+        const dropper = earlier ?? (effect === 'drops' ? describe(node) : null);
+        // One path without a dropper is enough. Otherwise, errors name the dropper on the first path.
+        if (dropper === null || !own.has(input)) own.set(input, dropper);
       }
     }
     droppers.set(node, own);
@@ -45,14 +51,11 @@ export function listCarriedInputs(plan: Plan): CarriedInput[] {
   );
 }
 
-function findDropperOfRead(node: ReadNode): CarriedInput['droppedBy'] {
-  const isTryRead = node.keeps !== undefined;
-  return isTryRead || node.format.skipsMalformed === true ? describe(node) : null;
-}
-
-function describe({ call, kind }: { readonly call: MethodCall; readonly kind: Node['kind'] }) {
-  const isKnown = kind === 'read' || kind === 'filter';
-  return { ...call, kind: isKnown ? kind : 'other' } as const;
+function describe(node: Node): DroppingOperator {
+  if (node.kind === 'read' || node.kind === 'filter') return { ...node.call, kind: node.kind };
+  if (node.kind === 'join' && (node.type === 'semi' || node.type === 'anti'))
+    return { ...node.call, kind: `${node.type} join` };
+  return { ...node.call, kind: 'other' };
 }
 
 /** Returns the parents of a node, each with the node's effect on its rows. If in doubt, choose `drops`. */
@@ -135,9 +138,9 @@ function effectsOfJoin({ type, keys, other, isDelete }: JoinNode): [left: Effect
   }
 }
 
-/** Returns true for an aggregate without a key, also after a `map` or a `select`. It always has exactly one row. */
+/** Returns true for an aggregate without a key, also after steps such as `map`. It always has exactly one row. */
 function isTotal(node: Node): boolean {
-  if (node.kind === 'map' || node.kind === 'select' || node.kind === 'cache')
-    return isTotal(node.parent);
+  if (node.kind === 'cache') return isTotal(node.parent);
+  if (isStep(node) && isOneToOne(node)) return isTotal(streamedParent(node));
   return isGlobalAggregate(node);
 }

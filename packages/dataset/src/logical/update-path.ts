@@ -5,6 +5,7 @@
 // this way are the *path*. A `map` ends it, since that may change any row.
 import { isOutputFormat, type DeclaredColumns, type UpdateFacts } from '@lisping/core';
 import type { Node, Plan, ReadNode, WriteNode } from './nodes.ts';
+import { dropsRecords } from './properties.ts';
 import { nodesOf } from './traverse.ts';
 
 export interface UpdatePath {
@@ -15,10 +16,8 @@ export interface UpdatePath {
 
 /** Returns the first path from a read of `input` to `node`, or null if there is none. */
 export function findPath(node: Node, input: string): UpdatePath | null {
-  if (node.kind === 'read') {
-    const givesAllRows = node.keeps === undefined && node.format.skipsMalformed !== true;
-    return node.name === input && givesAllRows ? { read: node, steps: [] } : null;
-  }
+  if (node.kind === 'read')
+    return node.name === input && !dropsRecords(node) ? { read: node, steps: [] } : null;
   for (const parent of passedParents(node)) {
     const path = findPath(parent, input);
     if (path !== null) return { ...path, steps: [...path.steps, node] };

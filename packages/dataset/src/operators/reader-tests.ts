@@ -227,6 +227,6 @@ function createFilterJudge(
 function statefulFilterError({ call }: FilterNode, column: string): Error {
   const message = `${call.method}() gave two different answers for the same value of "${column}"`;
   const hint =
-    'A filter must not keep state or draw random numbers. Use distinct() to drop repeated rows, sample() for a random share, and no flag g or y in a regular expression.';
+    'The function must not keep state or draw random numbers. Use distinct() to drop repeated rows, sample() for a random share, and no flag g or y in a regular expression.';
   return callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
 }

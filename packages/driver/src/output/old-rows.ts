@@ -35,12 +35,12 @@ export function assertFitsMode(
   if (mode.kind === 'append') {
     throw usageError(
       `Cannot use --append: old rows of ${table} can reach the output, and would then be there twice`,
-      "To change the table, pass `--update` instead. To add rows that derive from the old ones, export `table.union(newRows)` with `--update`. To append the rows that the table lacks, export `changes.antiJoin(table, 'id', 'id')`.",
+      "To change the table, pass `--update` instead. To append only the rows that the table lacks, export `changes.antiJoin(table, 'id', 'id')`. To derive a new partition from the old ones, name it, as in `--overwrite-partitions day=2026-03-02`, which deletes any rows that it has.",
     );
   }
   if (mode.kind === 'replace-written') {
     throw usageError(
-      `Cannot use --overwrite-partitions written: old rows of ${table} can reach the output. A partition would lose the rows that the program leaves out, but keep them all if it leaves out all`,
+      `Cannot use --overwrite-partitions written: old rows of ${table} can reach the output. A partition that gets rows would lose its others, and one that gets none would keep them all`,
       `Pass \`--update\` instead, with the whole table as the input, and change rows with ${UPDATE_WHERE}, ${MERGE} or \`table.deleteWhere(test)\`. Or name each partition to replace, as in \`--overwrite-partitions day=2026-03-01\`, which deletes those of its rows that the program does not give.`,
     );
   }
@@ -65,8 +65,12 @@ function suggestInPlaceOf({ kind }: DroppingOperator): string {
       return "Read the table with read(), and without `malformed: 'skip'`. If a record then fails the run, correct that record, or the schema.";
     case 'filter':
       return `To change some rows and keep the others, write ${UPDATE_WHERE}. To delete rows, write \`table.deleteWhere(test)\`. That takes the opposite test of filter(): it must be true for the rows that go.`;
+    case 'anti join':
+      return "To delete the rows that have a match, write `table.deleteMatching(…)` with the same arguments. To replace them, write `table.merge(changes, 'id', 'id')`.";
+    case 'semi join':
+      return `To change the rows that have a match, write ${MERGE}. deleteMatching() is the opposite of semiJoin(): it deletes them. To delete the rows without a match, write \`table.deleteMatching(table.antiJoin(known, 'id', 'id'), 'id', 'id')\`.`;
     case 'other':
-      return `Start from the table, and name what changes. ${UPDATE_WHERE} and ${MERGE} change rows, where \`changes\` may use any operator. \`table.deleteWhere(test)\` and \`table.deleteMatching(rows, 'id', 'id')\` delete the rows that pass or match.`;
+      return `Start from the table, and name what changes. ${UPDATE_WHERE} and ${MERGE} change rows, where \`changes\` may use any operator. \`table.deleteWhere(test)\` and \`table.deleteMatching(rows, 'id', 'id')\` delete the rows that pass or match. To delete all but the first row of each key, number the rows with window() and \`w.rowNumber()\`, and delete those after the first.`;
   }
 }
 

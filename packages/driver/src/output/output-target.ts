@@ -258,7 +258,17 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
   const tables = inputs.tables?.filter(isLakeScan) ?? [];
   const scans = tables.filter((scan) => scan.isCurrent && table.isSameAs(scan));
   const tableInputs = [...scans, ...newTables].map(({ input }) => input);
-  const carried = program.facts.carried.filter(({ input }) => tableInputs.includes(input));
+  // An input such as `sales@3` has current rows too, if the table still lists one of its files. An update does not count
+  // on those, since that input may lack others.
+  const pinned = tables.filter(
+    (scan) =>
+      !scan.isCurrent &&
+      table.isSameAs(scan) &&
+      mode.kind !== 'update' &&
+      table.hasAnyOf(scan.files),
+  );
+  const withCurrentRows = new Set([...tableInputs, ...pinned.map(({ input }) => input)]);
+  const carried = program.facts.carried.filter(({ input }) => withCurrentRows.has(input));
   assertFitsMode(carried, mode, location);
   const ofTable = await table.plan(outputLayouts(program.passes), tables, newTables.length > 0);
   const plan = {

@@ -17,8 +17,8 @@ export interface ShrinkOptions {
 export interface ReplacedTable {
   /** The table as the user has named it. */
   readonly name: string;
-  /** `output` is a plain directory, or any member of `outputs()`. `table` is a lake table or a Hive table on its own. */
-  readonly kind: 'output' | 'table';
+  /** True for a plain directory, and for any member of `outputs()`. Without partitions, these are exempt. */
+  readonly isDirectoryOrMember: boolean;
   readonly hasPartitions: boolean;
   /** What the `size` of a file counts. */
   readonly unit: 'row' | 'byte';
@@ -54,12 +54,12 @@ export async function assertNoShrink(table: ReplacedTable, options: ShrinkOption
 }
 
 function chooseScope(
-  { kind, hasPartitions }: ReplacedTable,
+  { isDirectoryOrMember, hasPartitions }: ReplacedTable,
   { mode, allowShrink }: ShrinkOptions,
 ): 'exempt' | 'each partition' | 'whole table' {
   if (allowShrink === true) return 'exempt';
   // An output without partitions holds the result of one run, such as a report or the rejected rows, of any size.
-  if (kind === 'output' && !hasPartitions) return 'exempt';
+  if (isDirectoryOrMember && !hasPartitions) return 'exempt';
   switch (mode.kind) {
     case 'create':
     case 'append':

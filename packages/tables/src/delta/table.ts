@@ -31,6 +31,7 @@ export function deltaTable(files: ReadableFiles, snapshot: Snapshot): LakeTable 
   const { root, version } = snapshot;
   const { columns, partitionColumns } = parseSchema(snapshot);
   const readers = partitionColumns.map((column) => createPartitionReader(root, column));
+  const partitionNames = partitionColumns.map(({ name }) => name);
   const dataFiles = snapshot.files.map((add): DataFile => {
     const { stats, deletionVector } = add;
     const partition = readers.map((read) => read(add));
@@ -41,6 +42,7 @@ export function deltaTable(files: ReadableFiles, snapshot: Snapshot): LakeTable 
       constants: Object.fromEntries(
         partitionColumns.map(({ name }, at) => [name, partition[at] ?? null]),
       ),
+      partitionColumns: partitionNames,
       partition,
       hasEmptyPartitionValue: [...add.partitionValues.values()].includes(''),
       rangesOf: (wanted) => parseRanges(stats ?? '{}', wanted),

@@ -219,6 +219,7 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
     size: file.file_size_in_bytes,
     identity: [url, ...deleteIds.sort(compareStrings)].join('\0'),
     constants: Object.fromEntries(constants),
+    partitionColumns: levels.flatMap(({ column }) => column?.name ?? []),
     partition: hasDefaultSpec ? values : null,
     hasEmptyPartitionValue: values.includes(''),
     rangesOf: (columns) => rangesOf(file, columns),

@@ -5,12 +5,12 @@ import { readAvroColumns } from '../hive/avro-schema.ts';
 import { previewHiveTable } from '../hive/preview.ts';
 import { listDirectories, selectDirectories } from '../hive/scan.ts';
 import { lookUpTable, type HiveTable } from '../hive/table.ts';
-import type { DataFile, LakeTable } from '../lake-table.ts';
+import type { LakeTable } from '../lake-table.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
 import type { FileFilter, TableFiles } from '../table.ts';
 import { openTable } from './open.ts';
 import { previewTable, type TablePreview } from './preview.ts';
-import { scanTable } from './scan.ts';
+import { rejectsAllPartitions, scanTable } from './scan.ts';
 
 export interface InputTable {
   readonly table: LakeTable | HiveTable;
@@ -65,15 +65,14 @@ function createLakeInput(files: ReadableFiles, table: LakeTable): InputTable {
     async select(filter) {
       const selected = await scanTable(files, table, filter);
       const skippedFiles = table.files.length - selected.length;
-      const skipsAllPartitions = selected.length === 0 && table.files.some(isInPartition);
+      const skipsAllPartitions =
+        filter !== undefined &&
+        selected.length === 0 &&
+        (await rejectsAllPartitions(table, filter));
       return async () => ({ files: selected, skippedFiles, skipsAllPartitions, warnings });
     },
     preview: async (count) => ({ ...(await previewTable(files, table, count)), warnings }),
   };
-}
-
-function isInPartition({ partition }: DataFile): boolean {
-  return partition === null || partition.length > 0;
 }
 
 function createHiveInput(

@@ -26,6 +26,20 @@ export async function scanTable(
   return await requestAll(sorted, createFileScanner(files, table));
 }
 
+/**
+ * Returns true if a table has partitions, and the filter rejects each of them. The range of a column counts only if
+ * partitions derive from it, as Iceberg's `day(at)` does from `at`.
+ */
+export async function rejectsAllPartitions(table: LakeTable, filter: FileFilter): Promise<boolean> {
+  const sources = new Set(table.files.flatMap(({ partitionColumns }) => partitionColumns));
+  if (sources.size === 0) return false;
+  const remaining = await selectFiles(table, {
+    comparedColumns: filter.comparedColumns.filter((name) => sources.has(name)),
+    rejects: (items) => filter.rejects(items),
+  });
+  return remaining.length === 0;
+}
+
 /** Returns a function that describes a file of a table to a task. All its calls share one limit for deleted rows. */
 export function createFileScanner(
   files: ReadableFiles,

@@ -6,7 +6,13 @@
 // - The log of a copied table may name the original's files by absolute paths. The copied files then look like orphans,
 //   so no orphan is deleted while a needed file lies outside.
 import { compareStrings, LispingError } from '@lisping/core';
-import { contains, LocationResolver, requestAll, type FileSystem } from '@lisping/io';
+import {
+  contains,
+  createMatcher,
+  LocationResolver,
+  requestAll,
+  type FileSystem,
+} from '@lisping/io';
 import type { Expiry, LakeTable, WritableTable } from '../lake-table.ts';
 import { createPlaceFinder } from '../metadata/trust.ts';
 import type { StoredFile, TableListing } from './listing.ts';
@@ -77,13 +83,6 @@ export async function planDeletion(files: FileSystem, findings: Findings): Promi
   if (outsideFile !== undefined)
     return { deletable: expired, leftovers: { leftFiles, youngOrphans, outsideFile } };
   return { deletable: [...expired, ...oldOrphans], leftovers: { leftFiles, youngOrphans } };
-}
-
-/** Returns a function that tests whether a location is among `locations`, even if spelled otherwise or via a link. */
-export function createMatcher(locations: Iterable<string>): (location: string) => boolean {
-  const resolver = new LocationResolver();
-  const known = new Set(Array.from(locations, (location) => resolver.identify(location)));
-  return (location) => known.has(resolver.identify(location));
 }
 
 /** Returns the location of metadata in the table's directory that may be another owner's, or null. */

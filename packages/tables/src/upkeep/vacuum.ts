@@ -10,10 +10,10 @@
 // 5. Expire the old versions in the metadata, and only then delete their files.
 import { posix } from 'node:path';
 import { compareStrings, LispingError } from '@lisping/core';
-import { conflictError, requestAll, type FileSystem } from '@lisping/io';
+import { conflictError, createMatcher, requestAll, type FileSystem } from '@lisping/io';
 import { formatDuration, parseDuration, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
 import type { RetainedVersion, Retention } from '../lake-table.ts';
-import { createMatcher, planDeletion, type VacuumLeftovers } from './deletion-plan.ts';
+import { planDeletion, type VacuumLeftovers } from './deletion-plan.ts';
 import { listTable, pruneDirectory, type TableListing } from './listing.ts';
 import { loadCurrent, type KeptTable } from './open.ts';
 
