@@ -14,7 +14,7 @@ import {
   type Pass,
 } from '../src/planner/pass.ts';
 import { planPasses } from '../src/planner/planner.ts';
-import { OPTIMIZER, planOf, rewrite, type Program } from './support/plans.ts';
+import { OPTIMIZER, rewrite, type Program } from './support/plans.ts';
 import { HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 
 const schema = { k: 'int', n: 'int' } as const;

@@ -218,6 +218,23 @@ test('a task uploads its part to S3, and leaves the receipt in HDFS', async () =
   });
 });
 
+test('the receipt of an archived file has its records, which the client cannot read before the commit', async () => {
+  const path = join(temporaryDirectory(), 'part');
+  const index = JSON.stringify([['day=1', '.parquet', 4, 7]]);
+  writeFileSync(path, `rows${index}${String(index.length).padStart(10, '0')}`);
+  const receipt = { key: 'key', uploadId: 'id', etags: [], size: 4, token: 'token' };
+  const created: unknown[] = [];
+  await storePart(localFile(path, path), 0, {
+    writesArchives: true,
+    naming: DEFAULT_NAMING,
+    s3: { directory: 's3://bucket/out', bucket: { upload: async () => receipt } },
+    async create(_, content) {
+      for await (const chunk of content()) created.push(JSON.parse(Buffer.from(chunk).toString()));
+    },
+  });
+  expect(created).toEqual([{ ...receipt, records: 7 }]);
+});
+
 test('the client takes over the uploads that have receipts, to complete or abort them', async () => {
   const { stub, hdfs } = await startHdfs();
   const files = hdfsFileSystem(hdfs);

@@ -313,7 +313,7 @@ test('an accepted update loses exactly the rows that its program names', async (
 
       const named = new Set<number | undefined>();
       const without: Model['without'] = (rows, isNamed) => {
-        for (const { origin } of rows.filter(isNamed) as Traced[]) named.add(origin);
+        for (const { origin } of rows.filter(isNamed)) named.add(origin);
         return rows.filter((each) => !isNamed(each));
       };
       let program: Rows = table;

@@ -1,4 +1,4 @@
-// Warns of inputs that may hold other files than the user expects, or none.
+// Warns of inputs that may hold other files than the user expects.
 import { basename } from 'node:path';
 import { createWarning, isLispingError, isUrl, splitPathList, type Warning } from '@lisping/core';
 import {
@@ -11,7 +11,6 @@ import {
   type FileSystems,
 } from '@lisping/io';
 import { splitName, type InputRequest, type InputSource } from './input-request.ts';
-import type { ResolvedInputs } from './inputs.ts';
 
 /**
  * Removes the duplicates of a file that symbolic links reach by several paths. It keeps the path without links, or else
@@ -107,23 +106,4 @@ export function mixedInputWarnings(
   const message = `The input "${name}" includes ${otherFile.path}, and not only ${named[0]!.path}`;
   const hint = `Pass \`--input ${name}=${named[0]!.path}\` for that file, or \`--input ${name}=${given}\` for all.`;
   return [createWarning('LISPING_W_MIXED_INPUT', message, hint)];
-}
-
-/**
- * Warns of each input whose partitions the filters have all skipped, as they do if today's partition is late. The
- * `ownInputs` read the table that the run loads, which is expected to lack the new partition.
- */
-export function skippedInputWarnings(
-  { files, skipped = [], tables = [] }: ResolvedInputs,
-  ownInputs: readonly string[] = [],
-): Warning[] {
-  const skipping = [...skipped, ...tables.filter((scan) => scan.skipsAllPartitions)];
-  return [...new Set(skipping.map(({ input }) => input))]
-    .filter((input) => files.get(input)?.length === 0 && !ownInputs.includes(input))
-    .map((input) =>
-      createWarning(
-        'LISPING_W_INPUT_SKIPPED',
-        `The input "${input}" has no partition with files that the filters accept, so it gave no rows`,
-      ),
-    );
 }

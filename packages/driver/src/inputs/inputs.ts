@@ -9,6 +9,7 @@ import {
   assert,
   checkSideFileName,
   compareStrings,
+  createWarning,
   errorCode,
   isUrl,
   sideFileError,
@@ -350,6 +351,25 @@ async function withoutNewTables(
 /** Returns true if the program's filters have kept a run from reading some files. */
 export function hasSkipped({ skipped = [], tables = [] }: ResolvedInputs): boolean {
   return skipped.length > 0 || tables.some(({ skippedFiles }) => skippedFiles > 0);
+}
+
+/**
+ * Warns of each input whose partitions the filters have all skipped, as they do if today's partition is late. The
+ * `ownInputs` read the table that the run loads, which is expected to lack the new partition.
+ */
+export function skippedInputWarnings(
+  { files, skipped = [], tables = [] }: ResolvedInputs,
+  ownInputs: readonly string[] = [],
+): Warning[] {
+  const skipping = [...skipped, ...tables.filter((scan) => scan.skipsAllPartitions)];
+  return [...new Set(skipping.map(({ input }) => input))]
+    .filter((input) => files.get(input)?.length === 0 && !ownInputs.includes(input))
+    .map((input) =>
+      createWarning(
+        'LISPING_W_INPUT_SKIPPED',
+        `The input "${input}" has no partition with files that the filters accept, so it gave no rows`,
+      ),
+    );
 }
 
 /**

@@ -18,7 +18,8 @@ import {
 import { emptyFileOf, type EmptyFile } from '../output/empty-file.ts';
 import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from '../engine.ts';
 import { sampleHeaders } from '../inputs/headers.ts';
-import { skippedInputWarnings, withDesktopFileHint } from '../inputs/input-warnings.ts';
+import { withDesktopFileHint } from '../inputs/input-warnings.ts';
+import { skippedInputWarnings } from '../inputs/inputs.ts';
 import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
 import type { Quota } from '../planning/joins/trials.ts';
 import { planPass, type PlanRequest } from '../planning/plan.ts';

@@ -13,7 +13,7 @@ import {
 } from '@lisping/io';
 import type { OpenTable } from './open.ts';
 import type { LoadedPartitions } from './partitions.ts';
-import { createPendingRecord, deletePendingRecord } from './pending.ts';
+import { createPendingRecord, deletePendingRecord, digestOfRecord } from './pending.ts';
 import { register } from './registration.ts';
 
 interface HiveLoad {
@@ -65,7 +65,12 @@ export class HiveCommitter implements Committer {
       await this.commitTask([createPendingRecord(pendingDigest, registration)]);
     const changes = await this.#directory.commitJob();
     this.metastore = await register(open, registration);
-    if (pendingDigest !== undefined) await deletePendingRecord(open, pendingDigest);
+    // A resumed run also publishes the record that its earlier client has staged, perhaps under another digest.
+    for (const digest of new Set([
+      pendingDigest,
+      ...staged.map(({ path }) => digestOfRecord(path)),
+    ]))
+      if (digest !== undefined) await deletePendingRecord(open, digest);
     return changes;
   }
 

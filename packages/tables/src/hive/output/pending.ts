@@ -33,9 +33,12 @@ export async function deletePendingRecord(open: OpenTable, digest: string): Prom
 
 /** Returns the digests of the runs whose commits are not registered. */
 export async function listPending({ files, table }: OpenTable): Promise<string[]> {
-  return ((await files.list(table.root)) ?? [])
-    .filter(({ name }) => name.startsWith(UNREGISTERED_PREFIX))
-    .map(({ name }) => name.slice(UNREGISTERED_PREFIX.length));
+  return ((await files.list(table.root)) ?? []).flatMap(({ name }) => digestOfRecord(name) ?? []);
+}
+
+/** Takes a path within the table, and returns undefined unless it is that of a pending record. */
+export function digestOfRecord(path: string): string | undefined {
+  return path.startsWith(UNREGISTERED_PREFIX) ? path.slice(UNREGISTERED_PREFIX.length) : undefined;
 }
 
 /** Registers the commits of earlier runs, and deletes their records. */
