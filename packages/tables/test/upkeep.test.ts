@@ -236,9 +236,15 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
         const stored = (await listTable(lake.files, { root: ROOT, kind: 'Delta Lake' })).files.map(
           ({ location }) => location,
         );
-        const current = (await lake.store.load())?.locations;
+        const current = (await lake.store.load())?.locations ?? [];
         const isParquet = (location: string): boolean => location.endsWith('.parquet');
-        expect(new Set(stored.filter(isParquet))).toEqual(new Set(current?.filter(isParquet)));
+        // After a death, Iceberg may have an orphan of the other tool that deletes rows. A vacuum leaves that.
+        const mayLeaveOthers =
+          format === 'Iceberg' && steps.some((each) => each.changesLeft < Infinity);
+        const mustBeListed = (location: string): boolean =>
+          isParquet(location) && (!mayLeaveOthers || location.includes('/lisping-'));
+        expect(stored).toEqual(expect.arrayContaining(current.filter(isParquet)));
+        expect(new Set(stored.filter(mustBeListed))).toEqual(new Set(current.filter(mustBeListed)));
         if ((await lake.files.status(`${ROOT}/_delta_log/_last_checkpoint`)) !== null)
           checkpoints++;
       },
