@@ -102,7 +102,7 @@ describe('on a disk that ignores case', () => {
     const disk = caseInsensitiveDirectory(context);
     const output = `${disk}/t`;
     await run(writeCities('Oslo', 'Lima'), { output, delta: true });
-    await run(TABLE.filter(({ id }) => id > 0).write(FORMAT), {
+    await run(TABLE.deleteWhere(({ id }) => id === 0).write(FORMAT), {
       input: `${disk}/T`,
       output,
       update: true,

@@ -53,11 +53,11 @@ test.each([
   ['map-0.data', 4],
 ])('a failed deletion of %s is no bug, and exits with %i', async (name, code) => {
   const table = `eio-${code}`;
-  await sandbox.lisping(...merge(table, '--overwrite-partitions=written'));
+  await sandbox.lisping(...merge(table, '--overwrite-partitions=day=1'));
   const environment = { NODE_OPTIONS: `--require ${sandbox.file('eio.cjs')}`, FAILING: name };
   const result = await sandbox.lispingWithEnv(
     environment,
-    ...merge(table, '--overwrite-partitions=written'),
+    ...merge(table, '--overwrite-partitions=day=1'),
   );
   expect(result.code, result.stdout).toBe(code);
 });

@@ -73,6 +73,7 @@ async function expectLoadsToRegister(database: TestDatabase): Promise<void> {
     run(fromRows(rows).write(hive({ schema: { id: 'int32' } }), { partitionBy: ['dt'] }), {
       output: table.url,
       overwritePartitions,
+      allowShrink: true,
     });
   await load(
     [

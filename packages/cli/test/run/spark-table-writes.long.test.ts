@@ -81,7 +81,11 @@ describe('Iceberg', () => {
       { ...NEW_ROW, extra: '1969-12-31T23:30:00.000000Z' },
     ];
     await run(fromRows(rows).write(withTime), { output, overwritePartitions: 'all' });
-    await run(fromRows([]).write(withTime), { output, overwritePartitions: [`part=${value}`] });
+    await run(fromRows([]).write(withTime), {
+      output,
+      overwritePartitions: [`part=${value}`],
+      allowShrink: true,
+    });
     expect(await readRows(output)).toEqual([NEW_ROW]);
   });
 });

@@ -122,6 +122,7 @@ async function write(files: FileSystem, processes: Processes, name: string, writ
       kind === 'named'
         ? { kind: 'replace-named', partitions: [...days, 2].map((day) => `day=${day}`) }
         : MODES[kind],
+    allowShrink: true,
     layouts: partitionedBy('day'),
     input,
     processes,
