@@ -7,6 +7,7 @@ export { exists, statusOrNull } from './client/exists.ts';
 export type { FileStatus, Hdfs } from './client/hdfs.ts';
 export { childOf, homeOf, normalizePath, parentOf, resolveInHome } from './client/hdfs-path.ts';
 export { authorityOf, parseServer } from './client/http/server.ts';
+export { UMASK_PROPERTY } from './client/modes.ts';
 export type { HdfsOptions, RetryConfig, TlsOptions } from './client/options.ts';
 export { removePath } from './client/remove.ts';
 export {

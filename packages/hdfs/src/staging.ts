@@ -41,18 +41,11 @@ export async function hdfsStaging(
  * Creates the directory `name` for the files of a run, which only this user can read, and returns its path.
  * It may exist already. If `output` exists, the directory is created in it and then moved next to it, so that
  * its files inherit the table's group and default ACL.
- *
- * @param permission - That of any missing parents.
  */
-export async function createWorkspace(
-  hdfs: Hdfs,
-  output: string,
-  name: string,
-  permission?: string,
-): Promise<string> {
+export async function createWorkspace(hdfs: Hdfs, output: string, name: string): Promise<string> {
   const beside = childOf(parentOf(output), name);
   if (!(await exists(hdfs, output))) {
-    await hdfs.mkdirs(parentOf(output), permission);
+    await hdfs.mkdirs(parentOf(output));
     await hdfs.mkdirs(beside, PRIVATE);
     return beside;
   }

@@ -16,6 +16,7 @@ import {
   unknownNameNode,
   type Configuration,
   type HdfsOptions,
+  UMASK_PROPERTY,
 } from '@lisping/hdfs';
 import type { YarnOptions } from '../yarn/failover.ts';
 import {
@@ -225,7 +226,11 @@ async function routeBase(
   url: string | null,
   reason: string,
 ): Promise<Omit<RouteBase, 'warning'>> {
-  const configuration = new Map([...(ofCluster ?? []), ...Object.entries(properties)]);
+  // As with Hadoop's own client, the umask is the client's.
+  const umask = [...(localConfiguration(environment) ?? [])].filter(
+    ([name]) => name === UMASK_PROPERTY,
+  );
+  const configuration = new Map([...(ofCluster ?? []), ...umask, ...Object.entries(properties)]);
   const configured = nameNodeUrls(configuration, null);
   // If the given NameNodes belong to the nameservice, add its other members, so that the job survives a
   // failover.

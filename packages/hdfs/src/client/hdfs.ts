@@ -54,7 +54,7 @@ export type ByteSource =
 export interface CreateOptions {
   /** Replace an existing file. Default: false. */
   readonly overwrite?: boolean;
-  /** Octal digits. Default: the server's. */
+  /** Octal digits. Default: what the umask or the directory's default ACL gives. */
   readonly permission?: string;
   readonly blockSize?: number;
   /**

@@ -8,6 +8,7 @@ import type { PackageClient } from 'webhdfs';
 import { HdfsFailure, permanentFailure } from './failure.ts';
 import type { ByteSource, CreateOptions, FileStatus, Hdfs, OpenOptions } from './hdfs.ts';
 import { childOf, parentOf, normalizePath } from './hdfs-path.ts';
+import { createModeChooser, type ChooseMode, type ModeParameters } from './modes.ts';
 import type { HdfsOptions } from './options.ts';
 import { parseServer } from './http/server.ts';
 import { isSameFile, parseListing, parseStatus } from './http/schemas.ts';
@@ -27,10 +28,11 @@ export async function loadNpmWebHdfs(): Promise<(options: HdfsOptions) => Hdfs> 
       cause,
     });
   });
-  return (options) => adapt(webhdfs.createClient(packageOptions(options)));
+  return (options) =>
+    adapt(webhdfs.createClient(packageOptions(options)), createModeChooser(options.umask));
 }
 
-function adapt(client: PackageClient): Hdfs {
+function adapt(client: PackageClient, chooseMode: ChooseMode): Hdfs {
   return {
     status: async (path) => await statusOf(client, toSafePath(path)),
     list: async (path) =>
@@ -40,9 +42,21 @@ function adapt(client: PackageClient): Hdfs {
       ),
     open: (path, settings = {}) => read(client, toSafePath(path), settings),
     create: async (path, source, settings = {}) =>
-      await create(client, toSafePath(path), source, settings),
-    mkdirs: async (path, permission = '0755') => {
-      await callPackage((done) => client.mkdir(toSafePath(path), permission, done));
+      await create(
+        client,
+        toSafePath(path),
+        source,
+        settings,
+        chooseMode('file', settings.permission),
+      ),
+    mkdirs: async (path, permission) => {
+      // The package's `mkdir` sends only one of the two modes, so this makes the two calls that `mkdir` makes.
+      const url = client['_getOperationEndpoint'](
+        'mkdirs',
+        toSafePath(path),
+        chooseMode('directory', permission),
+      );
+      await callPackage((done) => client['_sendRequest']('PUT', url, done));
     },
     rename: async (source, target, settings = {}) => {
       if (settings.overwrite === true) throw unsupported('renaming with overwrite');
@@ -155,7 +169,8 @@ async function create(
   client: PackageClient,
   path: string,
   source: ByteSource,
-  { overwrite, inPlace, permission = '0644', blockSize }: CreateOptions,
+  { overwrite, inPlace, blockSize }: CreateOptions,
+  mode: ModeParameters,
 ): Promise<FileStatus> {
   const existing = await statusOrNull(client, path);
   if (existing !== null && overwrite !== true) {
@@ -165,7 +180,7 @@ async function create(
   const name = `.lisping-${randomBytes(8).toString('hex')}`;
   const first = inPlace === true ? path : childOf(parentOf(path), name);
   const more = {
-    permission,
+    ...mode,
     ...(blockSize === undefined ? {} : { blocksize: blockSize }),
   };
   try {

@@ -52,6 +52,8 @@ export interface HdfsOptions {
    */
   readonly hosts?: Readonly<Record<string, string>>;
   readonly tls?: TlsOptions;
+  /** The value of `fs.permissions.umask-mode`, for new files and directories. [default: 022] */
+  readonly umask?: string | undefined;
   readonly retry?: Partial<RetryConfig>;
   /** Receives a message for the user before each retry, and when a cleanup fails. */
   readonly onWait?: (message: string) => void;

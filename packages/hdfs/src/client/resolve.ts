@@ -10,6 +10,7 @@ import { isWellFormedToken } from '../security/token-format.ts';
 import { resolveInHome } from './hdfs-path.ts';
 import type { Hdfs } from './hdfs.ts';
 import { loadNpmWebHdfs } from './npm-webhdfs.ts';
+import { UMASK_PROPERTY } from './modes.ts';
 import type { HdfsOptions } from './options.ts';
 import { webHdfs } from './webhdfs.ts';
 
@@ -49,7 +50,8 @@ export function createHdfsResolver({
   homeUser,
 }: ResolverOptions): (given: string) => ResolvedHdfsPath {
   const { user, nameNodes: explicit, ...how } = hdfsEnvironment(environment, nameNode);
-  const configuration = explicit.length > 0 ? null : localConfiguration(environment);
+  const configuration = localConfiguration(environment);
+  const umask = configuration?.get(UMASK_PROPERTY);
   const assertSingleCluster = singleClusterGuard(explicit);
   return (given) => {
     assertNoToken(given);
@@ -57,7 +59,7 @@ export function createHdfsResolver({
     const path =
       scheme === undefined ? resolveInHome(given, how.doAs ?? homeUser ?? user) : uriPath;
     const at = (nameNodes: readonly string[]): ResolvedHdfsPath => {
-      return { path, options: { ...how, nameNodes, user } };
+      return { path, options: { ...how, nameNodes, user, ...(umask !== undefined && { umask }) } };
     };
     // Only webhdfs:// and swebhdfs:// include a web address. hdfs:// names an RPC port or a
     // nameservice.

@@ -26,6 +26,8 @@ interface Oracle {
   names(path: string): Promise<string[]>;
   /** Counts the files in a directory, recursively. */
   files(path: string): Promise<number>;
+  /** Adds entries such as `default:user:hive:rwx` to a directory's ACL. */
+  addAcl(path: string, entries: string): Promise<unknown>;
 }
 
 /** Long timeouts, so that a loaded machine does not fail tests, and short backoffs. */
@@ -102,6 +104,7 @@ function oracleOf(real: Real): Oracle {
       };
       return list.FileStatuses.FileStatus.map(({ pathSuffix }) => pathSuffix);
     },
+    addAcl: (path, entries) => ask(real, 'PUT', path, 'MODIFYACLENTRIES', `&aclspec=${entries}`),
     files: async (path) => {
       const { body } = await ask(real, 'GET', path, 'GETCONTENTSUMMARY');
       // The cast gives the documented response shape.

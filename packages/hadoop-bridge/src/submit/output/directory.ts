@@ -1,7 +1,7 @@
 // Claims and cleans up the output directory. Without an atomic claim, two concurrent submissions
 // could both find it missing, then overwrite and delete each other's parts.
 import { isLispingError, LispingError } from '@lisping/core';
-import { childOf, exists, type Configuration, type FileStatus, type Hdfs } from '@lisping/hdfs';
+import { childOf, exists, type FileStatus, type Hdfs } from '@lisping/hdfs';
 
 /**
  * Creates the output directory atomically. MKDIRS succeeds on an existing directory but RENAME does
@@ -9,13 +9,8 @@ import { childOf, exists, type Configuration, type FileStatus, type Hdfs } from 
  *
  * @throws LISPING_E_HDFS_EXISTS if another client created the directory first.
  */
-export async function claimOutput(
-  hdfs: Hdfs,
-  output: string,
-  temporary: string,
-  configuration: Configuration,
-): Promise<void> {
-  await hdfs.mkdirs(temporary, permissionFromUmask(configuration.get('fs.permissions.umask-mode')));
+export async function claimOutput(hdfs: Hdfs, output: string, temporary: string): Promise<void> {
+  await hdfs.mkdirs(temporary);
   try {
     await hdfs.rename(temporary, output);
   } catch (error) {
@@ -27,17 +22,6 @@ export async function claimOutput(
       cause: error,
     });
   }
-}
-
-/** The octal permission of a new directory under an octal or symbolic (`u=rwx,g=rx,o=`) umask. */
-export function permissionFromUmask(umask = '022'): string {
-  if (/^[0-7]+$/.test(umask)) return (0o777 & ~Number.parseInt(umask, 8)).toString(8);
-  const digits = ['u', 'g', 'o'].map((who) => {
-    const clauses = umask.matchAll(new RegExp(`(?:^|,)[ugoa]*[${who}a][ugoa]*=([rwx]*)`, 'g'));
-    const letters = [...clauses].at(-1)?.[1] ?? '';
-    return ['r', 'w', 'x'].reduce((bits, letter) => 2 * bits + Number(letters.includes(letter)), 0);
-  });
-  return digits.join('');
 }
 
 /** Whether this is a directory without _SUCCESS, whose job is still running or has failed. */

@@ -12,6 +12,7 @@ import { FailedDataNodes } from './failed-data-nodes.ts';
 import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
 import { encodePath, encodeQueryValue } from '../hdfs-path.ts';
 import { createNameNodes, type NameNodes } from './name-nodes.ts';
+import { createModeChooser, type ChooseMode } from '../modes.ts';
 import { DEFAULT_RETRY_CONFIG, type HdfsOptions, type RetryConfig } from '../options.ts';
 import { remoteFailure } from './remote-exception.ts';
 import { parseRedirect, type DataLocation } from './redirect.ts';
@@ -29,6 +30,7 @@ export interface Operation {
 }
 
 export interface Client {
+  readonly chooseMode: ChooseMode;
   readonly transport: Transport;
   readonly nameNodes: NameNodes;
   readonly failedDataNodes: FailedDataNodes;
@@ -79,6 +81,7 @@ export function createClient(options: HdfsOptions): Client {
     );
   };
   return {
+    chooseMode: createModeChooser(options.umask),
     transport,
     nameNodes,
     failedDataNodes: new FailedDataNodes(),

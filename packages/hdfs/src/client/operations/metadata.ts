@@ -30,7 +30,7 @@ export async function makeDirectories(
     method: 'PUT',
     op: 'MKDIRS',
     path,
-    parameters: { permission },
+    parameters: client.chooseMode('directory', permission),
     idempotent: true,
   };
   if (await client.request(operation, parseBoolean)) return;

@@ -97,7 +97,7 @@ async function writeAndVerify(
     parameters: {
       overwrite: false,
       createparent: false,
-      permission,
+      ...client.chooseMode('file', permission),
       blocksize: blockSize,
     },
     idempotent,

@@ -30,7 +30,7 @@ const PLAIN_HTTP_CASES: readonly string[] = [
 
 /** Returns true if the client or the server takes another path for the case on a gateway. */
 export function differsOnGateway({ name }: ConformanceCase): boolean {
-  return /rename|upload|without a length/.test(name);
+  return /rename|upload|umask|without a length/.test(name);
 }
 
 /** Returns true if the case breaks a connection, which a TLS socket reports in its own way. */

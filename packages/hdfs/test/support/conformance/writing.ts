@@ -23,7 +23,32 @@ function recoversFrom(what: string, side: Side, fault: Fault, op = 'CREATE'): Co
   };
 }
 
+/** Creates a directory and a file with the umask 077, and returns their modes. With an ACL, the group's digit is its mask. */
+async function createPrivately({ open, dir }: Fixture): Promise<string[]> {
+  const hdfs = await open({ umask: '077' });
+  await hdfs.mkdirs(`${dir}/d`);
+  await hdfs.create(`${dir}/d/f`, BYTES);
+  await hdfs.mkdirs(`${dir}/staging`, '700');
+  const statuses = await Promise.all(
+    ['d', 'd/f', 'staging'].map((name) => hdfs.status(`${dir}/${name}`)),
+  );
+  return statuses.map(({ permission }) => permission);
+}
+
 export const WRITE_CASES: readonly ConformanceCase[] = [
+  {
+    name: 'applies the umask to new files and directories',
+    run: async (fixture) => {
+      expect(await createPrivately(fixture)).toEqual(['700', '600', '700']);
+    },
+  },
+  {
+    name: 'lets a default ACL take the place of the umask, except in a private directory',
+    run: async (fixture) => {
+      await fixture.oracle.addAcl(fixture.dir, 'default:user:hive:rwx');
+      expect(await createPrivately(fixture)).toEqual(['775', '664', '700']);
+    },
+  },
   recoversFrom('an interrupted upload', 'dataNode', half('upload-cut')),
   recoversFrom('a lost response', 'dataNode', { kind: 'response-lost' }),
   recoversFrom('a DataNode that resets', 'dataNode', { kind: 'reset' }),
