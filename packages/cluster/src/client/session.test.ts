@@ -2,6 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { resolveSettings } from '@lisping/driver';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Connection } from './connection.ts';
@@ -16,7 +17,11 @@ test('does not bundle the job during the handshake, which would then time out on
     vi.restoreAllMocks();
     rmSync(cache, { recursive: true });
   });
-  vi.spyOn(Connection, 'open').mockRejectedValue(new Error('No handshake'));
+  // The handshake lasts long enough for a concurrent build to get that far.
+  vi.spyOn(Connection, 'open').mockImplementation(async () => {
+    await sleep(300);
+    throw new Error('No handshake');
+  });
   const session = createSession({
     on: '127.0.0.1:1',
     secretFile: 'secret',
