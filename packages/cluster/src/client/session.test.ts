@@ -17,7 +17,7 @@ test('does not bundle the job during the handshake, which would then time out on
     vi.restoreAllMocks();
     rmSync(cache, { recursive: true });
   });
-  // The handshake lasts long enough for a concurrent build to get that far.
+  // The handshake lasts long enough for a concurrent build to create that directory.
   vi.spyOn(Connection, 'open').mockImplementation(async () => {
     await sleep(300);
     throw new Error('No handshake');

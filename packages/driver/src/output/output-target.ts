@@ -258,8 +258,8 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
   const tables = inputs.tables?.filter(isLakeScan) ?? [];
   const scans = tables.filter((scan) => scan.isCurrent && table.isSameAs(scan));
   const tableInputs = [...scans, ...newTables].map(({ input }) => input);
-  // An input such as `sales@3` has current rows too, if the table still lists one of its files. An update does not count
-  // on those, since that input may lack others.
+  // An input such as `sales@3` has current rows too, if the table still lists one of its files. That matters to `--append`
+  // and `written`. An update cannot rely on such an input, since it may lack the table's newer rows.
   const pinned = tables.filter(
     (scan) =>
       !scan.isCurrent &&

@@ -1,5 +1,5 @@
-// Decides what may be done with a path that comes from a table's metadata, and not from the user. Whoever can write the
-// table or its catalog chooses such a path, but Lisping follows it with the user's permissions. For example, a log that
+// Decides what may be done with a path that comes from a table's metadata, and not from the user. Any writer of the
+// table or its catalog can choose such a path, but Lisping follows it with the user's permissions. For example, a log that
 // lists `../private/a.parquet` must not make a compaction copy that file into the shared table. SECURITY.md states the
 // rules:
 //
