@@ -104,7 +104,7 @@ const NAMES = Object.keys(SETTINGS) as SettingName[]; // the keys of a literal
 
 /**
  * The settings that are not part of a run's identity, the values that decide whether two runs are the same, as
- * `--resume` requires. `recursive` and `files` only select files, and the identity includes the files themselves.
+ * resuming requires. `recursive` and `files` only select files, and the identity includes the files themselves.
  * `strict` and `allow` do not change the output.
  */
 const NOT_IDENTIFYING = ['recursive', 'files', 'strict', 'allow'] as const;

@@ -79,3 +79,17 @@ export interface Metastore extends MetastoreReader {
   /** Removes the statistics of the table itself, from which Hive would answer `count(*)`, and keeps its other properties. */
   clearStatistics(name: TableName): Promise<void>;
 }
+
+export interface PartitionDirectory {
+  /** Such as `month=3`. For a partition that the metastore has, it is spelled as there. */
+  readonly name: string;
+  /** The path within the table's directory, such as `month=03`. */
+  readonly directory: string;
+}
+
+/** What a commit has done to the partitions of a table. */
+export interface Registration {
+  readonly written: readonly PartitionDirectory[];
+  /** The registered partitions that the flags replace, and that have got no rows. */
+  readonly emptied: readonly PartitionDirectory[];
+}

@@ -19,5 +19,6 @@ export { listVersions, openToChange } from './upkeep/open.ts';
 export { restore, type RestoreResult, type RestoreRules } from './upkeep/restore.ts';
 export { vacuum, type VacuumResult, type VacuumRules } from './upkeep/vacuum.ts';
 export { HiveOutput } from './hive/output/output.ts';
-export { repairHiveTable } from './hive/output/repair.ts';
+export { registerHiveCommit, repairHiveTable } from './hive/output/repair.ts';
+export { findLakeCommit, matchCurrentFiles } from './write/earlier-commit.ts';
 export { MemberTables } from './write/members.ts';

@@ -25,8 +25,6 @@ interface Load {
   readonly readsTable: boolean;
   readonly digest?: string | null;
   readonly days: readonly string[];
-  /** A pending record that an earlier client of the run has staged. */
-  readonly stagedRecord?: string;
 }
 
 const UPDATE: Load = { mode: { kind: 'update' }, readsTable: true, days: ['b', 'c'] };
@@ -52,7 +50,7 @@ class Warehouse {
   }
 
   /** Writes a file for each day. Its text is the number of this run. */
-  async load({ mode, readsTable, digest = 'first', days, stagedRecord }: Load): Promise<unknown> {
+  async load({ mode, readsTable, digest = 'first', days }: Load): Promise<unknown> {
     const text = `run ${++this.#runs}`;
     const files = new SteppedFileSystem(
       text,
@@ -73,8 +71,6 @@ class Warehouse {
     await committer.commitTask(
       days.map((day) => ({ name: `dt=${day}/part-00000`, content: contentOf(text) })),
     );
-    if (stagedRecord)
-      await committer.commitTask([{ name: stagedRecord, content: contentOf('{}') }]);
     await committer.commitJob();
     return committer.metastore;
   }
@@ -152,12 +148,6 @@ describe('the record of an unregistered commit', () => {
     await warehouse.interruptUpdate();
     return warehouse;
   }
-
-  test('of an earlier client is deleted by the one that resumes its run', async () => {
-    const warehouse = await new Warehouse().addDays('a');
-    await warehouse.load({ ...UPDATE, digest: null, stagedRecord: RECORD });
-    expect(await warehouse.store.status(`${ROOT}/${RECORD}`)).toBeNull();
-  });
 
   test('lets the same command register and drop the partitions, and is then deleted', async () => {
     const warehouse = await interrupt();

@@ -71,7 +71,7 @@ export interface InputRequest extends LockOptions {
   readonly outputLocation?: string;
   /** The opened output, if the run may also read it. */
   readonly outputTarget?: OutputKind | undefined;
-  /** The versions of the lake tables to read, as when a run is resumed. [default: the current versions] */
+  /** The versions of the lake tables to read, as when a client attaches to a running job. [default: the current versions] */
   readonly tableVersions?: TableVersions | undefined;
   /** Resolves a path to its location. [default: a plain path is local] */
   readonly locate?: (path: string) => string;

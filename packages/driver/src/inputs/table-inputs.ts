@@ -65,7 +65,7 @@ export class TableInputs {
   readonly #tables = new Map<string, Promise<InputTable>>();
   readonly #selections = new Map<string, Selection>();
 
-  /** `pinned` has versions to read in place of the current ones, such as those that a resumed run read at first. */
+  /** `pinned` has versions to read in place of the current ones, such as those that a running job has read. */
   constructor(files: FileSystems, pinned: TableVersions = {}) {
     this.#files = files;
     this.#pinned = pinned;
@@ -137,7 +137,7 @@ export function summarizeScan({ location, table, files, skippedFiles }: TableSca
   };
 }
 
-/** Returns the version that each path has selected, so that a resumed run can read the same rows. */
+/** Returns the version that each path has selected, so that another client can read the same rows. */
 export function versionsOf(scans: readonly TableScan[] = []): TableVersions {
   const entries = scans.flatMap(({ given, table }) => {
     const selector = selectorOf(table);

@@ -81,7 +81,7 @@ interface OpenOptions
   extends
     Pick<OverwriteOptions, 'delta'>,
     Omit<CommitterOptions, 'mode'>,
-    Pick<TableOutputOptions, 'mode' | 'addColumns' | 'environment'> {
+    Pick<TableOutputOptions, 'mode' | 'addColumns' | 'committedMembers' | 'environment'> {
   readonly settings: RunSettings;
   readonly compaction?: Compaction | undefined;
   /** The hash of the job file's code, if the program has a file. */

@@ -19,7 +19,8 @@ import { assertStoredSpelling, findPartitionSpelling } from './partition-spellin
 import { describeRecovery, recoverLocked, recoverTable, retryAfterCommits } from './recovery.ts';
 import { assertStagedInNamed } from './staged-rows.ts';
 import { assertNoCommit, assertNoTableFormat } from './table-checks.ts';
-import { INTENT, LOCK, SUCCESS, tableOf, type TableOutput } from './table.ts';
+import { INTENT, LOCK, RECEIPT_PREFIX, SUCCESS, tableOf, type TableOutput } from './table.ts';
+import type { CommitRecord, CommitTracker } from './tracking.ts';
 
 export type CommitterOptions = LoadOptions & LockOptions & Pick<OverwriteOptions, 'allowShrink'>;
 
@@ -65,7 +66,13 @@ export interface Committer
     TableCommits,
     Pick<
       OutputCommitter,
-      'location' | 'setupJob' | 'namingOf' | 'commitTask' | 'commitJob' | 'abortJob'
+      | 'location'
+      | 'setupJob'
+      | 'namingOf'
+      | 'commitTask'
+      | 'commitJob'
+      | 'describeCommit'
+      | 'abortJob'
     > {
   /** What has gone wrong after the commit. Like `commit` and `commits`, it is set by `commitJob`. */
   readonly warnings?: readonly Warning[];
@@ -83,6 +90,7 @@ type Files<Area extends StagingArea> = Omit<FileSystem, 'stage'> & {
 interface Job<Area> {
   readonly staging: Area;
   readonly load: Load;
+  readonly tracker: CommitTracker | undefined;
 }
 
 /**
@@ -139,7 +147,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   async setupJob(setup: JobSetup = {}, area?: Area): Promise<Area> {
     const load = await this.#betweenCommits(() => this.#planLoad(setup));
     const staging = area ?? (await this.#files.stage(this.location));
-    this.#job = { staging, load };
+    this.#job = { staging, load, tracker: setup.tracker };
     return staging;
   }
 
@@ -180,6 +188,11 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     await this.abortJob();
     const hasPartitions = load.layouts.some(({ partitionBy }) => partitionBy.length > 0);
     return hasPartitions || isLoad(mode) ? summary : null;
+  }
+
+  /** Says where the commit goes. Call it from `CommitTracker.beforeCommit`. */
+  describeCommit(): CommitRecord {
+    return { kind: 'directory', location: this.location };
   }
 
   /** Removes the staging area. It never throws, and may be called at any point. */
@@ -226,7 +239,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     request: CommitRequest,
     lock: TableLock,
   ): Promise<PartitionChanges> {
-    const { staging, load } = job;
+    const { staging, load, tracker } = job;
     const { table, output } = this.#target;
     this.#report(await recoverLocked(this.#files, table, lock, this.#options), table);
     await this.#assertNoOuterCommit();
@@ -238,13 +251,9 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     const verify = staging.isAtomic
       ? undefined
       : () => load.checkWritten(request.staged, this.location);
-    await new Journal(this.#files, table, this.#options).commit(
-      output,
-      changes,
-      staging,
-      lock,
-      verify,
-    );
+    await tracker?.beforeCommit();
+    const journal = new Journal(this.#files, table, lock, this.#options);
+    await journal.commit({ ...changes, output, runId: tracker?.runId }, staging, verify);
     return summary;
   }
 
@@ -252,7 +261,10 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
    * Creates the output with one rename. Returns false if the output exists, or the staging area has no atomic
    * rename.
    */
-  async #tryCreate({ staging, load }: Job<Area>, { staged }: CommitRequest): Promise<boolean> {
+  async #tryCreate(
+    { staging, load, tracker }: Job<Area>,
+    { staged }: CommitRequest,
+  ): Promise<boolean> {
     const exists = async (location: string): Promise<boolean> =>
       (await this.#files.status(location)) !== null;
     if (!staging.isAtomic || (await exists(this.location))) return false;
@@ -261,6 +273,9 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     for (const path of await findSummaryFiles(this.#files, this.location, [], ['']))
       await this.#files.delete(childOf(this.#target.table, path));
     await staging.add({ name: SUCCESS, content: contentOf('') });
+    const receipt = tracker && RECEIPT_PREFIX + tracker.runId;
+    if (receipt !== undefined) await staging.add({ name: receipt, content: contentOf('') });
+    await tracker?.beforeCommit();
     try {
       await staging.publish('');
       return true;
@@ -269,7 +284,11 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       // Another process has created the table, if only to hold its lock for a moment.
       if (isStaged && this.#target.output === '') return false;
       if (!(await exists(this.location))) throw error;
-      return !isStaged; // if the rename has taken effect, only its response was lost
+      if (isStaged) return false;
+      // The staged files are gone. Either the rename has taken effect and only its response was lost, or a client that
+      // has taken over the run has deleted them.
+      if (receipt !== undefined && !(await exists(childOf(this.location, receipt)))) throw error;
+      return true;
     }
   }
 

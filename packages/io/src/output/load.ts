@@ -34,6 +34,7 @@ import {
 } from './partitions.ts';
 import { TableFit, type FitOptions } from './table-fit.ts';
 import { tableOf, type TableOutput } from './table.ts';
+import type { CommitTracker } from './tracking.ts';
 import { holdsData, type StoredFile } from './tree.ts';
 
 /** What a run is about to write, and what it reads. */
@@ -43,6 +44,7 @@ export interface JobSetup {
   readonly input?: RunInput | undefined;
   /** Other locations that the commit must not delete, such as the job file. */
   readonly protect?: readonly Location[];
+  readonly tracker?: CommitTracker;
 }
 
 export type LoadOptions = WriteOptions & FitOptions;

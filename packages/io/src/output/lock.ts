@@ -1,8 +1,10 @@
-// The lock of a table: a file that one process creates exclusively, and that identifies this process. The lock has no
-// timeout. Another process breaks the lock only if the owner is provably dead, or the user declares it dead.
+// The lock of a table: a file that one process creates exclusively, and that identifies this process. Another process
+// breaks the lock only if the owner is provably dead, or the user declares it dead.
 //
 // The proof is a liveness socket, which is a Unix socket on which the owner listens while it holds the lock. Without
 // one, as in HDFS or S3, the proof is that the owner's pid no longer exists in this PID namespace.
+//
+// In HDFS, a fence makes a former owner harmless. So a lock there is also broken if its owner's heartbeat has stopped.
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -20,6 +22,7 @@ import {
 import { isAlive, pidNamespace } from '../local/owner.ts';
 import { removeQuietly } from '../local/remove.ts';
 import { childOf } from '../location.ts';
+import { editDirectly, Fence, readHeartbeat, usesFences, type TableEditor } from './fence.ts';
 import {
   LOCK,
   readRecord,
@@ -31,6 +34,8 @@ import {
 
 /** How long a run waits for another run's commit. */
 export const COMMIT_WAIT_MS = 120_000;
+/** How long the heartbeat of an owner with a fence may stop before another process breaks its lock. */
+const HEARTBEAT_TIMEOUT_MS = 45_000;
 const POLL_MS = 250;
 const RELEASE_ATTEMPTS = 3;
 
@@ -68,6 +73,8 @@ interface Owner extends ProcessId {
   readonly output: string;
   /** Whether the table has a liveness socket with the same id. */
   readonly hasSocket: boolean;
+  /** Whether the owner changes the table only through a fence. */
+  readonly hasFence: boolean;
 }
 
 /** A lock owner whose process is running, or may be. */
@@ -90,18 +97,21 @@ export class LockWatcher {
   }
 
   /**
-   * Polls `findObstacle` until it returns null.
+   * Polls `findObstacle` until it returns null. It gets the time since the first poll.
    *
    * @throws `LISPING_E_TABLE_LOCKED` if `findObstacle` still returns a holder after `waitMs`.
    */
-  async waitWhile(waitMs: number, findObstacle: () => Promise<Holder | null>): Promise<void> {
+  async waitWhile(
+    waitMs: number,
+    findObstacle: (waitedMs: number) => Promise<Holder | null>,
+  ): Promise<void> {
     const { signal, onNotice } = this.#options;
     const began = performance.now();
     for (let polls = 0; ; polls++) {
-      const holder = await findObstacle();
-      if (holder === null) return;
       // Use the clock, because requests take time too, but also count polls, because tests replace `sleep`.
       const waitedMs = Math.max(polls * POLL_MS, performance.now() - began);
+      const holder = await findObstacle(waitedMs);
+      if (holder === null) return;
       if (waitedMs >= waitMs) throw this.#lockedError(holder);
       if (polls === 0) onNotice?.(`Waiting for ${describe(holder)} to unlock ${this.#table}`);
       await this.processes.sleep(POLL_MS);
@@ -128,6 +138,7 @@ export class LockWatcher {
       pidNamespace: text('pidNamespace'),
       output: text('output'),
       hasSocket: record['hasSocket'] === true,
+      hasFence: record['hasFence'] === true,
     };
   }
 
@@ -159,19 +170,25 @@ export class LockWatcher {
     const command = repairCommand(this.#table, { takeOver: [...takeOver, holder.id], nameNode });
     const isRunning = holder.state === 'running';
     const message = `${this.#table} is locked by ${describe(holder)}, which ${isRunning ? 'is still running' : 'may still be running'}`;
+    const risk = holder.hasFence ? 'makes its run fail' : 'can corrupt the table';
     const hint = isRunning
       ? 'Wait for it, and try again. If it hangs, kill it. The next run into the table then completes or undoes its commit.'
-      : `Wait for it, and try again. Taking over from a running process can corrupt the table. If you are sure that it has ended, run:\n${command}`;
+      : `Wait for it, and try again. Taking over from a running process ${risk}. If you are sure that it has ended, run:\n${command}`;
     return new LispingError('LISPING_E_TABLE_LOCKED', message, { hint, lockId: holder.id });
   }
 }
 
 /** One attempt to hold the lock of a table. */
 export class TableLock {
+  /** Changes the table. Use it only inside `hold`. */
+  readonly editor: TableEditor;
+  readonly #fence: Fence | null;
   readonly #files: FileSystem;
   readonly #table: string;
   readonly #location: string;
   readonly #watcher: LockWatcher;
+  /** The latest heartbeat of each owner for which this process has waited, and when it was first seen. */
+  readonly #heartbeats = new Map<string, { readonly heartbeat: string; readonly atMs: number }>();
   #self: Owner;
 
   constructor(files: FileSystem, { table, output }: TableOutput, options: LockOptions) {
@@ -180,7 +197,10 @@ export class TableLock {
     this.#location = childOf(table, LOCK);
     this.#watcher = new LockWatcher(files, table, options);
     const id = randomBytes(6).toString('hex');
-    this.#self = { id, ...this.#watcher.processes.current, output, hasSocket: false };
+    const hasFence = usesFences(table);
+    this.#self = { id, ...this.#watcher.processes.current, output, hasSocket: false, hasFence };
+    this.#fence = hasFence ? new Fence(files, table, id) : null;
+    this.editor = this.#fence ?? editDirectly(files);
   }
 
   /**
@@ -195,9 +215,11 @@ export class TableLock {
     const socket = await watcher.processes.listen(watcher.socketOf(this.#self.id));
     this.#self = { ...this.#self, hasSocket: socket !== null };
     try {
-      await watcher.waitWhile(waitMs, () => this.#tryAcquire(this.#location));
+      await watcher.waitWhile(waitMs, (waitedMs) => this.#tryAcquire(this.#location, waitedMs));
+      await this.#fence?.open(() => this.assertHeld());
       return await action();
     } finally {
+      await this.#fence?.close();
       await this.#release(this.#location);
       socket?.close();
     }
@@ -214,7 +236,8 @@ export class TableLock {
 
   /** @throws `LISPING_E_OUTPUT_TAKEN` if this process has lost the lock, as after `lisping repair --take-over`. */
   async assertHeld(): Promise<void> {
-    if ((await this.#watcher.readOwner(this.#location))?.id === this.#self.id) return;
+    const isOwner = (await this.#watcher.readOwner(this.#location))?.id === this.#self.id;
+    if (isOwner && (await this.#fence?.isRevoked()) !== true) return;
     const message = `Another process has taken over ${this.#table} during the commit`;
     throw new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
       hint: 'Check the partitions that this run writes, and run the job again.',
@@ -225,17 +248,28 @@ export class TableLock {
    * Tries to acquire a lock, breaking it if its owner is dead. Returns null on success, or else the blocking
    * holder.
    */
-  async #tryAcquire(location: string): Promise<Holder | null> {
+  async #tryAcquire(location: string, waitedMs: number): Promise<Holder | null> {
     for (;;) {
       await this.#files.createExclusive(location, Buffer.from(JSON.stringify(this.#self)));
       // Read the lock to learn who has won. After a lost response, `createExclusive` may wrongly return false.
       const owner = await this.#watcher.readOwner(location);
       if (owner === null) continue;
       if (owner.id === this.#self.id) return null;
-      const obstacle =
-        (await this.#watcher.unlessEnded(owner)) ?? (await this.#tryBreak(location, owner));
+      const holder = await this.#watcher.unlessEnded(owner);
+      if (holder !== null && !(await this.#hasTimedOut(holder, waitedMs))) return holder;
+      const obstacle = await this.#tryBreak(location, owner, waitedMs);
       if (obstacle !== null) return obstacle;
     }
+  }
+
+  /** Returns true if the holder has a fence, and its heartbeat has stopped for longer than the timeout. */
+  async #hasTimedOut({ id, hasFence }: Holder, waitedMs: number): Promise<boolean> {
+    if (!hasFence || this.#fence === null) return false;
+    const heartbeat = await readHeartbeat(this.#files, this.#table, id);
+    const last = this.#heartbeats.get(id);
+    if (last?.heartbeat === heartbeat) return waitedMs - last.atMs >= HEARTBEAT_TIMEOUT_MS;
+    this.#heartbeats.set(id, { heartbeat, atMs: waitedMs });
+    return false;
   }
 
   /**
@@ -243,10 +277,10 @@ export class TableLock {
    * one's new lock. So a guard lock, named after the dead owner, protects the deletion. Returns the holder of
    * the guard lock if that is another process, and otherwise null.
    */
-  async #tryBreak(location: string, dead: Owner): Promise<Holder | null> {
+  async #tryBreak(location: string, dead: Owner, waitedMs: number): Promise<Holder | null> {
     const guard = `${location}-${dead.id}`;
     try {
-      const obstacle = await this.#tryAcquire(guard);
+      const obstacle = await this.#tryAcquire(guard, waitedMs);
       if (obstacle === null) await this.#deleteIfOwnedBy(location, dead);
       return obstacle;
     } finally {

@@ -91,12 +91,15 @@ export async function recoverLocked(
   lock: TableLock,
   options: LockOptions,
 ): Promise<Recovery> {
-  const recovery = await new Journal(files, table, options).recover();
+  const recovery = await new Journal(files, table, lock, options).recover();
   try {
+    const leftovers: string[] = [];
     for (const { name } of (await files.list(table)) ?? []) {
-      if (name.startsWith(COMMIT_PREFIX) || (await lock.isLeftover(name)))
-        await files.delete(childOf(table, name));
+      if (name.startsWith(COMMIT_PREFIX) || (await lock.isLeftover(name))) leftovers.push(name);
     }
+    // If this process has lost the lock, the listing may have the backup of a running commit.
+    if (leftovers.length > 0) await lock.assertHeld();
+    for (const name of leftovers) await files.delete(childOf(table, name));
   } catch (error) {
     if (!isLispingError(error)) throw error; // leftovers do no harm, and the next commit tries again
   }

@@ -2,10 +2,12 @@
 //
 //   _lisping.lock         the process that may change the table (lock.ts)
 //   _lisping.socket-ID    on a local disk, shows whether that process is alive
+//   _lisping.fence-ID/    in HDFS, the directory through which that process makes its changes (fence.ts)
 //   _lisping.intent       the changes of a commit that has not ended (journal.ts)
 //   _lisping.commit-ID/   that commit's progress markers, and the files that it replaces
+//   _lisping.receipt-ID   shows that a run of `lisping submit` has committed (tracking.ts)
 //
-// Hadoop, Hive and Spark skip these names. None of them outlasts the commit.
+// Hadoop, Hive and Spark skip these names. None of them outlasts the run.
 import { errorCode, isUrl, parseJson, shellQuote } from '@lisping/core';
 import { parsePartitionName } from '@lisping/formats/partitions';
 import { fileAt, readAll, type FileSystem } from '../file-system.ts';
@@ -15,6 +17,8 @@ import { isS3 } from '../location.ts';
 export const SUCCESS = '_SUCCESS';
 export const LOCK = '_lisping.lock';
 export const SOCKET_PREFIX = '_lisping.socket-';
+export const FENCE_PREFIX = '_lisping.fence-';
+export const RECEIPT_PREFIX = '_lisping.receipt-';
 export const INTENT = '_lisping.intent';
 export const COMMIT_PREFIX = '_lisping.commit-';
 /** Starts the name of a file that a run commits with its data, and deletes once a Hive metastore knows that data. */

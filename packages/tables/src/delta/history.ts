@@ -27,13 +27,14 @@ import {
 import { parseRowCount } from './statistics.ts';
 import { deltaTable } from './table.ts';
 
-/** A search for a time reads this many commits at once, from the newest. */
+/** A search reads this many commits at once, from the newest. */
 const SEARCHED_COMMITS = 16;
 
 export interface Commit extends Pick<TableVersion, 'program' | 'mode'> {
   readonly version: number;
   /** In milliseconds since 1970. Writers have their own clocks, so a later commit may have an earlier time. */
   readonly time: number;
+  readonly runId: string | null;
   readonly actions: readonly Action[];
 }
 
@@ -43,6 +44,7 @@ const CommitInfo = orNull(
   v.object({
     inCommitTimestamp: orNull(Time),
     timestamp: orNull(Time),
+    txnId: orNull(v.string()),
     operationParameters: orNull(
       v.object({
         lispingMode: orNull(v.picklist(COMMIT_MODES)),
@@ -65,7 +67,7 @@ export function readCommits(
     const time = stated ?? (await files.status(location))?.modifiedMs ?? Date.now();
     const { lispingMode: mode = null, lispingProgram: program = null } =
       info?.operationParameters ?? {};
-    return { version, time, program, mode, actions };
+    return { version, time, program, mode, runId: info?.txnId ?? null, actions };
   });
 }
 
@@ -141,13 +143,26 @@ export class DeltaHistory implements TableHistory {
 
   async versionAt(time: number): Promise<string | null> {
     const { commits, newest } = await listLog(this.#files, this.#root);
+    const version = await this.#findNewest(commits, (commit) => commit.time <= time);
+    if (version === null) return null;
+    // Without the next commit, it is unknown until when this version was current.
+    return version === newest || commits.includes(version + 1) ? String(version) : null;
+  }
+
+  async versionOfRuns(runIds: readonly string[]): Promise<string | null> {
+    const { commits } = await listLog(this.#files, this.#root);
+    const isOfRuns = ({ runId }: Commit): boolean => runId !== null && runIds.includes(runId);
+    return (await this.#findNewest(commits, isOfRuns))?.toString() ?? null;
+  }
+
+  async #findNewest(
+    commits: readonly number[],
+    test: (commit: Commit) => boolean,
+  ): Promise<number | null> {
     for (let end = commits.length; end > 0; end -= SEARCHED_COMMITS) {
       const versions = commits.slice(Math.max(0, end - SEARCHED_COMMITS), end);
-      const batch = await readCommits(this.#files, this.#root, versions);
-      const version = batch.findLast((commit) => commit.time <= time)?.version;
-      if (version === undefined) continue;
-      // Without the next commit, it is unknown until when this version was current.
-      return version === newest || commits.includes(version + 1) ? String(version) : null;
+      const found = (await readCommits(this.#files, this.#root, versions)).findLast(test);
+      if (found !== undefined) return found.version;
     }
     return null;
   }

@@ -5,6 +5,7 @@ import { MAIN_BRANCH, parseMetadata, type Metadata } from './metadata.ts';
 
 /** The keys with which Lisping describes a commit in the summary of its snapshot. */
 export const SUMMARY = {
+  runId: 'lisping.run',
   program: 'lisping.program',
   mode: 'lisping.mode',
   appendName: 'lisping.append',

@@ -100,6 +100,13 @@ export class IcebergHistory implements TableHistory {
     return between.length < to - from - 1n;
   }
 
+  async versionOfRuns(runIds: readonly string[]): Promise<string | null> {
+    const found = this.#metadata.snapshots.find(({ summary }) =>
+      runIds.some((runId) => runId === summary.get(SUMMARY.runId)),
+    );
+    return found === undefined ? null : String(found['snapshot-id']);
+  }
+
   async list(): Promise<TableVersion[]> {
     const log = this.#metadata.snapshotLog;
     const ids = log.map((entry) => entry['snapshot-id']);

@@ -191,7 +191,7 @@ export class IcebergWriter implements TableWriter {
   }
 
   #requestOf(
-    { appendName, program, mode, removedRows }: Change,
+    { runId, appendName, program, mode, removedRows }: Change,
     added: NewSnapshot & { readonly list: string; readonly summary: object },
   ): CommitRequest {
     const { metadata } = this.#table;
@@ -205,6 +205,7 @@ export class IcebergWriter implements TableWriter {
       'manifest-list': added.list,
       summary: {
         ...added.summary,
+        [SUMMARY.runId]: runId,
         [SUMMARY.program]: program,
         [SUMMARY.mode]: mode,
         [SUMMARY.appendName]: appendName,

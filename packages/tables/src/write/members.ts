@@ -17,6 +17,7 @@ import {
   childOf,
   isTableName,
   isWithin,
+  type CommitRecord,
   type Committer,
   type FileSystem,
   type OutputFile,
@@ -71,9 +72,11 @@ export class MemberTables {
       const own = isTableName(location)
         ? `${location}.${name.replaceAll('/', '.')}`
         : childOf(location, name);
+      // A committed member is checked like an append, which its new rows do not forbid. Its commit is then skipped.
+      const isCommitted = options.committedMembers?.includes(name) === true;
       const output = await TableOutput.open(files, own, {
         ...options,
-        mode: narrowToMember(mode, name),
+        mode: isCommitted ? { kind: 'append', name: randomUUID() } : narrowToMember(mode, name),
         member: name,
       });
       members.push({ name, location: own, output, layouts: [{ ...layout, directory: '' }] });
@@ -211,6 +214,11 @@ class MembersCommitter implements Committer {
       const hint = `Repeating the run completes the others. About the member that has failed: ${error.hint}`;
       throw new LispingError(error.code, message, { hint, cause: error });
     }
+  }
+
+  describeCommit(): CommitRecord {
+    const tables = [...this.members].map(([name, { table }]) => [name, table] as const);
+    return { kind: 'lake tables', tables: Object.fromEntries(tables) };
   }
 
   /** Aborts the members in reverse, since the first one's staging area may have created the parent of the others. */

@@ -2,6 +2,7 @@
 import { assert, compareStrings } from '@lisping/core';
 import {
   partitionOfFile,
+  type CommitRecord,
   type Committer,
   type JobSetup,
   type MetastoreChanges,
@@ -9,11 +10,12 @@ import {
   type OutputLayout,
   type PartitionChanges,
   type PartNaming,
+  type Registration,
   type StagingArea,
 } from '@lisping/io';
 import type { OpenTable } from './open.ts';
 import type { LoadedPartitions } from './partitions.ts';
-import { createPendingRecord, deletePendingRecord, digestOfRecord } from './pending.ts';
+import { createPendingRecord, deletePendingRecord } from './pending.ts';
 import { register } from './registration.ts';
 
 interface HiveLoad {
@@ -30,6 +32,7 @@ export class HiveCommitter implements Committer {
   readonly #directory: Committer;
   readonly #load: HiveLoad;
   #staging: StagingArea | null = null;
+  #registration: Registration | null = null;
 
   /** `directory` commits to the table's directory. */
   constructor(directory: Committer, load: HiveLoad) {
@@ -61,17 +64,21 @@ export class HiveCommitter implements Committer {
     const staged = await this.#staging.list();
     const written = new Set(staged.flatMap(({ path }) => partitionOfFile(path) ?? []));
     const registration = await partitions.planRegistration([...written].sort(compareStrings));
+    this.#registration = registration;
     if (pendingDigest !== undefined)
       await this.commitTask([createPendingRecord(pendingDigest, registration)]);
     const changes = await this.#directory.commitJob();
     this.metastore = await register(open, registration);
-    // A resumed run also publishes the record that its earlier client has staged, perhaps under another digest.
-    for (const digest of new Set([
-      pendingDigest,
-      ...staged.map(({ path }) => digestOfRecord(path)),
-    ]))
-      if (digest !== undefined) await deletePendingRecord(open, digest);
+    if (pendingDigest !== undefined) await deletePendingRecord(open, pendingDigest);
     return changes;
+  }
+
+  describeCommit(): CommitRecord {
+    const registration = this.#registration;
+    assert(registration !== null, 'the commit has begun');
+    const { open, pendingDigest } = this.#load;
+    const name = open.table.location;
+    return { kind: 'Hive table', location: this.location, name, registration, pendingDigest };
   }
 
   abortJob(): Promise<void> {

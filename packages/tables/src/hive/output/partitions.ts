@@ -16,11 +16,11 @@ import {
   requestAll,
   type OutputLayout,
   type WriteMode,
+  type Registration,
 } from '@lisping/io';
 import { resolveUrl } from '../../metadata/files.ts';
 import { parsePartitionValues } from '../partition-names.ts';
 import type { OpenTable } from './open.ts';
-import type { Registration } from './registration.ts';
 import { assertSameZone } from './zone.ts';
 
 /**

@@ -12,14 +12,11 @@ import {
   UNREGISTERED_PREFIX,
   type MetastoreChanges,
   type OutputFile,
-} from '@lisping/io';
-import type { OpenTable } from './open.ts';
-import {
-  filterExisting,
-  register,
   type PartitionDirectory,
   type Registration,
-} from './registration.ts';
+} from '@lisping/io';
+import type { OpenTable } from './open.ts';
+import { registerEarlier } from './registration.ts';
 
 const PARTITION_PATH = /^[^/=]+=[^/]*(\/[^/=]+=[^/]*)*$/;
 
@@ -37,7 +34,7 @@ export async function listPending({ files, table }: OpenTable): Promise<string[]
 }
 
 /** Takes a path within the table, and returns undefined unless it is that of a pending record. */
-export function digestOfRecord(path: string): string | undefined {
+function digestOfRecord(path: string): string | undefined {
   return path.startsWith(UNREGISTERED_PREFIX) ? path.slice(UNREGISTERED_PREFIX.length) : undefined;
 }
 
@@ -51,9 +48,7 @@ export async function completePending(
   for (const digest of digests) {
     const registration = await readRegistration(open, digest);
     if (registration === null) continue;
-    // A later load may have removed a partition.
-    const written = await filterExisting(open, registration.written);
-    const changes = await register(open, { ...registration, written });
+    const changes = await registerEarlier(open, registration);
     await deletePendingRecord(open, digest);
     registered += changes.registered;
     dropped += changes.dropped;

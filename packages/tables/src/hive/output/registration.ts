@@ -1,23 +1,15 @@
 // Tells the metastore about files that are already committed. Registering them twice has the same result.
 import { isLispingError, LispingError } from '@lisping/core';
-import { childOf, requestAll, type MetastoreChanges } from '@lisping/io';
+import {
+  childOf,
+  requestAll,
+  type MetastoreChanges,
+  type PartitionDirectory,
+  type Registration,
+} from '@lisping/io';
 import { parsePartitionValues } from '../partition-names.ts';
 import { findLocation } from '../spark.ts';
 import type { OpenTable } from './open.ts';
-
-export interface PartitionDirectory {
-  /** Such as `month=3`. For a partition that the metastore has, it is spelled as there. */
-  readonly name: string;
-  /** The path within the table's directory, such as `month=03`. */
-  readonly directory: string;
-}
-
-/** What a commit has done to the partitions of a table. */
-export interface Registration {
-  readonly written: readonly PartitionDirectory[];
-  /** The registered partitions that the flags replace, and that have got no rows. */
-  readonly emptied: readonly PartitionDirectory[];
-}
 
 const STATISTIC = /^(numRows$|COLUMN_STATS_ACCURATE$|spark\.sql\.statistics\.)/;
 
@@ -36,6 +28,15 @@ export async function register(
       cause,
     });
   }
+}
+
+/** Registers the commit of an earlier run, without the partitions that a later load has removed. */
+export async function registerEarlier(
+  open: OpenTable,
+  registration: Registration,
+): Promise<MetastoreChanges> {
+  const written = await filterExisting(open, registration.written);
+  return await register(open, { ...registration, written });
 }
 
 async function changeMetastore(
@@ -64,7 +65,7 @@ async function changeMetastore(
 }
 
 /** Returns the partitions whose directories exist. */
-export async function filterExisting(
+async function filterExisting(
   { files, table }: OpenTable,
   partitions: readonly PartitionDirectory[],
 ): Promise<PartitionDirectory[]> {
