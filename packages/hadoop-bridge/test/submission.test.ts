@@ -4,14 +4,15 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { job, pipeline, sum } from '@lisping/core';
+import { job, LispingError, pipeline, sum } from '@lisping/core';
 import { read } from '@lisping/dataset';
 import { csv, lines, parquet, wholeFiles } from '@lisping/formats';
 import { toLocation } from '@lisping/io';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { readSettings } from '../src/streaming/program.ts';
 import type { Submission } from '../src/submit/submission.ts';
-import { STAGING, StubCluster, type StubApplication } from './support/stub-cluster.ts';
+import { pathOnCluster } from './support/staged-job.ts';
+import { StubCluster, type StubApplication } from './support/stub-cluster.ts';
 import { temporaryDirectory } from './support/temporary-directory.ts';
 
 const INPUT = { '/in/1': 'the hello the\n', '/in/2': 'a the' };
@@ -31,11 +32,6 @@ const COPY = job({
 const TWO_PASSES = pipeline([WORD_COUNT, COPY]);
 const FAILED = { state: 'FINISHED', finalStatus: 'FAILED', diagnostics: 'Task failed' } as const;
 const APPS = '/ws/v1/cluster/apps';
-
-/** Returns what a submission has left in HDFS: the names beside /in and /tmp, and in the staging directory. */
-function remains({ hdfs }: StubCluster): string[] {
-  return [...hdfs.list('/'), ...hdfs.list(STAGING)].filter((name) => !['in', 'tmp'].includes(name));
-}
 
 const settingsOf = ({ cache }: StubApplication) => readSettings(cache.get('lisping-job.mjs')!);
 
@@ -68,7 +64,7 @@ describe('a job that succeeds', () => {
     const parts = { 'part-00000': '', 'part-00001': 'the\t3\n', 'part-00002': 'a\t1\nhello\t1\n' };
     expect(cluster.hdfs.texts('/out')).toEqual({ _SUCCESS: '', ...parts });
     expect(cluster.hdfs.stat('/out')?.permission).toBe('750');
-    expect(remains(cluster)).toEqual(['out']);
+    expect(cluster.remains()).toEqual(['out']);
     const application = 'application_1_1';
     expect(result).toMatchObject({
       output: '/out',
@@ -142,7 +138,7 @@ describe('a job that succeeds', () => {
     expect(cluster.hdfs.read('/out/part-00000').toString()).toBe(
       '1 2 /in/a b 4\n3 4 /in/a b 8\n5 6 /in/a b 12\n7 8 /in/c.gz 4\n',
     );
-    expect(remains(cluster)).toEqual(['out']);
+    expect(cluster.remains()).toEqual(['out']);
   });
 
   test.each([
@@ -207,7 +203,7 @@ describe('a job that succeeds', () => {
     expect(cluster.applications.at(-1)?.properties).toMatchObject({
       'mapreduce.fileoutputcommitter.marksuccessfuljobs': 'false',
     });
-    expect(remains(cluster)).toEqual(['out']);
+    expect(cluster.remains()).toEqual(['out']);
   });
 
   test('reads the columns of partition directories, and a file that is in two inputs once for each', async () => {
@@ -313,8 +309,7 @@ describe('a job that fails', () => {
     [
       'LISPING_E_HADOOP_JOB',
       'application_1_1 failed: Task failed',
-      ({ hdfs }, application) => {
-        hdfs.write('/out/_temporary/part-00000', '');
+      (_, application) => {
         application.status = FAILED;
       },
     ],
@@ -354,7 +349,7 @@ describe('a job that fails', () => {
       message: expect.stringContaining(text),
     });
     expect(submission.mayRun()).toBe(false);
-    expect(remains(cluster)).toEqual([]);
+    expect(cluster.remains()).toEqual([]);
   });
 
   test('keeps an output that another job has completed meanwhile', async () => {
@@ -373,18 +368,21 @@ describe('a job that fails', () => {
       if (query.get('op') === 'MKDIRS') cluster.hdfs.write('/out/theirs', '');
       return undefined;
     };
-    await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow('Another client has just');
-    expect([remains(cluster), cluster.hdfs.list('/out')]).toEqual([['out'], ['theirs']]);
+    await expect(cluster.submit(WORD_COUNT).result).rejects.toMatchObject({
+      code: 'LISPING_E_HDFS_EXISTS',
+    });
+    expect(cluster.hdfs.list('/out')).toEqual(['theirs']);
   });
 
-  test('keeps the output that Hadoop has committed, if a later check fails', async () => {
+  test('commits nothing if its directory has a part too many', async () => {
     const cluster = await StubCluster.start(INPUT);
     cluster.onRunning = async (application) => {
       await cluster.finish(application);
-      cluster.hdfs.write('/out/part-00001', '');
+      const directory = application.properties['mapreduce.output.fileoutputformat.outputdir'];
+      cluster.hdfs.write(`${pathOnCluster(directory)}/part-00001`, '');
     };
-    await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow('Found 2 parts in /out');
-    expect(cluster.hdfs.texts('/out')).toMatchObject(COUNTS);
+    await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow('Found 2 parts');
+    expect(cluster.remains()).toEqual([]);
   });
 
   test('keeps all files if the client loses contact, since the job may be running', async () => {
@@ -394,9 +392,8 @@ describe('a job that fails', () => {
     };
     const submission = cluster.submit(job({ source: ['a'], map() {} }), { inputs: [] });
     await expect(submission.result).rejects.toMatchObject({ code: 'LISPING_E_NETWORK' });
-    expect([submission.mayRun(), submission.commitsInPlace()]).toEqual([true, true]);
-    expect(remains(cluster)).toEqual(['out', 'job_1_1']);
-    expect(cluster.hdfs.list('/out/_temporary/lisping')).toHaveLength(1);
+    expect(submission.mayRun()).toBe(true);
+    expect(cluster.remains()).toEqual(['run', 'job_1_1', 'log']);
   });
 });
 
@@ -414,15 +411,9 @@ describe('through the hadoop command', () => {
     return readFileSync(file, 'utf8');
   }
 
-  test("passes the user's patterns, and neither creates nor deletes the output before YARN has the job", async () => {
+  test("passes the user's patterns", async () => {
     const cluster = await StubCluster.start(INPUT);
-    const changes: string[] = [];
-    cluster.intercept = ({ method, path }) => {
-      if (method !== 'GET') changes.push(path);
-      return undefined;
-    };
-    expect(await failThrough(cluster, ['/in/?'])).toContain(' -input /in/? -output /out ');
-    expect(changes).toEqual([]);
+    expect(await failThrough(cluster, ['/in/?'])).toContain(' -input /in/? -output /.lisping-run-');
   });
 
   test('passes a manifest for a file that Hadoop hides, and lets the mappers number their own parts', async () => {
@@ -430,7 +421,7 @@ describe('through the hadoop command', () => {
     expect(await failThrough(cluster, ['/in/_a=1'])).toMatch(
       /lisping-hdfs\.mjs -input \S+manifest-0 -inputformat \S+ -outputformat \S+NullOutputFormat /,
     );
-    expect(remains(cluster)).toEqual([]);
+    expect(cluster.remains()).toEqual([]);
   });
 });
 
@@ -472,7 +463,7 @@ describe('with Kerberos', () => {
         return path === `${APPS}/application_1_1` ? [200, { app }] : undefined;
       };
       await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow(/rejected .*No access/);
-      expect([...cluster.hdfs.tokens, ...remains(cluster)]).toEqual([]);
+      expect([...cluster.hdfs.tokens, ...cluster.remains()]).toEqual([]);
       expect(cluster.hdfs.texts('/tmp')).toEqual({});
     },
   );
@@ -505,13 +496,18 @@ describe('an interruption', () => {
     const error = await interruptAt(cluster, cluster.submit(WORD_COUNT), pattern);
     expect(error).toMatchObject({ code: 'LISPING_E_INTERRUPTED', message });
     expect(cluster.applications.map(({ status }) => status.state)).toEqual(states);
-    expect(remains(cluster)).toEqual([]);
+    expect(cluster.remains()).toEqual([]);
   });
 
   test('after the job has succeeded keeps its output', async () => {
     const cluster = await StubCluster.start(INPUT);
-    const error = await interruptAt(cluster, cluster.submit(WORD_COUNT), /part-00000\?op=OPEN/);
+    const error = await interruptAt(
+      cluster,
+      cluster.submit(WORD_COUNT),
+      /out\/part-00000\?op=OPEN/,
+    );
     expect(error).toMatchObject({ message: 'Interrupted after application_1_1 had succeeded' });
+    expect(await cluster.submit(WORD_COUNT).result).toMatchObject({ isOfEarlierRun: true });
     expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
   });
 
@@ -522,9 +518,9 @@ describe('an interruption', () => {
     const submission = cluster.submit(WORD_COUNT);
     expect(await interruptAt(cluster, submission, /^\/proxy/)).toMatchObject({
       message: expect.stringContaining('application_1_1 may still be running'),
-      hint: 'Kill it with `yarn application -kill application_1_1`.',
+      hint: expect.stringContaining('Kill it with `yarn application -kill application_1_1`.'),
     });
-    expect(remains(cluster)).toEqual(['out', 'job_1_1']);
+    expect(cluster.remains()).toEqual(['run', 'job_1_1', 'log']);
     cluster.applications[0]!.status = FAILED;
     await expect(submission.result).rejects.toThrow();
   });
@@ -540,7 +536,7 @@ describe('a run of two passes', () => {
       return undefined;
     };
     await expect(cluster.submit(TWO_PASSES).result).rejects.toMatchObject({
-      hint: expect.stringMatching(/--resume.*once application_1_2 has ended/s),
+      hint: expect.stringMatching(/repeat the command.*once application_1_2 has ended/s),
     });
     cluster.onRunning = onRunning;
     cluster.intercept = intercept;
@@ -553,26 +549,37 @@ describe('a run of two passes', () => {
       application.status = FAILED;
     };
     await expect(cluster.submit(TWO_PASSES).result).rejects.toThrow('Task failed');
-    expect(remains(cluster)).toEqual([]);
+    expect(cluster.remains()).toEqual([]);
   });
 
-  test('is resumed only with the same flags, and adopts the application that is still running', async () => {
+  test.each([
+    ['LISPING_E_HADOOP_JOB', ['run', 'log']],
+    ['LISPING_E_STRICT', []],
+    ['LISPING_E_EXPECTATION', []],
+    ['LISPING_E_INPUT_CHANGED', []],
+  ] as const)('whose second pass fails with %s leaves %j', async (code, remains) => {
+    const cluster = await StubCluster.start(INPUT);
+    const submission = cluster.submit(TWO_PASSES, {
+      onEvent(event) {
+        if (event.kind === 'pass' && event.pass.index === 1) throw new LispingError(code, 'No');
+      },
+    });
+    await expect(submission.result).rejects.toMatchObject({ code });
+    expect(cluster.remains()).toEqual(remains);
+  });
+
+  test('is resumed, and adopts the application that is still running', async () => {
     const cluster = await StubCluster.start(INPUT);
     await loseSecondPass(cluster);
     expect(cluster.hdfs.stat('/out')).toBeUndefined();
-    const changed = cluster.submit(TWO_PASSES, { resume: true, compress: 'gzip' });
-    await expect(changed.result).rejects.toThrow('--compress has changed');
 
-    const { passes } = await cluster.submit(TWO_PASSES, { resume: true }).result;
+    const { passes } = await cluster.submit(TWO_PASSES).result;
     expect(passes).toMatchObject([
       { application: 'application_1_1', reused: true },
       { application: 'application_1_2', reused: true },
     ]);
     expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
-    expect(remains(cluster)).toEqual(['out']);
-    await expect(cluster.submit(TWO_PASSES, { resume: true }).result).rejects.toMatchObject({
-      hint: expect.stringContaining('There is nothing to resume'),
-    });
+    expect(cluster.remains()).toEqual(['out']);
   });
 
   test.each([false, true])(
@@ -594,10 +601,10 @@ describe('a run of two passes', () => {
       await load('/in/all');
       await expect(load('/in/late')).rejects.toMatchObject({
         code: 'LISPING_E_SHRINK',
-        hint: expect.stringMatching(/--allow-shrink.*--resume/s),
+        hint: expect.stringMatching(/--allow-shrink.*repeat the command/s),
       });
       const started = cluster.applications.length;
-      const result = await load('/in/late', { resume: true, allowShrink: true });
+      const result = await load('/in/late', { allowShrink: true });
       expect(result).toMatchObject({ parts: [{ records: 1 }], partitions: { replaced: 1 } });
       expect(cluster.applications).toHaveLength(started);
     },
@@ -621,19 +628,17 @@ describe('a run of two passes', () => {
   ])('repeats the pass if the adopted application %s', async (_, end) => {
     const cluster = await StubCluster.start(INPUT);
     await end(cluster, await loseSecondPass(cluster));
-    const { applications } = await cluster.submit(TWO_PASSES, { resume: true }).result;
+    const { applications } = await cluster.submit(TWO_PASSES).result;
     expect(applications).toEqual(['application_1_1', 'application_1_3']);
     expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
-    expect(remains(cluster)).toEqual(['out']);
+    expect(cluster.remains()).toEqual(['out']);
   });
 
   test('does not repeat a pass whose adopted application may still be running', async () => {
     const cluster = await StubCluster.start(INPUT);
     await loseSecondPass(cluster);
     cluster.intercept = ({ path }) => (path === `${APPS}/application_1_2` ? [503] : undefined);
-    await expect(cluster.submit(TWO_PASSES, { resume: true }).result).rejects.toThrow(
-      'Lost contact',
-    );
+    await expect(cluster.submit(TWO_PASSES).result).rejects.toThrow('Lost contact');
     expect(cluster.applications).toHaveLength(2);
   });
 });

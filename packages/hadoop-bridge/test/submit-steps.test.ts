@@ -21,7 +21,6 @@ import { toClusterPath, toClusterPaths } from '../src/submit/hdfs-location.ts';
 import { interruptionError, type Interruption } from '../src/submit/interruption.ts';
 import { shipNode } from '../src/submit/node-archive.ts';
 import { openInS3 } from '../src/submit/output/destinations.ts';
-import { canCommitInPlace } from '../src/submit/output/in-place.ts';
 import { withPlaces } from '../src/submit/result.ts';
 import { canFallBackToCommand, findRoute } from '../src/submit/route.ts';
 import { assertRouteServesS3 } from '../src/submit/s3.ts';
@@ -274,23 +273,6 @@ test.each([
 ])('a pass of 10 bytes with %j runs on a client that takes 10: %s', (change, runsThere) => {
   const plan = { step: 1, kind: 'dataset', files: [{ size: 10 }], sideFiles: {}, ...change };
   expect(belongsOnClient(plan as unknown as PassPlan, 10)).toBe(runsThere); // the function reads no other member
-});
-
-test.each([
-  ['hdfs:///out', {}, {}, true],
-  ['s3://bucket/out', {}, {}, false],
-  ['hdfs:///out/day=1', {}, {}, false],
-  ['hdfs:///out', { kind: 'table' }, {}, false],
-  ['hdfs:///out', { mode: { kind: 'replace-unpartitioned' } }, {}, false],
-  ['hdfs:///out', {}, { directory: 'sales' }, false],
-  ['hdfs:///out', {}, { partitionBy: ['day'] }, false],
-])('Hadoop itself commits %s with %j and %j: %s', (location, target, layout, isInPlace) => {
-  const given = [
-    location,
-    { kind: 'directory', mode: { kind: 'create' }, ...target },
-    [{ directory: '', partitionBy: [], ...layout }],
-  ] as unknown as Parameters<typeof canCommitInPlace>; // the function reads no other member
-  expect(canCommitInPlace(...given)).toBe(isInPlace);
 });
 
 test.each<[Interruption, boolean, string, string]>([

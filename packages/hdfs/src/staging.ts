@@ -1,6 +1,6 @@
 // The staging area in HDFS: a private directory next to the output, or else inside it.
 import { randomBytes } from 'node:crypto';
-import { errorCode, isLispingError } from '@lisping/core';
+import { isLispingError } from '@lisping/core';
 import {
   directoryStaging,
   splitOrigin,
@@ -11,7 +11,6 @@ import {
 import { exists } from './client/exists.ts';
 import type { Hdfs } from './client/hdfs.ts';
 import { childOf, normalizePath, parentOf } from './client/hdfs-path.ts';
-import { temporaryPathIn } from './client/temporary-path.ts';
 
 const PRIVATE = '700';
 
@@ -39,7 +38,7 @@ export async function hdfsStaging(
 
 /**
  * Creates the directory `name` for the files of a run, which only this user can read, and returns its path.
- * It may exist already. If `output` exists, the directory is created in it and then moved next to it, so that
+ * The name must be unique. If `output` exists, the directory is created in it and then moved next to it, so that
  * its files inherit the table's group and default ACL.
  */
 export async function createWorkspace(hdfs: Hdfs, output: string, name: string): Promise<string> {
@@ -49,21 +48,15 @@ export async function createWorkspace(hdfs: Hdfs, output: string, name: string):
     await hdfs.mkdirs(beside, PRIVATE);
     return beside;
   }
-  const created = temporaryPathIn(output);
-  await hdfs.mkdirs(created, PRIVATE);
-  const moveTo = async (path: string): Promise<string> => {
-    try {
-      await hdfs.rename(created, path);
-    } catch (error) {
-      if (errorCode(error) !== 'LISPING_E_HDFS_EXISTS') throw error;
-      await hdfs.delete(created, { recursive: true });
-    }
-    return path;
-  };
-  return await moveTo(beside).catch((error: unknown) => {
+  const inside = childOf(output, name);
+  await hdfs.mkdirs(inside, PRIVATE);
+  try {
+    await hdfs.rename(inside, beside);
+    return beside;
+  } catch (error) {
     // The move out of the output can fail: a user may own a table but not its parent, or the table may be an encryption
     // zone. The workspace then stays inside.
-    if (!isLispingError(error)) throw error;
-    return moveTo(childOf(output, name));
-  });
+    if (!isLispingError(error) || !(await exists(hdfs, inside))) throw error;
+    return inside;
+  }
 }

@@ -10,7 +10,7 @@ export class RepairCommand extends BaseCommand {
   static override usage = 'repair TABLE [FLAGS]';
   static override description = `If a run dies while it commits, Lisping refuses to read its output until the commit is completed or undone. This command does that, and so does the next run into the table. Afterward, the table has either all changes of the interrupted run, or none.
 
-If the run was on another machine, Lisping cannot tell whether it has died. The error then prints this command with --take-over.
+If the run was on another machine, this command cannot tell whether it has died. The error then prints this command with --take-over.
 
 A dead run also leaves its workspace. On a local disk, this command deletes it. In HDFS, in S3 and on a network disk, it lists each workspace with its age and the command that deletes it.
 

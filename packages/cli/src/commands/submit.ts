@@ -65,7 +65,9 @@ Exit codes: 0 success, 1 the program failed, 2 invalid usage, program or configu
     compress: compressFlag(),
     resume: Flags.boolean({
       ...OUTPUT,
-      summary: 'Continue a run into the same output that has failed or lost its client',
+      allowNo: true,
+      summary:
+        'Continue an unfinished run of the same command [default: yes, unless the program reads the clock]',
     }),
     'local-bytes': sizeOrZeroFlag({
       ...TUNING,

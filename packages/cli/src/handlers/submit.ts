@@ -1,9 +1,8 @@
 // Implements `lisping submit` over the core of `submit()`, adding progress, Ctrl-C and the summary.
-import { isLispingError, shellQuote } from '@lisping/core';
-import type { Submission } from '@lisping/hadoop-bridge';
+import { isLispingError } from '@lisping/core';
 import type { SubmitOptions } from '../api/submit/options.ts';
 import { JobSubmission } from '../api/submit/submission.ts';
-import { beforeDoubleDash, type CommandIO } from '../lifecycle.ts';
+import type { CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, failure, interrupted, success, type Outcome } from '../outcome.ts';
 import { formatJobSummary } from '../render/run/summary.ts';
 import { showSubmission } from '../render/submit.ts';
@@ -23,21 +22,12 @@ export async function submitJob(
     ...showSubmission(io.progress),
     signal: kill.signal,
   });
-  submission.resumeCommand = resumeCommand(process.argv.slice(2));
   const outcome = awaitOutcome(submission, io);
   let interruption: Promise<Outcome> | undefined;
   io.onInterrupt((reason) => (interruption ??= interrupt(submission, outcome, kill, reason)));
   const ended = await outcome;
   // An open prompt must close before the outcome is printed.
   return (await interruption) ?? ended;
-}
-
-/** Adds `--resume` to the arguments of this process. Returns undefined if they have `--env`, which may be a secret. */
-function resumeCommand(argv: readonly string[]): string | undefined {
-  const flags = beforeDoubleDash(argv);
-  if (flags.some((flag) => /^--env(=|$)/.test(flag))) return undefined;
-  const added = flags.includes('--resume') ? [] : ['--resume'];
-  return ['lisping', ...flags, ...added, ...argv.slice(flags.length)].map(shellQuote).join(' ');
 }
 
 async function awaitOutcome(
@@ -75,18 +65,11 @@ async function interrupt(
     if (!shouldKill) {
       // The job ended during the prompt. Let --fetch finish.
       if (!onCluster.mayRun()) return await outcome;
-      const hint = detachedHint(onCluster);
+      const hint = `The output stays unchanged until a client commits it. ${onCluster.resumeHint() ?? ''}`;
       await submission.detach();
       return interrupted(`and left ${application} running`, { application }, hint);
     }
   }
   kill.abort();
   return await outcome;
-}
-
-/** Says what becomes of the output of a job that is left running. */
-function detachedHint(submission: Submission): string {
-  if (submission.commitsInPlace())
-    return 'Its output directory will contain _SUCCESS once it has succeeded.';
-  return `The output stays unchanged until a client commits it. ${submission.resumeHint() ?? ''}`;
 }

@@ -26,7 +26,7 @@ function workspaceLines(workspaces: RepairResult['workspaces']): string[] {
   const unlisted = workspaces.length - WORKSPACES_LISTED;
   return [
     '',
-    'These workspaces belong to unfinished runs. Deleting one makes its run fail if it is still alive, and prevents --resume.',
+    'These workspaces belong to unfinished runs. Deleting one makes its run fail if it is still alive, and prevents resuming it.',
     ...listed,
     ...(unlisted > 0 ? [`  ${formatCount(unlisted)} more; see --json`] : []),
   ];

@@ -26,7 +26,7 @@ export function describeCommit({
   removedRows,
   isDuplicate,
 }: TableCommit): string[] {
-  if (isDuplicate) return ['none, since the table already has a change with this name'];
+  if (isDuplicate) return ['none, since the table already has this change'];
   const added = `${plural(addedFiles, 'file')} added`;
   const removed = `${formatCount(removedFiles)} removed`;
   if (removedFiles === 0) return [`version ${version}`, added, removed];

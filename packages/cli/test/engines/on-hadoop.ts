@@ -125,14 +125,7 @@ export function testOnHadoop(runs: readonly HadoopRun[]): void {
     // The run below needs the output directory, so it also shows that this one has left nothing.
     if (plan === 'lookup.mjs') await expectFailedRule(flags, inputs, env);
     const isResumed = onHadoop === 'every pass, resumed';
-    if (isResumed) {
-      const args = argumentsOf(plan, flags, inputs);
-      await killInSecondRound(args, env);
-      const fresh = await sandbox.lispingWithEnv(env, ...args);
-      // The hint does not repeat a command with `--env`, whose values may be secret.
-      expect(fresh.stderr).toMatch(/`--resume`.*lisping hdfs rm/s);
-      flags.push('--resume');
-    }
+    if (isResumed) await killInSecondRound(argumentsOf(plan, flags, inputs), env);
     const checkPlaces = (passes: readonly Pass[]): void => {
       const lastReused = isResumed ? passes.findIndex(({ round }) => round === 2) : -1;
       expect(passes).toMatchObject(

@@ -13,8 +13,10 @@ test('answering no leaves the job running', { timeout: JOB_TIMEOUT_MS }, async (
     expect(terminal.text()).toContain(`Interrupted and left ${application} running`);
     release();
     await waitForState(fixture, application, 'FINISHED');
-    const names = (await fixture.hdfs.list(fixture.output)).map(({ path }) => path);
-    expect(names).toContain(`${fixture.output}/_SUCCESS`);
+    expect(terminal.text()).toMatch(/repeat\s+the\s+command/);
+    expect(await applicationState(fixture, application)).toMatchObject({
+      finalStatus: 'SUCCEEDED',
+    });
   });
 });
 

@@ -10,7 +10,7 @@ import { TOTALS, useS3Submitter } from '../support/s3-submitter.ts';
 const { fixture, start, readOutput, expectNoSecrets } = useS3Submitter('resumed');
 
 test(
-  '`--resume` reuses the first pass, and adopts the running second pass',
+  'the same command reuses the first pass, and adopts the running second pass',
   { timeout: JOB_TIMEOUT_MS },
   async () => {
     const first = start('--local-bytes=0');
@@ -21,7 +21,7 @@ test(
     });
     expect((await first.result).signal, printed).toBe('SIGKILL');
 
-    const resumed = await start('--local-bytes=0', '--resume', '--json').result;
+    const resumed = await start('--local-bytes=0', '--json').result;
     expect(parseJson(resumed), resumed.stdout).toMatchObject({
       passes: [
         { ranOn: 'yarn', reused: true },

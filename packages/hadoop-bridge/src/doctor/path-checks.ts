@@ -16,7 +16,7 @@ import {
 } from '@lisping/hdfs';
 import { CLUSTER } from '../submit/engine.ts';
 import { toClusterPath, toClusterPaths, type PathContext } from '../submit/hdfs-location.ts';
-import { rethrowAsHdfsExists } from '../submit/output/directory.ts';
+import { rethrowAsHdfsExists } from '../submit/output/errors.ts';
 import { checkOutput } from '../submit/preflight.ts';
 import { checkReadable, checkWritable } from './hdfs-checks.ts';
 

@@ -3,7 +3,7 @@
 // Where it can, Hadoop reads the input and pipes its lines to the mappers. Otherwise, as for Parquet or S3, the job's
 // input is a manifest: a file with one line per map task, which names the byte ranges that the task reads itself.
 //
-// To adopt an application is to follow one that an earlier client has submitted, after `--resume`.
+// To adopt an application is to follow one that an earlier client has submitted for the same run.
 import {
   compressionOf,
   isLispingError,
@@ -46,7 +46,7 @@ import type { Launcher, RunningPass } from './launcher.ts';
 import type { TaskMemory } from './memory.ts';
 import { SHIPPED_NODE } from './node-archive.ts';
 import { checkRecordsRead, jobCounters, type HadoopCounter } from './output/counters.ts';
-import type { JobOutput, PassState } from './output/job-output.ts';
+import type { JobOutput } from './output/job-output.ts';
 import type { PassOutcome, PassRequest, YarnRunner } from './pass-runner.ts';
 import { prepareSideFiles } from './side-files.ts';
 import type { CacheEntry, StreamingInput, StreamingJob } from './streaming-job.ts';
@@ -66,8 +66,6 @@ export interface EngineOptions {
   readonly patterns: ReadonlyMap<string, readonly string[]>;
   readonly settings: RunSettings;
   readonly s3Of: JobOutput['s3Of'];
-  /** Whether Hadoop writes `_SUCCESS` in the output. */
-  readonly marksSuccess: boolean;
   /** A hidden directory for temporary files, which need not exist. */
   readonly work: string;
   readonly namingOf: JobOutput['namingOf'];
@@ -91,10 +89,6 @@ export class HadoopEngine implements YarnRunner {
    * passes.
    */
   readonly applications: string[] = [];
-  /** Whether this engine may have created the directory `work`. */
-  usesWork = false;
-  /** The progress of the latest pass. */
-  passState: PassState = 'not accepted';
   /** The latest pass, until it has succeeded. */
   running: RunningPass | null = null;
   readonly #options: EngineOptions;
@@ -108,14 +102,12 @@ export class HadoopEngine implements YarnRunner {
     onAllocated: (application: string) => Promise<void>,
   ): Promise<PassOutcome> {
     const { launcher, onSubmitted, onAccepted, onTrackingUrl } = this.#options;
-    this.passState = 'not accepted';
     const start = await launcher.prepare(await this.#streamingJob(plan, splitOrigin(target)[1]), {
       onAllocated,
       onSubmitted,
       onTrackingUrl,
       onAccepted: (application) => {
         this.applications.push(application);
-        this.passState = 'accepted';
         onAccepted(application);
       },
       onProgress,
@@ -146,7 +138,6 @@ export class HadoopEngine implements YarnRunner {
 
   #succeeded(counters: readonly HadoopCounter[] | null): PassOutcome {
     this.running = null;
-    this.passState = 'succeeded';
     if (counters !== null) checkRecordsRead(counters);
     return {
       application: this.applications.at(-1) ?? null,
@@ -158,12 +149,6 @@ export class HadoopEngine implements YarnRunner {
     if (!this.#options.stop.aborted) return;
     const message = 'Interrupted before the next pass was submitted';
     throw new LispingError('LISPING_E_INTERRUPTED', message);
-  }
-
-  /** Returns a path in `work`, and notes that the directory must be removed. */
-  #reserveWorkPath(name: string): string {
-    this.usesWork = true;
-    return `${this.#options.work}/${name}`;
   }
 
   async #diagnose(error: unknown): Promise<never> {
@@ -217,7 +202,6 @@ export class HadoopEngine implements YarnRunner {
       s3Output,
       ...(usesHdfs && { hdfs: this.#options.taskHdfs }),
     });
-    const marksSuccess = !isOutput || this.#options.marksSuccess;
     return {
       ...streaming,
       name: plan.jobName,
@@ -225,7 +209,8 @@ export class HadoopEngine implements YarnRunner {
         ...this.#options.properties,
         ...memory.properties,
         ...streaming.properties,
-        ...(!marksSuccess && { 'mapreduce.fileoutputcommitter.marksuccessfuljobs': 'false' }),
+        // The client writes `_SUCCESS` when it commits.
+        'mapreduce.fileoutputcommitter.marksuccessfuljobs': 'false',
       },
       files: [
         { name: PROGRAM_NAME, bytes: buildProgram(bundle.code, streaming.settings) },
@@ -295,7 +280,7 @@ export class HadoopEngine implements YarnRunner {
     const placeholders: string[] = [];
     const files = input.files.map((file, at) => {
       if (!isSource(file) && (file.size > 0 || compressionOf(file.path) === null)) return file;
-      const path = this.#reserveWorkPath(`empty-${step}-${at}`);
+      const path = `${this.#options.work}/empty-${step}-${at}`;
       placeholders.push(path);
       return { ...file, path };
     });
@@ -309,7 +294,7 @@ export class HadoopEngine implements YarnRunner {
     const lines = splits.map((split, task) => ({ task, slices: slicesOf(split, files) }));
     const { bytes, offsets } = encodeManifest(lines);
     const { path } = await this.#options.hdfs.create(
-      this.#reserveWorkPath(`manifest-${step}`),
+      `${this.#options.work}/manifest-${step}`,
       bytes,
     );
     return { path, offsets };

@@ -3,7 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
 import { escapeName } from '@lisping/io';
 import type { OnProgress } from '@lisping/driver';
-import { cancelToken, hdfsFileSystem, redactUrl, type Hdfs, type HdfsOptions } from '@lisping/hdfs';
+import {
+  cancelToken,
+  exists,
+  hdfsFileSystem,
+  redactUrl,
+  type Hdfs,
+  type HdfsOptions,
+} from '@lisping/hdfs';
 import { getApplicationToken } from './http/application-token.ts';
 import {
   fetchCounters,
@@ -62,11 +69,6 @@ export interface Launcher {
   /** The maximum container size in MB, or infinity if it is unknown. */
   readonly memoryMax: number;
   /**
-   * Whether Hadoop creates the output directory and refuses an existing one, so that Lisping cannot claim it
-   * first.
-   */
-  readonly createsOutput: boolean;
-  /**
    * Whether Hadoop's map task i is guaranteed to read line i of a manifest, the file that lists the splits for mappers
    * that read their input themselves.
    */
@@ -81,6 +83,8 @@ export interface Launcher {
   prepare(job: StreamingJob, events: PassEvents): Promise<() => RunningPass>;
   /** Follows an application that another client has submitted. The `hadoop` command can only kill it. */
   attach(application: string, options: AttachOptions): RunningPass;
+  /** Returns false if an application that another client has submitted is known not to be running. */
+  mayRun(application: string): Promise<boolean>;
 }
 
 interface AttachOptions extends Pick<PassEvents, 'onProgress'> {
@@ -110,7 +114,6 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
   let unused: NewApplication | null = route.application;
   return {
     memoryMax,
-    createsOutput: false,
     keepsTaskOrder: true,
     resourceManager,
     async check(queue) {
@@ -126,6 +129,8 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
       return () => new HttpPass(route, application, { ...clients, job, events });
     },
     attach: (application, options) => attachOverHttp(route, application, clients.hdfs, options),
+    mayRun: async (application) =>
+      (await resourceManager.application(application))?.finalStatus === 'UNDEFINED',
   };
 }
 
@@ -133,7 +138,6 @@ function commandLauncher(route: CommandRoute, clients: Clients): Omit<Launcher, 
   const files = hdfsFileSystem(clients.hdfs);
   return {
     memoryMax: Number.POSITIVE_INFINITY,
-    createsOutput: true,
     keepsTaskOrder: false,
     resourceManager: null,
     async check() {},
@@ -163,6 +167,9 @@ function commandLauncher(route: CommandRoute, clients: Clients): Omit<Launcher, 
       const counters = killed.then(() => Promise.reject(killedError(application, '')));
       return { counters, mayRun: () => !hasEnded, kill: () => killed };
     },
+    // The application master deletes the staging directory when the job ends.
+    mayRun: (application) =>
+      exists(clients.hdfs, stagingDirectory(route.cluster, route.user, application)),
   };
 }
 

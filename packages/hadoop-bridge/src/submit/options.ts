@@ -17,10 +17,8 @@ export interface SubmitOptions
   readonly connect: (files: FileSystems) => Program;
   /** How to run small passes on the client. If absent, every pass runs on YARN. */
   readonly local?: LocalPasses | undefined;
-  /** Continues the run whose data an earlier submission has left. */
+  /** True resumes even a program that has read the clock, and false resumes no run. */
   readonly resume?: boolean | undefined;
-  /** The command line that resumes this run, for use in hints. */
-  readonly resumeCommand?: string | undefined;
   readonly settings: RunSettings;
   /** The bundle that contains all passes. */
   readonly bundle: PortableBundle;

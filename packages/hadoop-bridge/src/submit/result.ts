@@ -24,6 +24,8 @@ export interface SubmitResult extends TableCommits, Omit<RunSummary, 'inputRecor
   readonly inputRecords: number | null;
   /** The files of the output, in order. */
   readonly parts: readonly HdfsPart[];
+  /** True if an earlier client of the same command had already committed. The result then describes that client's run. */
+  readonly isOfEarlierRun: boolean;
   /** Present if the output has partitions, or if `overwritePartitions` is set. */
   readonly partitions?: PartitionChanges | undefined;
 }
@@ -31,7 +33,7 @@ export interface SubmitResult extends TableCommits, Omit<RunSummary, 'inputRecor
 /** The members of a result that do not describe the output. */
 export type SubmitSummary = Omit<
   SubmitResult,
-  'output' | 'via' | 'parts' | 'partitions' | keyof TableCommits
+  'output' | 'via' | 'parts' | 'partitions' | 'isOfEarlierRun' | keyof TableCommits
 >;
 
 /**

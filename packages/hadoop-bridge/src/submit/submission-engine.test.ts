@@ -1,13 +1,5 @@
 // The real driver, log and client passes on the local disk, with stubs in place of the engines that run tasks.
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import {
@@ -28,14 +20,12 @@ import {
   type Engine,
   type PassPlan,
 } from '@lisping/driver';
-import { DEFAULT_NAMING, directoryStaging, FileSystems, localFile, toLocation } from '@lisping/io';
+import { DEFAULT_NAMING, FileSystems, localFile, toLocation } from '@lisping/io';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ClientPasses } from './client-passes.ts';
 import type { YarnRunner } from './pass-runner.ts';
-import { identityOf, type RunDescription } from './resume/identity.ts';
-import { createRun, findRun, type OpenRequest } from './resume/open-run.ts';
-import type { RunLog } from './resume/run-log.ts';
-import { loggedStaging } from './resume/staging.ts';
+import { RunLog } from './resume/run-log.ts';
+import { Workspace } from './resume/workspace.ts';
 import { SubmissionEngine } from './submission-engine.ts';
 
 const named = (name: string) => job({ name, reduces: 1, map() {}, reduce() {} });
@@ -97,8 +87,8 @@ const localEngine: Engine = {
   },
 };
 
-interface Submission extends Partial<Pick<OpenRequest, 'resume' | 'isShared' | 'taskMemoryBytes'>> {
-  readonly run?: Partial<RunDescription>;
+interface Submission {
+  readonly taskMemoryBytes?: number;
   readonly splitBytes?: number;
   /** Makes the passes those of a dataset. */
   readonly localBytes?: number;
@@ -110,7 +100,25 @@ interface Submission extends Partial<Pick<OpenRequest, 'resume' | 'isShared' | '
   readonly afterTasks?: (step: number, succeed: () => void) => unknown;
 }
 
-const onDay = (day: string) => resolveSettings({ parameters: { day } });
+/** Resumes the run in `root`, or else starts one. */
+async function openRun(taskMemoryBytes = 1) {
+  const createWorkspace = async (_near: string, name: string) => join(root, name);
+  const storage = { fileSystems: files, createDirectory, createWorkspace };
+  const start = {
+    runId: 'run',
+    earlierRunIds: [],
+    inputs: { sources: {}, output: '' },
+    roots: [],
+    readsOutput: false,
+    near: join(root, 'out'),
+    taskMemoryBytes,
+  };
+  const directory = join(root, 'log');
+  const log =
+    (await RunLog.read(files, directory)) ?? (await RunLog.create(files, directory, start));
+  await log.takeOver();
+  return { log, workspace: await Workspace.create(storage, log) };
+}
 
 async function submit(submission: Submission = {}) {
   const { localBytes, splitBytes = null, stop = new AbortController().signal } = submission;
@@ -126,23 +134,7 @@ async function submit(submission: Submission = {}) {
     { command: 'submit', settings: resolveSettings(), inputs: [toLocation(join(root, 'in'))] },
     files,
   );
-  const notes: string[] = [];
-  const described = { program: 'a', flags: {}, settings: onDay('1'), inputs };
-  const request: OpenRequest = {
-    files,
-    createWorkspace: async (_near, name) => join(root, name),
-    output: join(root, 'out'),
-    near: join(root, 'out'),
-    isShared: false,
-    resume: false,
-    resumeCommand: 'lisping submit job.ts --resume',
-    nameNode: 'http://nn',
-    identity: identityOf({ ...described, ...submission.run }),
-    taskMemoryBytes: 1,
-    onNote: (text) => notes.push(text),
-    ...submission,
-  };
-  const log = (await findRun(request)) ?? (await createRun(request));
+  const { log, workspace } = await openRun(submission.taskMemoryBytes);
   const started: number[] = [];
   const yarn: YarnRunner = {
     async runPass({ plan, target }, onAllocated) {
@@ -167,14 +159,12 @@ async function submit(submission: Submission = {}) {
     stop,
   });
   const engine = new SubmissionEngine({
-    ...request,
     files,
-    program,
     yarn,
     client: { runner, localBytes: localBytes ?? 1_000 },
     log,
-    output: join(log.staging, 'output'),
-    work: log.work,
+    workspace,
+    onNote() {},
     onPass() {},
   });
   const environment = { passed: { TZ: 'UTC' }, unpassed: [] };
@@ -188,9 +178,9 @@ async function submit(submission: Submission = {}) {
     },
     engine,
   );
-  const result = readFileSync(join(log.staging, 'output', partName(0)), 'utf8');
+  const result = readFileSync(join(workspace.output, partName(0)), 'utf8');
   const counters = summary.passes.map((pass) => pass.counters);
-  return { result, counters, started, notes, log, engine };
+  return { result, counters, started, log, workspace, engine };
 }
 
 const FAILURE = new LispingError('LISPING_E_HADOOP_JOB', 'The pass has failed');
@@ -206,115 +196,48 @@ async function failAt(failing: number, submission: Submission = {}, hasSucceeded
 }
 
 const STEPS = [0, 1, 2, 3, 4, 5];
-const stagingOf = (log: RunLog) =>
-  loggedStaging(directoryStaging(files, join(root, 'out'), log.staging), log);
 
 describe('resume', () => {
   test.each(STEPS)('runs only step %i, which has failed, and those after it', async (step) => {
     const uninterrupted = await submit();
     await uninterrupted.log.delete();
     await failAt(step);
-    const { result, counters, started, log } = await submit({ resume: true });
+    const { result, counters, started } = await submit();
     expect({ result, started }).toEqual({ result: RESULT, started: STEPS.slice(step) });
     expect(counters).toEqual(uninterrupted.counters);
-    const staging = stagingOf(log);
-    await staging.publish('');
-    await staging.discard();
-    expect(readdirSync(root).sort()).toEqual(['in', 'out']);
   });
 
   test.each([3, 5])('takes the result of step %i, which has outlived its client', async (step) => {
     await failAt(step, {}, true);
-    const { result, started, engine } = await submit({ resume: true });
+    const { result, started, engine } = await submit();
     expect({ result, started }).toEqual({ result: RESULT, started: STEPS.slice(step + 1) });
     expect(engine.places.map(({ reused }) => reused)).toEqual(STEPS.map((each) => each <= step));
   });
 
   test('works twice, and keeps the memory by which the driver has chosen its joins', async () => {
     await failAt(2, { taskMemoryBytes: 7 });
-    await failAt(4, { resume: true });
-    const { result, started, engine } = await submit({ resume: true });
+    await failAt(4);
+    const { result, started, engine } = await submit();
     expect([result, started, engine.taskMemoryBytes]).toEqual([RESULT, [4, 5], 7]);
   });
 
-  test('starts a new run if there is none', async () => {
-    expect(await submit({ resume: true })).toMatchObject({ result: RESULT, started: STEPS });
-  });
-
-  test.each<[string, Submission]>([
-    ['the program has changed', { run: { program: 'b' } }],
-    ['--param day has changed', { run: { settings: onDay('2') } }],
-    [
-      '--param day is missing, --env A is new',
-      { run: { settings: resolveSettings({ env: { A: '' } }) } },
-    ],
-    ['the tasks of "round" differ', { splitBytes: 5 }],
-  ])('refuses if %s, and keeps the run', async (message, changed) => {
+  test('reuses no pass whose tasks differ', async () => {
     await failAt(3);
-    await expect(submit({ ...changed, resume: true })).rejects.toThrow(message);
-    expect(await submit({ resume: true })).toMatchObject({ started: [3, 4, 5] });
+    await expect(submit({ splitBytes: 5 })).rejects.toThrow('the tasks of "round" differ');
   });
 
-  test('names an input file that has changed', async () => {
-    await failAt(3);
-    writeFileSync(join(root, 'in'), 'xy');
-    await expect(submit({ resume: true })).rejects.toThrow(`the input file ${root}/in has changed`);
-  });
-
-  test('stops the earlier client if that is still alive', async () => {
-    let second: Awaited<ReturnType<typeof submit>> | undefined;
-    const first = submit({
-      async afterTasks(step, succeed) {
-        if (step !== 3) return;
-        succeed();
-        second = await submit({ resume: true });
-      },
-    });
-    await expect(first).rejects.toMatchObject({ code: 'LISPING_E_OUTPUT_TAKEN' });
-    expect(second).toMatchObject({ result: RESULT, started: [4, 5] });
-  });
-
-  test("the earlier client can neither publish nor delete the run's files", async () => {
-    const { log } = await submit();
-    await submit({ resume: true });
-    const staging = stagingOf(log);
-    await expect(staging.publish('')).rejects.toMatchObject({ code: 'LISPING_E_OUTPUT_TAKEN' });
-    await staging.discard();
-    expect(existsSync(join(staging.directory, partName(0)))).toBe(true);
-  });
-
-  test('refuses a run whose commit has begun to move files', async () => {
-    await stagingOf((await submit()).log).publish('');
-    await expect(submit({ resume: true })).rejects.toThrow('has begun its commit');
-  });
-});
-
-describe('a fresh run into the same output', () => {
-  test('is refused with both commands, and deletes nothing', async () => {
-    await failAt(3);
-    const directory = readdirSync(root).find((name) => name.startsWith('.lisping-run-'));
-    await expect(submit()).rejects.toMatchObject({
-      code: 'LISPING_E_HDFS_EXISTS',
-      hint: expect.stringMatching(
-        `\nlisping submit job.ts --resume\n.*application_3.*\nlisping hdfs rm --recursive ${root}/${directory} `,
-      ) as unknown,
-    });
-    expect(await submit({ resume: true })).toMatchObject({ started: [3, 4, 5] });
-  });
-
-  test('may add other partitions to a table, and each run resumes its own passes', async () => {
-    const otherDay = { isShared: true, run: { settings: onDay('2') } };
-    await failAt(3, { isShared: true });
-    await expect(submit({ isShared: true })).rejects.toThrow('has not finished');
-    const { notes, started } = await submit(otherDay);
-    expect(started).toEqual(STEPS);
-    expect(notes.join()).toMatch(/--resume.*lisping hdfs rm/s);
-    const thirdDay = { isShared: true, run: { settings: onDay('3') } };
-    await expect(submit({ ...thirdDay, resume: true })).rejects.toMatchObject({
-      hint: expect.stringContaining('remove `--resume`') as unknown,
-    });
-    await expect(submit({ run: otherDay.run })).rejects.toThrow('has not finished');
-    expect(await submit({ isShared: true, resume: true })).toMatchObject({ started: [3, 4, 5] });
+  test('takes the staged output away from each earlier client, without its hidden files', async () => {
+    const first = await submit();
+    writeFileSync(join(first.workspace.output, '_SUCCESS'), '');
+    const second = await submit();
+    const { result, started, workspace } = await submit();
+    expect({ result, started }).toEqual({ result: RESULT, started: [] });
+    const gone = [
+      first.workspace.output,
+      second.workspace.output,
+      join(workspace.output, '_SUCCESS'),
+    ];
+    expect(gone.filter(existsSync)).toEqual([]);
   });
 });
 
@@ -340,7 +263,7 @@ describe('passes on the client', () => {
     };
     const killed = submit({ localBytes: 1_000, localEngine: hanging, stop: kill.signal });
     await expect(killed).rejects.toMatchObject({ code: 'LISPING_E_INTERRUPTED' });
-    const resumed = await submit({ localBytes: 0, resume: true });
+    const resumed = await submit({ localBytes: 0 });
     expect(resumed).toMatchObject({ result: RESULT, started: [3, 4, 5] });
   });
 });

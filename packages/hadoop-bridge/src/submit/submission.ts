@@ -1,40 +1,38 @@
 // Runs a program on Hadoop. It chooses the route (YARN's REST API or the `hadoop` command), and runs all preflight
 // checks before it writes anything. Then the driver plans and runs the passes, and the output is committed and read
-// back for the summary.
+// back for the summary. If an earlier client of the same command has died, the submission continues where that one has
+// stopped (ADR 70).
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createWarning, isLispingError, LispingError, type Warning } from '@lisping/core';
 import {
   environmentOf,
+  openOutput,
   runPasses,
   summarizeSkippedRun,
-  type OutputTarget,
-  type ResolvedInputs,
+  type CommitResult,
   type RunRequest,
 } from '@lisping/driver';
-import type { TableCommits } from '@lisping/io';
-import { createContext, type Caller, type Context } from './context.ts';
+import { isS3, type OutputCommitter, type TableCommits } from '@lisping/io';
+import { createContext, settingsOfOutput, type Caller, type Context } from './context.ts';
 import { createEngines, type Engines } from './create-engines.ts';
-import { CLUSTER } from './engine.ts';
 import { interruptionError, type Interruption, type Position } from './interruption.ts';
-import { taskMemory, type TaskMemory } from './memory.ts';
+import { taskMemory } from './memory.ts';
 import { shipNode } from './node-archive.ts';
 import type { SubmitEvent, SubmitOptions } from './options.ts';
-import { removeQuietly } from './output/directory.ts';
-import type { CommittedOutput } from './output/job-output.ts';
+import { ignoreFileErrors, rethrowAsHdfsExists } from './output/errors.ts';
+import { setUpOutput, type JobOutput } from './output/job-output.ts';
+import { locateParts } from './output/locate-parts.ts';
 import { findParts, readParts } from './output/parts.ts';
-import { assertReachable, checkCluster, checkOptions, findInputs, openFetch } from './preflight.ts';
+import { assertReachable, checkCluster, checkOptions, openFetch } from './preflight.ts';
 import { withPlaces, type SubmitResult, type SubmitSummary } from './result.ts';
-import { hintToResume, keepOrAbort } from './resume/keep-or-abort.ts';
+import { removeAbandonedRuns, removeRun, startHeartbeat } from './resume/clean-up.ts';
+import { findEarlierCommit } from './resume/earlier-commit.ts';
+import { hintToResume, settleFailure } from './resume/failure.ts';
+import { openRun, readEarlierLog, type PlannedRun, type Run } from './resume/open-run.ts';
+import type { PlannedPart, RunLog } from './resume/run-log.ts';
 import { findRoute } from './route.ts';
 import { assertRouteServesS3 } from './s3.ts';
-import {
-  findEarlierVersions,
-  openOutputOf,
-  setUpOutput,
-  type Destination,
-  type PlannedRun,
-} from './set-up-output.ts';
 
 /** How long an interruption waits for the cleanup if YARN has not received the job yet. */
 const CLEANUP_TIMEOUT_MS = 10_000;
@@ -51,9 +49,18 @@ type State =
   /** The output is complete, and no failure or kill may remove it. */
   | { readonly kind: 'succeeded'; readonly context: Context };
 
-interface Running extends Destination, Engines {
+interface Running extends Engines {
   readonly kind: 'running';
   readonly context: Context;
+  readonly run: Run;
+}
+
+/** A run whose output is committed, and which has yet to be reported and removed. */
+interface Committed extends CommitResult<PlannedPart> {
+  readonly summary: SubmitSummary;
+  readonly isOfEarlierRun: boolean;
+  /** Null if the run had nothing to do. */
+  readonly log: RunLog | null;
 }
 
 /**
@@ -100,14 +107,11 @@ export class Submission {
     return this.#state.kind === 'running' && this.#state.yarn.running?.mayRun() === true;
   }
 
-  /** Returns true if Hadoop commits the output, so that the client need not outlive the job. */
-  commitsInPlace(): boolean {
-    return this.#state.kind === 'running' && this.#state.output.isInPlace;
-  }
-
   /** Returns a hint on how to resume the run and how to delete its data, or null if the run has no data to keep. */
   resumeHint(): string | null {
-    return this.#state.kind === 'running' ? hintToResume(this.#state.run, this.mayRun()) : null;
+    return this.#state.kind === 'running'
+      ? hintToResume(this.#state.context, this.#state.run, this.mayRun())
+      : null;
   }
 
   /** Closes the connections, and cancels this client's delegation token. A running application continues. */
@@ -162,89 +166,139 @@ export class Submission {
   }
 
   async #run(): Promise<SubmitResult> {
-    const { options, stop, onNote } = this.#caller;
+    const { options } = this.#caller;
     checkOptions(options);
     const fetch = await openFetch(options.fetch);
     const route = await chooseRoute(this.#caller);
     const context = await createContext(this.#caller, route);
     this.#state = { kind: 'preparing', context };
+    const committed = await this.#commitOnce(context);
+    this.#state = { kind: 'succeeded', context };
+    const result = await report(context, committed, fetch);
+    // The log is deleted last. Until then, a repetition of the command reports this run. It also stays after an
+    // interruption, which a scheduler takes for a failure.
+    if (context.stop.aborted) return result;
+    const { log } = committed;
+    if (log !== null) await afterCommit(log, removeRun(context, log));
+    return result;
+  }
 
-    const target = await openOutputOf(context);
-    const result = { output: options.output, via: route.via };
-    const skip = (commits: TableCommits): SubmitResult => ({
-      ...withPlaces(summarizeSkippedRun(options.outline), []),
-      ...result,
-      parts: [],
-      ...commits,
+  /** Runs the program and commits its output, unless an earlier client of the same command has done so. */
+  async #commitOnce(context: Context): Promise<Committed> {
+    const { options, route, fileSystems, program, output, onNote } = context;
+    const log = await readEarlierLog(context);
+    const earlier = await findEarlierCommit(context, log);
+    if (earlier.kind === 'all') {
+      const { summary, parts } = earlier.planned;
+      const passes = summary.passes.map((pass) => ({ ...pass, reused: true }));
+      return {
+        ...earlier.outcome,
+        summary: { ...summary, passes },
+        parts,
+        isOfEarlierRun: true,
+        log,
+      };
+    }
+
+    const target = await openOutput(fileSystems, output, program, {
+      ...options,
+      ...settingsOfOutput(context),
+      programHash: options.bundle.hash,
+      committedMembers: earlier.kind === 'some members' ? earlier.members : [],
+      onDirectoryError: isS3(output) ? undefined : rethrowAsHdfsExists,
     });
+    const skip = (commits: TableCommits): Committed => {
+      const summary = withPlaces(summarizeSkippedRun(options.outline), []);
+      return { ...commits, summary, parts: [], warnings: [], isOfEarlierRun: false, log };
+    };
     // A table that already has an append of this name must not get it twice, so the result is that earlier commit.
     if (target.duplicate) return skip(target.duplicate);
     const memory = taskMemory(route.configuration, context.launcher.memoryMax);
-    const planned = await prepare(context, target, memory);
-    const { inputs, plan } = planned;
+    const inputs = await checkCluster(context, target);
+    const plan = await target.plan(inputs);
+    for (const root of plan.tableRoots ?? []) assertReachable(context, root);
     if (plan.completeEarlierRun) return skip(await plan.completeEarlierRun());
     for (const { message } of inputs.warnings ?? []) onNote(message);
-    const node = options.shipNode ? await shipNode(context.hdfs, route.user, stop) : null;
-    const destination = await setUpOutput(context, planned, memory);
-    const engines = createEngines(context, { ...destination, inputs, memory, node });
-
-    const running: Running = { kind: 'running', context, ...destination, ...engines };
-    const request = createRequest(context, planned);
-    const { summary, parts, warnings, ...committed } = await this.#runAndCommit(running, request);
-    const { location } = destination.output;
-    return {
-      ...summary,
-      ...result,
-      parts: await readParts(context.fileSystems, parts, { output: location, fetch, stop }),
-      ...committed,
-      warnings: [...summary.warnings, ...warnings],
-    };
+    const planned = { plan, inputs, memory };
+    const run = await openRun(context, planned, log);
+    const { summary, parts, ...outcome } = await this.#runAndCommit(context, planned, run);
+    await afterCommit(run.log, run.log.recordCommitted(outcome));
+    return { ...outcome, summary, parts, isOfEarlierRun: false, log: run.log };
   }
 
   async #runAndCommit(
-    running: Running,
-    request: RunRequest,
-  ): Promise<CommittedOutput & { readonly summary: SubmitSummary }> {
-    const { context, output, engine, yarn } = running;
-    const { hdfs, fileSystems, program } = context;
-    this.#state = running;
+    context: Context,
+    planned: PlannedRun,
+    run: Run,
+  ): Promise<CommitResult<PlannedPart> & Pick<Committed, 'summary'>> {
+    const { options, route, hdfs, fileSystems, program, stop } = context;
+    const stopHeartbeat = startHeartbeat(run.log);
+    let output: JobOutput | undefined;
     try {
-      const { summary } = await runPasses(program, request, engine);
-      // Hadoop has committed an output in place, and a later failure must not remove it.
-      if (output.isInPlace) this.#state = { kind: 'succeeded', context };
-      const directory = CLUSTER + output.directory;
-      const parts = await findParts(fileSystems, directory, engine.outputs, output.namingOf);
-      const committed = await output.commit(parts);
-      this.#state = { kind: 'succeeded', context };
-      return { ...committed, summary: withPlaces(summary, engine.places) };
+      await ignoreFileErrors(removeAbandonedRuns(context, run.log));
+      output = await setUpOutput(context, planned, run);
+      const node = options.shipNode ? await shipNode(hdfs, route.user, stop) : null;
+      const { engine, yarn } = createEngines(context, { ...planned, run, output, node });
+      this.#state = { kind: 'running', context, run, engine, yarn };
+      const finished = await runPasses(program, createRequest(context, planned), engine);
+      const summary = withPlaces(finished.summary, engine.places);
+      const parts = await findParts(
+        fileSystems,
+        run.workspace.output,
+        engine.outputs,
+        output.namingOf,
+      );
+      return { ...(await output.commit(parts, summary)), summary };
     } catch (error) {
-      if (this.#state.kind === 'succeeded') throw error;
-      const abort = (): Promise<void> => output.abort(yarn.passState);
-      const settled = await keepOrAbort({ error, run: running.run, mayRun: this.mayRun(), abort });
-      this.#state = { ...running, run: settled.run };
-      throw settled.error;
+      const abort = async (): Promise<void> => await output?.abort();
+      throw await settleFailure(context, run, { error, mayRun: this.mayRun(), abort });
     } finally {
-      if (output.isInPlace && yarn.usesWork && !this.mayRun())
-        await removeQuietly(hdfs, output.work);
+      stopHeartbeat();
     }
   }
 }
 
-/** Finds the inputs, and checks them and the output. A resumed run reads the versions that the first has read. */
-async function prepare(
-  context: Context,
-  target: OutputTarget,
-  memory: TaskMemory,
-): Promise<PlannedRun> {
-  const planFor = async (inputs: ResolvedInputs): Promise<PlannedRun> => {
-    const plan = await target.plan(inputs);
-    for (const root of plan.tableRoots ?? []) assertReachable(context, root);
-    return { target, plan, inputs };
+/** Reads the committed parts, downloads them for `--fetch`, and returns the result of the submission. */
+async function report(
+  { options, route, fileSystems, program, output, stop }: Context,
+  { summary, parts, warnings, log: _, ...outcome }: Committed,
+  fetch: OutputCommitter | null,
+): Promise<SubmitResult> {
+  const found = await locateParts(fileSystems, program, parts);
+  if (fetch !== null && found.length < parts.length) {
+    const message = `Cannot fetch the output: it was committed, but another run has since changed ${options.output}`;
+    throw new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
+      hint: 'Repeat the command without `--fetch`, to complete the run.',
+    });
+  }
+  const hasRun = summary.passes.length > 0;
+  return {
+    ...summary,
+    output: options.output,
+    via: route.via,
+    parts: hasRun ? await readParts(fileSystems, found, { output, fetch, stop }) : [],
+    ...outcome,
+    warnings: [...summary.warnings, ...warnings],
   };
-  const current = await planFor(await checkCluster(context, { outputTarget: target }));
-  const tableVersions = await findEarlierVersions(context, current, memory);
-  if (tableVersions === null) return current;
-  return await planFor(await findInputs(context, { outputTarget: target, tableVersions }));
+}
+
+/**
+ * Awaits a step of the cleanup after a commit. A failure fails the submission, although its output is complete: the log
+ * remains, so the next use of the command will count as a retry, and must be one. A client that has taken over does the
+ * cleanup itself.
+ */
+async function afterCommit(log: RunLog, step: Promise<void>): Promise<void> {
+  try {
+    await step;
+  } catch (cause) {
+    if (!isLispingError(cause)) throw cause;
+    if (cause.code === 'LISPING_E_OUTPUT_TAKEN' || (await log.isDisplaced())) return;
+    const message = `The output is committed, but the run could not clean up: ${cause.message}`;
+    throw new LispingError(cause.code, message, {
+      hint: 'Repeat the command. It reports this run, and does not apply it twice.',
+      cause,
+    });
+  }
 }
 
 /** Chooses the route to the cluster, HTTP or the `hadoop` command, and reports it to the caller. */

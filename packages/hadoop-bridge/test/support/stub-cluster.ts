@@ -1,12 +1,19 @@
 // One loopback server that stands for a cluster: WebHDFS, the ResourceManager, an application master and the history
 // server. An application advances by one state each time that the client asks for its status.
 import { outlineProgram, errorMessage } from '@lisping/core';
-import { programOf, resolveSettings, type SettingOptions } from '@lisping/driver';
+import {
+  programOf,
+  ReevaluationRequest,
+  resolveSettings,
+  type RunSettings,
+  type SettingOptions,
+} from '@lisping/driver';
 import { compileExport } from '@lisping/host';
 import { asLocation } from '@lisping/io';
 import { assert } from 'vitest';
 import type { SubmitEvent, SubmitOptions } from '../../src/submit/options.ts';
 import type { HadoopCounter } from '../../src/submit/output/counters.ts';
+import type { SubmitResult } from '../../src/submit/result.ts';
 import { Submission } from '../../src/submit/submission.ts';
 import type { Application } from '../../src/yarn/resource-manager.ts';
 import {
@@ -20,7 +27,8 @@ import { StubHdfs, WEBHDFS } from './stub-hdfs.ts';
 import { serveStub, skipSleeps, type StubReply, type StubRequest } from './stub-server.ts';
 import { StubStreaming } from './stub-streaming.ts';
 
-export const STAGING = '/tmp/hadoop-yarn/staging/ann/.staging';
+export const LOGS = '/tmp/hadoop-yarn/staging/ann';
+export const STAGING = `${LOGS}/.staging`;
 
 export interface StubApplication extends StagedJob {
   readonly body: SubmissionBody;
@@ -29,8 +37,10 @@ export interface StubApplication extends StagedJob {
   counters: readonly HadoopCounter[] | null;
 }
 
-type StubSubmitOptions = Partial<Omit<SubmitOptions, 'settings' | 'inputs' | 'output'>> & {
-  readonly settings?: SettingOptions;
+export type StubSubmitOptions = Partial<Omit<SubmitOptions, 'settings' | 'inputs' | 'output'>> & {
+  readonly settings?: SettingOptions | Partial<RunSettings>;
+  /** Whether the top level of the job file has read the clock. */
+  readonly readsClock?: boolean;
   readonly inputs?: readonly string[];
   readonly output?: string;
 };
@@ -62,13 +72,15 @@ export class StubCluster {
   onRunning: (application: StubApplication) => unknown = (application) => this.finish(application);
   #allocated = 0;
   #exported: unknown;
+  /** Two clients may follow one application, whose tasks must run once. */
+  readonly #finishing = new Map<StubApplication, Promise<void>>();
 
   /** Starts a cluster that has `files`, and ends with the current test. The client's sleeps take no time. */
   static async start(files: Record<string, string | Uint8Array> = {}): Promise<StubCluster> {
     skipSleeps();
     const cluster = new StubCluster();
     cluster.url = await serveStub(
-      (request) => cluster.intercept(request) ?? cluster.#answer(request),
+      (request) => cluster.intercept(request) ?? cluster.answer(request),
     );
     const { host } = new URL(cluster.url);
     cluster.configuration.set('dfs.namenode.http-address', host);
@@ -86,15 +98,22 @@ export class StubCluster {
 
   /** Submits the default export of a job file. By default, it reads /in and writes /out. */
   submit(exported: unknown, options: StubSubmitOptions = {}): Submission {
+    return this.#submit(exported, options, resolveSettings(options.settings));
+  }
+
+  #submit(exported: unknown, options: StubSubmitOptions, settings: RunSettings): Submission {
     const { inputs = ['/in'], output = '/out' } = options;
-    const settings = resolveSettings(options.settings);
     const compiled = compileExport(exported, settings.parameters);
     assert(compiled !== null, 'the export is a program');
     this.#exported = exported;
     return new Submission({
       ...this.route,
       outline: outlineProgram(compiled),
-      connect: (files) => programOf(compiled, files),
+      connect(files) {
+        const program = programOf(compiled, files);
+        if (options.readsClock !== true) return program;
+        return { ...program, facts: { ...program.facts, usesEvaluationConditions: true } };
+      },
       bundle: { code: Buffer.from('// the job\n'), hash: 'hash', exports: [], warnings: [] },
       mode: { kind: 'create' },
       fetch: null,
@@ -106,8 +125,35 @@ export class StubCluster {
     });
   }
 
+  /** Like `submit`, but evaluates the program again when the submission asks for that, as the command does. */
+  async run(exported: unknown, options: StubSubmitOptions = {}): Promise<SubmitResult> {
+    const settings = resolveSettings(options.settings);
+    const attempt = (changes: Partial<RunSettings>): Promise<SubmitResult> =>
+      this.#submit(exported, options, { ...settings, ...changes }).result.catch(
+        (error: unknown) => {
+          if (!(error instanceof ReevaluationRequest)) throw error;
+          return attempt({ ...changes, ...error.changes });
+        },
+      );
+    return await attempt({});
+  }
+
+  /** Returns what submissions have left: the names beside /in and /tmp, and in the staging directories. */
+  remains(): string[] {
+    const names = ['/', STAGING, LOGS].flatMap((directory) => this.hdfs.list(directory));
+    return names
+      .filter((name) => !['in', 'tmp', '.staging'].includes(name))
+      .map((name) => name.replace(/^\.lisping-(run|log)-.*/, '$1'));
+  }
+
   /** Runs the tasks of an application, and ends it as its application master does. */
-  async finish(application: StubApplication): Promise<void> {
+  finish(application: StubApplication): Promise<void> {
+    const finishing = this.#finishing.get(application) ?? this.#runTasks(application);
+    this.#finishing.set(application, finishing);
+    return finishing;
+  }
+
+  async #runTasks(application: StubApplication): Promise<void> {
     try {
       application.counters = await new StubStreaming(this.hdfs, application, this.#exported).run();
       application.status = { state: 'FINISHED', finalStatus: 'SUCCEEDED' };
@@ -118,7 +164,7 @@ export class StubCluster {
     this.hdfs.delete(pathOnCluster(application.properties['mapreduce.job.dir']));
   }
 
-  async #answer(request: StubRequest): Promise<StubReply> {
+  async answer(request: StubRequest): Promise<StubReply> {
     const { method, path, body } = request;
     if (path.startsWith(WEBHDFS)) return this.hdfs.answer(request);
     const route = `${method} ${path.replaceAll(/(application|job)_\d+_\d+/g, 'ID')}`;

@@ -42,6 +42,10 @@ export class StubHdfs {
     this.#add('/', null, '755');
   }
 
+  advanceClock(milliseconds: number): void {
+    this.#clock += milliseconds;
+  }
+
   stat(path: string): Readonly<Inode> | undefined {
     return this.#inodes.get(path);
   }
@@ -99,7 +103,8 @@ export class StubHdfs {
     const op = query.get('op') ?? '';
     if ((op === 'OPEN' || op === 'CREATE') && !query.has('datanode'))
       return [307, '', `http://${headers.host}${target}&datanode=true`];
-    if ((op === 'MKDIRS' || op === 'CREATE') && this.readOnly.has(posix.dirname(path)))
+    const isNew = (op === 'MKDIRS' || op === 'CREATE') && !this.#inodes.has(path);
+    if (isNew && this.readOnly.has(posix.dirname(path)))
       return remoteException(403, 'AccessControlException', 'Permission denied');
     switch (op) {
       case 'MKDIRS':
@@ -196,6 +201,12 @@ export class StubHdfs {
   #add(path: string, bytes: Buffer | null, permission: string): void {
     const fileId = this.#clock++;
     this.#inodes.set(path, { fileId, bytes, permission, modificationTime: fileId });
+    this.#touchParent(path);
+  }
+
+  #touchParent(path: string): void {
+    const parent = this.#inodes.get(posix.dirname(path));
+    if (parent !== undefined) parent.modificationTime = this.#clock;
   }
 
   #tree(directory: string): string[] {

@@ -5,6 +5,9 @@ import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
 import { assert, onTestFinished, vi } from 'vitest';
 
+/** The real functions, since a test may call `skipSleeps` more than once. */
+const { setTimeout: sleep, setImmediate: yieldToIo } = timers;
+
 export interface StubRequest {
   readonly method: string;
   /** Decoded, and without the query. */
@@ -57,7 +60,6 @@ export async function serveStub(
  * delay. A timer with `ref: false` stays real, since it is a time limit that races with other work. Returns the delays.
  */
 export function skipSleeps(): readonly number[] {
-  const { setTimeout: sleep, setImmediate: yieldToIo } = timers;
   const delays: number[] = [];
   let now = Math.ceil(performance.now());
   const spies = [

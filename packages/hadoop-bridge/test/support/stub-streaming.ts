@@ -66,7 +66,8 @@ export class StubStreaming {
     const { properties, splits } = this.#job;
     const reduces = Number(properties['mapreduce.job.reduces'] ?? 1);
     const pairs: Pair[] = [];
-    this.#hdfs.mkdirs(this.#output);
+    const umask = Number.parseInt(properties['fs.permissions.umask-mode'] ?? '022', 8);
+    this.#hdfs.mkdirs(this.#output, (0o777 & ~umask).toString(8));
     for (const [task, split] of splits.entries()) {
       const out = await this.#runTask('map', task, this.#readLines(split), split.path);
       // The values of a key do not reach a reducer in the order in which they were emitted.

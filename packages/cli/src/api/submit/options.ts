@@ -42,13 +42,14 @@ export interface SubmitOptions extends SettingOptions, ClusterOptions, Overwrite
    */
   readonly localBytes?: number | undefined;
   /**
-   * Continues a run into the same output that has failed or lost its client, and reuses its finished passes. The
-   * program, the parameters and the input must be unchanged. Without such a run, it starts a new one. [default: false]
+   * Whether to continue a run that has failed or lost its client, if it has the same program, options and input. `true`
+   * also continues a program whose top level reads the clock, with the earlier time. `false` always starts anew.
+   * [default: continue, unless the program reads the clock]
    */
   readonly resume?: boolean | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
-  /** Kills the application and removes its files. Complete output stays, and so do finished passes, for `resume`. */
+  /** Kills the application and removes its files. Complete output stays, and so do finished passes, for a retry. */
   readonly signal?: AbortSignal | undefined;
   /** Called each time Hadoop is polled. The job may end before a phase is seen to finish. */
   readonly onProgress?: ((progress: SubmitProgress) => void) | undefined;

@@ -8,8 +8,8 @@ import type { SubmitOptions } from './options.ts';
  * `--json` reports: the parts, counters, warnings and YARN applications. Like the command, it takes
  * the cluster's configuration and the credentials from the environment.
  *
- * The job keeps running if the process exits, but only a single pass into a new directory in HDFS without
- * partitions is then committed. Continue any other run with `resume`. To stop the job, abort `signal` and wait for the promise, which
+ * The job keeps running if the process exits, but nothing is committed. The same call then continues the run, or reports
+ * its success if it had already committed. To stop the job, abort `signal` and wait for the promise, which
  * rejects once the application is killed and its files are removed. An exception in a callback
  * stops the job in the same way, and becomes the reason of the rejection.
  *

@@ -45,7 +45,7 @@ export function formatJobSummary(
     const text = `${result.output} already has a change with this name, so nothing was written. If another tool has rolled that change back, choose a new name`;
     return `${title}${successBadge('DONE', warnings, output)} ${text}\n`;
   }
-  if (result.metastore?.isOfEarlierRun === true) {
+  if (result.metastore?.isOfEarlierRun === true && passes.length === 0) {
     const text = `An earlier run of this command has committed its files to ${result.output}, so this run has only registered them`;
     const rows = metastoreRows(result.metastore, output);
     return title + [...rows, `${successBadge('DONE', warnings, output)} ${text}`, ''].join('\n');
@@ -79,7 +79,11 @@ export function formatJobSummary(
   if (result.partitions !== undefined)
     lines.push(...smallFilesNote(result.partitions, parts, output));
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
-  lines.push('', `${successBadge('DONE', warnings, output)} Wrote ${result.output}`, '');
+  const verdict =
+    isSubmit && result.isOfEarlierRun
+      ? `An earlier run of this command has written ${result.output}, so this one has only cleaned up`
+      : `Wrote ${result.output}`;
+  lines.push('', `${successBadge('DONE', warnings, output)} ${verdict}`, '');
   return title + lines.join('\n');
 }
 

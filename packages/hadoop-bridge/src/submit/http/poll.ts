@@ -125,7 +125,7 @@ export async function killWithRetry(
 export function lostContactError(application: string, cause: LispingError): LispingError {
   const message = `Lost contact with ${application}, which may still be running. ${cause.message}`;
   return new LispingError('LISPING_E_NETWORK', message, {
-    hint: 'Check the application when YARN is reachable again. Its files were left in place. The output is complete once it contains _SUCCESS.',
+    hint: 'Wait until YARN is reachable again.',
     cause,
   });
 }
@@ -167,6 +167,6 @@ function inOneLine(text: string): string {
 
 function expiredApplicationError(application: string): LispingError {
   return new LispingError('LISPING_E_YARN', `YARN no longer has a record of ${application}`, {
-    hint: 'It may have finished. Check the history server, and whether the output contains _SUCCESS.',
+    hint: 'The ResourceManager was probably restarted.',
   });
 }

@@ -16,7 +16,7 @@ import {
 import type { StagedUpload, S3FileSystem } from '@lisping/s3';
 import type { Context } from '../context.ts';
 import { CLUSTER } from '../engine.ts';
-import { ignoreFileErrors } from './directory.ts';
+import { ignoreFileErrors } from './errors.ts';
 import { listParts } from './parts.ts';
 
 const CONCURRENCY = 8;

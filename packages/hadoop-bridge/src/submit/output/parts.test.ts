@@ -41,7 +41,7 @@ function hdfsWith(names: readonly string[], broken?: string): Files {
 
 const PARTS = Array.from({ length: 12 }, (_, n) => `part-${String(n).padStart(5, '0')}`);
 const format = { kind: 'text', header: '', quote: undefined } as const;
-const outputs = [{ directory: '', count: PARTS.length, emptyFile: null, format }];
+const outputs = [{ directory: '', count: PARTS.length, emptyFile: null }];
 const fetching = async () => ({
   fetch: await OutputCommitter.open(localFileSystem, toLocation(join(here, 'out')), {
     mode: { kind: 'create' },
@@ -58,7 +58,11 @@ async function readOutput(
     ...DEFAULT_NAMING,
     compress: options.compress,
   }));
-  return await readParts(files, stored, { ...options, output });
+  return await readParts(
+    files,
+    stored.map((part) => ({ ...part, format })),
+    { ...options, output },
+  );
 }
 
 test('leaves no files if one part cannot be read', async () => {

@@ -1,89 +1,127 @@
-// Describes everything that determines the output of a run, so that `--resume` can say what has changed.
+// Decides whether two submissions are the same run. They are if they have the same command and the same input.
+//
+// The two are kept apart because the command must be recognized before any input is listed: after a commit, an
+// `--update` finds other files in its table, and a run into a new directory finds that its output exists.
+//
+// Only digests are stored, since a parameter or a variable may be a secret.
 import { sha256Of } from '@lisping/bundle';
-import { formatCount, type TableTarget } from '@lisping/core';
-import { identityOfSettings, type ResolvedInputs, type RunSettings } from '@lisping/driver';
-import type { FileRef } from '@lisping/io';
+import { compareStrings, isReservedName, isUrl } from '@lisping/core';
+import { identityOfSettings, type OutputPlan, type ResolvedInputs } from '@lisping/driver';
+import {
+  contains,
+  createRelativizer,
+  readAll,
+  type FileRef,
+  type FileSystem,
+  type WriteMode,
+} from '@lisping/io';
+import type { SubmitOptions } from '../options.ts';
 
-const CHANGES_LISTED = 5;
-const DIGEST_LENGTH = 16;
+const DIGEST_LENGTH = 32;
 
-/**
- * Maps a label for each setting and input, such as `--param day`, to a digest of its value. Values are not
- * stored, since a parameter or variable may be a secret.
- */
-export type RunIdentity = Readonly<Record<string, string>>;
+export type Command = Pick<SubmitOptions, 'settings' | 'inputs' | 'mode' | 'compress' | 'delta'> & {
+  /** The bundle includes the code of Lisping. */
+  readonly bundle: { readonly hash: string };
+};
 
-export interface RunDescription {
-  /** The hash of the bundle, which includes the code of Lisping. */
-  readonly program: string;
-  readonly settings: RunSettings;
-  /** The values of the other flags that affect the files, by flag. */
-  readonly flags: Readonly<Record<string, string | boolean | undefined>>;
-  readonly inputs: Pick<ResolvedInputs, 'files' | 'sideFiles' | 'tables'>;
-  readonly targets?: Readonly<Record<string, TableTarget>> | undefined;
+/** Digests of what a run reads. */
+export interface InputIdentity {
+  /** The side files, and the input files outside the output, by a label such as `the input "sales"`. */
+  readonly sources: Readonly<Record<string, string>>;
+  /** The input files within the output, and the schema of the output table. The run's own commit changes these. */
+  readonly output: string;
 }
 
 export function digestOf(value: unknown): string {
   return sha256Of(JSON.stringify([value])).slice(0, DIGEST_LENGTH);
 }
 
-export function identityOf(run: RunDescription): RunIdentity {
-  const identity: Record<string, string> = { 'the program': digestOf(run.program) };
-  for (const [name, value] of Object.entries({ ...identityOfSettings(run.settings), ...run.flags }))
-    identity[name] = digestOf(value);
-  for (const [name, file] of Object.entries(run.inputs.sideFiles))
-    identity[`--file ${name}`] = digestOfFile(file);
-  for (const [name, files] of run.inputs.files) {
-    const suffix = name === '' ? '' : ` of "${name}"`;
-    for (const file of files.filter(({ base }) => base?.table === undefined)) {
-      // An input may name a file several times.
-      const key = `the input file ${file.path}${suffix}`;
-      identity[key] = digestOf([identity[key], digestOfFile(file)]);
-    }
-  }
-  // A table is one entry, and not one per file. `--resume` chooses the earlier run with the fewest differing
-  // entries, and a table's number of files must not decide that.
-  for (const { input, location, table, files } of run.inputs.tables ?? []) {
-    // The first run may have created a lake table. A Hive table never has a version, so its files stand for one.
-    if (table.version === null && table.kind !== 'Hive') continue;
-    const key = `the table ${location} of "${input}"`;
-    identity[key] = digestOf([
-      identity[key],
-      table.version,
-      table.columns,
-      files.map(describeTableFile),
-    ]);
-  }
-  if (run.targets !== undefined) identity['the schema of the output table'] = digestOf(run.targets);
-  return identity;
+/** Returns a digest of the program, the paths, and the flags that determine the output. */
+export function identifyCommand(command: Command, output: string): string {
+  const { bundle, settings, inputs, mode, compress, delta = false } = command;
+  // The driver adds reserved parameters while it plans, and then starts the same command again.
+  const parameters = Object.entries(settings.parameters).filter(([name]) => !isReservedName(name));
+  const flags = identityOfSettings({ ...settings, parameters: Object.fromEntries(parameters) });
+  const sideFiles = Object.entries(settings.files).sort(([a], [b]) => compareStrings(a, b));
+  return digestOf([
+    bundle.hash,
+    flags,
+    sideFiles,
+    inputs,
+    output,
+    identifyMode(mode),
+    compress,
+    delta,
+  ]);
 }
 
-function describeTableFile({ location, version, base }: FileRef): unknown[] {
-  return [
-    location,
-    version,
-    base?.table !== undefined && [base.table.constants, base.table.textLayout],
-  ];
+/** A run may be resumed with `--overwrite` or `--overwrite-partitions all` added, to get past an existing output. */
+function identifyMode(mode: WriteMode): WriteMode | null {
+  switch (mode.kind) {
+    case 'create':
+    case 'replace-unpartitioned':
+    case 'replace-all':
+      return null;
+    case 'append':
+    case 'replace-written':
+    case 'replace-named':
+    case 'update':
+      return mode;
+  }
 }
 
-function digestOfFile({ location, size, version, base }: FileRef): string {
-  return digestOf([location, size, version, base?.directory]);
+/** `roots` are the directories of the output. */
+export async function identifyInputs(
+  files: Pick<FileSystem, 'read'>,
+  inputs: Pick<ResolvedInputs, 'files' | 'sideFiles' | 'tables'>,
+  {
+    roots,
+    targets,
+  }: { readonly roots: readonly string[]; readonly targets?: OutputPlan['targets'] | undefined },
+): Promise<InputIdentity> {
+  const isInOutput = createOutputTest(inputs, roots);
+  const sources: Record<string, string> = {};
+  const inOutput: string[] = [];
+  for (const [name, ofInput] of inputs.files) {
+    const label = name === '' ? 'the input' : `the input "${name}"`;
+    sources[label] = digestFiles(ofInput.filter((file) => !isInOutput(file)));
+    inOutput.push(digestFiles(ofInput.filter(isInOutput)));
+  }
+  for (const [name, file] of Object.entries(inputs.sideFiles)) {
+    // A local file counts by its content, since a retry may run in another container, with a copy of the file.
+    const digest = isUrl(file.location)
+      ? digestFiles([file])
+      : sha256Of(await readAll(files, file));
+    if (isInOutput(file)) inOutput.push(digest);
+    else sources[`--file ${name}`] = digest;
+  }
+  return { sources, output: digestOf([inOutput, targets]) };
+}
+
+/** Returns a test of whether a file lies in the output, or belongs to a table that does. */
+function createOutputTest(
+  { tables = [] }: Pick<ResolvedInputs, 'tables'>,
+  roots: readonly string[],
+): (file: FileRef) => boolean {
+  const own = tables.filter(({ table }) => roots.some((root) => contains(root, table.root)));
+  const listed = new Set(own.flatMap(({ files }) => files.map(({ location }) => location)));
+  const relativizers = roots.map(createRelativizer);
+  return ({ location }) =>
+    listed.has(location) || relativizers.some((relativize) => relativize(location) !== null);
 }
 
 /**
- * Returns the differences between two runs, such as `--param day has changed`, or an empty array if there are
- * none.
+ * For a table's file, `base` has the columns, the partition values and the deleted rows. The table's version does not
+ * count, so a commit to a partition that the run skips leaves the digest as it is.
  */
-export function changesBetween(before: RunIdentity, after: RunIdentity): string[] {
-  return Object.keys({ ...before, ...after }).flatMap((name) => {
-    if (before[name] === after[name]) return [];
-    if (before[name] === undefined) return [`${name} is new`];
-    return [after[name] === undefined ? `${name} is missing` : `${name} has changed`];
-  });
+function digestFiles(files: readonly FileRef[]): string {
+  return digestOf(
+    files.map(({ location, size, version, base }) => digestOf([location, size, version, base])),
+  );
 }
 
-export function describeChanges(changes: readonly string[]): string {
-  const unlisted = changes.length - CHANGES_LISTED;
-  const listed = changes.slice(0, CHANGES_LISTED).join(', ');
-  return unlisted > 0 ? `${listed}, and ${formatCount(unlisted)} more` : listed;
+/** Returns the label of a source that differs between two runs, or undefined if none does. */
+export function findChangedSource(before: InputIdentity, after: InputIdentity): string | undefined {
+  const labels = Object.keys({ ...before.sources, ...after.sources });
+  return labels.find((label) => before.sources[label] !== after.sources[label]);
 }

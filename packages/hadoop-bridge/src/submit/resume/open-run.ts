@@ -1,206 +1,136 @@
-// Finds the directory that an earlier run into the same output has left, and decides whether a
-// submission resumes that run, is refused, or starts its own (ADR 70).
-import { errorCode, LispingError, plural, shellQuote } from '@lisping/core';
-import { ReevaluationRequest } from '@lisping/driver';
-import { parentOf } from '@lisping/hdfs';
-import { childOf, isTableName, splitOrigin, workspaceTag, type FileSystem } from '@lisping/io';
-import { changesBetween, describeChanges, digestOf } from './identity.ts';
+// Decides whether a submission resumes the run that an earlier client of the same command has left, or starts a new
+// run (ADR 70). It never refuses, so that a scheduler can always repeat the command.
+import { randomUUID } from 'node:crypto';
+import { plural } from '@lisping/core';
+import { ReevaluationRequest, type OutputPlan, type ResolvedInputs } from '@lisping/driver';
+import { newEvaluationConditions } from '@lisping/host';
+import { childOf, splitOrigin } from '@lisping/io';
+import { runsNear, type Context } from '../context.ts';
+import { dataBytesOfTask, type TaskMemory } from '../memory.ts';
+import { endRun, LOG_PREFIX } from './clean-up.ts';
+import { isIdempotent } from './earlier-commit.ts';
+import { findChangedSource, identifyCommand, identifyInputs } from './identity.ts';
 import { RunLog, type RunStart } from './run-log.ts';
+import { Workspace } from './workspace.ts';
 
-export interface OpenRequest extends RunStart, ResumeCommands {
-  readonly files: FileSystem;
-  /**
-   * Creates the private directory `name` next to `near`, or inside `near` as a fallback, and returns its
-   * location.
-   */
-  readonly createWorkspace: (near: string, name: string) => Promise<string>;
-  /** The location of the output. */
-  readonly output: string;
-  /**
-   * The HDFS location next to which the run directory is created: the output, or an unused path for an output
-   * in S3.
-   */
-  readonly near: string;
-  /** Whether different runs may write to the output concurrently, as runs that replace only some partitions may. */
-  readonly isShared: boolean;
-  readonly resume: boolean;
-  readonly onNote: (text: string) => void;
+/** A run that this client owns. */
+export interface Run {
+  readonly log: RunLog;
+  readonly workspace: Workspace;
 }
 
-/** The values from which hints build their command lines. */
-export interface ResumeCommands {
-  /** The command line of this submission with `--resume`, if it has one. */
-  readonly resumeCommand?: string | undefined;
-  readonly nameNode: string;
+/** What a submission reads and writes. Both have passed their checks. */
+export interface PlannedRun {
+  readonly plan: OutputPlan;
+  readonly inputs: ResolvedInputs;
+  readonly memory: TaskMemory;
 }
 
 /**
- * Returns the log of the run to resume, which this client then owns, or null if the caller must start a new
- * run.
+ * Returns the log that an earlier client of the same command has left, or null. It changes nothing.
  *
- * @throws `LISPING_E_USAGE` if the run to resume differs, `LISPING_E_HDFS_EXISTS` if another run is in
- * the way, or `LISPING_E_TABLE_INCOMPLETE` if a run has stopped during its commit. Also a `ReevaluationRequest`.
+ * @throws `ReevaluationRequest` if `--resume` continues a program that has read the clock or drawn a random number.
+ * The job file must then be evaluated with the earlier time and seed.
  */
-export async function findRun(request: OpenRequest): Promise<RunLog | null> {
-  const runs = await findEarlierRuns(request);
-  if (request.resume) {
-    const evaluatedAlike = runs.find(
-      ({ log }) => log.start.loading?.seed === request.loading?.seed,
-    );
-    const closest = request.loading === undefined ? runs[0] : (evaluatedAlike ?? runs[0]);
-    // The job file has read the clock or drawn a random number, so it must be evaluated as in the run that it resumes.
-    const earlier = closest?.log.start.loading;
-    if (earlier !== undefined && closest !== evaluatedAlike && request.loading !== undefined)
-      throw new ReevaluationRequest({ loading: earlier });
-    return await resumeClosest(closest, request);
-  }
-  for (const run of runs) assertNotInTheWay(run, request);
-  return null;
-}
-
-/** Returns the log of the earlier run that differs least from this submission. Changes nothing. */
-export async function findClosestRun(request: OpenRequest): Promise<RunLog | undefined> {
-  return (await findEarlierRuns(request))[0]?.log;
-}
-
-/** Returns the earlier runs into the output, the closest first. */
-async function findEarlierRuns(request: OpenRequest): Promise<EarlierRun[]> {
-  return (await readRuns(request))
-    .map((log) => ({ log, changes: changesBetween(log.start.identity, request.identity) }))
-    .sort((a, b) => a.changes.length - b.changes.length);
-}
-
-interface EarlierRun {
-  readonly log: RunLog;
-  /** How this submission differs from the earlier run. */
-  readonly changes: readonly string[];
-}
-
-async function resumeClosest(
-  closest: EarlierRun | undefined,
-  request: OpenRequest,
-): Promise<RunLog | null> {
-  const { output, isShared, onNote } = request;
-  if (closest === undefined) {
-    onNote(`No earlier run into ${nameOf(output)} has left data. Starting a new run`);
-    return null;
-  }
-  const { log, changes } = closest;
-  if (log.isPublishing) throw publishingError(log, request);
-  if (changes.length > 0) {
-    const message = `Cannot resume the run into ${nameOf(output)}: ${describeChanges(changes)}`;
-    const remedy = isShared
-      ? 'If this is another load into the same table, remove `--resume`, which leaves that run as it is. Otherwise, undo the change or start again.'
-      : 'Undo the change, or start again.';
-    throw new LispingError('LISPING_E_USAGE', message, {
-      hint: `${remedy} ${deleteHint(log, request)}`,
-    });
-  }
-  await log.takeOver();
-  onNote(`Resuming after ${plural(log.finishedCount, 'finished pass', 'finished passes')}`);
+export async function readEarlierLog(context: Context): Promise<RunLog | null> {
+  const { resume, settings } = context.options;
+  const log = await RunLog.read(context.fileSystems, locateLog(context));
+  const loading = log?.state === 'running' && resume === true ? log.start.loading : undefined;
+  if (loading !== undefined && loading.seed !== settings.loading.seed)
+    throw new ReevaluationRequest({ loading });
   return log;
 }
 
 /**
- * Throws if an unfinished earlier run blocks a new run. The new run may start only if the output is shared and
- * the two runs differ. In that case, the user gets a note instead.
- */
-function assertNotInTheWay({ log, changes }: EarlierRun, request: OpenRequest): void {
-  const { output, isShared, nameNode, onNote } = request;
-  const isSame = changes.length === 0;
-  // The command line of this submission would not resume a different run.
-  const hint = resumeHint(log, isSame ? request : { nameNode });
-  if (isShared && !isSame) {
-    onNote(`${unfinished(output)}. Since it started, ${describeChanges(changes)}. ${hint}`);
-    return;
-  }
-  if (log.isPublishing) throw publishingError(log, request);
-  throw new LispingError('LISPING_E_HDFS_EXISTS', unfinished(output), {
-    hint: `If its client is still running, wait for it. ${hint}`,
-  });
-}
-
-/**
- * Creates the directory and the log of a new run.
+ * Resumes the run in the `earlier` log if it equals this one, and otherwise starts a new run.
  *
- * @throws `LISPING_E_HDFS_EXISTS` if another client has just created the same run.
+ * @throws `LISPING_E_OUTPUT_TAKEN` if another client is faster, or a `ReevaluationRequest`.
  */
-export async function createRun(request: OpenRequest): Promise<RunLog> {
-  const { files, output, identity, taskMemoryBytes, loading, runId, tableVersions, isShared } =
-    request;
-  const name = prefixOf(output) + (isShared ? `-${digestOf(identity)}` : '');
-  const directory = await request.createWorkspace(request.near, name);
-  const log = await RunLog.create(files, directory, {
-    identity,
-    taskMemoryBytes,
-    loading,
-    runId,
-    tableVersions,
-  });
-  if (log !== null) return log;
-  const message = `Another client has just started a run into ${nameOf(output)}`;
-  throw new LispingError('LISPING_E_HDFS_EXISTS', message, {
-    hint: 'Choose another --output, or find out what else writes there.',
-  });
-}
-
-/** Returns a hint on how to resume a run and how to delete it. Each command is on a line of its own. */
-export function resumeHint(log: RunLog, commands: ResumeCommands): string {
-  const { resumeCommand } = commands;
-  const resume =
-    resumeCommand === undefined
-      ? 'To continue the run, repeat its `lisping submit` with `--resume`.'
-      : `To continue the run:\n${resumeCommand}`;
-  return `${resume}\n${deleteHint(log, commands)}`;
-}
-
-function deleteHint({ directory, pending }: RunLog, { nameNode }: ResumeCommands): string {
-  const [, path] = splitOrigin(directory);
-  const words = ['lisping', 'hdfs', 'rm', '--recursive', path, '--namenode', nameNode];
-  const when = pending === undefined ? '' : `, once ${pending.application} has ended`;
-  return `To delete the data of the run${when}:\n${words.map(shellQuote).join(' ')}`;
-}
-
-function publishingError(log: RunLog, request: OpenRequest): LispingError {
-  const message = `Another run into ${nameOf(request.output)} has begun its commit, and cannot be resumed`;
-  return new LispingError('LISPING_E_TABLE_INCOMPLETE', message, {
-    hint: `If its client has died, the output has either all of its files or none. ${deleteHint(log, request)}`,
-  });
-}
-
-async function readRuns({ files, output, near }: OpenRequest): Promise<RunLog[]> {
-  const [origin, path] = splitOrigin(near);
-  const parents = [origin + parentOf(path), near];
-  const prefix = prefixOf(output);
-  const readIn = async (parent: string): Promise<(RunLog | null)[]> => {
-    const entries = (await files.list(parent)) ?? [];
-    const found = entries.filter(({ name }) => name.startsWith(prefix));
-    return await Promise.all(
-      found.map(({ name }) => RunLog.read(files, childOf(parent, name)).catch(noneIfDenied)),
+export async function openRun(
+  context: Context,
+  planned: PlannedRun,
+  earlier: RunLog | null,
+): Promise<Run> {
+  const start = await describeRun(context, planned);
+  if (earlier === null) return await createRun(context, start);
+  await earlier.takeOver();
+  const obstacle = findObstacle(context, earlier, start);
+  const workspace = obstacle === null ? await Workspace.find(context, earlier) : null;
+  if (workspace === null) {
+    context.onNote(
+      `Starting anew in place of an earlier run of this command: ${obstacle ?? 'its files were deleted'}`,
     );
-  };
-  const logs = await Promise.all(parents.map((parent) => readIn(parent).catch(noneIfDenied)));
-  return logs.flat().filter((log) => log !== null);
+    return await replaceRun(context, earlier, start);
+  }
+  context.onNote(
+    `Resuming after ${plural(earlier.finishedCount, 'finished pass', 'finished passes')}`,
+  );
+  return { log: earlier, workspace };
 }
 
-/** Turns a permission error into null, and rethrows any other error. The runs of other users may be unreadable. */
-function noneIfDenied(error: unknown): null {
-  if (!isDenied(error)) throw error;
+/** Returns why the logged run cannot be resumed as the run `start`, or null if it can. */
+function findObstacle({ options }: Context, log: RunLog, start: RunStart): string | null {
+  const earlier = log.start;
+  if (options.resume === false) return '`--no-resume` is set';
+  const changed = findChangedSource(earlier.inputs, start.inputs);
+  if (changed !== undefined) return `${changed} has changed`;
+  if (log.state === 'committing') return 'its commit was not completed';
+  if (log.state === 'committed') return 'its output may be out of date';
+  if (log.state === 'discarded') return 'its files were deleted';
+  if (earlier.inputs.output !== start.inputs.output || earlier.roots.join() !== start.roots.join())
+    return 'the output table has changed';
+  if (earlier.loading?.seed !== start.loading?.seed)
+    return 'the program reads the clock or draws a random number, and so is resumed only with `--resume`';
   return null;
 }
 
-function isDenied(error: unknown): boolean {
-  return errorCode(error) === 'LISPING_E_HDFS_DENIED';
+async function createRun(context: Context, start: RunStart): Promise<Run> {
+  const directory = locateLog(context);
+  await context.hdfs.mkdirs(splitOrigin(directory)[1], '700');
+  const log = await RunLog.create(context.fileSystems, directory, start);
+  return { log, workspace: await Workspace.create(context, log) };
 }
 
-function prefixOf(output: string): string {
-  return `.lisping-run-${isTableName(output) ? digestOf(output) : workspaceTag(output)}`;
+async function replaceRun(context: Context, log: RunLog, start: RunStart): Promise<Run> {
+  await endRun(context, log);
+  // A new run must not use the earlier run's time, with which `--resume` has evaluated the job file.
+  if (start.loading !== undefined && start.loading.seed === log.start.loading?.seed)
+    throw new ReevaluationRequest({ loading: newEvaluationConditions() });
+  await log.recordStarted({ ...start, earlierRunIds: listUndecidedRuns(context, log, start) });
+  return { log, workspace: await Workspace.create(context, log) };
 }
 
-function unfinished(output: string): string {
-  return `Another run into ${nameOf(output)} has not finished`;
+/**
+ * Returns the logged runs that have begun to commit the same change as `start` to a lake table. Nothing can stop a
+ * request that their clients have already sent, so the new run must look for their commits before it makes its own.
+ */
+function listUndecidedRuns(context: Context, log: RunLog, start: RunStart): readonly string[] {
+  const { runId, earlierRunIds, inputs } = log.start;
+  const isUndecided = log.plannedCommit?.record.kind === 'lake tables' && log.state !== 'committed';
+  const isSameChange =
+    context.options.resume !== false && findChangedSource(inputs, start.inputs) === undefined;
+  if (!isUndecided || !isSameChange || isIdempotent(context, start)) return [];
+  return log.state === 'committing' ? [runId, ...earlierRunIds] : earlierRunIds;
 }
 
-function nameOf(output: string): string {
-  return output.replace(/^hdfs:\/\//, '');
+async function describeRun(
+  context: Context,
+  { plan, inputs, memory }: PlannedRun,
+): Promise<RunStart> {
+  const { fileSystems, program, options } = context;
+  const { targets, tableRoots: roots = [plan.root], ownInputs = [] } = plan;
+  return {
+    runId: randomUUID(),
+    earlierRunIds: [],
+    inputs: await identifyInputs(fileSystems, inputs, { roots, targets }),
+    roots,
+    readsOutput: ownInputs.length > 0,
+    near: runsNear(context, plan.root),
+    taskMemoryBytes: dataBytesOfTask(memory),
+    loading: program.facts.usesEvaluationConditions === true ? options.settings.loading : undefined,
+  };
+}
+
+function locateLog({ logs, options, output }: Context): string {
+  return childOf(logs, LOG_PREFIX + identifyCommand(options, output));
 }

@@ -1,7 +1,8 @@
-// The parts of `--resume`: the identity of a run, its log, and the choice between keeping and deleting its data.
-import { LispingError, type ErrorCode } from '@lisping/core';
-import { resolveSettings, type PassPlan, type ResolvedInputs } from '@lisping/driver';
+// The identity of a run, and its log. test/retries.test.ts has whole runs.
+import { LispingError } from '@lisping/core';
+import { resolveSettings, type PassPlan } from '@lisping/driver';
 import {
+  asLocation,
   contentOf,
   FileSystems,
   readAll,
@@ -10,98 +11,99 @@ import {
   type FileSystem,
 } from '@lisping/io';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { changesBetween, describeChanges, identityOf, type RunDescription } from './identity.ts';
-import { keepOrAbort } from './keep-or-abort.ts';
-import { createRun, findRun, type OpenRequest } from './open-run.ts';
+import { findChangedSource, identifyCommand, identifyInputs, type Command } from './identity.ts';
 import { RunLog, type RunStart } from './run-log.ts';
 
 const FILE: FileRef = { path: '/in/a', location: 'hdfs:///in/a', size: 1, version: '1' };
 
-describe('the identity of a run', () => {
-  type Scan = NonNullable<ResolvedInputs['tables']>[number];
-  const withFiles = (...files: FileRef[]) => ({ files: new Map([['', files]]) });
-  const withTable = (table: object, file: object = {}) => {
-    const scan = {
-      input: 't',
-      location: '/t',
-      table: { kind: 'Delta Lake', version: 1, columns: [], ...table },
-      files: [{ ...FILE, ...file }],
-    };
-    return { tables: [scan as unknown as Scan] }; // the identity reads no other member
+describe('the identity of a command', () => {
+  const COMMAND: Command = {
+    bundle: { hash: 'a' },
+    settings: resolveSettings(),
+    inputs: [],
+    mode: { kind: 'create' },
   };
-  const INPUTS = { ...withFiles(FILE), sideFiles: { side: FILE }, ...withTable({}) };
-  const identify = (run: Partial<RunDescription>, inputs: Partial<typeof INPUTS> = {}) =>
-    identityOf({
-      program: 'a',
-      settings: resolveSettings(),
-      flags: { '--compress': undefined },
-      inputs: { ...INPUTS, ...inputs },
-      ...run,
-    });
+  const identify = (changes: Partial<Command>, output = '/out') =>
+    identifyCommand({ ...COMMAND, ...changes }, output);
 
-  test.each<[string, Partial<RunDescription>]>([
-    ['the program', { program: 'b' }],
-    ['--compress', { flags: { '--compress': 'gzip' } }],
-    ['--reduces', { settings: resolveSettings({ reduces: 2 }) }],
-    ['--parts', { settings: resolveSettings({ parts: 2 }) }],
-    ['--split-bytes', { settings: resolveSettings({ splitBytes: 2 }) }],
-    ['--no-optimize', { settings: resolveSettings({ optimize: false }) }],
-    ['--param a', { settings: resolveSettings({ parameters: { a: 'SECRET' } }) }],
-    ['--env A', { settings: resolveSettings({ env: { A: 'SECRET' } }) }],
-    ['the schema of the output table', { targets: {} }],
-  ])('has %s, but not its value', (name, run) => {
-    expect(changesBetween(identify({}), identify(run))).toEqual([expect.stringContaining(name)]);
-    expect(JSON.stringify(identify(run))).not.toContain('SECRET');
+  test('differs with each flag that determines the output', () => {
+    const settings = [
+      { reduces: 2 },
+      { parts: 2 },
+      { splitBytes: 2 },
+      { optimize: false },
+      { parameters: { a: '1' } },
+      { env: { A: '1' } },
+      { files: { a: '1' } },
+    ];
+    const identities = [
+      identify({}),
+      identify({}, '/other'),
+      identify({ bundle: { hash: 'b' } }),
+      identify({ inputs: [asLocation('/in')] }),
+      identify({ compress: 'gzip' }),
+      identify({ delta: true }),
+      identify({ mode: { kind: 'update' } }),
+      identify({ mode: { kind: 'replace-written' } }),
+      ...['a', 'b'].map((name) => identify({ mode: { kind: 'append', name } })),
+      ...['d=1', 'd=2'].map((day) =>
+        identify({ mode: { kind: 'replace-named', partitions: [day] } }),
+      ),
+      ...settings.map((each) => identify({ settings: resolveSettings(each) })),
+    ];
+    expect(new Set(identities).size).toBe(identities.length);
   });
 
-  test.each<Partial<FileRef>>([
-    { location: 'hdfs://other/in/a' },
-    { size: 2 },
-    { version: '2' },
-    { base: { directory: '/in' } },
-  ])('changes with %j of an input file or a side file', (change) => {
-    const file = { ...FILE, ...change };
-    const changed = identify({}, { ...withFiles(file), sideFiles: { side: file } });
-    expect(changesBetween(identify({}), changed)).toEqual([
-      '--file side has changed',
-      'the input file /in/a has changed',
-    ]);
+  test('does not change with --strict or --overwrite', () => {
+    const settings = resolveSettings({ strict: true });
+    expect(identify({ settings, mode: { kind: 'replace-unpartitioned' } })).toBe(identify({}));
   });
+});
 
-  const TABLE_CHANGED = 'the table /t of "t" has changed';
-  test.each<[string, Partial<typeof INPUTS>]>([
-    ['the input file /in/a has changed', withFiles(FILE, FILE)],
-    ['the input file /in/a is missing', withFiles()],
-    ['the input file /in/a of "b" is new', { files: new Map([...INPUTS.files, ['b', [FILE]]]) }],
-    [TABLE_CHANGED, withTable({ version: 2 })],
-    [TABLE_CHANGED, withTable({ columns: [{ name: 'a' }] })],
-    [TABLE_CHANGED, withTable({}, { version: '2' })],
-    [TABLE_CHANGED, withTable({}, { location: '/t/b' })],
-    [TABLE_CHANGED, withTable({ kind: 'Hive', version: null })],
-    ['the table /t of "t" is missing', withTable({ version: null })],
-  ])('says that %s', (change, inputs) => {
-    expect(changesBetween(identify({}), identify({}, inputs))).toEqual([change]);
-  });
+describe('the identity of an input', () => {
+  const TABLE = { root: '/in/', columns: [], constants: {} };
+  const identify = (list: FileRef[], roots = ['hdfs:///out'], targets?: Record<string, never>) =>
+    identifyInputs(files, { files: new Map([['t', list]]), sideFiles: {} }, { roots, targets });
 
-  test("changes with the partition values and the text layout of a table's file", () => {
-    const identities = [{}, { constants: { a: 1 } }, { textLayout: {} }].map((table) =>
-      JSON.stringify(identify({}, withTable({}, { base: { table } }))),
+  test("differs with each property of a file, and of a table's entry for it", async () => {
+    const tables = [{}, { constants: { a: '1' } }, { deletedRows: '1' }].map((each) => ({
+      ...TABLE,
+      ...each,
+    }));
+    const changes: Partial<FileRef>[] = [
+      {},
+      { location: 'hdfs://other/in/a' },
+      { size: 2 },
+      { version: '2' },
+      { base: { directory: '/in' } },
+      ...tables.map((table) => ({ base: { table } })),
+    ];
+    const lists = [[], [FILE, FILE], ...changes.map((change) => [{ ...FILE, ...change }])];
+    const identities = await Promise.all(lists.map((list) => identify(list)));
+    expect(new Set(identities.map(({ sources }) => sources['the input "t"'])).size).toBe(
+      lists.length,
     );
-    expect(new Set(identities).size).toBe(3);
   });
 
-  test('does not change with --strict, and lists five changes at most', () => {
-    expect(identify({ settings: resolveSettings({ strict: true }) })).toEqual(identify({}));
-    expect(describeChanges('abcde'.split(''))).toBe('a, b, c, d, e');
-    expect(describeChanges('abcdef'.split(''))).toBe('a, b, c, d, e, and 1 more');
+  test("has the output's own files and its schema apart from the sources", async () => {
+    const roots = ['hdfs:///in'];
+    const before = await identify([FILE], roots);
+    for (const after of [await identify([], roots), await identify([FILE], roots, {})]) {
+      expect(findChangedSource(before, after)).toBeUndefined();
+      expect(after.output).not.toBe(before.output);
+    }
   });
 });
 
 const START: RunStart = {
-  identity: { a: '1' },
+  runId: 'run',
+  earlierRunIds: [],
+  inputs: { sources: { a: '1' }, output: '2' },
+  roots: ['/out'],
+  readsOutput: false,
+  near: '/out',
   taskMemoryBytes: 7,
   loading: resolveSettings().loading,
-  runId: 'run',
 };
 const PLANNED = {
   step: 0,
@@ -120,62 +122,66 @@ let files: FileSystem;
 beforeEach(() => {
   files = new FileSystems(() => expect.unreachable()).memory;
 });
-const createLog = async (): Promise<RunLog> => (await RunLog.create(files, '/run', START))!;
+const createLog = (): Promise<RunLog> => RunLog.create(files, '/run', START);
 const readLog = async (): Promise<RunLog> => (await RunLog.read(files, '/run'))!;
 
 describe('the log of a run', () => {
   const stateOf = (log: RunLog) => ({
     start: log.start,
-    staging: log.staging,
     pending: log.pending?.application,
     finished: [0, 1].map((step) => log.finished(planWith({ step }))),
     finishedCount: log.finishedCount,
-    isPublishing: log.isPublishing,
+    state: log.state,
   });
 
   test('is read back as it was written, after each of more than ten entries', async () => {
-    const log = await createLog();
+    let log = await createLog();
+    const takeOver = async (): Promise<void> => {
+      log = await readLog();
+      await log.takeOver();
+    };
     const second = planWith({ step: 1 });
     const id = SUBMITTED.application;
     const steps: [() => Promise<void>, pending: string | undefined, finishedCount: number][] = [
       [() => log.recordSubmitted(planWith(), SUBMITTED), id, 0],
-      [() => log.takeOver(), id, 0],
+      [takeOver, id, 0],
       [() => log.recordAbandoned(), undefined, 0],
-      [() => log.takeOver(), undefined, 0],
+      [takeOver, undefined, 0],
       [() => log.recordSubmitted(planWith(), SUBMITTED), id, 0],
       [() => log.recordFinished(planWith(), FINISHED), undefined, 1],
       [() => log.recordSubmitted(second, SUBMITTED), id, 1],
-      [() => log.takeOver(), id, 1],
-      [() => log.takeOver(), id, 1],
+      [takeOver, id, 1],
+      [takeOver, id, 1],
       [() => log.recordFinished(second, { ...FINISHED, counters: null }), undefined, 2],
     ];
     for (const [append, pending, finishedCount] of steps) {
       await append();
-      expect(stateOf(log)).toMatchObject({ pending, finishedCount, isPublishing: false });
+      expect(stateOf(log)).toMatchObject({ pending, finishedCount, state: 'running' });
       expect(stateOf(await readLog())).toEqual(stateOf(log));
     }
-    await log.recordPublishing();
+    await log.recordDiscarded();
     expect(stateOf(await readLog())).toMatchObject({
       start: START,
       finished: [FINISHED, { counters: null }],
-      isPublishing: true,
+      state: 'discarded',
+    });
+    await log.recordStarted({ ...START, runId: 'next' });
+    expect(stateOf(await readLog())).toMatchObject({
+      start: { runId: 'next' },
+      state: 'running',
+      finishedCount: 0,
     });
   });
 
   test('never takes an entry that is cut short for a finished pass', async () => {
-    await (await createLog()).recordFinished(planWith(), FINISHED);
-    const entry = await readAll(files, fileAt('/run/log/1', (await files.status('/run/log/1'))!));
+    const log = await createLog();
+    await log.recordFinished(planWith(), FINISHED);
+    const path = `/run/${log.client}-1`;
+    const entry = await readAll(files, fileAt(path, (await files.status(path))!));
     for (let length = 0; length < entry.length; length++) {
-      await files.create('/run/log/1', contentOf(entry.subarray(0, length)));
+      await files.create(path, contentOf(entry.subarray(0, length)));
       expect((await readLog()).finishedCount).toBe(0);
     }
-  });
-
-  test.each(['/run/log/0', '/run/log/1'])('is no log without %s', async (path) => {
-    const log = await createLog();
-    await Promise.all([log.takeOver(), log.takeOver()]);
-    await files.delete(path);
-    expect(await RunLog.read(files, '/run')).toBeNull();
   });
 
   test.each([
@@ -198,25 +204,26 @@ describe('the log of a run', () => {
 
   test.each<[string, () => Promise<unknown>]>([
     ['resumed', async () => (await readLog()).takeOver()],
-    ['deleted', () => files.delete('/run/log')],
-    ['started again', () => files.delete('/run/log').then(createLog)],
+    ['deleted', () => files.delete('/run')],
+    ['started again', () => files.delete('/run').then(createLog)],
   ])('fences a client whose run another has %s', async (_, interfere) => {
-    await files.create('/run/data', contentOf(''));
     const log = await createLog();
-    expect(await RunLog.create(files, '/run', START)).toBeNull();
+    await expect(createLog()).rejects.toThrow('has taken over');
     await interfere();
-    expect(await log.ownership()).toBe('lost');
-    await expect(log.recordPublishing()).rejects.toMatchObject({ code: 'LISPING_E_OUTPUT_TAKEN' });
-    await log.delete();
-    expect(await files.status('/run/data')).not.toBeNull();
+    expect(await log.isDisplaced()).toBe(true);
+    await expect(log.recordDiscarded()).rejects.toMatchObject({ code: 'LISPING_E_OUTPUT_TAKEN' });
+    await expect(log.delete()).rejects.toThrow('has taken over');
   });
 
-  test('gives each client its own directory for work, and all the same one for the output', async () => {
+  test('is taken over after further passes, but not after its state has changed', async () => {
     const first = await createLog();
     const second = await readLog();
-    expect([first.isResumed, second.isResumed]).toEqual([false, true]);
-    expect(second.staging).toBe(first.staging);
-    expect(second.work).not.toBe(first.work);
+    const third = await readLog();
+    await first.recordFinished(planWith(), FINISHED);
+    await second.takeOver();
+    expect(second.finishedCount).toBe(1);
+    await second.recordDiscarded();
+    await expect(third.takeOver()).rejects.toThrow('has taken over');
   });
 
   test('keeps its owner after a lost response, and is not deleted while it is unreadable', async () => {
@@ -235,119 +242,14 @@ describe('the log of a run', () => {
         return false;
       },
     };
-    const log = (await RunLog.create(faulty, '/run', START))!;
+    const log = await RunLog.create(faulty, '/run', START);
     await log.recordAbandoned();
     fault = 'throws';
     await expect(log.recordAbandoned()).rejects.toBe(outage);
-    expect(await log.ownership()).toBe('owned');
+    await log.assertOwned();
     fault = 'unreadable';
-    expect(await log.ownership()).toBe('unknown');
-    await log.delete();
+    expect(await log.isDisplaced()).toBe(false);
+    await expect(log.delete()).rejects.toBe(outage);
     expect(await readLog()).not.toBeNull();
-  });
-});
-
-describe('the data of a failed run', () => {
-  const FAILED = 'LISPING_E_HADOOP_JOB';
-  const finish = (log: RunLog) => log.recordFinished(planWith(), FINISHED);
-  const RUNS = {
-    'has finished nothing': createLog,
-    'has finished a pass': async () => {
-      const log = await createLog();
-      await finish(log);
-      return log;
-    },
-    'is resumed': async () => {
-      await createLog();
-      const log = await readLog();
-      await log.takeOver();
-      return log;
-    },
-    'is publishing': async () => {
-      const log = await createLog();
-      await Promise.all([finish(log), log.recordPublishing()]);
-      return log;
-    },
-    'is taken over': async () => {
-      const log = await createLog();
-      await (await readLog()).takeOver();
-      return log;
-    },
-  };
-
-  test.each<[keyof typeof RUNS, ErrorCode, boolean, 'deleted' | 'kept' | 'left']>([
-    ['has finished nothing', FAILED, false, 'deleted'],
-    ['has finished nothing', FAILED, true, 'kept'],
-    ['has finished a pass', FAILED, false, 'kept'],
-    ['has finished a pass', 'LISPING_E_STRICT', true, 'kept'],
-    ['has finished a pass', 'LISPING_E_STRICT', false, 'deleted'],
-    ['has finished a pass', 'LISPING_E_ITERATIONS', false, 'deleted'],
-    ['has finished a pass', 'LISPING_E_EXPECTATION', false, 'deleted'],
-    ['has finished a pass', 'LISPING_E_LOOKUP', false, 'deleted'],
-    ['has finished a pass', 'LISPING_E_MERGE', false, 'deleted'],
-    ['has finished a pass', 'LISPING_E_INPUT_CHANGED', false, 'deleted'],
-    ['has finished a pass', 'LISPING_E_OTHER_PARTITION', false, 'deleted'],
-    ['has finished a pass', 'LISPING_E_TABLE_MISMATCH', false, 'deleted'],
-    ['is resumed', 'LISPING_E_STRICT', false, 'kept'],
-    ['is publishing', FAILED, false, 'deleted'],
-    ['is taken over', FAILED, false, 'left'],
-  ])('that %s, after %s (may run: %s), is %s', async (name, code, mayRun, fate) => {
-    const run = { log: await RUNS[name](), commands: { nameNode: 'http://nn' } };
-    let isDeleted = false;
-    const abort = async (): Promise<void> => {
-      isDeleted = true;
-    };
-    const settled = await keepOrAbort({ error: new LispingError(code, 'No'), run, mayRun, abort });
-    expect(isDeleted).toBe(fate === 'deleted');
-    expect(settled).toMatchObject({
-      run: fate === 'kept' ? run : null,
-      error: { code, hint: (fate === 'kept' ? expect : expect.not).stringContaining('`--resume`') },
-    });
-  });
-});
-
-describe('the run to resume', () => {
-  const requestWith = (changes: Partial<OpenRequest>): OpenRequest => ({
-    ...START,
-    files,
-    createWorkspace: async (_, name) => `/data/${name}`,
-    output: '/data/out',
-    near: '/data/out',
-    isShared: false,
-    resume: true,
-    nameNode: 'http://nn',
-    onNote() {},
-    ...changes,
-  });
-
-  test('is found beside or inside its own output, with all that it was started with', async () => {
-    const tableVersions = {} as RunStart['tableVersions'];
-    const createWorkspace = async (near: string, name: string) => `${near}/${name}`;
-    await createRun(requestWith({ createWorkspace, tableVersions }));
-    expect(await findRun(requestWith({ output: '/data/other' }))).toBeNull();
-    expect((await findRun(requestWith({})))?.start).toMatchObject({ ...START, tableVersions });
-  });
-
-  test('is created by only one of two clients', async () => {
-    await createRun(requestWith({}));
-    await expect(createRun(requestWith({ identity: {} }))).rejects.toThrow('has just started');
-  });
-
-  test('has the job file evaluated with its clock and seed, if the job file uses them', async () => {
-    await createRun(requestWith({}));
-    const { loading } = resolveSettings();
-    await expect(findRun(requestWith({ loading }))).rejects.toMatchObject({
-      changes: { loading: START.loading },
-    });
-    expect(await findRun(requestWith({ loading: undefined }))).not.toBeNull();
-  });
-
-  test.each([
-    ['LISPING_E_HDFS_DENIED', null],
-    ['LISPING_E_NETWORK', 'LISPING_E_NETWORK'],
-  ] as const)('is missed after %s only if the directory is private', async (code, outcome) => {
-    const failing = { ...files, list: () => Promise.reject(new LispingError(code, code)) };
-    const found = findRun(requestWith({ files: failing }));
-    expect(await found.catch((error: LispingError) => error.code)).toBe(outcome);
   });
 });

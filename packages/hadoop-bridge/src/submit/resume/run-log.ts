@@ -1,30 +1,43 @@
-// The directory of a run that can be resumed, and the log of its steps (ADR 70):
+// The log of one command of `lisping submit`, from which a repetition of the command continues its run (ADR 70).
 //
-//   log/0, log/1, ...   the entries, each created exclusively and atomically
-//   CLIENT/work/        the intermediate output of the passes that one client has started
-//   CLIENT/output/      the staged output, under the id of the run's first client
+// The log is a directory in HDFS with a file for each entry, which is created exclusively and atomically. The client that
+// has appended the last entry owns the run. So a client takes over by appending an entry. This fences the previous
+// client, whose next append fails. For example, if the client A dies during the second of two passes:
 //
-// A client that resumes the run appends an entry. This fences the previous client, whose next append fails.
+//   A: started, submitted, finished, submitted     B: taken over, finished, committing, committed
+//
+// If the run cannot be continued, its new owner starts another one in the same log, with a further `started`.
 import { randomBytes } from 'node:crypto';
-import { compareStrings, isLispingError, LispingError } from '@lisping/core';
-import type { PassPlan, TableVersions } from '@lisping/driver';
+import { assert, compareStrings, isLispingError, LispingError } from '@lisping/core';
+import type { CommitResult, PassPlan } from '@lisping/driver';
 import type { EvaluationConditions } from '@lisping/host';
 import {
   childOf,
+  contentOf,
   inParallel,
   readRecord,
-  splitOrigin,
+  type CommitRecord,
   type FileRef,
   type FileSystem,
 } from '@lisping/io';
-import { ignoreFileErrors } from '../output/directory.ts';
 import type { PassOutcome } from '../pass-runner.ts';
-import { digestOf, type RunIdentity } from './identity.ts';
+import type { SubmitSummary } from '../result.ts';
+import { digestOf, type InputIdentity } from './identity.ts';
 
 const CONCURRENCY = 8;
+const FIRST_ENTRY = 'first';
 
 export interface RunStart {
-  readonly identity: RunIdentity;
+  readonly runId: string;
+  /** See `CommitTracker`. */
+  readonly earlierRunIds: readonly string[];
+  readonly inputs: InputIdentity;
+  /** The locations of the output's directories. There are several if each member of `outputs()` is a table. */
+  readonly roots: readonly string[];
+  /** Whether an input of the run is the table that it loads. */
+  readonly readsOutput: boolean;
+  /** The HDFS location next to which, or else in which, the run has its workspace. */
+  readonly near: string;
   /**
    * The task memory of the first client's engine. A resumed run reuses it, so that the driver chooses the same
    * joins.
@@ -32,10 +45,6 @@ export interface RunStart {
   readonly taskMemoryBytes: number;
   /** The time and the random seed with which the first client evaluated the program, if the program has used either. */
   readonly loading?: EvaluationConditions | undefined;
-  /** Names the directory of the run's files, if the output is a Delta Lake or Iceberg table. */
-  readonly runId?: string | undefined;
-  /** The versions of the tables that the run reads. A resumed run reads them too, even if there are newer ones. */
-  readonly tableVersions?: TableVersions | undefined;
 }
 
 export interface SubmittedStep {
@@ -54,105 +63,130 @@ export interface FinishedStep extends PassOutcome {
   readonly isDiscarded?: true;
 }
 
-/** An event in the log of a run. `plan` is the digest of a pass's plan. */
+/** A file of the output, before the commit. */
+export interface PlannedPart {
+  /** The path within the output. */
+  readonly name: string;
+  /** Where the commit puts the file. */
+  readonly location: string;
+  /** The version of the staged file, if that is in HDFS, where a rename keeps it. */
+  readonly version?: string | undefined;
+}
+
+/** What a client logs before it commits, so that another client can find the outcome, and report the run. */
+export interface PlannedCommit {
+  readonly record: CommitRecord;
+  readonly summary: SubmitSummary;
+  readonly parts: readonly PlannedPart[];
+}
+
+/** What a commit has done to the output. */
+export type CommitOutcome = Omit<CommitResult<never>, 'parts'>;
+
+/**
+ * - `running`: the run can be resumed.
+ * - `committing`: the commit has begun to move the staged files, and may or may not have taken effect.
+ * - `committed`: only the report and the cleanup remain.
+ * - `discarded`: the run's files are being deleted.
+ */
+export type RunState = 'running' | 'committing' | 'committed' | 'discarded';
+
+/** An event in the log. `plan` is the digest of a pass's plan. */
 type Event =
   | ({ readonly kind: 'started' } & RunStart)
-  | { readonly kind: 'resumed' }
+  | { readonly kind: 'taken over' }
   | ({ readonly kind: 'submitted'; readonly plan: string } & SubmittedStep)
   | { readonly kind: 'abandoned' }
   | ({ readonly kind: 'finished'; readonly plan: string } & FinishedStep)
-  | { readonly kind: 'publishing' };
+  | ({ readonly kind: 'committing' } & PlannedCommit)
+  | { readonly kind: 'committed'; readonly outcome: CommitOutcome }
+  | { readonly kind: 'discarded' };
 
 type Entry = Event & { readonly client: string };
 type EntryOf<Kind> = Extract<Entry, { readonly kind: Kind }>;
 
 export class RunLog {
   readonly directory: string;
-  readonly start: EntryOf<'started'>;
+  /** The random id of this client. */
+  readonly client: string;
   readonly #files: FileSystem;
-  readonly #client: string;
-  /** Entry i is the file `log/i`. */
-  readonly #entries: Entry[];
+  readonly #entries: [Entry, ...Entry[]];
   /**
    * The latest append. Each append is chained to the previous one, so they run in order, and stop after a
    * failure.
    */
   #appended: Promise<void> = Promise.resolve();
 
-  /** Creates the log of a new run. Returns null if another client has created the log first. */
-  static async create(
-    files: FileSystem,
-    directory: string,
-    start: RunStart,
-  ): Promise<RunLog | null> {
+  /** @throws `LISPING_E_OUTPUT_TAKEN` if another client has created the log first. */
+  static async create(files: FileSystem, directory: string, start: RunStart): Promise<RunLog> {
     const first = { kind: 'started', client: newClientId(), ...start } as const;
-    const log = new RunLog(files, directory, [first], first.client);
-    return (await log.#write(0, first)) ? log : null;
+    const log = new RunLog(files, directory, first, first.client);
+    if (!(await log.#write(0, first))) throw displacedError();
+    return log;
   }
 
-  /** Reads an earlier run's log, or returns null if `directory` has none. Call `takeOver` before changing the run. */
+  /** Reads the log of an earlier client, or returns null if `directory` has none. Call `takeOver` before any change. */
   static async read(files: FileSystem, directory: string): Promise<RunLog | null> {
-    const listed = (await files.list(childOf(directory, 'log'))) ?? [];
-    const count = listed.filter(({ name }) => /^\d+$/.test(name)).length;
-    const indexes = Array.from({ length: count }, (_, index) => index);
-    const entries = await inParallel(CONCURRENCY, indexes, (index) =>
-      readEntry(files, directory, index),
-    );
-    const [first, ...rest] = entries;
-    // A run that succeeds meanwhile deletes its log.
-    if (first?.kind !== 'started' || !rest.every((entry) => entry !== null)) return null;
-    return new RunLog(files, directory, [first, ...rest], newClientId());
+    const first = await readEntry(files, childOf(directory, FIRST_ENTRY));
+    if (first?.kind !== 'started') return null;
+    const log = new RunLog(files, directory, first, newClientId());
+    await log.#readNewEntries();
+    return log;
   }
 
-  private constructor(
-    files: FileSystem,
-    directory: string,
-    entries: [EntryOf<'started'>, ...Entry[]],
-    client: string,
-  ) {
+  private constructor(files: FileSystem, directory: string, first: Entry, client: string) {
     this.directory = directory;
-    this.start = entries[0];
+    this.client = client;
     this.#files = files;
-    this.#entries = entries;
-    this.#client = client;
+    this.#entries = [first];
   }
 
-  /** The workspace of the output's staging area. */
-  get staging(): string {
-    return childOf(this.directory, this.start.client);
+  /** The start of the current run. */
+  get start(): RunStart {
+    const [start] = this.#ofKind('started');
+    assert(start !== undefined, 'the first entry starts a run');
+    return start;
   }
 
-  /** The location for this client's intermediate output. No application of another client writes to it. */
-  get work(): string {
-    return childOf(this.directory, `${this.#client}/work`);
+  get state(): RunState {
+    const states = ['committed', 'committing', 'discarded'] as const;
+    return states.find((kind) => this.#ofKind(kind).length > 0) ?? 'running';
   }
 
-  get isResumed(): boolean {
-    return this.#client !== this.start.client;
+  /** The other clients that have owned the current run, the latest first. */
+  get earlierClients(): string[] {
+    const clients = new Set(this.#current().map(({ client }) => client));
+    clients.delete(this.client);
+    return [...clients].reverse();
   }
 
   get finishedCount(): number {
     return this.#ofKind('finished').length;
   }
 
-  /**
-   * Whether the commit has begun to move the staged files. The run can then no longer be resumed, since undoing
-   * the commit deletes those files.
-   */
-  get isPublishing(): boolean {
-    return this.#ofKind('publishing').length > 0;
-  }
-
   /** The latest submitted application, unless it has finished or was abandoned. The application may be running. */
   get pending(): EntryOf<'submitted'> | undefined {
-    const last = this.#entries.findLast(({ kind }) => kind !== 'resumed');
+    const last = this.#current().findLast(({ kind }) =>
+      ['submitted', 'finished', 'abandoned'].includes(kind),
+    );
     return last?.kind === 'submitted' ? last : undefined;
+  }
+
+  /** The latest commit that the current run, or one of its `earlierRunIds`, has begun. */
+  get plannedCommit(): PlannedCommit | undefined {
+    const entries = this.start.earlierRunIds.length > 0 ? this.#entries : this.#current();
+    return entries.findLast((entry) => entry.kind === 'committing');
+  }
+
+  /** Present in the state `committed`. */
+  get outcome(): CommitOutcome | undefined {
+    return this.#ofKind('committed')[0]?.outcome;
   }
 
   /**
    * Returns the logged result of the step `plan.step`, or undefined if that step has not finished.
    *
-   * @throws `LISPING_E_USAGE` if the step has run with another plan.
+   * @throws `LISPING_E_INPUT_CHANGED` if the step has run with another plan.
    */
   finished(plan: PassPlan): FinishedStep | undefined {
     return assertSamePlan(this.#ofKind('finished')[plan.step], plan);
@@ -161,15 +195,28 @@ export class RunLog {
   /**
    * Returns the pending application, if any. `plan` must be the plan of the first step that has not finished.
    *
-   * @throws `LISPING_E_USAGE` if the application was submitted with another plan.
+   * @throws `LISPING_E_INPUT_CHANGED` if the application was submitted with another plan.
    */
   submitted(plan: PassPlan): SubmittedStep | undefined {
     return assertSamePlan(this.pending, plan);
   }
 
-  /** Makes this client the owner of the run, and fences the previous client. */
-  takeOver(): Promise<void> {
-    return this.#append({ kind: 'resumed' });
+  /**
+   * Makes this client the owner of the run, and fences the previous client.
+   *
+   * @throws `LISPING_E_OUTPUT_TAKEN` if another client has moved the run to another state since the log was read.
+   */
+  async takeOver(): Promise<void> {
+    if (this.#entries.at(-1)?.client === this.client) return await this.assertOwned();
+    const { state, start } = this;
+    await this.#readNewEntries();
+    if (this.state !== state || this.start !== start) throw displacedError();
+    await this.#append({ kind: 'taken over' });
+  }
+
+  /** Starts a new run in place of the current one. */
+  recordStarted(start: RunStart): Promise<void> {
+    return this.#append({ kind: 'started', ...start });
   }
 
   recordSubmitted(plan: PassPlan, step: SubmittedStep): Promise<void> {
@@ -185,102 +232,147 @@ export class RunLog {
     return this.#append({ kind: 'finished', plan: digestOfPlan(plan), ...step });
   }
 
-  recordPublishing(): Promise<void> {
-    return this.#append({ kind: 'publishing' });
+  recordCommitting(commit: PlannedCommit): Promise<void> {
+    return this.#append({ kind: 'committing', ...commit });
   }
 
-  /** Deletes the directory of the run, unless another client may own it. It ignores errors of HDFS. */
+  recordCommitted(outcome: CommitOutcome): Promise<void> {
+    return this.#append({ kind: 'committed', outcome });
+  }
+
+  recordDiscarded(): Promise<void> {
+    return this.#append({ kind: 'discarded' });
+  }
+
+  /** Writes a file beside the entries, whose time shows that the client is alive. */
+  async writeHeartbeat(): Promise<void> {
+    await this.assertOwned();
+    await this.#files.create(childOf(this.directory, 'heartbeat'), contentOf(''));
+  }
+
+  /** Deletes the log, after which the same command is a new run. */
   async delete(): Promise<void> {
-    if ((await this.ownership()) === 'owned')
-      await ignoreFileErrors(this.#files.delete(this.directory));
+    await this.assertOwned();
+    await this.#files.delete(this.directory);
   }
 
-  /**
-   * Returns `owned` if this client was the last to append to the log, `lost` if another client has resumed or
-   * deleted the run, and `unknown` if the log cannot be read.
-   */
-  async ownership(): Promise<'owned' | 'lost' | 'unknown'> {
+  /** @throws `LISPING_E_OUTPUT_TAKEN` if another client has taken over the run, or has deleted the log. */
+  async assertOwned(): Promise<void> {
+    if (!(await this.#isOwned())) throw displacedError();
+  }
+
+  /** Returns true if this client is known to have lost the run, and false also if the log cannot be read. */
+  async isDisplaced(): Promise<boolean> {
     try {
-      const next = await this.#read(this.#entries.length);
-      // An append that has failed may have taken effect.
-      const isLast = next === null || next.client === this.#client;
-      return isLast && (await this.#isIntact()) ? 'owned' : 'lost';
+      return !(await this.#isOwned());
     } catch (error) {
       if (!isLispingError(error)) throw error;
-      return 'unknown';
+      return false;
     }
   }
 
-  /** Returns the error to throw when this client has lost ownership of the run. */
-  takenError(): LispingError {
-    const message = `Another client has resumed or deleted the run in ${splitOrigin(this.directory)[1]}`;
-    return new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
-      hint: 'This client has stopped, and has left the files of the run to the other one.',
-    });
+  async #isOwned(): Promise<boolean> {
+    // An append that has failed may have taken effect, so the next entry may be this client's.
+    for (let index = this.#entries.length; ; index++) {
+      const next = await this.#read(index);
+      if (next === null) return await this.#exists();
+      if (next.client !== this.client) return false;
+    }
   }
 
-  /** @throws `LISPING_E_OUTPUT_TAKEN` if another client has resumed or deleted the run. */
+  /** @throws `LISPING_E_OUTPUT_TAKEN` if another client has taken over the run, or has deleted the log. */
   #append(event: Event): Promise<void> {
-    const entry = { ...event, client: this.#client };
+    const entry = { ...event, client: this.client };
     this.#appended = this.#appended.then(async () => {
-      if (!(await this.#isIntact()) || !(await this.#write(this.#entries.length, entry)))
-        throw this.takenError();
+      // A write also succeeds if the log has just been deleted, so only the second check is conclusive. The first one
+      // avoids creating the directory again.
+      const isAppended =
+        (await this.#exists()) &&
+        (await this.#write(this.#entries.length, entry)) &&
+        (await this.#exists());
+      if (!isAppended) throw displacedError();
       this.#entries.push(entry);
     });
     return this.#appended;
   }
 
-  /**
-   * Returns true if the last known entry still exists, and is from the same client. The directory may have been
-   * deleted, and even created again by a new run.
-   */
-  async #isIntact(): Promise<boolean> {
-    const last = await this.#read(this.#entries.length - 1);
-    return last?.client === this.#entries.at(-1)?.client;
+  /** Returns false if the log has been deleted, even if its directory now holds a new log. */
+  async #exists(): Promise<boolean> {
+    return (await this.#read(0))?.client === this.#entries[0].client;
   }
 
   /** Creates the entry `index`. Returns false if another client has created that entry first. */
   async #write(index: number, entry: Entry): Promise<boolean> {
-    const bytes = Buffer.from(JSON.stringify(entry));
-    if (await this.#files.createExclusive(entryAt(this.directory, index), bytes)) return true;
+    const location = childOf(this.directory, this.#nameOf(index));
+    if (await this.#files.createExclusive(location, Buffer.from(JSON.stringify(entry))))
+      return true;
     // After a lost response, `createExclusive` may wrongly return false, so check who wrote the entry.
-    return (await this.#read(index))?.client === this.#client;
+    return (await this.#read(index))?.client === this.client;
+  }
+
+  async #readNewEntries(): Promise<void> {
+    const names = new Set((await this.#files.list(this.directory))?.map(({ name }) => name));
+    const indexes: number[] = [];
+    for (let index = this.#entries.length; names.has(this.#nameOf(index)); index++)
+      indexes.push(index);
+    for (const entry of await inParallel(CONCURRENCY, indexes, (index) => this.#read(index))) {
+      if (entry === null) return; // the log has been deleted, which the next append reports
+      this.#entries.push(entry);
+    }
   }
 
   #read(index: number): Promise<Entry | null> {
-    return readEntry(this.#files, this.directory, index);
+    return readEntry(this.#files, childOf(this.directory, this.#nameOf(index)));
+  }
+
+  /** Later entries are named after the first client, so that a delayed write to a deleted log is not part of a new one. */
+  #nameOf(index: number): string {
+    return index === 0 ? FIRST_ENTRY : `${this.#entries[0].client}-${index}`;
+  }
+
+  /** Returns the entries of the current run. */
+  #current(): Entry[] {
+    return this.#entries.slice(this.#entries.findLastIndex(({ kind }) => kind === 'started'));
   }
 
   #ofKind<Kind extends Entry['kind']>(kind: Kind): EntryOf<Kind>[] {
-    return this.#entries.filter((entry): entry is EntryOf<Kind> => entry.kind === kind);
+    return this.#current().filter((entry): entry is EntryOf<Kind> => entry.kind === kind);
   }
+}
+
+/** Returns the error of a client that has lost its run to another client. */
+export function displacedError(): LispingError {
+  const message = 'Another client with the same command has taken over this run';
+  return new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
+    hint: 'This client has stopped. The other one completes the run, and reports its result. Repeat the command only if that one fails.',
+  });
 }
 
 function newClientId(): string {
   return randomBytes(6).toString('hex');
 }
 
-function entryAt(directory: string, index: number): string {
-  return childOf(directory, `log/${index}`);
+async function readEntry(files: FileSystem, location: string): Promise<Entry | null> {
+  return (await readRecord(files, location)) as Entry | null; // written by RunLog
 }
 
-async function readEntry(
-  files: FileSystem,
-  directory: string,
-  index: number,
-): Promise<Entry | null> {
-  return (await readRecord(files, entryAt(directory, index))) as Entry | null; // written by RunLog
-}
-
+/** Side files count only by name. The run's identity has the user's, and the others are the output of logged passes. */
 function digestOfPlan({ index, files, splits, reduces, parameters, sideFiles }: PassPlan): string {
   const sorted = Object.keys(parameters).sort(compareStrings);
   const values = sorted.map((name) => [name, parameters[name]]);
-  return digestOf([index, files, splits, reduces, values, sideFiles]);
+  return digestOf([
+    index,
+    files,
+    splits,
+    reduces,
+    values,
+    Object.keys(sideFiles).sort(compareStrings),
+  ]);
 }
 
 /**
- * Returns `step`, and throws if it was logged with a different plan. The run's identity does not detect
- * reordered inputs, or a program that builds different passes each time it is evaluated.
+ * Returns `step`, and throws if it was logged with a different plan. The run's identity does not detect a program that
+ * builds different passes each time it is evaluated.
  */
 function assertSamePlan<Step extends { readonly plan: string }>(
   step: Step | undefined,
@@ -288,7 +380,7 @@ function assertSamePlan<Step extends { readonly plan: string }>(
 ): Step | undefined {
   if (step === undefined || step.plan === digestOfPlan(plan)) return step;
   const message = `Cannot resume: the tasks of "${plan.name}" differ from those of the earlier run`;
-  throw new LispingError('LISPING_E_USAGE', message, {
-    hint: 'Pass the inputs in the same order. The program must build the same passes each time.',
+  throw new LispingError('LISPING_E_INPUT_CHANGED', message, {
+    hint: 'Repeat the command, which then starts a new run. To be resumed, a program must build the same passes each time.',
   });
 }

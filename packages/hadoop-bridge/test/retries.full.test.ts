@@ -1,0 +1,18 @@
+// Stops a client at every one of its writes in turn. retries.test.ts tries a random sample of these cases.
+import { test } from 'vitest';
+import { checkRetry, countWrites, SCENARIOS, useScenarios } from './support/scenarios.ts';
+
+const prepare = useScenarios();
+
+test.each(SCENARIOS)(
+  '%s, %s: the same command completes the run',
+  { timeout: 1_200_000 },
+  async (...scenario) => {
+    const writes = await countWrites(await prepare(scenario));
+    for (let write = 0; write < writes; write++) {
+      await checkRetry(await prepare(scenario), write).catch((cause: unknown) => {
+        throw new Error(`Failed after a stop at write ${write} of ${writes}`, { cause });
+      });
+    }
+  },
+);
