@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { OutputFormat } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { compareWithFile } from '../src/fit/index.ts';
+import { compareWithFile, hasOtherCalendar } from '../src/fit/index.ts';
 import { csv, hive, jsonLines, lines, mapOf, parquet, type Schema } from '../src/index.ts';
 import { complete } from './support/complete.ts';
 import { writeFile } from './support/write-file.ts';
@@ -77,6 +77,19 @@ test('parquet() fits days unless the file has Julian ones', () => {
   expect(compareWith(hive(options), '1582-10-04')).toContain('another calendar');
   expect(compareWith(hive(options), '1582-10-15')).toBe('fits');
   expect(compareWith(parquet(options), '1582-10-04')).toBe('fits');
+});
+
+test('parquet() has the calendar of Hive 3.1.3', () => {
+  const hasOther = (file: Buffer): boolean =>
+    complete(
+      file,
+      hasOtherCalendar(
+        { format: 'parquet', columns: [['since', 'day']] },
+        { path: '', size: file.length },
+      ),
+    );
+  expect(hasOther(load('ancient.parquet'))).toBe(true);
+  expect(hasOther(load('ancient-3.1.parquet'))).toBe(false);
 });
 
 test('the datetimes of hive() and parquet() do not share a table', () => {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { decimal, isDecimal, type InputFormat } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { avro, hive, mapOf, nullable, parquet } from '../src/index.ts';
+import { avro, hive, mapOf, nullable, orc, parquet, type Schema } from '../src/index.ts';
 import { allRecords, readSplits, type ReadOptions } from './support/read-splits.ts';
 
 const timeZone = 'America/New_York';
@@ -100,7 +100,10 @@ describe.each(EXTENSIONS)('a table stored as %s', (extension) => {
 
   test('keeps days and times before 1582', () => {
     const format = hive({ schema: ANCIENT, timeZone });
-    expect(read(format, load(`ancient.${extension}`)).rows).toEqual(ANCIENT_ROWS);
+    const { rows, warnings } = read(format, load(`ancient.${extension}`));
+    expect(rows).toEqual(ANCIENT_ROWS);
+    // Only the Avro file does not show its calendar.
+    expect(warnings.length > 0).toBe(extension === 'avro');
   });
 
   test('needs no zone for the other columns', () => {
@@ -164,12 +167,70 @@ describe('times', () => {
     return Buffer.concat([file.subarray(0, 4), block, file.subarray(4)]);
   }
 
-  test('avro() converts the calendar only if the file names it', () => {
+  test('avro() converts the calendar if the file names it, and otherwise warns', () => {
     const format = avro({ schema: { since: 'day' } });
     const file = load('ancient.avro');
     expect(read(format, file).rows[0]?.since).toBe('0000-12-30');
+    expect(read(format, file).warnings).toEqual([
+      expect.stringMatching(/CALENDAR.*as 0000-12-30 may mean 0001-01-01/),
+    ]);
     const marked = withProperty(file, 'writer.proleptic', 'false');
     expect(read(format, marked).rows[0]?.since).toBe('0001-01-01');
+    expect(read(format, marked).warnings).toEqual([]);
+  });
+
+  test.each([
+    ['avro', avro({ schema: { since: 'day' } })],
+    ['parquet', parquet({ schema: { since: 'day' } })],
+  ])('the %s of Hive 3.1.3 is Gregorian', (extension, plain) => {
+    const file = load(`ancient-3.1.${extension}`);
+    expect(read(hive({ schema: ANCIENT }), file)).toEqual({ rows: ANCIENT_ROWS, warnings: [] });
+    expect(read(plain, file)).toEqual({
+      rows: ANCIENT_ROWS.map(({ since }) => ({ since })),
+      warnings: [],
+    });
+  });
+
+  describe.each(['avro', 'orc', 'parquet'])(
+    '%s that either version of Hive may have written',
+    (extension) => {
+      function warningsOf(format: InputFormat<unknown>): string[] {
+        // Hive 3.1.0 and 3.1.1 do not record their zone.
+        const text = load(`ancient-3.1.${extension}`).toString('latin1');
+        return read(
+          format,
+          Buffer.from(text.replace('writer.time.zone', 'writer.some.note'), 'latin1'),
+        ).warnings;
+      }
+
+      test.each<[Schema, RegExp]>([
+        [{ since: 'day' }, /CALENDAR.*as 0001-01-03 may mean 0001-01-01/],
+        [{ seen: 'datetime' }, /CALENDAR/],
+        [{ visits: nullable([{ day: 'day' }]) }, /CALENDAR.*may mean 1500-03-01/],
+      ])('warns of %j', (schema, warning) => {
+        expect(warningsOf(hive({ schema, timeZone }))[0]).toMatch(warning);
+      });
+
+      test('does not warn of a later time, or of the fields that are not read', () => {
+        const schema = { visits: nullable([{ at: 'datetime' }]) } as const;
+        expect(warningsOf(hive({ schema, timeZone }))).toEqual([]);
+      });
+    },
+  );
+
+  test('orc() does not warn if the writer is older than Hive 3.1', () => {
+    const format = orc({ schema: { since: 'day' } });
+    const file = load('ancient-3.1.orc');
+    expect(read(format, file).warnings).toHaveLength(1);
+    // In the postscript, the tag 0x30 precedes the writer's version.
+    const version = file.lastIndexOf(0x30) + 1;
+    file[version] = 6;
+    expect(read(format, file).warnings).toHaveLength(1);
+    file[version] = 5;
+    expect(read(format, file)).toEqual({
+      rows: [{ since: '0001-01-03' }, { since: '1582-10-15' }],
+      warnings: [],
+    });
   });
 
   test("the file's own zone comes before the option", () => {

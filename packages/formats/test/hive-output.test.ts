@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { decimal, fromUnscaled } from '@lisping/core';
 import { parquetMetadata, parquetReadObjects } from 'hyparquet';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { hive, mapOf, type Schema } from '../src/index.ts';
 import { writeFile } from './support/write-file.ts';
 
@@ -76,6 +76,26 @@ test.each([
   ['date', new Date(-1), '1969-12-31T23:59:59.999Z'],
 ] as const)('the %s %j is stored as %s', async (a, value, stored) => {
   expect(await readColumn(write({ a }, [value]))).toEqual([new Date(stored)]);
+});
+
+test.each([
+  ['day', '1582-10-04', NEW_YORK, true],
+  ['day', '1582-10-15', NEW_YORK, false],
+  ['datetime', '0001-01-01T00:00:00.000000', 'UTC', true],
+  ['datetime', '1753-01-01T00:00:00.000000', 'UTC', false],
+  ['datetime', '1753-01-01T00:00:00.000000', NEW_YORK, true],
+  ['datetime', '1899-12-30T00:00:00.000000', NEW_YORK, false],
+  ['timestamp', '1753-01-01T00:00:00.000000Z', NEW_YORK, true],
+  ['timestamp', '1899-12-30T00:00:00.000000Z', NEW_YORK, false],
+  ['date', new Date('1753-01-01'), NEW_YORK, true],
+] as const)('the %s %j in %s warns of Hive 3.1: %s', (a, value, timeZone, warns) => {
+  const format = hive({ schema: { a }, timeZone });
+  const ofOtherTask = vi.fn<() => void>();
+  const warn = vi.fn<() => void>();
+  format.openOutput(ofOtherTask);
+  format.openOutput(warn).format({ a: value }, undefined);
+  expect(warn).toHaveBeenCalledTimes(warns ? 1 : 0);
+  expect(ofOtherTask).not.toHaveBeenCalled();
 });
 
 test('nested values are converted too', async () => {

@@ -2,7 +2,7 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { job } from '@lisping/core';
 import { outputs, read } from '@lisping/dataset';
-import { hive, parquet, type Schema } from '@lisping/formats';
+import { hive, mapOf, parquet, type Schema } from '@lisping/formats';
 import { toLocation } from '@lisping/io';
 import { listVersions, repairHiveTable } from '@lisping/tables';
 import { expect, test, vi } from 'vitest';
@@ -138,6 +138,33 @@ test("the files have the table's columns in its order, and only values that its 
     stored.push(JSON.stringify(row)),
   );
   expect(stored).toEqual(['{"code":"😀😀","seen":null,"Size":{"w":-32768,"h":1}}']);
+});
+
+test('a CHAR is stored without its padding, at any depth', async () => {
+  const { root, files, load } = createTable(
+    { columns: { c: 'char(4)', v: 'varchar(4)', m: 'map<char(2),array<struct<c:char(3)>>>' } },
+    { c: 'string', v: 'string', m: mapOf('string', [{ c: 'string' }]) },
+  );
+  const equalKeys = ['k', 'k '].map((key) => [key, []]);
+  await expect(load([{ c: '', v: '', m: equalKeys }])).rejects.toThrow('the key "k " twice');
+  await load([{ c: ' a\t   ', v: 'ab  ', m: [['k ', [{ c: '   ' }]]] }]);
+  const stored: unknown[] = [];
+  await forEachRecord(files, `${root}/part-00000.parquet`, parquet(), (row) => stored.push(row));
+  expect(stored).toEqual([{ c: ' a\t', v: 'ab  ', m: [['k', [{ c: '' }]]] }]);
+});
+
+test('a load warns of a day that Hive 3.1 shows wrongly, by name or by path', async () => {
+  const { root, load, names } = createTable(
+    { ...DAILY, columns: { omitted: 'int', on: 'array<date>' } },
+    { on: ['day'], dt: 'string' },
+  );
+  const rows = [{ on: ['2016-01-15', '0001-01-01'], dt: 'a' }];
+  for (const output of [NAME, root]) {
+    await expect(load(rows, { ...WRITTEN, output, strict: true })).rejects.toMatchObject(
+      failure('STRICT', /"on\[\]" has the value 0001-01-01.*LISPING_W_CALENDAR/),
+    );
+  }
+  expect(names()).toEqual([]);
 });
 
 test.each<[Partial<TableDefinition>, string, RegExp]>([

@@ -11,7 +11,7 @@ import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { utf8Length, writeUtf8 } from '../bytes/utf8-encode.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { parseJson } from '../strings.ts';
-import type { ByteRange, RangeReader } from '../input/format.ts';
+import type { ByteRange, FormatContext, RangeReader } from '../input/format.ts';
 import { isOutputFormat, type OutputFormat, type PartFormatter } from './output-format.ts';
 
 const FOOTER_BYTES = 10;
@@ -35,8 +35,8 @@ export function inDirectories(
   format: OutputFormat,
   directoryOf: (key: unknown, value: unknown) => string,
 ): OutputFormat {
-  const openOutput = (): PartFormatter => {
-    const archive = new ArchiveWriter(format);
+  const openOutput: OutputFormat['openOutput'] = (warn) => {
+    const archive = new ArchiveWriter(format, warn);
     return {
       header: '',
       format: (key, value) => archive.write(directoryOf(key, value), key, value),
@@ -57,12 +57,14 @@ interface OpenFile {
 /** Builds one archive. Each method returns the next bytes of the archive, which are empty while output is buffered. */
 class ArchiveWriter {
   readonly #format: OutputFormat;
+  readonly #warn: FormatContext['warn'] | undefined;
   readonly #files = new Map<string, OpenFile>();
   readonly #index: Entry[] = [];
   #heldBytes = 0;
 
-  constructor(format: OutputFormat) {
+  constructor(format: OutputFormat, warn: FormatContext['warn'] | undefined) {
     this.#format = format;
+    this.#warn = warn;
   }
 
   write(directory: string, key: unknown, value: unknown): Uint8Array {
@@ -94,7 +96,7 @@ class ArchiveWriter {
       const message = `The output directory ${JSON.stringify(directory)} is not a relative path`;
       throw new LispingError('LISPING_E_VALUE', message);
     }
-    const formatter = this.#format.openOutput();
+    const formatter = this.#format.openOutput(this.#warn);
     const file = { directory, formatter, pending: new ByteWriter(), records: 0 };
     append(file.pending, formatter.header);
     this.#files.set(directory, file);

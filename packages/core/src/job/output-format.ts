@@ -1,6 +1,6 @@
 // The interface between the engine and output formats. The built-in ones are in @lisping/formats.
 import { describeValue } from '../errors/describe.ts';
-import type { InputFormat, RangeReader } from '../input/format.ts';
+import type { FormatContext, InputFormat, RangeReader } from '../input/format.ts';
 import type { DeclaredColumns, TableTarget } from '../input/table-file.ts';
 
 /** Formats the pairs of one part. */
@@ -63,8 +63,11 @@ export type FileSchema =
 export interface OutputFormat<R = unknown> {
   /** Carries the type of the rows that a dataset can write with it. It does not exist at run time. */
   readonly accepts?: (row: R) => void;
-  /** Called once per part, and once by `job()` to report options that do not apply to output. */
-  openOutput(): PartFormatter;
+  /**
+   * Called once per part, and once by `job()` to report options that do not apply to output. A task passes `warn`,
+   * which counts a warning.
+   */
+  openOutput(warn?: FormatContext['warn']): PartFormatter;
   /** @internal The name of a built-in format. */
   readonly builtIn?: string;
   /** @internal Present for a built-in format of tables. */

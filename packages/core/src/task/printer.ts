@@ -63,7 +63,8 @@ export function createPrinter(config: TaskConfig, context: PrinterContext): Prin
     const { target } = instructionsIn(config.parameters);
     const format = target === undefined ? output : output.into?.(target);
     assert(format !== undefined, 'only a format that can fit a table writes to one');
-    return createFormatPrinter(format.openOutput(), context.failures, config);
+    const part = format.openOutput((kind, describe) => context.counters.warn(kind, describe));
+    return createFormatPrinter(part, context.failures, config);
   }
   const print = createLinePrinter(
     chooseFieldWriter(output, config, context),

@@ -12,9 +12,10 @@ import {
 } from '../binary/synced-format.ts';
 import { tableInput, type ColumnsOption, type Project } from '../binary/table-input.ts';
 import type { BlockCodec } from '../compression/block.ts';
+import type { Calendar } from '../legacy-time/file-calendar.ts';
 import {
+  findHiveCalendar,
   findSparkCalendar,
-  type Calendar,
   type FileProperties,
 } from '../legacy-time/stored-time.ts';
 import { zlib } from '../libraries.ts';
@@ -81,11 +82,10 @@ export function avroInput(
     createBlockParser({ fields, codec, marker, properties }, context) {
       const names = fields.map(([name]) => name);
       const { columns, toRow } = project(context.file, names, context);
-      const times = { file: context.file, calendar: findCalendar(properties), properties };
-      const mayHaveLocalTimes = properties.get('avro.schema')?.includes('local-timestamp') ?? false;
-      // Adapting the compiled schema costs more than reading a small file, and most files do not need it.
-      const isStandard =
-        dialect === STANDARD_DIALECT && times.calendar !== 'hybrid' && !mayHaveLocalTimes;
+      const times = { file: context.file, calendar: findCalendar(properties), properties, context };
+      const mayHaveTimes = /"date"|timestamp-/.test(properties.get('avro.schema') ?? '');
+      // Adapting the compiled schema costs more than reading a small file, so it is avoided where possible.
+      const isStandard = dialect === STANDARD_DIALECT && !mayHaveTimes;
       const readers = fields.map(([name, type]) => {
         const index = columns.findIndex((column) => column.name === name);
         if (index < 0) return { index, read: type.skip ?? type.read };
@@ -127,9 +127,10 @@ function parseHeader(cursor: Cursor, file: string): Header {
 }
 
 function findCalendar(properties: FileProperties): Calendar {
-  const isProleptic = properties.get('writer.proleptic'); // from Hive 3.1.3
-  if (isProleptic !== undefined) return isProleptic === 'true' ? 'gregorian' : 'hybrid';
-  return findSparkCalendar(properties, 'DateTime') ?? 'unmarked';
+  const marked =
+    findHiveCalendar(properties, 'writer.proleptic') ?? findSparkCalendar(properties, 'DateTime');
+  // Avro specifies the Gregorian calendar, but Hive 2 uses the hybrid one, and leaves no mark.
+  return marked ?? 'assumed-gregorian';
 }
 
 let lastSchema: { readonly json: string; readonly type: AvroType } | undefined;

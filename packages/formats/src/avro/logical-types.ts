@@ -1,12 +1,8 @@
 // Gives Avro values the meaning of their logical types, with the same results as for Parquet.
 import { decimalOf, exactly, nanoseconds, widened, type Describe } from '../binary/description.ts';
 import { dateOf, decimalText, localTimeText, timestampText } from '../binary/exact-values.ts';
-import {
-  adjustDay,
-  adjustFineTime,
-  type AdjustTime,
-  type TimeKind,
-} from '../legacy-time/stored-time.ts';
+import type { AdjustTime } from '../legacy-time/file-calendar.ts';
+import { adjustDay, adjustFineTime, type TimeKind } from '../legacy-time/stored-time.ts';
 import type { Field } from '../types/column-type.ts';
 import { DAY_MS } from '../types/time-text.ts';
 import type { AvroType } from './types.ts';

@@ -172,10 +172,15 @@ function record(schema: Schema, name: string, named: Names): AvroType {
       fields.map(([, { read }]) => read),
     ),
     adapt(struct, reading) {
-      const declared = matchFields(names, declaredParts(struct, 'struct'), reading);
+      const wanted = declaredParts(struct, 'struct');
+      const declared = matchFields(names, wanted, reading);
+      // A field that the schema leaves out must not cause a warning about its calendar.
+      const isLeftOut = (at: number): boolean => wanted.length > 0 && declared[at] === undefined;
       return readRecord(
         names.map((stored, at) => declared[at]?.name ?? stored),
-        fields.map(([, type], at) => readAs(type, declared[at], reading)),
+        fields.map(([, type], at) =>
+          isLeftOut(at) ? type.read : readAs(type, declared[at], reading),
+        ),
       );
     },
     describe: structOf(fields.map(([field, { describe }]) => [field, describe])),

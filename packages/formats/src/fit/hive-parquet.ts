@@ -6,7 +6,7 @@ import { FIRST_GREGORIAN_DAY } from '../legacy-time/hybrid-calendar.ts';
 import { WRITER_ZONE_KEY } from '../legacy-time/stored-time.ts';
 import { haveSameOffsets } from '../legacy-time/time-zone.ts';
 import { leavesOf, type Chunk, type Footer } from '../parquet/footer.ts';
-import { HIVE_ROOT_NAME } from '../parquet/stored-times.ts';
+import { findCalendar, HIVE_ROOT_NAME } from '../parquet/stored-times.ts';
 import { kindOf } from '../parquet/values.ts';
 import { childrenOf, isScalar, type Field, type ScalarType } from '../types/column-type.ts';
 import { DAY_MS } from '../types/time-text.ts';
@@ -50,11 +50,9 @@ function isInt64Time({ logical_type: logical }: Partial<SchemaElement>): boolean
   return logical?.type === 'TIMESTAMP';
 }
 
-/** Returns true if Hive or `hive()` wrote a file, and counted its days in the hybrid calendar. */
+/** Returns true if Hive or `hive()` wrote a file, and may have counted its days in the hybrid calendar. */
 export function hasHiveCalendar({ writer }: Footer): boolean {
-  return (
-    writer.rootName === HIVE_ROOT_NAME && writer.properties.get('writer.date.proleptic') !== 'true'
-  );
+  return writer.rootName === HIVE_ROOT_NAME && findCalendar(writer, 'DateTime') !== 'gregorian';
 }
 
 /** Finds a column whose statistics show a day such as 0001-01-01. From `parquet()`, Hive would read it as 0001-01-03. */

@@ -32,7 +32,8 @@ interface HiveOptions<S extends Schema = Schema> extends SchemaOptions<S>, Malfo
  * names. So for a table that is given by its path, the schema must list all columns in their order. A field of text
  * that Hive cannot parse is null, with `LISPING_W_INVALID_FIELD`. Hive's `TIMESTAMP` is a `datetime`.
  *
- * As output, it writes Parquet that Hive 2.3 or later and Spark read alike.
+ * As output, it writes Parquet that Hive 2.3 or later and Spark read alike. `LISPING_W_CALENDAR` reports a value from
+ * before 1900 that Hive 3.1 will show wrongly, and a day before 1582-10-15 in an input that does not name its calendar.
  *
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option, or if a time needs `timeZone`. A task fails with
  * `LISPING_E_INPUT_READ` for a corrupt file, `LISPING_E_RECORD` for a row that does not fit the schema, and

@@ -1,7 +1,7 @@
 // The output of `hive()`: Parquet as Hive 2 writes it, with the marks that tell later readers so.
 //
-// Hive 2 ignores the marks, and always assumes the hybrid calendar and the zone rules of `java.util`. Spark 3 and later
-// versions of Hive assume those only if the footer says so. `output-values.ts` converts the values.
+// Hive 2 ignores the marks, and always assumes the hybrid calendar and the zone rules of `java.util`. Spark 3 and
+// Hive 4 assume those only if the footer says so, and Hive 3.1 never does. `output-values.ts` converts the values.
 import { withOverrides, type OutputFormat, type PartFormatter } from '@lisping/core';
 import { WRITER_ZONE_KEY } from '../legacy-time/stored-time.ts';
 import { optionError } from '../options.ts';
@@ -10,9 +10,10 @@ import { PARQUET_WRITER_DIALECT, type WriterDialect } from '../parquet/writer-di
 import { parquetOutput } from '../parquet/writer.ts';
 import { assertOrderIsKnown } from '../schema/column-order.ts';
 import { outputOf, type Column } from '../schema/schema.ts';
+import type { OutputColumns } from '../schema/write-row.ts';
 import { childrenOf, isScalar, type Field, type ScalarType } from '../types/column-type.ts';
 import { PORTABLE_PRECISION } from '../types/decimal.ts';
-import { createHiveStorage } from './output-values.ts';
+import { createHiveStorage, type Warn } from './output-values.ts';
 import { asTableColumn } from './stored-columns.ts';
 import { fitToHiveTable } from './target.ts';
 
@@ -21,20 +22,19 @@ import { fitToHiveTable } from './target.ts';
  * only by `openOutput`, with `LISPING_E_FORMAT`.
  */
 export function hiveOutput(columns: readonly Column[], timeZone: string | undefined): OutputFormat {
-  const dialect = createDialect(timeZone);
   const inDirectory = outputOf('hive', columns, (output) => {
-    const format = parquetOutput(output, dialect);
+    const format = createFormat(output, timeZone);
     return {
       ...format,
-      openOutput() {
+      openOutput(warn) {
         assertWritable(output.columns, timeZone);
-        return withOrderCheck(format.openOutput(), output.columns);
+        return withOrderCheck(format.openOutput(warn), output.columns);
       },
     };
   });
   return {
     ...inDirectory,
-    into: (target) => fitToHiveTable(columns, target, (output) => parquetOutput(output, dialect)),
+    into: (target) => fitToHiveTable(columns, target, (output) => createFormat(output, timeZone)),
   };
 }
 
@@ -59,7 +59,25 @@ function withOrderCheck(part: PartFormatter, columns: readonly Field[]): PartFor
   });
 }
 
-function createDialect(timeZone: string | undefined): WriterDialect {
+/** Returns a format whose conversions warn the task that opens it. They are compiled once for all files of that task. */
+function createFormat(output: OutputColumns, timeZone: string | undefined): OutputFormat {
+  const silent = parquetOutput(
+    output,
+    createDialect(timeZone, () => {}),
+  );
+  const byTask = new WeakMap<Warn, OutputFormat>();
+  return {
+    ...silent,
+    openOutput(warn) {
+      if (warn === undefined) return silent.openOutput();
+      const format = byTask.get(warn) ?? parquetOutput(output, createDialect(timeZone, warn));
+      byTask.set(warn, format);
+      return format.openOutput();
+    },
+  };
+}
+
+function createDialect(timeZone: string | undefined, warn: Warn): WriterDialect {
   const javaZone = timeZone === undefined ? undefined : spellForJava(timeZone);
   return {
     name: 'hive',
@@ -77,7 +95,7 @@ function createDialect(timeZone: string | undefined): WriterDialect {
       'org.apache.spark.legacyINT96': '',
       'org.apache.spark.timeZone': javaZone ?? 'UTC',
     },
-    storageOf: createHiveStorage(timeZone ?? 'UTC'),
+    storageOf: createHiveStorage(timeZone ?? 'UTC', warn),
   };
 }
 

@@ -24,6 +24,13 @@ export function createLengthEnforcer(type: string): ((text: string) => string) |
   };
 }
 
+/** Returns a CHAR as Hive stores it in Parquet. Hive's filters miss a value that is stored with trailing spaces. */
+export function removePadding(text: string): string {
+  let end = text.length;
+  while (text[end - 1] === ' ') end--;
+  return text.slice(0, end);
+}
+
 /** Returns a column whose strings are read with the lengths that they have in the file's table. */
 export function withStringLengths(column: Column, base: FileBase | undefined): Column {
   return mapLeaves(column, (leaf) => {

@@ -16,7 +16,7 @@ import { fitField } from '../tables/target.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { parseColumn } from '../types/declaration.ts';
-import { parseStringLength } from './string-lengths.ts';
+import { parseStringLength, removePadding } from './string-lengths.ts';
 
 /** A type of Hive that holds only some values of the type `writtenAs`. */
 interface Limit {
@@ -114,13 +114,15 @@ function applyLimit(type: ScalarType, column: TableColumn): ScalarType {
   if (limit === undefined) return type;
   assert(nameInTable(type) === limit.writtenAs, 'the driver has checked the type');
   const { element, store } = type.parquet;
+  const isChar = parseStringLength(column.type)?.isPadded === true;
   return {
     ...type,
     parquet: {
       element,
       store(value, path) {
-        limit.check(value, path);
-        return store(value, path);
+        const stored = isChar ? removePadding(String(value)) : value;
+        limit.check(stored, path);
+        return store(stored, path);
       },
     },
   };
@@ -137,8 +139,8 @@ function withNulls(format: OutputFormat, omitted: readonly Field[]): OutputForma
     );
   };
   return withOverrides(format, {
-    openOutput() {
-      const part = format.openOutput();
+    openOutput(warn) {
+      const part = format.openOutput(warn);
       return withOverrides(part, { format: (row) => part.format(complete(row), undefined) });
     },
   });

@@ -1,13 +1,12 @@
 // Hive's TIMESTAMP is a local time, and so a `datetime`. Text and ORC store it as such. For Parquet and Avro, Hive
 // converts it from the server's zone to UTC, and converts it back when it reads the file.
 import { LispingError } from '@lisping/core';
-import { fromHybridTime } from '../legacy-time/hybrid-calendar.ts';
+import { createToGregorian, type AdjustTime } from '../legacy-time/file-calendar.ts';
 import {
   chooseZoneRules,
   correctCalendar,
   resolveStoredZone,
   WRITER_ZONE_KEY,
-  type AdjustTime,
   type StoredTime,
   type TimeRule,
 } from '../legacy-time/stored-time.ts';
@@ -16,8 +15,9 @@ import type { Field } from '../types/column-type.ts';
 /** Creates the rule of `hive()`. `timeZone` is its option, which applies to the files that name no zone. */
 export function createTimeRule(timeZone: string | undefined): TimeRule {
   return (found, declared) => {
+    // In a table of Hive, Avro without any mark is most likely from Hive 2.
     const stored: StoredTime =
-      found.calendar === 'unmarked' ? { ...found, calendar: 'hybrid' } : found;
+      found.calendar === 'assumed-gregorian' ? { ...found, calendar: 'assumed-hybrid' } : found;
     if (declared === undefined || stored.kind === 'day') return correctCalendar(stored, declared);
     assertNotString(stored.file, declared);
     if (stored.kind === 'local' && isInstant(declared)) throw localTimeError(stored.file, declared);
@@ -30,8 +30,9 @@ export function createTimeRule(timeZone: string | undefined): TimeRule {
 
 function createToLocal(stored: StoredTime, zoneName: string): AdjustTime {
   const zone = resolveStoredZone(zoneName, chooseZoneRules(stored));
-  if (stored.calendar === 'gregorian') return (instant) => zone.toLocal(instant);
-  return (instant) => fromHybridTime(zone.toLocal(instant));
+  const toGregorian = createToGregorian(stored);
+  if (toGregorian === undefined) return (instant) => zone.toLocal(instant);
+  return (instant) => toGregorian(zone.toLocal(instant));
 }
 
 /** Refuses to read a stored time as a string, which would not be spelled as in the table's text files. */

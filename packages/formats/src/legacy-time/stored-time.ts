@@ -6,28 +6,25 @@
 import { millisecondOf } from '../binary/exact-values.ts';
 import type { Field } from '../types/column-type.ts';
 import { DAY_MS } from '../types/time-text.ts';
-import { fromHybridTime } from './hybrid-calendar.ts';
+import {
+  createToGregorian,
+  type AdjustTime,
+  type Calendar,
+  type FileCalendar,
+} from './file-calendar.ts';
 import { findTimeZone, START_OF_1900, type TimeZone, type ZoneRules } from './time-zone.ts';
 
 /** A `local` time is stored as a clock showed it, and an `instant` has been converted to UTC. */
 export type TimeKind = 'day' | 'local' | 'instant';
 
-/** `unmarked` is for Avro that does not name its calendar. Most writers then mean the Gregorian one, but not Hive 2. */
-export type Calendar = 'gregorian' | 'hybrid' | 'unmarked';
-
 /** The key-value metadata of a file. Hive and Spark use the same keys for zones in Parquet and in Avro. */
 export type FileProperties = ReadonlyMap<string, string>;
 
 /** How one file stores one column of days or times. */
-export interface StoredTime {
-  readonly file: string;
+export interface StoredTime extends FileCalendar {
   readonly kind: TimeKind;
-  readonly calendar: Calendar;
   readonly properties: FileProperties;
 }
-
-/** Converts a stored day or time to the one that a row has. Both are milliseconds since 1970. */
-export type AdjustTime = (stored: number) => number;
 
 /** Returns undefined if the stored values are right. `declared` is absent for a column that no schema names. */
 export type TimeRule = (stored: StoredTime, declared: Field | undefined) => AdjustTime | undefined;
@@ -37,16 +34,17 @@ export const WRITER_ZONE_KEY = 'writer.time.zone';
 
 /** The rule of `parquet()` and `avro()`: a value keeps the date that its writer meant. */
 export const correctCalendar: TimeRule = (stored) => {
-  const { kind, calendar, properties } = stored;
-  if (calendar !== 'hybrid') return undefined;
+  const { kind, properties } = stored;
+  const toGregorian = createToGregorian(stored);
+  if (toGregorian === undefined) return undefined;
   const name = properties.get(WRITER_ZONE_KEY) ?? properties.get('org.apache.spark.timeZone');
-  if (kind !== 'instant' || name === undefined) return fromHybridTime;
+  if (kind !== 'instant' || name === undefined) return toGregorian;
   // The writer has kept the local time in its zone, and so must the way back.
   const writerZone = resolveStoredZone(name, chooseZoneRules(stored));
   const trueZone = resolveStoredZone(name, 'java.time');
   return (time) => {
     if (time >= START_OF_1900) return time;
-    return trueZone.toInstant(fromHybridTime(writerZone.toLocal(time))) ?? time;
+    return trueZone.toInstant(toGregorian(writerZone.toLocal(time))) ?? time;
   };
 };
 
@@ -77,6 +75,19 @@ export function findSparkCalendar(
   const version = properties.get('org.apache.spark.version');
   if (version === undefined) return undefined;
   return Number.parseFloat(version) < (values === 'INT96' ? 3.1 : 3) ? 'hybrid' : 'gregorian';
+}
+
+/**
+ * Returns the calendar of a file from Hive 3.1.2 or later. Hive 4 names its calendar under `prolepticKey`. Hive 3.1 has
+ * the Gregorian one, and names only its zone.
+ */
+export function findHiveCalendar(
+  properties: FileProperties,
+  prolepticKey: string,
+): Calendar | undefined {
+  const isProleptic = properties.get(prolepticKey);
+  if (isProleptic !== undefined) return isProleptic === 'true' ? 'gregorian' : 'hybrid';
+  return properties.has(WRITER_ZONE_KEY) ? 'gregorian' : undefined;
 }
 
 /** Adjusts a number of days since 1970. */

@@ -1,7 +1,8 @@
 // Decodes a DATE column. ORC has no dictionaries of dates, but converting each value would cost more than decoding it.
 // So a range of consecutive days serves as one: with the range from 8,192, the days 8,200 and 8,193 have the keys 8 and 1.
 import type { SchemaElement } from 'hyparquet';
-import { fromHybridDay } from '../legacy-time/hybrid-calendar.ts';
+import type { AdjustTime } from '../legacy-time/file-calendar.ts';
+import { adjustDay } from '../legacy-time/stored-time.ts';
 import { openIntegers } from './integer-runs.ts';
 import { narrow } from './longs.ts';
 import type { NextValues, PhysicalValues } from './physical.ts';
@@ -13,13 +14,14 @@ const RANGE_STEP = 1024;
 /** The range stays within so many days of 1970. Both calendars agree there. */
 const DISTANCE_MAX = 32_768;
 
-export function openDates(streams: ColumnStreams, isHybrid: boolean): NextValues {
+export function openDates(streams: ColumnStreams, toGregorian: AdjustTime | undefined): NextValues {
   const nextDays = openIntegers(streams, 'data', 'signed');
   const range = new DayRange();
+  const convert = (days: Int32Array): Int32Array =>
+    toGregorian === undefined ? days : days.map((day) => adjustDay(day, toGregorian));
   return (count) => {
     const days = narrow(nextDays(count));
-    return () =>
-      range.encode(days) ?? { element: DATE, values: isHybrid ? days.map(fromHybridDay) : days };
+    return () => range.encode(days) ?? { element: DATE, values: convert(days) };
   };
 }
 

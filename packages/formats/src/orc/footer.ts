@@ -2,6 +2,7 @@
 // length of the footer before it. The footer lists the types and the stripes.
 import type { ByteRange, RangeReader } from '@lisping/core';
 import type { RowGroup } from '../columnar/row-groups.ts';
+import type { Calendar } from '../legacy-time/file-calendar.ts';
 import type { ZoneRules } from '../legacy-time/time-zone.ts';
 import { decompressMetadata, findCodec, type Codec } from './compression.ts';
 import { FOOTER, Message, POSTSCRIPT, STRIPE } from './message.ts';
@@ -14,6 +15,8 @@ const TAIL_BYTES = 32_768;
 const CALENDAR = { unknown: 0, hybrid: 1 } as const;
 const TRUNCATED = 'it does not end with a footer, so it may be truncated';
 const JAVA_WRITER = 0;
+/** The writer version of ORC 1.5.1, which Hive 3.1.0 has. */
+const FIRST_VERSION_OF_HIVE_3_1 = 6;
 /** The columns in which a transactional table wraps each inserted, updated or deleted row. */
 const ACID_COLUMNS = 'operation,originaltransaction,bucket,rowid,currenttransaction,row';
 
@@ -22,8 +25,7 @@ export interface Footer {
   /** The stripes that have rows, in file order. */
   readonly stripes: readonly Stripe[];
   readonly codec: Codec;
-  /** True if days before 1582-10-15 are counted in the Julian calendar. */
-  readonly isHybrid: boolean;
+  readonly calendar: Calendar;
   readonly zoneRules: ZoneRules;
   /** The number of the program that wrote the file, and a version that says which of its bugs were fixed. */
   readonly writer: { readonly id: number; readonly version: number };
@@ -62,22 +64,28 @@ export function* readFooter(file: string, size: number): RangeReader<Footer> {
     const hint = `Such files hold changes, which Hive must merge. ${COPY_HINT}`;
     throw unsupportedError(file, 'it belongs to a transactional (ACID) table', hint);
   }
-  const isFromJava = footer.number(FOOTER.writer) === JAVA_WRITER;
-  const calendar = footer.number(FOOTER.calendar);
+  const writer = {
+    id: footer.number(FOOTER.writer),
+    version: postscript.number(POSTSCRIPT.writerVersion),
+  };
   const metadataLength = postscript.number(POSTSCRIPT.metadataLength);
   return {
     root,
     stripes: parseStripes(footer, size),
     codec,
-    isHybrid: calendar === CALENDAR.unknown ? isFromJava : calendar === CALENDAR.hybrid,
-    zoneRules: isFromJava ? 'java.util' : 'java.time',
-    writer: {
-      id: footer.number(FOOTER.writer),
-      version: postscript.number(POSTSCRIPT.writerVersion),
-    },
+    calendar: findCalendar(footer.number(FOOTER.calendar), writer),
+    zoneRules: writer.id === JAVA_WRITER ? 'java.util' : 'java.time',
+    writer,
     metadata: { start: footerStart - metadataLength, length: metadataLength },
     stripeCount: footer.byteArrays(FOOTER.stripes).length,
   };
+}
+
+function findCalendar(mark: number, writer: Footer['writer']): Calendar {
+  if (mark !== CALENDAR.unknown) return mark === CALENDAR.hybrid ? 'hybrid' : 'gregorian';
+  if (writer.id !== JAVA_WRITER) return 'gregorian';
+  // Hive 3.1 passes Gregorian days to the same versions of the library to which Spark 2 passes hybrid days.
+  return writer.version < FIRST_VERSION_OF_HIVE_3_1 ? 'hybrid' : 'assumed-hybrid';
 }
 
 export function* readTail(file: string, size: number): RangeReader<Tail> {

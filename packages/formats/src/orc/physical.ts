@@ -2,6 +2,7 @@
 // so that both formats convert values to the types of a schema with the same code.
 import type { Decoder } from '@lisping/core';
 import type { DecodedArray, SchemaElement } from 'hyparquet';
+import type { AdjustTime } from '../legacy-time/file-calendar.ts';
 import type { TimeZone } from '../legacy-time/time-zone.ts';
 import type { ColumnStreams } from './stripe.ts';
 
@@ -9,8 +10,8 @@ import type { ColumnStreams } from './stripe.ts';
 export interface StripeSource {
   readonly streamsOf: (id: number) => ColumnStreams;
   readonly decodeText: Decoder;
-  /** True if days before 1582-10-15 are counted in the Julian calendar. */
-  readonly isHybrid: boolean;
+  /** Converts from the file's calendar, unless that is the Gregorian one. */
+  readonly toGregorian: AdjustTime | undefined;
   /** Returns the writer's zone. It throws if that is unknown, so only a TIMESTAMP column calls it. */
   readonly findZone: () => TimeZone;
 }

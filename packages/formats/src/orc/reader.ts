@@ -9,6 +9,7 @@ import {
   splitBetweenGroups,
   textDecoder,
 } from '../columnar/row-groups.ts';
+import { createToGregorian } from '../legacy-time/file-calendar.ts';
 import { findTimeZone, type TimeZone } from '../legacy-time/time-zone.ts';
 import { StripeCursor } from './cursor.ts';
 import { readFooter, type Footer, type Stripe } from './footer.ts';
@@ -98,12 +99,13 @@ function* readStripe(
   reader: GroupReader<Part>,
   open: OpenFile,
 ): RangeReader<void> {
-  const { codec, isHybrid } = open.footer;
+  const { codec, calendar } = open.footer;
+  const toGregorian = createToGregorian({ ...open, calendar });
   const decodeText = textDecoder(open.file, stripe, open.context);
   const findZone = (): TimeZone => findWriterZone(stripeFooter.zone, open);
   yield* reader.read(stripe, function* (parts) {
     const streamsOf = yield* fetchStreams(stripeFooter, collectIds(parts), codec);
-    const source = { streamsOf, decodeText, isHybrid, findZone };
+    const source = { streamsOf, decodeText, toGregorian, findZone };
     return parts.map((part) => new StripeCursor(stripe, openPages(part, source)));
   });
 }

@@ -34,7 +34,7 @@ export function openScalars(
   wanted: ScalarType | undefined,
   source: StripeSource,
 ): NextValues {
-  const { isHybrid, decodeText } = source;
+  const { toGregorian, decodeText } = source;
   const streams = source.streamsOf(type.id);
   switch (type.kind) {
     case 'boolean': {
@@ -51,7 +51,7 @@ export function openScalars(
     case 'bigint':
       return openSigned(streams, INT64, (longs) => new BigInt64Array(longs.buffer));
     case 'date':
-      return openDates(streams, isHybrid);
+      return openDates(streams, toGregorian);
     case 'float': {
       const data = streams.open('data');
       return eagerly(FLOAT, (count) => new Float32Array(data.take(4 * count).slice().buffer));
@@ -72,11 +72,11 @@ export function openScalars(
     case 'timestamp':
       return openTimestamps(
         streams,
-        { zone: source.findZone(), isHybrid, isInstant: false },
+        { zone: source.findZone(), toGregorian, isInstant: false },
         wanted,
       );
     case 'instant':
-      return openTimestamps(streams, { zone: UTC, isHybrid, isInstant: true }, wanted);
+      return openTimestamps(streams, { zone: UTC, toGregorian, isInstant: true }, wanted);
   }
 }
 

@@ -57,11 +57,16 @@ function parseOrNull<T>(parse: () => T): T | null {
   }
 }
 
-function chooseLayout({ kind }: OrcScalar, { writer, isHybrid }: Footer): Layout | null {
+function chooseLayout({ kind }: OrcScalar, { writer, calendar }: Footer): Layout | null {
   if (INTEGER_KINDS.includes(kind))
     return { field: STATISTICS.integers, ends: BOUNDS, element: INT64, isAdjusted: false };
   if (kind === 'date')
-    return { field: STATISTICS.dates, ends: BOUNDS, element: DATE, isAdjusted: isHybrid };
+    return {
+      field: STATISTICS.dates,
+      ends: BOUNDS,
+      element: DATE,
+      isAdjusted: calendar !== 'gregorian',
+    };
   if (kind !== 'timestamp' && kind !== 'instant') return null;
   if (!APACHE_WRITERS.includes(writer.id) || writer.version < FIRST_VERSION.withTimes) return null;
   // The margin of an adjusted time covers the writer's zone, and also the digits after the millisecond.

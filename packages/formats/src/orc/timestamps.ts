@@ -3,7 +3,7 @@
 // One stream has the seconds that have elapsed since 2015 began in the writer's zone, and another the nanoseconds. In
 // New York, 2015-07-01T00:00 is stored as 181 days less one hour, since the clocks went forward in between.
 import type { SchemaElement } from 'hyparquet';
-import { fromHybridTime } from '../legacy-time/hybrid-calendar.ts';
+import type { AdjustTime } from '../legacy-time/file-calendar.ts';
 import type { TimeZone } from '../legacy-time/time-zone.ts';
 import type { ScalarType } from '../types/column-type.ts';
 import { TIME_MAX } from '../types/time-text.ts';
@@ -20,7 +20,7 @@ const TIME_TYPES = ['datetime', 'timestamp', 'date'];
 
 interface Clock {
   readonly zone: TimeZone;
-  readonly isHybrid: boolean;
+  readonly toGregorian: AdjustTime | undefined;
   /** True for TIMESTAMP WITH LOCAL TIME ZONE, whose times are in UTC. */
   readonly isInstant: boolean;
 }
@@ -51,7 +51,7 @@ export function openTimestamps(
   };
 }
 
-function decodeTimes(seconds: Longs, fractions: Longs, { zone, isHybrid }: Clock): Times {
+function decodeTimes(seconds: Longs, fractions: Longs, { zone, toGregorian }: Clock): Times {
   const epoch = zone.toInstant(START_OF_2015);
   if (epoch === undefined) throw new Error('its time zone skips the start of 2015');
   const count = seconds.length / 2;
@@ -65,7 +65,7 @@ function decodeTimes(seconds: Longs, fractions: Longs, { zone, isHybrid }: Clock
     const instant = isRoundedUp ? stored - 1000 : stored;
     // No Date holds a time beyond this range, so its row will report it.
     const local = Math.abs(instant) > TIME_MAX ? instant : zone.toLocal(instant);
-    milliseconds[at] = isHybrid ? fromHybridTime(local) : local;
+    milliseconds[at] = toGregorian?.(local) ?? local;
     nanoseconds[at] = fraction;
   }
   return { milliseconds, nanoseconds };

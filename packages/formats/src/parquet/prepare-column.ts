@@ -1,6 +1,7 @@
 // Prepares a column of a Parquet file for reading, by walking the stored column and the declared one side by side.
 // A struct keeps only the fields that the schema declares, with the schema's spelling, so the others are not even
 // fetched. Each leaf of days or times gets the adjustment that it needs.
+import type { FormatContext } from '@lisping/core';
 import { declaredParts, matchFields, type Dialect } from '../binary/dialect.ts';
 import type { Field } from '../types/column-type.ts';
 import type { WriterNotes } from './footer.ts';
@@ -10,6 +11,7 @@ import { shapeOf, type ColumnNode } from './values.ts';
 export interface FileDialect extends Dialect {
   readonly file: string;
   readonly writer: WriterNotes;
+  readonly context: FormatContext;
 }
 
 /** `declared` is undefined for a column or a part that the schema leaves out. */
@@ -27,10 +29,11 @@ export function prepareColumn(
 function prepareLeaf(
   node: ColumnNode,
   declared: Field | undefined,
-  { file, writer, timeRule }: FileDialect,
+  { file, writer, context, timeRule }: FileDialect,
 ): ColumnNode {
   const time = describeTime(node.element, writer);
-  const adjustTime = time && timeRule({ ...time, file, properties: writer.properties }, declared);
+  const adjustTime =
+    time && timeRule({ ...time, file, context, properties: writer.properties }, declared);
   return adjustTime === undefined ? node : { ...node, element: { ...node.element, adjustTime } };
 }
 

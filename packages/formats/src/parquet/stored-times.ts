@@ -1,11 +1,11 @@
 // Finds out from a Parquet file's footer how it stores days and times, and adjusts the values of its pages.
 import type { DecodedArray, SchemaElement } from 'hyparquet';
+import type { AdjustTime, Calendar } from '../legacy-time/file-calendar.ts';
 import {
   adjustDay,
   adjustFineTime,
+  findHiveCalendar,
   findSparkCalendar,
-  type AdjustTime,
-  type Calendar,
   type StoredTime,
 } from '../legacy-time/stored-time.ts';
 import type { WriterNotes } from './footer.ts';
@@ -13,6 +13,8 @@ import { DAY_NS, JULIAN_DAY_OF_1970, isLocalTime, kindOf } from './values.ts';
 
 /** The name that Hive gives to the root of a Parquet schema. */
 export const HIVE_ROOT_NAME = 'hive_schema';
+/** Hive 3.1 writes Gregorian days with this library, but Spark 3.0 and 3.1 use it for the hybrid days of Hive 2's serde. */
+const LIBRARY_OF_HIVE_3_1 = 'parquet-mr version 1.10.';
 
 const NANOSECONDS_PER_MILLISECOND = 1_000_000n;
 const UNITS_PER_MILLISECOND: Readonly<Record<string, bigint>> = {
@@ -39,16 +41,18 @@ export function describeTime(
   return { kind: 'instant', calendar: findCalendar(writer, 'DateTime') };
 }
 
-function findCalendar(
-  { rootName, properties }: WriterNotes,
+/** Returns the calendar of a file's INT96 times, or of its days and other times. */
+export function findCalendar(
+  { createdBy, rootName, properties }: WriterNotes,
   values: 'INT96' | 'DateTime',
 ): Calendar {
-  const ofSpark = findSparkCalendar(properties, values);
-  if (ofSpark !== undefined) return ofSpark;
-  const isProleptic = properties.get('writer.date.proleptic');
-  if (isProleptic !== undefined) return isProleptic === 'true' ? 'gregorian' : 'hybrid';
-  // Hive before 3.1.3 and Spark before 2.4.6 leave no other mark than the name of the root.
-  return rootName === HIVE_ROOT_NAME || rootName === 'spark_schema' ? 'hybrid' : 'gregorian';
+  const marked =
+    findSparkCalendar(properties, values) ?? findHiveCalendar(properties, 'writer.date.proleptic');
+  if (marked !== undefined) return marked;
+  // Hive before 3.1.2 and Spark before 2.4.6 leave no other mark than the name of the root.
+  if (rootName === HIVE_ROOT_NAME)
+    return createdBy.startsWith(LIBRARY_OF_HIVE_3_1) ? 'assumed-hybrid' : 'hybrid';
+  return rootName === 'spark_schema' ? 'hybrid' : 'gregorian';
 }
 
 /** Returns the physical values of a page or a dictionary as a writer with Lisping's conventions would store them. */

@@ -11,7 +11,7 @@ import {
   millisecondOf,
   timestampText,
 } from '../binary/exact-values.ts';
-import type { AdjustTime } from '../legacy-time/stored-time.ts';
+import type { AdjustTime } from '../legacy-time/file-calendar.ts';
 import { hyparquetConvert } from '../libraries.ts';
 import type { ColumnType } from '../types/column-type.ts';
 import { NUMBER } from '../types/numbers.ts';

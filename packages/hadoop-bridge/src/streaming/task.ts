@@ -7,6 +7,7 @@ import {
   SOURCE_FILE,
   withInput,
   type AnyJob,
+  type PartFormatter,
   type RecordRef,
   type TaskConfig,
 } from '@lisping/core';
@@ -92,8 +93,15 @@ export function runTask(options: Task): ChildResult {
  * output into an LF. Codecs escape it, but formats do not.
  */
 function rejectingCarriageReturns(job: AnyJob): AnyJob {
-  if (!isOutputFormat(job.output)) return job;
-  const part = job.output.openOutput();
+  const { output } = job;
+  if (!isOutputFormat(output)) return job;
+  return {
+    ...job,
+    output: { openOutput: (warn) => withCarriageReturnCheck(output.openOutput(warn)) },
+  };
+}
+
+function withCarriageReturnCheck(part: PartFormatter): PartFormatter {
   const format = (key: unknown, value: unknown): string | Uint8Array => {
     const record = part.format(key, value);
     if (typeof record !== 'string' || !record.includes('\r')) return record;
@@ -105,7 +113,7 @@ function rejectingCarriageReturns(job: AnyJob): AnyJob {
       },
     );
   };
-  return { ...job, output: { openOutput: () => ({ header: part.header, format }) } };
+  return { header: part.header, format };
 }
 
 /** A task that a stub child, started by Hadoop, delegates to this process. */
