@@ -82,7 +82,7 @@ export interface ErrorReport {
   readonly record?: RecordRef;
   /** For `LISPING_E_JOB_THREW` in a `job()`: the function that threw. */
   readonly functionName?: JobFunction;
-  /** The last lines that the failed attempt printed, if it ran on a live cluster. */
+  /** The last lines that the failed attempt printed, if it ran on a live cluster, or died on Hadoop without a report. */
   readonly printed?: string;
   /** The pass that failed, if the program has several. */
   readonly pass?: PassRef;
@@ -109,7 +109,7 @@ export class LispingError extends Error {
   readonly record?: RecordRef;
   /** For `LISPING_E_JOB_THREW` in a `job()`: the function that threw. */
   readonly functionName?: JobFunction;
-  /** The last lines that the failed attempt printed, if it ran on a live cluster. */
+  /** The last lines that the failed attempt printed, if it ran on a live cluster, or died on Hadoop without a report. */
   readonly printed?: string;
   /** The pass that failed, if the program has several. */
   readonly pass?: PassRef;

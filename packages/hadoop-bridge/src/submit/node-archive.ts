@@ -13,21 +13,35 @@ const NAME = 'lisping-node';
 export const SHIPPED_NODE: string = `${NAME}/bin/node`;
 const BLOCK = 512;
 
+/** The parts of `process` that describe a Node binary. */
+interface NodeBuild extends Pick<NodeJS.Process, 'platform' | 'arch' | 'execPath'> {
+  readonly config: { readonly variables: object };
+}
+
 /**
- * Checks that the running Node binary is for Linux, as Hadoop's nodes are. The ResourceManager does not report their
- * architecture, so only a task can find a mismatch of that.
+ * Checks that the running Node binary is for Linux, as Hadoop's nodes are, and that it is not just a launcher of libnode.
+ * The ResourceManager reports neither the nodes' architecture nor their libraries, so only a task can find a mismatch of those.
  *
- * @throws LISPING_E_USAGE on any other platform.
+ * @throws LISPING_E_USAGE if the binary cannot be shipped.
  */
 export function assertShippable({
   platform,
   arch,
-}: Pick<NodeJS.Process, 'platform' | 'arch'>): void {
-  if (platform === 'linux') return;
-  const message = `Cannot use --ship-node: this Node binary is for ${platform}-${arch}, but Hadoop's nodes need one for Linux`;
-  throw new LispingError('LISPING_E_USAGE', message, {
-    hint: "Run the command on Linux with the nodes' architecture, such as on an edge node, in WSL or in a container. Or install Node on every cluster node, and remove --ship-node.",
-  });
+  execPath,
+  config: { variables },
+}: NodeBuild): void {
+  if (platform !== 'linux') {
+    const message = `Cannot use --ship-node: this Node binary is for ${platform}-${arch}, but Hadoop's nodes need one for Linux`;
+    throw new LispingError('LISPING_E_USAGE', message, {
+      hint: "Run the command on Linux with the nodes' architecture, such as on an edge node, in WSL or in a container. Or install Node on every cluster node, and remove --ship-node.",
+    });
+  }
+  if ('node_shared' in variables && variables.node_shared === true) {
+    const message = `Cannot use --ship-node: ${execPath} needs the shared library libnode, but only the binary would be uploaded`;
+    throw new LispingError('LISPING_E_USAGE', message, {
+      hint: 'Run the command with an official build from nodejs.org, which needs no libnode. Or install Node on every cluster node, and remove --ship-node.',
+    });
+  }
 }
 
 /**

@@ -3,6 +3,7 @@
 import { mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { expect } from 'vitest';
 import { at, ONE_ATTEMPT, type FailureCase } from './failure-case.ts';
 import { findMasterPid } from './processes.ts';
 import { nodeArchive, foreignBinary, shippedNodePath } from './shipped-node.ts';
@@ -17,7 +18,10 @@ export const NODE_FAILURES: readonly FailureCase[] = [
     flags: ONE_ATTEMPT,
     expected: {
       exit: 1,
-      error: { code: 'LISPING_E_TASK_DIED' },
+      error: {
+        code: 'LISPING_E_TASK_DIED',
+        printed: expect.stringContaining('heap out of memory') as unknown,
+      },
       message: /Node ran out of memory; map task 0 .* on the record at byte 0 of /,
       hint: /Use less memory.*mapreduce\.map\.memory\.mb/,
     },

@@ -7,12 +7,24 @@ import { historyServerAt } from '../../yarn/mapreduce-job.ts';
 import { diagnoseFailure } from './diagnose.ts';
 
 /** Diagnoses a job on a stub cluster whose only reduce task has reported `error`. */
-async function diagnose(error: LispingError): Promise<LispingError> {
+function diagnose(error: LispingError): Promise<LispingError> {
+  return diagnoseExit(1, [`lisping:failure ${JSON.stringify({ error })}`]);
+}
+
+/** Diagnoses a job on a stub cluster whose only reduce task has printed `stderr`, and exited with `code`. */
+async function diagnoseExit(code: number, stderr: readonly string[]): Promise<LispingError> {
+  const diagnostics = `Error: java.lang.RuntimeException: PipeMapRed.waitOutputThreads(): subprocess failed with code ${code}`;
   const server = createServer(({ url = '', headers: { host } }, response) => {
-    if (url.includes('/logs/')) return response.end(`lisping:failure ${JSON.stringify({ error })}`);
+    if (url.includes('/logs/')) return response.end(stderr.join('\n'));
     const task = [{ id: 'task_0', type: 'REDUCE', state: 'FAILED' }];
     const taskAttempt = [
-      { id: 'attempt_0', state: 'FAILED', nodeHttpAddress: host, assignedContainerId: 'container' },
+      {
+        id: 'attempt_0',
+        state: 'FAILED',
+        nodeHttpAddress: host,
+        assignedContainerId: 'container',
+        diagnostics,
+      },
     ];
     return response.end(JSON.stringify({ tasks: { task }, taskAttempts: { taskAttempt } }));
   });
@@ -35,4 +47,36 @@ test('a join that lacks memory names the property for its kind of task, and no o
 test('another error keeps its hint', async () => {
   const error = new LispingError('LISPING_E_VALUE', 'Invalid');
   expect(await diagnose(error)).toMatchObject({ code: error.code, hint: error.hint });
+});
+
+test.each([
+  [
+    127,
+    'lisping-node/bin/node: error while loading shared libraries: libnode.so.137: cannot open shared object file: No such file or directory',
+    'needs a shared library',
+  ],
+  [
+    1,
+    "node: /lib64/libc.so.6: version `GLIBC_2.28' not found (required by node)",
+    'needs a newer glibc',
+  ],
+  [9, 'node: bad option: --unknown', 'subprocess failed with code 9'],
+  [137, "convert: /lib64/libc.so.6: version `GLIBC_2.28' not found", 'Node was killed'],
+])('a task that exits with %i and no report shows its stderr: %s', async (code, line, message) => {
+  expect(await diagnoseExit(code, [line])).toMatchObject({
+    message: expect.stringContaining(message),
+    printed: line,
+  });
+});
+
+test('only the last 20 lines of stderr are shown, without noise', async () => {
+  const lines = Array.from({ length: 30 }, (_, index) => `line ${index}`);
+  const noise = ['lisping:position', ' 1: 0xb78db3 node::Abort()', 'log4j:WARN No appenders'];
+  expect((await diagnoseExit(1, [...lines, ...noise])).printed).toBe(lines.slice(10).join('\n'));
+  expect((await diagnoseExit(1, noise)).printed).toBeUndefined();
+});
+
+test('a long line of stderr keeps both ends', async () => {
+  const { printed } = await diagnoseExit(1, [`start ${'x'.repeat(5000)} end`]);
+  expect(printed).toMatch(/^start x{144}…x{146} end$/);
 });

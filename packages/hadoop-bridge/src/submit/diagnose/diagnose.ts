@@ -1,7 +1,7 @@
 // Finds out why a job failed. It considers only failed attempts of tasks that never succeeded;
 // killed attempts are a consequence, not a cause. The evidence, from best to worst, is: the child's
 // error report, Hadoop's diagnostics of the attempt, the application master's log, and YARN's
-// diagnostics.
+// diagnostics. If a task has died without a report, the error also quotes the end of its stderr.
 import { ERRORS, isLispingError, isVerdict, LispingError, withMemoryRemedy } from '@lisping/core';
 import { parseFailureLine, POSITION_PREFIX, type TaskFailure } from '../../streaming/reporter.ts';
 import { fetchLog } from '../../yarn/container-log.ts';
@@ -15,7 +15,7 @@ import {
 import type { ResourceManager } from '../../yarn/resource-manager.ts';
 import type { Service } from '../../yarn/rest.ts';
 import { findSymptom, MORE_MEMORY, type SymptomMatch } from './symptoms.ts';
-import { findLastException, summarizeLog } from './log-excerpt.ts';
+import { findLastException, quoteStderr, summarizeLog } from './log-excerpt.ts';
 
 /**
  * The maximum number of failed tasks to examine. Thousands may have failed for the same reason, so a few are
@@ -96,17 +96,20 @@ async function diagnoseTask(
   }
   const diagnostics = (attempts.at(-1)?.diagnostics ?? '').split('\n');
   const found = findSymptom([...diagnostics, ...log]);
+  const printed = quoteStderr(log);
   if (found?.symptom.code === 'LISPING_E_INPUT_READ') {
     const file = findInputFile(await fetchLog(attempts.at(-1)!, 'syslog', service)); // `attempts` is never empty
-    return symptomError(found, file === null ? where : `${where} on ${file}`, task.kind);
+    return symptomError(found, file === null ? where : `${where} on ${file}`, task.kind, printed);
   }
   const position = log
     .findLast((line) => line.startsWith(POSITION_PREFIX.trim()))
     ?.slice(POSITION_PREFIX.length);
   if (found !== null)
-    return symptomError(found, position ? `${where} on ${position}` : where, task.kind);
+    return symptomError(found, position ? `${where} on ${position}` : where, task.kind, printed);
   const quoted = [diagnostics, log].map(summarizeLog).find((each) => each !== '');
-  return quoted === undefined ? null : hadoopJobError(`The ${where}: ${quoted}`, application);
+  return quoted === undefined
+    ? null
+    : hadoopJobError(`The ${where}: ${quoted}`, application, printed);
 }
 
 /** Extracts a map task's input file from the line that Hadoop logs when the task starts. */
@@ -121,11 +124,13 @@ function symptomError(
   { symptom, line }: SymptomMatch,
   where: string,
   kind: Task['kind'],
+  printed?: string,
 ): LispingError {
   const { code, cause, hint } = symptom;
   const message = `${cause}; ${where}: ${summarizeLog([line])}`;
   return new LispingError(code, message, {
     hint: hint?.replaceAll('KIND', kind),
+    printed,
   });
 }
 
@@ -146,9 +151,10 @@ function fromTaskReport({ error, cause }: TaskFailure, where: string): LispingEr
   return LispingError.from({ ...error, message, hint });
 }
 
-function hadoopJobError(message: string, application: string): LispingError {
+function hadoopJobError(message: string, application: string, printed?: string): LispingError {
   return new LispingError('LISPING_E_HADOOP_JOB', message, {
     hint: `See the full logs in the history server, or run \`yarn logs -applicationId ${application}\`.`,
+    printed,
   });
 }
 

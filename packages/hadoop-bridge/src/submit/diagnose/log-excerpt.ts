@@ -1,8 +1,10 @@
 // Extracts the informative lines from Hadoop's logs, without stack traces, boilerplate or
 // timestamps.
 import { shorten } from '@lisping/core';
+import { POSITION_PREFIX } from '../../streaming/reporter.ts';
 
 const LINES_SHOWN = 3;
+const STDERR_LINES_SHOWN = 20;
 const LINE_MAX = 300;
 
 const NOISE: readonly RegExp[] = [
@@ -29,6 +31,25 @@ export function summarizeLog(lines: readonly string[]): string {
     .slice(0, LINES_SHOWN)
     .join(' / ');
   return shorten(text, LINE_MAX);
+}
+
+/** Matches the JVM's logging warnings, and V8's native stack trace, which is long enough to displace the reason of a crash. */
+const STDERR_NOISE = /^(log4j|SLF4J):|^-+ Native stack trace|^ *\d+: 0x[\da-f]+\b/;
+
+/** Returns the last lines of a task's stderr, or undefined if the task has printed nothing. */
+export function quoteStderr(log: readonly string[]): string | undefined {
+  const lines = log
+    .filter((line) => !STDERR_NOISE.test(line) && !line.startsWith(POSITION_PREFIX.trim()))
+    .slice(-STDERR_LINES_SHOWN)
+    .map(shortenMiddle);
+  return lines.length === 0 ? undefined : lines.join('\n');
+}
+
+/** Keeps both ends of a long line. The loader's errors start with the container's long path, and end with the reason. */
+function shortenMiddle(line: string): string {
+  const characters = Array.from(line);
+  if (characters.length <= LINE_MAX) return line;
+  return [...characters.slice(0, LINE_MAX / 2), '…', ...characters.slice(-LINE_MAX / 2)].join('');
 }
 
 /**

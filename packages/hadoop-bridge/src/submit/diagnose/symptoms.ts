@@ -19,6 +19,23 @@ const USE_LESS_MEMORY = `Use less memory: smaller splits (--split-bytes), a fold
 
 const ROWS: readonly Row[] = [
   [
+    /\bnode: .*version `(GLIBC|GLIBCXX|CXXABI)_[\d.]+' not found/,
+    {
+      code: 'LISPING_E_HADOOP_JOB',
+      cause: 'Node needs a newer glibc or libstdc++ than a cluster node has',
+      hint: "Node's official builds need glibc 2.28, as in RHEL 8. For RHEL 7 or CentOS 7, use the build linux-x64-glibc-217 of Node's unofficial-builds project: install it on every cluster node, or run Lisping with it and pass --ship-node.",
+    },
+  ],
+  [
+    // The loader exits with 127, as a shell does if a command is missing.
+    /\bnode: error while loading shared libraries/,
+    {
+      code: 'LISPING_E_HADOOP_JOB',
+      cause: 'Node needs a shared library that a cluster node lacks',
+      hint: 'Install the library on every cluster node. Or run Lisping with an official build from nodejs.org, and pass --ship-node, which uploads only the binary.',
+    },
+  ],
+  [
     /Cannot run program .*error=2\b|subprocess failed with code 127\b/,
     {
       code: 'LISPING_E_HADOOP_JOB',
