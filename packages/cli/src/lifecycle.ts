@@ -49,7 +49,7 @@ export async function runToExit(command: (io: CommandIO) => Promise<Outcome>): P
   settle(command(io));
   const outcome = await finished;
 
-  io.progress.clear();
+  io.progress.close();
   // A stdout error interrupts the command. Report that error rather than the interruption.
   if ((await signals.stdoutError()) === null) await print(outcome, json, indent, stderr);
   const stdoutError = await signals.stdoutError();

@@ -94,6 +94,8 @@ export interface RunProgress {
   readonly bytes: { readonly done: number; readonly total: number };
   /** The completed fraction of the phase, from 0 to 1. A cluster reports it in the map and reduce phases. */
   readonly phaseFraction?: number;
+  /** True while the pass's application waits for YARN to start it. Only `submit()` reports it. */
+  readonly isQueued?: boolean;
   /**
    * An estimate of the completed fraction of the whole run, from 0 to 1. It never falls. Each pass has an equal share.
    */

@@ -71,7 +71,7 @@ test('progress repeats the last update with its age until it is stopped', () => 
   const shown: string[] = [];
   const progress = keepAlive({
     ...NO_PROGRESS,
-    update: ({ label, details = [] }) => shown.push([label, ...details].join(' ')),
+    update: ({ label, timing = [] }) => shown.push([label, ...timing].join(' ')),
   });
   progress.update({ label: 'a', done: 0, total: 1 });
   progress.update({ label: 'b', done: 0, total: 1 });

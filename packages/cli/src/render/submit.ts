@@ -8,7 +8,11 @@ import type { Progress } from './terminal/progress.ts';
 export function showSubmission(progress: Progress): Pick<SubmitOptions, 'onProgress' | 'onNotice'> {
   return {
     onNotice: progress.note,
-    onProgress({ pass, phase, tasks, fraction }) {
+    onProgress({ pass, phase, tasks, fraction, isQueued, application }) {
+      if (isQueued === true) {
+        const label = `Waiting for YARN to start ${application}`;
+        return progress.update({ label, done: fraction, total: 1, unit: 'none' });
+      }
       const label = phaseLabel({ pass, phase });
       // The `hadoop` command does not report its tasks.
       const details =

@@ -198,6 +198,7 @@ function runThroughCommand(
     onAccepted: (application) => {
       accepted = application;
       events.onAccepted(application);
+      reportQueueState(true, events); // The command prints its first progress once the job runs.
     },
     onProgress(map, reduce) {
       const [phase, percent] = map < 100 ? (['map', map] as const) : (['reduce', reduce] as const);
@@ -244,6 +245,7 @@ class HttpPass implements RunningPass {
       resourceManager: route.resourceManager,
       application: application.id,
       onProgress: (progress) => reportProgress(progress, options.events),
+      onQueueState: (isQueued) => reportQueueState(isQueued, options.events),
     };
     this.counters = this.#runWithToken();
   }
@@ -352,6 +354,7 @@ function attachOverHttp(
     resourceManager,
     application,
     onProgress: (progress) => reportProgress(progress, options),
+    onQueueState: (isQueued) => reportQueueState(isQueued, options),
   };
   let hasEnded = false;
   const follow = async (): Promise<readonly HadoopCounter[] | null> => {
@@ -399,6 +402,11 @@ async function deleteUntilGone(hdfs: Hdfs, directory: string): Promise<void> {
     if (!(await hdfs.delete(directory, { recursive: true }).catch(() => false))) return;
     await sleep(QUIET_MS);
   }
+}
+
+/** Reports an application that waits in its queue, or has just left it. Its tasks are not known yet. */
+function reportQueueState(isQueued: boolean, { onProgress }: Pick<PassEvents, 'onProgress'>): void {
+  onProgress({ phase: 'map', tasks: UNKNOWN, bytes: UNKNOWN, phaseFraction: 0, isQueued });
 }
 
 function reportProgress(

@@ -38,11 +38,12 @@ export function describeRunProgress(
     if (fraction === undefined) return { label, ...tasks };
     return { label, done: fraction, total: 1, unit: 'percent', details };
   }
+  const timing: string[] = [];
   if (elapsedMs >= RATE_AFTER_MS && bytes.done > 0) {
     const perSecond = (1000 * bytes.done) / elapsedMs;
     const seconds = Math.ceil((bytes.total - bytes.done) / perSecond);
     const left = seconds < 60 ? `${seconds}s` : formatDuration(1000 * seconds);
-    details.push(`${formatBytes(perSecond)}/s`, `${left} left`);
+    timing.push(`${formatBytes(perSecond)}/s`, `${left} left`);
   }
-  return { label, ...bytes, unit: 'bytes', details };
+  return { label, ...bytes, unit: 'bytes', details, timing };
 }

@@ -1,8 +1,9 @@
 import { Writable } from 'node:stream';
-import { expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { describeRunProgress } from '../run/progress.ts';
+import { showSubmission } from '../submit.ts';
 import { PLAIN } from './output.ts';
-import { createProgress } from './progress.ts';
+import { createProgress, keepAlive } from './progress.ts';
 
 const CLEAR_LINE = '\r\u001B[2K';
 
@@ -52,13 +53,90 @@ const progress = {
 } as const;
 
 test('shows tasks, throughput and time left', () => {
-  expect(describeRunProgress(progress, 2000).details).toEqual([
-    '1/4 tasks',
-    '50.0 MiB/s',
-    '6s left',
-  ]);
+  expect(describeRunProgress(progress, 2000)).toMatchObject({
+    details: ['1/4 tasks'],
+    timing: ['50.0 MiB/s', '6s left'],
+  });
 });
 
 test('shows no rate at the very start', () => {
-  expect(describeRunProgress(progress, 10).details).toEqual(['1/4 tasks']);
+  expect(describeRunProgress(progress, 10).timing).toEqual([]);
+});
+
+describe('a log', () => {
+  /** Opens a log on a fake clock. Each of `lines` starts with the second in which it was written. */
+  function openLog() {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const lines: string[] = [];
+    const write = (text: string): void => {
+      lines.push(`${performance.now() / 1000} ${text.replace(/^\[.*?\] /, '').trimEnd()}`);
+    };
+    return { log: createProgress({ ...PLAIN, write }), lines };
+  }
+  const wait = (seconds: number): void => void vi.advanceTimersByTime(1000 * seconds);
+  const maps = (done: number) => ({ label: 'Map', done, total: 9 });
+
+  test('gets the latest change every two seconds, and otherwise a line a minute', () => {
+    const { log, lines } = openLog();
+    log.update(maps(1));
+    log.update(maps(2));
+    wait(10);
+    log.update(maps(3));
+    log.update(maps(4));
+    wait(130);
+    expect(lines).toEqual(['2 Map 2/9', '10 Map 3/9', '12 Map 4/9', '72 Map 4/9', '132 Map 4/9']);
+  });
+
+  test('gets no line for a change of the throughput', () => {
+    const { log, lines } = openLog();
+    for (let second = 0; second < 70; second++) {
+      log.update(describeRunProgress(progress, 1000 * second));
+      wait(1);
+    }
+    expect(lines).toEqual([
+      expect.stringMatching(/^2 .* left$/),
+      expect.stringMatching(/^62 .* left$/),
+    ]);
+  });
+
+  test("gets no line for a change of a step's age", () => {
+    const { log, lines } = openLog();
+    keepAlive(log).update(maps(1));
+    wait(70);
+    expect(lines).toHaveLength(2);
+  });
+
+  test('gets a line a minute after a phase, until it is closed', () => {
+    const { log, lines } = openLog();
+    log.update(maps(9));
+    wait(60);
+    log.clear();
+    wait(60);
+    log.close();
+    wait(60);
+    expect(lines).toEqual(['60 Map 9/9', '120 Still running']);
+  });
+
+  test('gets a waiting change before a note, except at the start', () => {
+    const { log, lines } = openLog();
+    log.update(maps(1));
+    log.note('Retrying');
+    wait(2);
+    log.update(maps(2));
+    log.note('Pass 2');
+    wait(10);
+    expect(lines).toEqual(['0 Retrying', '2 Map 1/9', '2 Map 2/9', '2 Pass 2']);
+  });
+
+  test('shows that an application waits in its queue', () => {
+    const { log, lines } = openLog();
+    const { onProgress } = showSubmission(log);
+    const event = { ...progress, application: 'application_1_1', fraction: 0, phaseFraction: 0 };
+    onProgress?.({ ...event, isQueued: true });
+    wait(70);
+    onProgress?.(event);
+    const waiting = 'Waiting for YARN to start application_1_1';
+    expect(lines).toEqual([`2 ${waiting}`, `62 ${waiting}`, '70 Map 0%, 1/4 tasks']);
+  });
 });

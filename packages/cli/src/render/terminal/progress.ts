@@ -1,4 +1,4 @@
-// Shows progress on stderr: a bar on a terminal, or an occasional line in a log.
+// Shows progress on stderr: a bar on a terminal, or lines in a log.
 import { Writable } from 'node:stream';
 import { formatCount } from '@lisping/core';
 import { escapeControls } from './escape.ts';
@@ -9,10 +9,12 @@ export interface ProgressUpdate {
   readonly label: string;
   readonly done: number;
   readonly total: number;
-  /** Defaults to `count`. */
-  readonly unit?: 'count' | 'bytes' | 'percent';
-  /** Follows the amounts, such as the throughput. */
+  /** Defaults to `count`. `none` hides the amounts. */
+  readonly unit?: 'count' | 'bytes' | 'percent' | 'none';
+  /** Follows the amounts, such as the number of finished tasks. */
   readonly details?: readonly string[];
+  /** Follows the details, such as the throughput. It changes even if no work is done, so it causes no line in a log. */
+  readonly timing?: readonly string[];
 }
 
 export interface Progress {
@@ -21,6 +23,8 @@ export interface Progress {
   readonly note: (text: string) => void;
   /** Erases the bar. Call it before writing to stdout. */
   readonly clear: () => void;
+  /** Erases the bar, or stops the log's periodic lines. Call it when the command has ended. */
+  readonly close: () => void;
   /** Wraps a stream that may share the terminal, so that what is written appears above the bar. */
   readonly above: (stream: NodeJS.WritableStream) => NodeJS.WritableStream;
 }
@@ -29,6 +33,7 @@ export const NO_PROGRESS: Progress = {
   update: () => undefined,
   note: () => undefined,
   clear: () => undefined,
+  close: () => undefined,
   above: (stream) => stream,
 };
 
@@ -36,7 +41,8 @@ const CLEAR_LINE = '\r\u001B[2K';
 const NEWLINE = 0x0a;
 /** Leaves room for the details in 80 columns, and for the amounts in 50. */
 const BAR_WIDTH = 12;
-const LOG_INTERVAL_MS = 2000;
+const LOG_INTERVAL_MIN_MS = 2000;
+const LOG_INTERVAL_MAX_MS = 60_000;
 const REPEAT_INTERVAL_MS = 1000;
 
 export function createProgress(output: Output): Progress {
@@ -56,7 +62,7 @@ export function keepAlive(progress: Progress): Progress & { readonly stop: () =>
       const began = performance.now();
       timer = setInterval(() => {
         const age = `for ${Math.round((performance.now() - began) / 1000)}s`;
-        progress.update({ ...update, details: [...(update.details ?? []), age] });
+        progress.update({ ...update, timing: [age] });
       }, REPEAT_INTERVAL_MS).unref();
     },
   };
@@ -92,6 +98,7 @@ function progressBar({ style, width, write }: Output): Progress {
       write(`${style('dim', escapeControls(text))}\n`);
     },
     clear,
+    close: clear,
     above: (stream) =>
       new Writable({
         write(chunk: Buffer, _encoding, done) {
@@ -105,26 +112,62 @@ function progressBar({ style, width, write }: Output): Progress {
   };
 }
 
-/** Prints at most one update per interval, so a short command prints none. */
+/**
+ * Prints a line when the progress has changed, and otherwise one a minute, even if no updates arrive. A change waits until
+ * two seconds have passed since the last line or the start, so a short command prints none.
+ */
 function progressLog({ write }: Output): Progress {
-  let lastPrinted = performance.now();
+  /** Null between two phases. */
+  let latest: ProgressUpdate | null = null;
+  /** The last line, without its timing. */
+  let printed: string | null = null;
+  let printedAt = performance.now();
+  let timer: NodeJS.Timeout | undefined;
+  const describeState = (): string | null => latest && formatUpdate({ ...latest, timing: [] });
+  // The end of a phase needs no line, since the next phase or the result follows.
+  const hasChanged = (): boolean =>
+    latest !== null && latest.done !== latest.total && describeState() !== printed;
+  const print = (): void => {
+    printed = describeState();
+    printedAt = performance.now();
+    const text = latest === null ? 'Still running' : formatUpdate(latest);
+    write(`[${formatDuration(printedAt)}] ${text}\n`);
+  };
+  const printIfDue = (): void => {
+    const elapsed = performance.now() - printedAt;
+    if (elapsed >= LOG_INTERVAL_MAX_MS || (elapsed >= LOG_INTERVAL_MIN_MS && hasChanged())) print();
+  };
   return {
-    ...NO_PROGRESS,
     update(update) {
-      const now = performance.now();
-      if (now - lastPrinted < LOG_INTERVAL_MS || update.done === update.total) return;
-      lastPrinted = now;
-      write(`[${formatDuration(now)}] ${formatUpdate(update)}\n`);
+      latest = update;
+      timer ??= setInterval(printIfDue, REPEAT_INTERVAL_MS).unref();
+      printIfDue();
     },
-    note: (text) => write(`${escapeControls(text)}\n`),
+    note(text) {
+      // A change that is still waiting happened before the note, which may announce the next pass.
+      if (printed !== null && hasChanged()) print();
+      write(`${escapeControls(text)}\n`);
+    },
+    clear() {
+      latest = null;
+    },
+    close: () => clearInterval(timer),
+    above: (stream) => stream,
   };
 }
 
-function formatUpdate({ label, done, total, unit, details = [] }: ProgressUpdate): string {
+function formatUpdate({
+  label,
+  done,
+  total,
+  unit,
+  details = [],
+  timing = [],
+}: ProgressUpdate): string {
   const format = unit === 'bytes' ? formatBytes : formatCount;
   const amount =
     unit === 'percent'
       ? `${Math.round((100 * done) / total)}%`
       : `${format(done)}/${format(total)}`;
-  return [`${label} ${amount}`, ...details].join(', ');
+  return [unit === 'none' ? label : `${label} ${amount}`, ...details, ...timing].join(', ');
 }

@@ -74,6 +74,15 @@ describe('the wait for the end', () => {
     },
   );
 
+  test('reports each entry into the queue and each start, even without an answer from the master', async () => {
+    const tracked = track(
+      states('ACCEPTED', 'ACCEPTED', 'RUNNING', 'RUNNING', 'ACCEPTED', 'FAILED'),
+    );
+    const reported: boolean[] = [];
+    await waitUntilEnded({ ...tracked, onQueueState: (isQueued) => reported.push(isQueued) });
+    expect(reported).toEqual([true, false, true]);
+  });
+
   test('backs off for two minutes, and then says that the job may be running', async () => {
     await expect(waitUntilEnded(track(states(REFUSED)))).rejects.toMatchObject({
       code: 'LISPING_E_NETWORK',

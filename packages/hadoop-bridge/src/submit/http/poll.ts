@@ -16,6 +16,8 @@ export interface TrackedApplication {
   readonly resourceManager: ResourceManager;
   readonly application: string;
   readonly onProgress: (progress: JobProgress) => void;
+  /** Called when the application starts to wait in its queue, and when it starts to run. */
+  readonly onQueueState?: (isQueued: boolean) => void;
 }
 
 /**
@@ -50,14 +52,18 @@ export async function waitUntilAccepted(tracked: TrackedApplication): Promise<Ap
 
 /** Waits for the application to end and returns its final status, successful or not. */
 export async function waitUntilEnded(tracked: TrackedApplication): Promise<Application> {
-  const { application, onProgress } = tracked;
+  const { application, onProgress, onQueueState } = tracked;
+  let wasQueued: boolean | undefined;
   for (;;) {
     const found = await fetchStatus(tracked);
     if (found === null) throw expiredApplicationError(application);
     if (found.state === 'FINISHED' || found.state === 'FAILED' || found.state === 'KILLED') {
       return found;
     }
-    if (found.state === 'RUNNING') await reportProgress(tracked, onProgress);
+    const isQueued = found.state !== 'RUNNING';
+    if (isQueued !== wasQueued) onQueueState?.(isQueued);
+    wasQueued = isQueued;
+    if (!isQueued) await reportProgress(tracked, onProgress);
     await sleep(POLL_MS);
   }
 }
