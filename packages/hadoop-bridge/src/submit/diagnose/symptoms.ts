@@ -23,7 +23,7 @@ const ROWS: readonly Row[] = [
     {
       code: 'LISPING_E_HADOOP_JOB',
       cause: 'Node needs a newer glibc or libstdc++ than a cluster node has',
-      hint: "Node's official builds need glibc 2.28, as in RHEL 8. For RHEL 7 or CentOS 7, use the build linux-x64-glibc-217 of Node's unofficial-builds project: install it on every cluster node, or run Lisping with it and pass --ship-node.",
+      hint: "Node's official builds need glibc 2.28, as in RHEL 8. For RHEL 7 or CentOS 7, install conda-forge's nodejs=20 on every cluster node. Or run Lisping with the build linux-x64-glibc-217 of Node's unofficial-builds project, and pass --ship-node.",
     },
   ],
   [
