@@ -7,6 +7,7 @@ test("the cluster may appear in a job's paths in any equivalent form", () => {
   for (const given of ['webhdfs://nn/a', 'webhdfs://nn:9870/a', 'hdfs://nn/a', '/a'])
     expect(toClusterPath(given, home)).toBe('/a');
   expect(() => toClusterPath('webhdfs://nn:1/a', home)).toThrow(/is not on this cluster/);
+  expect(() => toClusterPath('viewfs://all/a', home)).toThrow('does not support viewfs');
 });
 
 test("an error does not show the password in a server's URL", async () => {

@@ -143,6 +143,17 @@ describe('the route', () => {
     });
   });
 
+  test('refuses viewfs even with a NameNode, unless the job names another default', async () => {
+    const resourceManager = await serveConfiguration({ ...SITE, 'fs.defaultFS': 'viewfs://all' });
+    const given = { ...GIVEN, resourceManager };
+    for (const nameNodes of [[], [await serveConfiguration(SITE)]])
+      await expect(findRoute({ ...given, nameNodes })).rejects.toThrow('does not support viewfs');
+    const properties = { 'fs.defaultFS': 'hdfs://a:8020' };
+    expect(await findRoute({ ...given, properties })).toMatchObject({
+      nameNodes: ['http://a:9870'],
+    });
+  });
+
   test('refuses a hadoop command of another cluster', async () => {
     const resourceManager = await serveConfiguration(SITE);
     const environment = installHadoop({ 'fs.defaultFS': 'hdfs://b:8020' });

@@ -56,4 +56,5 @@ export {
   noTokenError,
   rejectedError,
 } from './security/kerberos-error.ts';
+export { asksForPassword, passwordError } from './security/password.ts';
 export { resolveUser } from './security/resolve-user.ts';

@@ -244,6 +244,17 @@ describe('the NameNode URLs', () => {
     expect(() => nameNodes('/a')).toThrow(unknown);
   });
 
+  test('must be named if the default file system is viewfs', () => {
+    write('core-site.xml', { 'fs.defaultFS': 'viewfs://all' });
+    write('hdfs-site.xml', HA);
+    expect(() => nameNodes('/a')).toThrow('viewfs://all (fs.defaultFS): Lisping does not support');
+    expect(() => nameNodes('viewfs://all/a', {}, 'http://a:9870')).toThrow(
+      'does not support viewfs',
+    );
+    expect(nameNodes('hdfs://other/a')).toEqual(['http://third:50070']);
+    expect(nameNodes('/a', {}, 'http://a:9870')).toEqual(['http://a:9870']);
+  });
+
   test('cannot serve two clusters when given explicitly', () => {
     const resolve = createHdfsResolver({ nameNode: 'http://nn:9870', environment: {} });
     resolve('hdfs://one/a');

@@ -219,6 +219,7 @@ test('a remote table cannot name a file of this machine', () => {
   expect(resolveUrl('/etc/a.parquet', 's3://lake/t')).toBe('s3://lake/etc/a.parquet');
   expect(() => resolveUrl('file:///etc/a.parquet', 's3://lake/t')).toThrow('another file system');
   expect(() => resolveUrl('s3:/../a.parquet', 's3://lake/t')).toThrow('another file system');
+  expect(() => resolveUrl('viewfs://all/t')).toThrow('a location in viewfs');
   expect(resolveUrl('.example.com/a', 'hdfs://nn/t')).toBe('hdfs://nn/.example.com/a');
   expect(['file:/a', 'file:///a/', 's3a://b/k'].map((url) => resolveUrl(url))).toEqual([
     '/a',

@@ -2,7 +2,13 @@
 // loaded only when a URL needs it.
 import { compareStrings, LispingError } from '@lisping/core';
 import type { RunSettings } from '@lisping/driver';
-import { isTableName, type Connect, type FileSystem, type FileSystemSettings } from '@lisping/io';
+import {
+  assertNotViewFs,
+  isTableName,
+  type Connect,
+  type FileSystem,
+  type FileSystemSettings,
+} from '@lisping/io';
 
 /** The options of a call that can hold paths. */
 interface PathOptions {
@@ -59,6 +65,7 @@ export function connector(
         await s3
       )(origin, credentials);
     }
+    assertNotViewFs(origin);
     if (!['hdfs', 'webhdfs', 'swebhdfs'].includes(scheme!)) {
       throw new LispingError('LISPING_E_USAGE', `Unsupported URI scheme "${scheme}"`, {
         hint: 'Use a local path, or one of hdfs://, webhdfs://, swebhdfs://, s3:// and table://.',

@@ -85,7 +85,9 @@ export const serverUrlsFlag = Flags.custom<string>({
     if (urls !== undefined) return urls;
     // Imported on demand, because every command loads this module.
     const { redactUrl } = await import('@lisping/hdfs');
-    throw new InvalidFlagValue(name, redactUrl(input), 'http://HOST:PORT');
+    const expected =
+      'http://HOST:PORT of the server itself. A gateway with a path or a password, such as Knox, is not supported';
+    throw new InvalidFlagValue(name, redactUrl(input), expected);
   },
 });
 

@@ -1,6 +1,6 @@
 // The doctor's YARN checks: the ResourceManager, the NodeManagers and the history server.
 import { LispingError } from '@lisping/core';
-import { redactUrl } from '@lisping/hdfs';
+import { asksForPassword, passwordError, redactUrl } from '@lisping/hdfs';
 import * as v from 'valibot';
 import type { ResourceManager } from '../yarn/resource-manager.ts';
 import {
@@ -89,8 +89,9 @@ export async function checkHistoryServer(historyServer: Service): Promise<string
  * Throws for HTTP 401. `request` has already answered any Kerberos challenge, so the server wants another kind of
  * login.
  */
-function assertAuthenticated({ name, url }: Service, { status }: RestResponse): void {
-  if (status !== 401) return;
+function assertAuthenticated({ name, url }: Service, response: RestResponse): void {
+  if (response.status !== 401) return;
+  if (asksForPassword(response)) throw passwordError(url);
   const message = `The ${name} at ${redactUrl(url)} requires authentication, but does not offer Kerberos (HTTP 401)`;
   throw new LispingError('LISPING_E_YARN', message, {
     hint: `Use the address of the ${name} itself, not that of a gateway with its own login.`,

@@ -9,6 +9,7 @@ import {
   resolveInHome,
   stripDefaultRpcPort,
 } from '@lisping/hdfs';
+import { assertNotViewFs } from '@lisping/io';
 
 /** The user and the cluster that paths are resolved against. */
 export interface PathContext {
@@ -30,6 +31,7 @@ export interface PathContext {
  */
 export function toClusterPath(given: string, home: PathContext): string {
   assertNoToken(given);
+  assertNotViewFs(given);
   // HDFS allows no colon in a name, but the time in `sales@2026-03-01T12:00Z` is no part of a name.
   const [, table, version] = /^(.+)(@[^/@]*\d:\d[^/@]*)$/s.exec(given) ?? [];
   if (table !== undefined) return toClusterPath(table, home) + version;

@@ -18,6 +18,7 @@ import {
   type HdfsOptions,
   UMASK_PROPERTY,
 } from '@lisping/hdfs';
+import { assertNotViewFs } from '@lisping/io';
 import type { YarnOptions } from '../yarn/failover.ts';
 import {
   fetchConfiguration,
@@ -236,6 +237,8 @@ async function routeBase(
   // failover.
   const areMembers = given.every((each) => configured.includes(each));
   const nameNodes = areMembers ? [...new Set([...given, ...configured])] : given;
+  // A given NameNode does not help: Hadoop would resolve the job's paths in the mount table, and the client would not.
+  assertNotViewFs(configuration.get('fs.defaultFS'), 'fs.defaultFS');
   if (nameNodes.length === 0) throw unknownNameNode(environment);
   const hasKerberos =
     configuration.get('hadoop.security.authentication')?.toLowerCase() === 'kerberos' ||

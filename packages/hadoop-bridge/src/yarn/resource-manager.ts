@@ -1,6 +1,6 @@
 // A client for the parts of the ResourceManager's REST API that Lisping uses.
 import { LispingError } from '@lisping/core';
-import { redactUrl, resourceManagerUrls } from '@lisping/hdfs';
+import { asksForPassword, passwordError, redactUrl, resourceManagerUrls } from '@lisping/hdfs';
 import * as v from 'valibot';
 import type { ContainerRef } from './container-log.ts';
 import { Failover, type FailoverCall, type YarnOptions } from './failover.ts';
@@ -176,6 +176,7 @@ export function createResourceManager(options: YarnOptions, stop?: AbortSignal):
 }
 
 function responseError({ name, url }: Service, response: RestResponse, what: string): LispingError {
+  if (asksForPassword(response)) return passwordError(url);
   const message =
     `The ${name} at ${redactUrl(url)} ${what}: HTTP ${response.status} ${errorText(response)}`.trim();
   // A web server that is not a ResourceManager also returns these codes.

@@ -28,6 +28,7 @@ export interface RestCall {
 
 export interface RestResponse {
   readonly status: number;
+  readonly headers: IncomingHttpHeaders;
   readonly text: string;
   readonly location: string | null;
 }
@@ -66,7 +67,7 @@ async function exchange(
   url: URL,
   { method = 'GET', body, accept = 'application/json' }: RestCall,
   credentials: Readonly<Record<string, string>>,
-): Promise<RestResponse & { readonly headers: IncomingHttpHeaders }> {
+): Promise<RestResponse> {
   const { request: send } = url.protocol === 'https:' ? https : http;
   const text = body === undefined ? '' : JSON.stringify(body);
   const outgoing = send(url, {

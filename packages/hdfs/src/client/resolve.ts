@@ -1,6 +1,7 @@
 // Resolves a user's HDFS path to a cluster and an absolute path, using flags and the environment.
 // Secrets come only from the environment, because other users can see command lines.
 import { LispingError } from '@lisping/core';
+import { assertNotViewFs } from '@lisping/io';
 import { nameNodeUrls, stripDefaultRpcPort } from '../conf/addresses.ts';
 import { parseCommaList } from '../conf/comma-list.ts';
 import { localConfiguration, missingDirectoryNote } from '../conf/local-configuration.ts';
@@ -55,6 +56,7 @@ export function createHdfsResolver({
   const assertSingleCluster = singleClusterGuard(explicit);
   return (given) => {
     assertNoToken(given);
+    assertNotViewFs(given);
     const [, scheme, authority = '', uriPath = '/'] = HDFS_URI.exec(given) ?? [];
     const path =
       scheme === undefined ? resolveInHome(given, how.doAs ?? homeUser ?? user) : uriPath;
@@ -68,7 +70,10 @@ export function createHdfsResolver({
     if (explicit.length > 0) return at(explicit);
     const configured = nameNodeUrls(configuration, authority === '' ? null : authority);
     if (configured.length > 0) return at(configured);
-    if (authority === '') throw unknownNameNode(environment);
+    if (authority === '') {
+      assertNotViewFs(configuration?.get('fs.defaultFS'), 'fs.defaultFS');
+      throw unknownNameNode(environment);
+    }
     return at([`http://${authority.replace(/:\d+$/, '')}:9870`]);
   };
 }

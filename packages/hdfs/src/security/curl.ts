@@ -32,11 +32,14 @@ export function cookiesFromCurl(url: URL, environment: NodeJS.ProcessEnv): Promi
       process.off('exit', kill);
       const reason = /^\* gss_init_sec_context\(\) failed: (.*?)[. ]*$/m.exec(trace)?.[1];
       const problem = /^curl: .*/m.exec(trace)?.[0] ?? 'curl is not installed';
-      if (error?.killed === true) reject(noTokenError(url, KDC_TIMED_OUT));
+      if (error?.killed === true) reject(noTokenError({ url, environment }, KDC_TIMED_OUT));
       else if (error !== null) reject(unavailableError(url, problem));
       else if (/^set-cookie: *hadoop\.auth="?u=/im.test(headers)) {
         resolve([...headers.matchAll(/^set-cookie: *(.*)/gim)].map(([, value = '']) => value));
-      } else reject(reason === undefined ? rejectedError(url) : noTokenError(url, reason));
+      } else
+        reject(
+          reason === undefined ? rejectedError(url) : noTokenError({ url, environment }, reason),
+        );
     });
     const kill = (): void => void curl.kill();
     process.once('exit', kill);

@@ -24,7 +24,7 @@ export async function withToken<T>(
     const server = { type: 'service', text: `HTTP@${url.hostname}` } as const;
     const first = await context.request({ kind: 'start', mechanism: 'spnego', server });
     if (first.kind === 'unavailable') return null;
-    if (first.kind === 'failed') throw noTokenError(url, first.reason);
+    if (first.kind === 'failed') throw noTokenError(context, first.reason);
     return await use(first.bytes.toString('base64'), async (reply) => {
       const result = await context.request({ kind: 'verify', bytes: Buffer.from(reply, 'base64') });
       return result.kind === 'ok';
@@ -37,6 +37,7 @@ export async function withToken<T>(
 /** A security context with the server at `url`. It keeps the process alive only during a request. */
 export class GssapiContext {
   readonly url: URL;
+  readonly environment: NodeJS.ProcessEnv;
   readonly #child: ChildProcess;
   #rejectPending: ((error: Error) => void) | undefined;
   /** Set once the child process can no longer answer. */
@@ -44,6 +45,7 @@ export class GssapiContext {
 
   constructor(url: URL, environment: NodeJS.ProcessEnv) {
     this.url = url;
+    this.environment = environment;
     this.#child = fork(new URL('./gssapi-process.js', import.meta.url), {
       env: environment,
       execArgv: [],
@@ -67,10 +69,7 @@ export class GssapiContext {
    */
   async request(request: GssapiRequest): Promise<GssapiResult> {
     if (this.#failure !== undefined) throw this.#failure;
-    const timer = setTimeout(
-      () => this.#fail(noTokenError(this.url, KDC_TIMED_OUT)),
-      KDC_TIMEOUT_MS,
-    );
+    const timer = setTimeout(() => this.#fail(noTokenError(this, KDC_TIMED_OUT)), KDC_TIMEOUT_MS);
     try {
       return await new Promise((resolve, reject) => {
         this.#rejectPending = reject;

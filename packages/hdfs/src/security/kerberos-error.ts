@@ -27,9 +27,15 @@ export function kerberosError(
   );
 }
 
+/** The server of a login, and the environment that locates the user's credentials. */
+interface Login {
+  readonly url: URL;
+  readonly environment: NodeJS.ProcessEnv;
+}
+
 /** Explains why there is no token for the server. `reason` is the message of GSSAPI for the `requested` principal. */
 export function noTokenError(
-  url: URL,
+  { url, environment }: Login,
   reason: string,
   requested: string = `HTTP/${url.hostname}`,
 ): LispingError {
@@ -39,6 +45,13 @@ export function noTokenError(
     return kerberosError(url, 'your ticket has expired', 'Run `kinit` to get a new one.');
   }
   if (/cannot find mechanisms|No (Kerberos )?credentials/i.test(reason)) {
+    if (environment['HADOOP_TOKEN_FILE_LOCATION']) {
+      return kerberosError(
+        url,
+        'you have no ticket, and Lisping cannot log in with the token file in HADOOP_TOKEN_FILE_LOCATION',
+        'Run `kinit -kt KEYTAB PRINCIPAL` before the command. In Oozie, ship the keytab with the action. For HDFS alone, `hdfs` and `run` also accept a token in LISPING_HDFS_TOKEN.',
+      );
+    }
     return kerberosError(
       url,
       'you have no ticket',

@@ -87,7 +87,7 @@ async function fetchTicket(context: GssapiContext, pattern: string): Promise<Buf
   const text = principal.replace(/@.*/, '').replace('/', '@');
   const resolved = await context.request({ ...start, server: { type: 'service', text } });
   if (resolved.kind === 'ok') return resolved.bytes;
-  throw noTokenError(url, exact.reason, principal);
+  throw noTokenError(context, exact.reason, principal);
 }
 
 function chooseProtection([offered = 0]: Buffer): number {

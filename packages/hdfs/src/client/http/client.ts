@@ -5,6 +5,7 @@
 // two, the client transfers the bytes with that DataNode.
 import { parseJson } from '@lisping/core';
 import { cookieHeader, sendAuthenticated } from '../../security/authenticate.ts';
+import { asksForPassword, passwordError } from '../../security/password.ts';
 import { redactTokens } from '../../conf/redact-url.ts';
 import { excerpt, readText, type TextResponse } from './body.ts';
 import type { HttpResponse } from './exchange.ts';
@@ -68,7 +69,7 @@ export function createClient(options: HdfsOptions): Client {
   };
   const send = async (server: Server, operation: Operation): Promise<HttpResponse> => {
     if (isUntrusted) return await sendWithoutCredentials(server, operation);
-    return await sendAuthenticated(
+    const response = await sendAuthenticated(
       urlOf(server, requestTarget(server, operation, auth)),
       (credentials) => {
         // Hadoop 2 rejects a `user.name` that is not the Kerberos user's.
@@ -79,6 +80,9 @@ export function createClient(options: HdfsOptions): Client {
       },
       ({ body }) => body.destroy(),
     );
+    if (!asksForPassword(response)) return response;
+    response.body.destroy();
+    throw passwordError(urlOf(server, '/').origin + server.base);
   };
   return {
     chooseMode: createModeChooser(options.umask),

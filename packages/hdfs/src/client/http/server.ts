@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { LispingError } from '@lisping/core';
 import { redactUrl } from '../../conf/redact-url.ts';
+import { PASSWORD_HINT } from '../../security/password.ts';
 
 /** One web server of the cluster. */
 export interface Server {
@@ -34,8 +35,11 @@ export function parseServer(url: string): Server {
   const [, scheme = '', host = '', port, base = ''] = URL_PARTS.exec(url) ?? [];
   const known = SCHEMES[scheme.toLowerCase()];
   if (known === undefined || Number(port) === 0 || !URL.canParse(`http://${host}:${port ?? ''}`)) {
+    const hasPassword = Boolean(URL.parse(url)?.password);
     throw new LispingError('LISPING_E_CONFIG', `Invalid NameNode URL "${redactUrl(url)}"`, {
-      hint: "Use the NameNode's web address, such as http://namenode:9870.",
+      hint: hasPassword
+        ? PASSWORD_HINT
+        : "Use the NameNode's web address, such as http://namenode:9870.",
     });
   }
   return {
