@@ -159,6 +159,7 @@ async function install(options: ClusterOptions): Promise<Installation> {
   const ports = await choosePorts(options);
   const installation = {
     conf: inState('conf'),
+    clientConf: inState('client-conf'),
     logs: inState('logs'),
     data: inState('data'),
     ...software,
@@ -201,7 +202,7 @@ async function choosePorts({ ha, nodes }: ClusterOptions): Promise<Ports> {
 }
 
 function describe(installation: Installation): HadoopCluster {
-  const { conf, logs, library, host, ports, options, realm } = installation;
+  const { conf, clientConf, logs, library, host, ports, options, realm } = installation;
   const at = (port: number): string => `http://${host}:${port}`;
   const atNode = (port: number, index: number): string =>
     options.separateHosts ? `http://${workerName(index)}:${port}` : at(port);
@@ -218,7 +219,8 @@ function describe(installation: Installation): HadoopCluster {
     fileSystem: fileSystemOf(installation),
     user: options.secure ? USERS[0] : userInfo().username,
     command: join(stateDirectory(options.secure), 'bin', 'hadoop'),
-    conf,
+    conf: clientConf,
+    daemonConf: conf,
     logs,
     library,
     options,

@@ -6,7 +6,12 @@ import { dirname, join } from 'node:path';
 import { REALM, realmEnvironment, type Realm } from './kerberos.ts';
 import type { ClusterOptions } from './options.ts';
 
-const NAMESERVICE = 'lisping';
+export const NAMESERVICE = 'lisping';
+
+const FAILOVER_PROVIDER = {
+  [`dfs.client.failover.proxy.provider.${NAMESERVICE}`]:
+    'org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider',
+};
 
 /** The ports of one NameNode and one ResourceManager. */
 interface MasterPorts {
@@ -32,7 +37,9 @@ export interface Ports {
 }
 
 export interface Installation {
-  /** Directories for configuration, logs, data. */
+  /** The configuration directory of clients. No daemon or container reads it. */
+  readonly clientConf: string;
+  /** The daemons' directories for configuration, logs, data. */
   readonly conf: string;
   readonly logs: string;
   readonly data: string;
@@ -107,9 +114,9 @@ export type Properties = Readonly<Record<string, string | number | boolean>>;
 /** Properties to add or replace, by file name. */
 type Overlay = Readonly<Record<string, Properties>>;
 
-/** Writes all files of the configuration directory. */
+/** Writes all files of the two configuration directories. */
 export function writeConfiguration(installation: Installation): void {
-  const { conf, realm, options } = installation;
+  const { conf, clientConf, realm, options } = installation;
   // The daemons exit at startup if these directories are not on the class path.
   for (const name of ['hdfs', 'datanode', 'secondary', 'journal', 'static']) {
     mkdirSync(join(conf, 'webapps', name), { recursive: true });
@@ -117,6 +124,7 @@ export function writeConfiguration(installation: Installation): void {
   const overlays: readonly Overlay[] = [
     realm === undefined ? {} : security(realm),
     options.ha ? highAvailability(installation) : {},
+    options.ha || options.secure ? {} : { 'yarn-site.xml': singleNameservice(installation) },
     options.nodes > 1 ? SEVERAL_NODES : {},
     options.separateHosts ? SEPARATE_HOSTS : {},
   ];
@@ -125,14 +133,20 @@ export function writeConfiguration(installation: Installation): void {
     'hdfs-site.xml': hdfs(installation),
     'yarn-site.xml': yarn(installation),
     'mapred-site.xml': mapreduce(installation),
-    'capacity-scheduler.xml': QUEUES,
   };
   for (const [name, properties] of Object.entries(files)) {
     const changes = overlays.flatMap((overlay) => Object.entries(overlay[name] ?? {}));
-    writeFileSync(join(conf, name), xml({ ...properties, ...Object.fromEntries(changes) }));
+    const all = [...Object.entries(properties), ...changes];
+    const ofClient = all.filter(([key]) => !DAEMON_PROPERTY.test(key));
+    writeFileSync(join(conf, name), xml(Object.fromEntries(all)));
+    writeFileSync(join(clientConf, name), xml(Object.fromEntries(ofClient)));
   }
-  writeFileSync(join(conf, 'log4j.properties'), LOG4J);
+  writeFileSync(join(conf, 'capacity-scheduler.xml'), xml(QUEUES));
+  for (const each of [conf, clientConf]) writeFileSync(join(each, 'log4j.properties'), LOG4J);
 }
+
+/** The properties that a cluster manager leaves out of a client's configuration. */
+const DAEMON_PROPERTY = /^(yarn\.nodemanager|hadoop\.(http|proxyuser))\.|\.keytab/;
 
 /** The daemons' environment; containers inherit what `yarn.nodemanager.env-whitelist` names. */
 export function environmentOf({
@@ -150,16 +164,19 @@ export function environmentOf({
  * names.
  */
 export function writeHadoopCommand(file: string, installation: Installation): void {
-  const { conf, library, javaHome, realm } = installation;
+  const { clientConf: conf, library, javaHome, realm } = installation;
   const java = [
     `"${javaHome}/bin/java"`,
     ...javaFlags(realm),
-    ...classFlags(installation).map((flag) => `"${flag}"`),
+    ...classFlags({ ...installation, conf: '$conf' }).map((flag) => `"${flag}"`),
   ].join(' ');
   const script = `#!/bin/sh
 # The hadoop command of this cluster.
 command=$1
 shift
+# Only a job follows HADOOP_CONF_DIR, so that a test can never administer another cluster.
+conf="${conf}"
+[ "$command" = jar ] && conf=\${HADOOP_CONF_DIR:-$conf}
 case $command in
   jar) exec ${java} org.apache.hadoop.util.RunJar "$@" ;;
   fs) exec ${java} org.apache.hadoop.fs.FsShell "$@" ;;
@@ -207,6 +224,7 @@ function hdfs(installation: Installation): Properties {
   const { host, ports } = installation;
   return {
     'dfs.replication': 1,
+    'dfs.namenode.acls.enabled': true, // the default since Hadoop 3.3
     ...masterAddresses(installation, `.${NAMESERVICE}`, {
       'dfs.namenode.rpc-address': 'nameNode',
       'dfs.namenode.http-address': 'nameNodeHttp',
@@ -323,6 +341,21 @@ function security({ keytab, directory }: Realm): Overlay {
   };
 }
 
+/**
+ * Lets a job name the only NameNode by a nameservice, without the cost of a second one. These properties belong in
+ * yarn-site.xml, which the daemons of HDFS do not read.
+ */
+function singleNameservice({ host, ports: { masters } }: Installation): Properties {
+  const member = `${NAMESERVICE}.${haId(0)}`;
+  return {
+    'dfs.nameservices': NAMESERVICE,
+    [`dfs.ha.namenodes.${NAMESERVICE}`]: haId(0),
+    [`dfs.namenode.rpc-address.${member}`]: `${host}:${masters[0]?.nameNode}`,
+    [`dfs.namenode.http-address.${member}`]: `${host}:${masters[0]?.nameNodeHttp}`,
+    ...FAILOVER_PROVIDER,
+  };
+}
+
 /** Failover is manual and the shared state is in local directories, so there is no ZooKeeper. */
 function highAvailability({ data, host, ports }: Installation): Overlay {
   const ids = ports.masters.map((_, index) => haId(index));
@@ -332,8 +365,7 @@ function highAvailability({ data, host, ports }: Installation): Overlay {
       [`dfs.ha.namenodes.${NAMESERVICE}`]: ids.join(','),
       'dfs.namenode.shared.edits.dir': `file://${join(data, 'edits')}`,
       'dfs.ha.fencing.methods': 'shell(true)',
-      [`dfs.client.failover.proxy.provider.${NAMESERVICE}`]:
-        'org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider',
+      ...FAILOVER_PROVIDER,
       'dfs.client.failover.max.attempts': 300,
       'dfs.client.failover.sleep.max.millis': 1000,
     },

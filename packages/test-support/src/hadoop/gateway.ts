@@ -20,7 +20,11 @@ export interface HadoopGateway {
   stop(): Promise<void>;
 }
 
-export async function startGateway({ conf, library, user }: HadoopCluster): Promise<HadoopGateway> {
+export async function startGateway({
+  daemonConf: conf,
+  library,
+  user,
+}: HadoopCluster): Promise<HadoopGateway> {
   const [port = 0] = await freePorts(1);
   const home = join(stateDirectory(), `httpfs-${port}`);
   mkdirSync(join(home, 'temp'), { recursive: true });

@@ -22,7 +22,7 @@ import type { HadoopCluster, HiveMetastore } from './state.ts';
 export { adminOf, failOver, killNodeManager, killWorker } from './admin.ts';
 export { submittedApplications } from './applications.ts';
 export { clear, installSoftware, startCluster, stopCluster } from './cluster.ts';
-export { containerFlags } from './configuration.ts';
+export { containerFlags, NAMESERVICE } from './configuration.ts';
 export { startGateway, type HadoopGateway } from './gateway.ts';
 export { onMaster } from './hosts.ts';
 export { hadoopLibrary } from './library.ts';

@@ -131,13 +131,18 @@ async function launch(
     ...javaFlags(kerberos),
     '-Dderby.system.durability=test', // no fsync
     '-cp',
-    `${conf}:${cluster.conf}:${await metastoreLibrary()}/*:${library}/*`,
+    `${conf}:${cluster.daemonConf}:${await metastoreLibrary()}/*:${library}/*`,
     'org.apache.hadoop.hive.metastore.HiveMetaStore',
     '-p',
     new URL(uri).port,
   ];
   const env = {
-    ...environmentOf({ ...cluster, javaHome: java, ...(kerberos && { realm: kerberos }) }),
+    ...environmentOf({
+      ...cluster,
+      conf: cluster.daemonConf,
+      javaHome: java,
+      ...(kerberos && { realm: kerberos }),
+    }),
     LD_PRELOAD: await compileBindLoopback(conf),
   };
   return startDetached(command, { cwd: conf, env, log: logOf(logs, name) });

@@ -24,8 +24,10 @@ export interface HadoopCluster {
   readonly user: string;
   /** The path of a `hadoop` command configured for this cluster. */
   readonly command: string;
-  /** The configuration directory, for HADOOP_CONF_DIR. */
+  /** The client's configuration directory, for HADOOP_CONF_DIR. */
   readonly conf: string;
+  /** The configuration directory of the daemons and their containers. */
+  readonly daemonConf: string;
   /** Directory of the daemons' logs. */
   readonly logs: string;
   /** Directory of the jars. */
