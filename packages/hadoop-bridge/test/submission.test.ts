@@ -36,26 +36,6 @@ const APPS = '/ws/v1/cluster/apps';
 const settingsOf = ({ cache }: StubApplication) => readSettings(cache.get('lisping-job.mjs')!);
 
 describe('a job that succeeds', () => {
-  test("has the umask of the client's configuration, also in its tasks", async () => {
-    const cluster = await StubCluster.start(INPUT);
-    cluster.configuration.set('fs.permissions.umask-mode', '022');
-    const conf = temporaryDirectory();
-    const property = '<name>fs.permissions.umask-mode</name><value>077</value>';
-    writeFileSync(
-      join(conf, 'core-site.xml'),
-      `<configuration><property>${property}</property></configuration>`,
-    );
-    // Tasks write Parquet through their own HDFS client.
-    const program = read('in', lines())
-      .map((line) => ({ line }))
-      .write(parquet({ schema: { line: 'string' } }));
-    await cluster.submit(program, { environment: { HADOOP_CONF_DIR: conf } }).result;
-    const [application = expect.unreachable()] = cluster.applications;
-    expect(cluster.hdfs.stat('/out')?.permission).toBe('700');
-    expect(settingsOf(application).hdfs?.umask).toBe('077');
-    expect(application.properties['fs.permissions.umask-mode']).toBe('077');
-  });
-
   test("has Hadoop's parts, reports its steps, and leaves only its output", async () => {
     const cluster = await StubCluster.start(INPUT);
     cluster.configuration.set('fs.permissions.umask-mode', '027');

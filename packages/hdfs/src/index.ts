@@ -7,7 +7,7 @@ export { exists, statusOrNull } from './client/exists.ts';
 export type { FileStatus, Hdfs } from './client/hdfs.ts';
 export { childOf, homeOf, normalizePath, parentOf, resolveInHome } from './client/hdfs-path.ts';
 export { authorityOf, parseServer } from './client/http/server.ts';
-export { UMASK_PROPERTY } from './client/modes.ts';
+export { newFileOptions, type NewFileOptions } from './client/new-files.ts';
 export type { HdfsOptions, RetryConfig, TlsOptions } from './client/options.ts';
 export { removePath } from './client/remove.ts';
 export {
@@ -25,19 +25,21 @@ export { type Access, createWriteProbe, type WriteProbe } from './client/write-p
 export {
   defaultAuthority,
   mayShareFileSystem,
-  mergeConfigurations,
   nameNodeUrls,
   replaceWildcardHost,
   resourceManagerList,
   resourceManagerUrls,
+  sharesNameNode,
   stripDefaultRpcPort,
 } from './conf/addresses.ts';
 export { parseCommaList } from './conf/comma-list.ts';
 export type { Configuration } from './conf/configuration.ts';
 export {
+  expandConfiguration,
   localConfiguration,
   missingDirectoryNote,
   readConfiguration,
+  unexpandedConfiguration,
 } from './conf/local-configuration.ts';
 export { assertNoToken, redactUrl } from './conf/redact-url.ts';
 export { hadoopUser } from './conf/user.ts';

@@ -5,12 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createHdfsResolver } from '../src/client/resolve.ts';
-import {
-  mayShareFileSystem,
-  mergeConfigurations,
-  nameNodeUrls,
-  resourceManagerList,
-} from '../src/conf/addresses.ts';
+import { mayShareFileSystem, resourceManagerList } from '../src/conf/addresses.ts';
 import { localConfiguration } from '../src/conf/local-configuration.ts';
 
 let directory: string;
@@ -50,19 +45,6 @@ test.each([
   const [a, b] = [one, other].map((each) => new Map([['fs.defaultFS', each]]));
   expect(mayShareFileSystem(a!, b!)).toBe(may);
   expect(mayShareFileSystem(b!, a!)).toBe(may);
-});
-
-test.for([
-  [{ 'fs.defaultFS': 'hdfs://nn' }, 'http://nn:50070'],
-  [{ 'fs.defaultFS': 'hdfs://nn', 'dfs.namenode.http-address': 'nn:1234' }, 'http://nn:1234'],
-  [{ 'fs.defaultFS': 'hdfs://other' }, 'http://other:9870'],
-] as const)('a ResourceManager with %j and the local configuration give %s', ([remote, url]) => {
-  const local = { 'fs.defaultFS': 'hdfs://nn', 'dfs.namenode.http-address': 'nn:50070' };
-  const merged = mergeConfigurations(
-    new Map(Object.entries(remote)),
-    new Map(Object.entries(local)),
-  );
-  expect(nameNodeUrls(merged, null)).toEqual([url]);
 });
 
 describe('localConfiguration', () => {

@@ -141,7 +141,11 @@ export const clusterFlags = {
     helpValue: 'http|cli',
     summary: "Submit through YARN's REST API or the local hadoop command [default: auto-detect]",
   }),
-  queue: nonEmptyFlag({ ...CLUSTER, helpValue: 'NAME', summary: 'YARN queue to submit to' }),
+  queue: nonEmptyFlag({
+    ...CLUSTER,
+    helpValue: 'NAME',
+    summary: 'YARN queue to submit to [default: from $HADOOP_CONF_DIR]',
+  }),
   property: nameValueFlag({
     ...CLUSTER,
     ...REPEATABLE,

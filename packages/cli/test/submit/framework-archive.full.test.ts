@@ -1,5 +1,6 @@
 // Some clusters keep the MapReduce framework in an archive in HDFS rather than on the nodes. This
-// test moves two essential jars from the nodes' class path into such an archive.
+// test moves two essential jars from the nodes' class path into such an archive. As in HDP, the class path
+// lacks the nodes' configuration, although tasks need to resolve a nameservice.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import {
   containerFlags,
   hadoopCluster,
+  NAMESERVICE,
   STARTING_MS,
   type HadoopCluster,
 } from '@lisping/test-support/hadoop';
@@ -16,6 +18,7 @@ import {
   applicationState,
   JOB_TIMEOUT_MS,
 } from '../support/failures/fixture.ts';
+import { configurationWith, HOSTILE_DEFAULTS } from '../support/client-configuration.ts';
 import { jobFile } from '../support/jobs.ts';
 import { createSandbox } from '../support/lisping.ts';
 
@@ -28,13 +31,13 @@ describe('on a real cluster', () => {
     cluster = await hadoopCluster();
   }, STARTING_MS);
 
-  test('supports mapreduce.application.framework.path', { timeout: JOB_TIMEOUT_MS }, async () => {
+  const sources = ['files', 'flags'] as const;
+  test.for(sources)('takes an archive from %s', { timeout: JOB_TIMEOUT_MS }, async (source) => {
     const job = jobFile('map(line, emit) { emit(line, 1); },');
     const sandbox = createSandbox({ 'job.ts': job, 'nodes/README': 'jars\n' });
-    const fixture = await createFixture(cluster, `lisping-${process.pid}-framework`);
+    const fixture = await createFixture(cluster, `lisping-${process.pid}-framework-${source}`);
     try {
-      const classpath = execFileSync(cluster.command, ['classpath'], { encoding: 'utf8' });
-      const library = classpath.trim().replace(/^.*:|\/\*$/g, '');
+      const { library } = cluster;
       const jars = readdirSync(library).filter((name) => name.endsWith('.jar'));
       const packed = jars.filter((name) => ARCHIVED_JARS.test(name));
       expect(packed).toHaveLength(2);
@@ -46,21 +49,38 @@ describe('on a real cluster', () => {
       await fixture.hdfs.create(archive, readFileSync(sandbox.file('framework.tgz')));
       // The cluster's own flags put all jars on the class path, for the sake of its class data archive.
       const flags = containerFlags({ library, classArchive: null });
-      const properties = [
-        ...Object.entries(flags).map(([name, value]) => `${name}=${value}`),
-        `mapreduce.application.framework.path=${archive}#hadoop`,
-        `mapreduce.application.classpath=$HADOOP_CONF_DIR,$PWD/hadoop/*,${sandbox.file('nodes')}/*`,
-        'mapreduce.job.tags=here, there',
-        'mapreduce.job.priority=HIGH',
-        'mapreduce.job.acl-view-job=*',
-      ].flatMap((each) => ['--property', each]);
+      const settings = {
+        ...flags,
+        'fs.defaultFS': `hdfs://${NAMESERVICE}`,
+        'mapreduce.application.framework.path': `${archive}#hadoop`,
+        'mapreduce.application.classpath': `$PWD/hadoop/*,${sandbox.file('nodes')}/*`,
+        'mapreduce.job.tags': 'here, there',
+        'mapreduce.job.priority': 'HIGH',
+        'mapreduce.job.acl-view-job': '*',
+        'dfs.replication': '2',
+      };
+      const files = {
+        ...settings,
+        ...HOSTILE_DEFAULTS,
+        'mapreduce.map.env.HADOOP_CONF_DIR': '/nowhere', // leaves the task only job.xml
+      };
+      const environment = {
+        HADOOP_USER_NAME: fixture.user,
+        HADOOP_CONF_DIR: source === 'files' ? configurationWith(cluster.conf, sandbox, files) : '',
+      };
+      const properties = Object.entries(source === 'flags' ? settings : {}).flatMap(
+        ([name, value]) => ['--property', `${name}=${value}`],
+      );
       const paths = ['--input', fixture.input, '--output', fixture.output];
       const site = ['--via', 'http', '--resource-manager', cluster.resourceManager];
       const words = ['submit', 'job.ts', ...paths, ...site, ...properties];
-      const result = await sandbox.lispingWithEnv({ HADOOP_USER_NAME: fixture.user }, ...words);
+      const result = await sandbox.lispingWithEnv(environment, ...words);
       expect([result.code, result.stderr]).toEqual([0, expect.any(String)]);
       const found = await applicationState(fixture, await waitForApplication(fixture));
       expect(found).toMatchObject({ applicationTags: 'here,there' });
+      const part = await fixture.hdfs.status(`${fixture.output}/part-00000`);
+      expect(part.replication).toBe(2);
+      expect(part.length).toBeGreaterThan(0);
     } finally {
       await fixture.cleanup();
       sandbox.remove();

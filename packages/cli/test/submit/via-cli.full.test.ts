@@ -2,7 +2,7 @@
 // Errors and Ctrl-C must behave as they do over HTTP. Every job here gets there by that fallback, and
 // has to override hostile site defaults.
 import type { ChildProcess } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +18,7 @@ import {
   type Fixture,
 } from '../support/failures/fixture.ts';
 import { startReadOnlyProxy, startTcpProxy } from '../support/failures/stub-servers.ts';
+import { configurationWith, HOSTILE_DEFAULTS } from '../support/client-configuration.ts';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 
@@ -214,33 +215,6 @@ describe('through the hadoop command', () => {
     }
   }
 });
-
-/** Site defaults that Lisping must override: they drop long lines and compress the output. */
-const HOSTILE_DEFAULTS = {
-  'mapreduce.input.linerecordreader.line.maxlength': '3',
-  'mapreduce.output.fileoutputformat.compress': 'true',
-};
-
-/** Copies a configuration directory and appends properties, which override the earlier ones. */
-function configurationWith(
-  directory: string,
-  sandbox: Sandbox,
-  properties: Readonly<Record<string, string>>,
-): string {
-  const copy = sandbox.file('conf');
-  cpSync(directory, copy, { recursive: true });
-  const more = Object.entries(properties).map(
-    ([name, value]) => `<property><name>${name}</name><value>${value}</value></property>`,
-  );
-  for (const file of ['core-site.xml', 'mapred-site.xml']) {
-    const text = readFileSync(`${copy}/${file}`, 'utf8');
-    writeFileSync(
-      `${copy}/${file}`,
-      text.replace('</configuration>', `${more.join('')}</configuration>`),
-    );
-  }
-  return copy;
-}
 
 /** Returns the fixture with the ResourceManager's RPC address in place of its web address. */
 function withRpcAddress(fixture: Fixture): Fixture {

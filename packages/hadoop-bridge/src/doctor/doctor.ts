@@ -14,8 +14,9 @@ import {
   type Hdfs,
   type RetryConfig,
 } from '@lisping/hdfs';
-import { readClusterConfig } from '../submit/cluster-config.ts';
+import { configuredQueue, readClusterConfig } from '../submit/cluster-config.ts';
 import { findHadoopCommand } from '../submit/cli/hadoop-command.ts';
+import { resolveJobConfiguration } from '../submit/job-configuration.ts';
 import { checkQueue } from '../submit/yarn-checks.ts';
 import {
   findRoute,
@@ -163,8 +164,11 @@ class Doctor {
     if (usesCommand) return skip(['nodes', 'queue'], 'Skipped: requires resource-manager');
     await check('nodes', ['resource-manager'], () => checkNodes(yarn));
     await check('queue', ['resource-manager'], async () => {
-      checkQueue(queue, await yarn.queues());
-      return queue ?? 'Chosen by the cluster';
+      const options = { ...this.#options, environment: this.#environment };
+      const { configuration } = resolveJobConfiguration(await yarn.configuration(), options);
+      const configured = configuredQueue(configuration);
+      checkQueue(queue, await yarn.queues(), configured);
+      return queue ?? configured ?? 'Chosen by the cluster';
     });
   }
 

@@ -49,13 +49,13 @@ interface ThreadData {
 
 /** Returns the options with which this container reaches HDFS. */
 function clientOptions({ hdfs, tokenFile }: AccessOptions): HdfsOptions {
-  const { nameNodes, user, authority, ca, umask } = hdfs;
+  const { nameNodes, user, authority, ca, ...newFiles } = hdfs;
   const token =
     authority === null || tokenFile === undefined
       ? undefined
       : readContainerToken(readFileSync(tokenFile), authority);
   const tls = ca === null ? {} : { tls: { ca: [...rootCertificates, ca].join('\n') } };
-  return { nameNodes, umask, ...(token === undefined ? { user } : { token }), ...tls };
+  return { nameNodes, ...newFiles, ...(token === undefined ? { user } : { token }), ...tls };
 }
 
 /** Connects with the credentials that the submitter has given to the application. */

@@ -13,6 +13,7 @@ test("has Hadoop's defaults without a configuration", () => {
     ['*', 'lib/*'].map((jars) => `$HADOOP_${part.toUpperCase()}_HOME/share/hadoop/${part}/${jars}`),
   );
   expect(readClusterConfig(null, 'http://rm:8088')).toEqual({
+    queue: null,
     fileSystem: 'hdfs://',
     staging: '/tmp/hadoop-yarn/staging',
     masterClassPath: ['$PWD', '$HADOOP_CONF_DIR', ...installed, ...mapreduce, '$PWD/*'].join(':'),

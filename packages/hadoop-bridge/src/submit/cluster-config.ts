@@ -1,4 +1,4 @@
-// Extracts the settings that a submission needs from the cluster's configuration, falling back to
+// Extracts the settings that a submission needs from the job's configuration, falling back to
 // Hadoop's defaults.
 import { parseCommaList, replaceWildcardHost, type Configuration } from '@lisping/hdfs';
 import {
@@ -11,6 +11,8 @@ import type { CacheEntry } from './streaming-job.ts';
 export interface ClusterConfig {
   /** The prefix of file URIs: `hdfs://host:port`, or `hdfs://` for the nodes' default. */
   readonly fileSystem: string;
+  /** The queue of a job without `--queue`, or null to let the cluster choose. */
+  readonly queue: string | null;
   /** The staging root, which has a subdirectory for each user. */
   readonly staging: string;
   /** The application master's class path, in shell syntax. */
@@ -56,13 +58,19 @@ export function readClusterConfig(
   resourceManager: string,
 ): ClusterConfig {
   const get = (name: string, fallback: string): string => configuration?.get(name) ?? fallback;
-  const taskClassPath = `${get('mapreduce.application.classpath', MAPREDUCE_CLASS_PATH)},${TOOLS}`;
   const framework = parseArchive(get('mapreduce.application.framework.path', ''));
+  const taskClassPath = [
+    get('mapreduce.application.classpath', MAPREDUCE_CLASS_PATH),
+    TOOLS,
+    // With an archive, tasks lack YARN's class path. They need the node's configuration if the client has none.
+    ...(framework === null ? [] : ['$HADOOP_CONF_DIR']),
+  ].join(',');
   // The jars installed on the nodes may be a different version than the framework archive.
   const yarnClassPath =
     framework === null ? get('yarn.application.classpath', YARN_CLASS_PATH) : '';
   return {
     fileSystem: configuration?.get('fs.defaultFS')?.replace(/(?<=[^/])\/+$/, '') ?? 'hdfs://',
+    queue: configuredQueue(configuration),
     staging: pathOf(get('yarn.app.mapreduce.am.staging-dir', '/tmp/hadoop-yarn/staging')),
     masterClassPath: [
       '$PWD',
@@ -92,6 +100,12 @@ export function readClusterConfig(
     acls: applicationAcls(configuration),
     historyServer: historyServerOf(get, resourceManager),
   };
+}
+
+/** Returns the configuration's queue. Returns null for Hadoop's default, which leaves the choice to placement rules. */
+export function configuredQueue(configuration: Configuration | null): string | null {
+  const queue = configuration?.get('mapreduce.job.queuename') ?? 'default';
+  return queue === 'default' ? null : queue;
 }
 
 const NATIVE_LIBRARIES = 'LD_LIBRARY_PATH=$HADOOP_COMMON_HOME/lib/native';

@@ -117,7 +117,7 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
     keepsTaskOrder: true,
     resourceManager,
     async check(queue) {
-      checkQueue(queue, await resourceManager.queues());
+      checkQueue(queue, await resourceManager.queues(), route.cluster.queue);
       checkMemory(configuration, memoryMax);
     },
     computesSplits: async () => true, // Lisping writes the split files itself
@@ -276,11 +276,20 @@ class HttpPass implements RunningPass {
 
   /** Stages the application's files, takes the application through its states, and deletes the files. */
   async #run(token: string | null): Promise<readonly HadoopCounter[] | null> {
-    const { resourceManager, cluster, user } = this.#route;
-    const { job, hdfs } = this.#options;
+    const { resourceManager, cluster, inherited, user } = this.#route;
+    const { hdfs } = this.#options;
+    const job = { ...this.#options.job, queue: this.#options.job.queue ?? cluster.queue };
     const application = this.#application;
     const staging = stagingDirectory(cluster, user, application.id);
-    const submission = await prepareSubmission({ job, hdfs, cluster, user, application, token });
+    const submission = await prepareSubmission({
+      job,
+      hdfs,
+      cluster,
+      inherited,
+      user,
+      application,
+      token,
+    });
     try {
       if (this.#isKillRequested) this.#abandon();
       const reply = await this.#submit(submission);

@@ -16,16 +16,16 @@ async function offBy(resource: string) {
 }
 
 test("compresses in spite of Hadoop's default, but not against the site's setting", async () => {
-  expect(mapOutputCompression([null, await offBy('mapred-default.xml')])).toEqual({
+  expect(mapOutputCompression(await offBy('mapred-default.xml'))).toEqual({
     [COMPRESS_MAP_OUTPUT]: 'true',
     'zlib.compress.level': 'BEST_SPEED',
   });
-  expect(mapOutputCompression([new Map(), await offBy('mapred-site.xml')])).toEqual({
+  expect(mapOutputCompression(await offBy('mapred-site.xml'))).toEqual({
     [COMPRESS_MAP_OUTPUT]: 'false',
   });
 });
 
 test("keeps the site's level of compression", () => {
   const site = new Map([['zlib.compress.level', 'BEST_COMPRESSION']]);
-  expect(mapOutputCompression([site])).toMatchObject(Object.fromEntries(site));
+  expect(mapOutputCompression(site)).toMatchObject(Object.fromEntries(site));
 });

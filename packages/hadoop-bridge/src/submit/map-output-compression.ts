@@ -6,14 +6,11 @@ import type { Properties } from './http/job-xml.ts';
 const ZLIB_LEVEL = 'zlib.compress.level';
 
 /**
- * Returns the properties that compress map output, unless one of `sites` disables compression. For each
- * property, the first site that sets it wins. The codec is left to the cluster: Hadoop's default is zlib, which
- * needs no native library.
+ * Returns the properties that compress map output, unless the site has chosen whether to. The codec is left to the
+ * cluster: Hadoop's default is zlib, which needs no native library.
  */
-export function mapOutputCompression(sites: readonly (Configuration | null)[]): Properties {
-  const configured = (name: string): string | undefined =>
-    sites.find((site) => site?.has(name))?.get(name);
-  const compress = configured(COMPRESS_MAP_OUTPUT);
+export function mapOutputCompression(site: Configuration | null): Properties {
+  const compress = site?.get(COMPRESS_MAP_OUTPUT);
   if (compress !== undefined) return { [COMPRESS_MAP_OUTPUT]: compress };
-  return { [COMPRESS_MAP_OUTPUT]: 'true', [ZLIB_LEVEL]: configured(ZLIB_LEVEL) ?? 'BEST_SPEED' };
+  return { [COMPRESS_MAP_OUTPUT]: 'true', [ZLIB_LEVEL]: site?.get(ZLIB_LEVEL) ?? 'BEST_SPEED' };
 }

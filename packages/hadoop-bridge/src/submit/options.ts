@@ -30,7 +30,7 @@ export interface SubmitOptions
   readonly compress?: 'gzip' | undefined;
   /** Further options of the HDFS client. */
   readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;
-  /** The YARN queue, or null to let the cluster choose. */
+  /** The YARN queue, or null for that of the configuration. */
   readonly queue: string | null;
   /** Upload the running Node binary, for clusters that have no Node. */
   readonly shipNode: boolean;

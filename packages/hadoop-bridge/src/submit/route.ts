@@ -4,7 +4,6 @@ import { isLispingError, LispingError } from '@lisping/core';
 import {
   localConfiguration,
   mayShareFileSystem,
-  mergeConfigurations,
   missingDirectoryNote,
   nameNodeUrls,
   parseCommaList,
@@ -16,7 +15,6 @@ import {
   unknownNameNode,
   type Configuration,
   type HdfsOptions,
-  UMASK_PROPERTY,
 } from '@lisping/hdfs';
 import { assertNotViewFs } from '@lisping/io';
 import type { YarnOptions } from '../yarn/failover.ts';
@@ -29,6 +27,8 @@ import {
 import { readClusterConfig, type ClusterConfig } from './cluster-config.ts';
 import { findHadoopCommand } from './cli/hadoop-command.ts';
 import type { Properties } from './http/job-xml.ts';
+import { resolveJobConfiguration, type JobConfiguration } from './job-configuration.ts';
+import { assertCommandKeepsRecords } from './reserved-properties.ts';
 
 /** `http`: WebHDFS and YARN's REST API. `cli`: the `hadoop` command. */
 export type Via = 'http' | 'cli';
@@ -44,7 +44,7 @@ export interface RouteOptions {
   readonly user: string;
   /** Further options of the HDFS client. */
   readonly hdfs?: Omit<HdfsOptions, 'nameNodes' | 'user'>;
-  /** Hadoop properties for this job. They override the cluster's configuration. */
+  /** Hadoop properties for this job. They override the client's and the cluster's configuration. */
   readonly properties: Properties;
   readonly environment: NodeJS.ProcessEnv;
 }
@@ -54,16 +54,14 @@ interface RouteRequest extends RouteOptions, Pick<YarnOptions, 'onWait' | 'failo
   readonly stop?: AbortSignal;
 }
 
-interface RouteBase {
+interface RouteBase extends JobConfiguration {
   /** Why this route was chosen, for the user. */
   readonly reason: string;
-  /** The cluster's configuration, overridden by the job's properties. */
-  readonly configuration: Configuration;
   readonly cluster: ClusterConfig;
   readonly nameNodes: readonly string[];
   /** The user that the job runs as. Kerberos overrides the one in the options. */
   readonly user: string;
-  /** A warning if the NameNode seems to belong to a different cluster, and otherwise null. */
+  /** A warning if the NameNode or the client's files seem to belong to a different cluster, and otherwise null. */
   readonly warning: string | null;
 }
 
@@ -135,18 +133,15 @@ async function httpRoute(
   ]);
   const known = await routeBase(
     options,
-    mergeConfigurations(remote, local),
+    resolveJobConfiguration(remote, options),
     resourceManager.service.url,
     reason,
   );
-  const warning = mismatchWarning(remote ?? local, ofNameNode, options);
+  const warning = known.warning ?? mismatchWarning(remote ?? local, ofNameNode, options);
   return { ...known, warning, via: 'http', resourceManager, application };
 }
 
-/**
- * Builds the route through the `hadoop` command. If the ResourceManager is reachable, its configuration is
- * preferred to the local one, because it is more complete.
- */
+/** Builds the route through the `hadoop` command. */
 async function commandRoute(
   options: RouteRequest,
   command: string | null,
@@ -159,10 +154,13 @@ async function commandRoute(
       hint: 'Set HADOOP_HOME or add hadoop to PATH. Or use --via http, which needs no local Hadoop.',
     });
   }
+  assertCommandKeepsRecords(local);
   const remote = url === null ? null : await configurationAt(url, options);
   if (options.resourceManager !== null) assertSameCluster(remote, local);
   const warning = mismatchWarning(local ?? remote, await configurationOfNameNode(options), options);
-  const known = await routeBase(options, mergeConfigurations(remote, local), url, reason);
+  // The command submits to the ResourceManager of the client's files.
+  const ofJob = resolveJobConfiguration(remote, { ...options, resourceManager: null });
+  const known = await routeBase(options, ofJob, url, reason);
   return { ...known, warning, via: 'cli', command };
 }
 
@@ -222,16 +220,12 @@ async function configurationAt(url: string, options: RouteRequest): Promise<Conf
 }
 
 async function routeBase(
-  { nameNodes: given, properties, user, hdfs, environment }: RouteOptions,
-  ofCluster: Configuration | null,
+  { nameNodes: given, user, hdfs, environment }: RouteOptions,
+  ofJob: JobConfiguration,
   url: string | null,
   reason: string,
-): Promise<Omit<RouteBase, 'warning'>> {
-  // As with Hadoop's own client, the umask is the client's.
-  const umask = [...(localConfiguration(environment) ?? [])].filter(
-    ([name]) => name === UMASK_PROPERTY,
-  );
-  const configuration = new Map([...(ofCluster ?? []), ...umask, ...Object.entries(properties)]);
+): Promise<RouteBase> {
+  const { configuration } = ofJob;
   const configured = nameNodeUrls(configuration, null);
   // If the given NameNodes belong to the nameservice, add its other members, so that the job survives a
   // failover.
@@ -244,9 +238,9 @@ async function routeBase(
     configuration.get('hadoop.security.authentication')?.toLowerCase() === 'kerberos' ||
     parseCommaList(url ?? '').some((each) => principalAt(each) !== null);
   return {
+    ...ofJob,
     reason,
     user: hasKerberos ? await resolveUser({ ...hdfs, nameNodes, user }) : user,
-    configuration,
     cluster: readClusterConfig(configuration, url ?? nameNodes[0]!),
     nameNodes,
   };

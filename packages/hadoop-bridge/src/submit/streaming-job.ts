@@ -42,7 +42,7 @@ export interface StreamingJob {
   /** Files that are in HDFS already, to link into every task's working directory. */
   readonly links?: readonly CacheEntry[];
   readonly archives: readonly CacheEntry[];
-  /** The YARN queue, or null to let the cluster choose. */
+  /** The YARN queue, or null for that of the configuration. */
   readonly queue: string | null;
   /**
    * The S3 credentials from `FileSystems.delegate`. They are secret, so they are kept out of the job

@@ -6,17 +6,22 @@ import { requestedMemory } from './memory.ts';
 
 /**
  * Checks that the queue exists and is running. Does nothing if the scheduler does not list its queues.
+ * `wanted` is the queue of `--queue`, and `configured` that of the configuration.
  *
  * @throws LISPING_E_YARN if the queue does not exist or is stopped.
  */
-export function checkQueue(wanted: string | null, queues: readonly Queue[] | null): void {
+export function checkQueue(
+  wanted: string | null,
+  queues: readonly Queue[] | null,
+  configured: string | null = null,
+): void {
   if (queues === null || queues.length === 0) return;
-  const name = wanted ?? 'default';
+  const name = wanted ?? configured ?? 'default';
   const queue = queues.find((each) => each.name === name || each.path === name);
   const others = queues.filter(({ isRunning }) => isRunning).map((each) => each.name);
   const hint = `Choose one with --queue: ${others.join(', ')}.`;
   if (queue === undefined) {
-    if (wanted === null) return; // the cluster may have placement rules instead of a default queue
+    if (wanted === null) return; // the cluster may have placement rules that choose or create the queue
     throw new LispingError('LISPING_E_YARN', `Unknown queue "${name}"`, { hint });
   }
   if (queue.isRunning) return;

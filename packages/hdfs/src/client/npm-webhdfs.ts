@@ -8,7 +8,7 @@ import type { PackageClient } from 'webhdfs';
 import { HdfsFailure, permanentFailure } from './failure.ts';
 import type { ByteSource, CreateOptions, FileStatus, Hdfs, OpenOptions } from './hdfs.ts';
 import { childOf, parentOf, normalizePath } from './hdfs-path.ts';
-import { createModeChooser, type ChooseMode, type ModeParameters } from './modes.ts';
+import { createModeChooser, type ModeParameters } from './modes.ts';
 import type { HdfsOptions } from './options.ts';
 import { parseServer } from './http/server.ts';
 import { isSameFile, parseListing, parseStatus } from './http/schemas.ts';
@@ -28,11 +28,11 @@ export async function loadNpmWebHdfs(): Promise<(options: HdfsOptions) => Hdfs> 
       cause,
     });
   });
-  return (options) =>
-    adapt(webhdfs.createClient(packageOptions(options)), createModeChooser(options.umask));
+  return (options) => adapt(webhdfs.createClient(packageOptions(options)), options);
 }
 
-function adapt(client: PackageClient, chooseMode: ChooseMode): Hdfs {
+function adapt(client: PackageClient, { umask, replication }: HdfsOptions): Hdfs {
+  const chooseMode = createModeChooser(umask);
   return {
     status: async (path) => await statusOf(client, toSafePath(path)),
     list: async (path) =>
@@ -42,13 +42,10 @@ function adapt(client: PackageClient, chooseMode: ChooseMode): Hdfs {
       ),
     open: (path, settings = {}) => read(client, toSafePath(path), settings),
     create: async (path, source, settings = {}) =>
-      await create(
-        client,
-        toSafePath(path),
-        source,
-        settings,
-        chooseMode('file', settings.permission),
-      ),
+      await create(client, toSafePath(path), source, settings, {
+        ...chooseMode('file', settings.permission),
+        ...(replication && { replication }),
+      }),
     mkdirs: async (path, permission) => {
       // The package's `mkdir` sends only one of the two modes, so this makes the two calls that `mkdir` makes.
       const url = client['_getOperationEndpoint'](
@@ -170,7 +167,7 @@ async function create(
   path: string,
   source: ByteSource,
   { overwrite, inPlace, blockSize }: CreateOptions,
-  mode: ModeParameters,
+  parameters: ModeParameters & Pick<HdfsOptions, 'replication'>,
 ): Promise<FileStatus> {
   const existing = await statusOrNull(client, path);
   if (existing !== null && overwrite !== true) {
@@ -180,7 +177,7 @@ async function create(
   const name = `.lisping-${randomBytes(8).toString('hex')}`;
   const first = inPlace === true ? path : childOf(parentOf(path), name);
   const more = {
-    ...mode,
+    ...parameters,
     ...(blockSize === undefined ? {} : { blocksize: blockSize }),
   };
   try {

@@ -54,6 +54,8 @@ export interface HdfsOptions {
   readonly tls?: TlsOptions;
   /** The value of `fs.permissions.umask-mode`, for new files and directories. [default: 022] */
   readonly umask?: string | undefined;
+  /** The value of `dfs.replication`, for new files. [default: that of the server] */
+  readonly replication?: string | undefined;
   readonly retry?: Partial<RetryConfig>;
   /** Receives a message for the user before each retry, and when a cleanup fails. */
   readonly onWait?: (message: string) => void;

@@ -11,7 +11,7 @@ import { isWellFormedToken } from '../security/token-format.ts';
 import { resolveInHome } from './hdfs-path.ts';
 import type { Hdfs } from './hdfs.ts';
 import { loadNpmWebHdfs } from './npm-webhdfs.ts';
-import { UMASK_PROPERTY } from './modes.ts';
+import { newFileOptions } from './new-files.ts';
 import type { HdfsOptions } from './options.ts';
 import { webHdfs } from './webhdfs.ts';
 
@@ -52,7 +52,7 @@ export function createHdfsResolver({
 }: ResolverOptions): (given: string) => ResolvedHdfsPath {
   const { user, nameNodes: explicit, ...how } = hdfsEnvironment(environment, nameNode);
   const configuration = localConfiguration(environment);
-  const umask = configuration?.get(UMASK_PROPERTY);
+  const newFiles = newFileOptions(configuration);
   const assertSingleCluster = singleClusterGuard(explicit);
   return (given) => {
     assertNoToken(given);
@@ -61,7 +61,7 @@ export function createHdfsResolver({
     const path =
       scheme === undefined ? resolveInHome(given, how.doAs ?? homeUser ?? user) : uriPath;
     const at = (nameNodes: readonly string[]): ResolvedHdfsPath => {
-      return { path, options: { ...how, nameNodes, user, ...(umask !== undefined && { umask }) } };
+      return { path, options: { ...how, nameNodes, user, ...newFiles } };
     };
     // Only webhdfs:// and swebhdfs:// include a web address. hdfs:// names an RPC port or a
     // nameservice.

@@ -48,18 +48,24 @@ export function mayShareFileSystem(
 }
 
 /**
- * Prefers the ResourceManager's configuration to the local one. A ResourceManager that has not used
- * HDFS yet may not have loaded its settings, as in Hadoop 2.10. Then they are taken from the local
- * configuration, if that has the same default file system.
+ * Returns true only if the default file systems of a daemon and a client clearly are the same. Two clusters may give their
+ * nameservices one name, so the name decides only if the daemon has not loaded the settings of HDFS, as in Hadoop 2.10.
  */
-export function mergeConfigurations(
-  remote: Configuration | null,
-  local: Configuration | null,
-): Configuration | null {
-  if (remote === null || local === null) return remote ?? local;
-  const hasHdfs = [...remote.keys()].some((name) => name.startsWith('dfs.namenode.'));
-  if (hasHdfs || defaultAuthority(remote) !== defaultAuthority(local)) return remote;
-  return new Map([...[...local].filter(([name]) => name.startsWith('dfs.')), ...remote]);
+export function sharesNameNode(daemon: Configuration, client: Configuration): boolean {
+  const ofClient = [
+    stripDefaultRpcPort(defaultAuthority(client) ?? ''),
+    ...defaultRpcAddresses(client),
+  ];
+  return defaultRpcAddresses(daemon).some((address) => ofClient.includes(address));
+}
+
+/** The RPC addresses of the default file system's NameNodes, or its authority if the configuration lists none. */
+function defaultRpcAddresses(configuration: Configuration): string[] {
+  const service = stripDefaultRpcPort(defaultAuthority(configuration) ?? '');
+  const addresses = [...configuration]
+    .filter(([name]) => `${name}.`.startsWith(`${RPC_ADDRESS}.${service}.`))
+    .map(([, address]) => stripDefaultRpcPort(address));
+  return addresses.length > 0 ? addresses : [service];
 }
 
 /** `nn1` for `http://nn1.example.org:9870`. An IP address is returned whole. */

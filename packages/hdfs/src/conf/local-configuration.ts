@@ -11,13 +11,25 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 const FILES = ['core-site.xml', 'hdfs-site.xml', 'yarn-site.xml', 'mapred-site.xml'];
 
-/** Deprecated names of the properties that Lisping reads, and their replacements. */
+const ACL_NAME = /[.-](acl|administrators)\b(?!.enable)/;
+
+/** Deprecated names of the properties that Lisping reads or passes to a job, and their replacements. */
 const DEPRECATED_NAMES = new Map([
   ['fs.default.name', 'fs.defaultFS'],
   ['dfs.federation.nameservices', 'dfs.nameservices'],
   ['dfs.http.address', 'dfs.namenode.http-address'],
   ['dfs.https.address', 'dfs.namenode.https-address'],
   ['mapred.compress.map.output', 'mapreduce.map.output.compress'],
+  ['mapred.map.output.compression.codec', 'mapreduce.map.output.compress.codec'],
+  ['mapred.job.queue.name', 'mapreduce.job.queuename'],
+  ['mapred.job.priority', 'mapreduce.job.priority'],
+  ['mapred.job.map.memory.mb', 'mapreduce.map.memory.mb'],
+  ['mapred.job.reduce.memory.mb', 'mapreduce.reduce.memory.mb'],
+  ['mapred.map.child.java.opts', 'mapreduce.map.java.opts'],
+  ['mapred.reduce.child.java.opts', 'mapreduce.reduce.java.opts'],
+  ['mapred.task.timeout', 'mapreduce.task.timeout'],
+  ['io.sort.mb', 'mapreduce.task.io.sort.mb'],
+  ['dfs.umaskmode', 'fs.permissions.umask-mode'],
 ]);
 
 /**
@@ -26,12 +38,15 @@ const DEPRECATED_NAMES = new Map([
  * @throws LISPING_E_CONFIG if a file cannot be parsed, or includes one that cannot be read.
  */
 export function localConfiguration(environment: Environment): Configuration | null {
+  const raw = unexpandedConfiguration(environment);
+  return raw && expandConfiguration(raw, environment);
+}
+
+/** Like {@link localConfiguration}, but with the values as they are written. */
+export function unexpandedConfiguration(environment: Environment): Configuration | null {
   const directory = environment['HADOOP_CONF_DIR'];
   if (directory === undefined || directory === '') return null;
-  return readConfiguration(
-    FILES.map((name) => join(directory, name)),
-    environment,
-  );
+  return readProperties(FILES.map((name) => join(directory, name)));
 }
 
 /** Like {@link localConfiguration}, for any files in Hadoop's format. */
@@ -39,17 +54,31 @@ export function readConfiguration(
   files: readonly string[],
   environment: Environment,
 ): Configuration {
+  return expandConfiguration(readProperties(files), environment);
+}
+
+function readProperties(files: readonly string[]): Configuration {
   const raw = new Map<string, string>();
   const isFinal = new Set<string>();
   for (const property of files.flatMap((file) => readSiteXml(file) ?? [])) {
     const name = DEPRECATED_NAMES.get(property.name) ?? property.name;
     if (isFinal.has(name)) continue;
-    raw.set(name, property.value);
+    // An ACL is "USERS GROUPS", so a leading space makes the names those of groups.
+    raw.set(name, ACL_NAME.test(name) ? property.value : property.value.trim());
     if (property.isFinal) isFinal.add(name);
   }
+  return raw;
+}
+
+/** Expands the variables in the values of `raw`. A `${name}` is looked up in `variables`. */
+export function expandConfiguration(
+  raw: Configuration,
+  environment: Environment,
+  variables: Configuration = raw,
+): Configuration {
   const entries = [...raw].map(([name, value]): [string, string] => [
     name,
-    expandVariables(value, raw, environment),
+    expandVariables(value, variables, environment),
   ]);
   return new Map(entries.filter(([, value]) => value !== '')); // an empty value means unset
 }

@@ -9,6 +9,7 @@ import type * as FastXml from 'fast-xml-parser';
 /** One `<property>` of a configuration file. */
 export interface Property {
   readonly name: string;
+  /** With any white space around it. */
   readonly value: string;
   /** Later files cannot override a final property. */
   readonly isFinal: boolean;
@@ -77,16 +78,16 @@ function propertiesOf(nodes: readonly XmlNode[], chain: readonly string[]): Prop
   return nodes.flatMap((node) => {
     if (node.configuration !== undefined) return propertiesOf(node.configuration, chain);
     if (node.include !== undefined) return included(node, chain);
-    const name = fieldOf(node, 'name');
+    const name = fieldOf(node, 'name')?.trim();
     const value = fieldOf(node, 'value');
     if (node.property === undefined || name === undefined || value === undefined) return [];
-    return [{ name, value, isFinal: fieldOf(node, 'final') === 'true' }];
+    return [{ name, value, isFinal: fieldOf(node, 'final')?.trim() === 'true' }];
   });
 }
 
 function fieldOf(node: XmlNode, field: Field): string | undefined {
   const texts = node.property?.findLast((child) => field in child)?.[field];
-  return (texts?.map((each) => each['#text'] ?? '').join('') ?? node[':@']?.[field])?.trim();
+  return texts?.map((each) => each['#text'] ?? '').join('') ?? node[':@']?.[field];
 }
 
 /** Like Hadoop, looks in the configuration directory first, then beside the including file. */

@@ -16,7 +16,7 @@ export interface ClusterOptions {
   readonly nameNode?: string | undefined;
   /** Submits through YARN's REST API or the local `hadoop` command. [default: auto-detect] */
   readonly via?: 'http' | 'cli' | undefined;
-  /** The YARN queue. [default: chosen by the cluster] */
+  /** The YARN queue. [default: from `HADOOP_CONF_DIR`, or chosen by the cluster] */
   readonly queue?: string | undefined;
   /** Hadoop properties for the job, like `hadoop -D`. */
   readonly properties?: Readonly<Record<string, string>> | undefined;

@@ -27,7 +27,6 @@ export function buildJobProperties(options: PropertiesOptions): Properties {
     ...(job.queue === null ? {} : { 'mapreduce.job.queuename': job.queue }),
     'mapreduce.job.dir': directory,
     'mapreduce.job.maps': String(maps),
-    'mapreduce.application.classpath': cluster.taskClassPath,
     ...(framework === null
       ? {}
       : { 'mapreduce.application.framework.path': `${framework.path}#${framework.name}` }),
@@ -44,6 +43,8 @@ export function buildJobProperties(options: PropertiesOptions): Properties {
     ...cacheProperties('files', files),
     ...cacheProperties('archives', archives),
     ...job.properties,
+    // The tasks' class path extends the configured one, which may come from `--property`.
+    'mapreduce.application.classpath': cluster.taskClassPath,
     // Lift the size limit: the file holds every planned split.
     'mapreduce.job.split.metainfo.maxsize': '-1',
   };

@@ -59,7 +59,7 @@ async function prepare(
   const cluster = readClusterConfig(configuration, 'http://rm');
   const application = { id: 'application_1_2', memoryMax: 1024 };
   const job = { ...JOB, ...changes };
-  const submission = { job, hdfs, cluster, user: 'ann', application, token: null };
+  const submission = { job, hdfs, cluster, inherited: {}, user: 'ann', application, token: null };
   const body = (await prepareSubmission(submission)) as SubmissionBody; // `readStagedJob` throws for another shape
   return { ...readStagedJob(stub, body), body, cluster, stub };
 }
@@ -166,6 +166,15 @@ test('removes the staging directory after a failure', async () => {
   const links = [{ name: 'side', path: '/missing' }];
   await expect(prepare({ links }, {}, stub)).rejects.toThrow('/missing');
   expect(stub.list('/staging/ann/.staging')).toEqual([]);
+});
+
+test("tasks with a framework archive have the node's configuration, also with the user's class path", async () => {
+  const given = {
+    'mapreduce.application.framework.path': '/in/a b#hadoop',
+    'mapreduce.application.classpath': 'hadoop/*',
+  };
+  const { properties } = await prepare({ properties: given }, given);
+  expect(properties['mapreduce.application.classpath']).toMatch(/^hadoop.*,\$HADOOP_CONF_DIR$/);
 });
 
 test('job.xml escapes markup and CR, omits empty values, and cannot hold other control characters', () => {

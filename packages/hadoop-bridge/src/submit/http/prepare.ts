@@ -7,7 +7,7 @@ import { jobIdOf } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication } from '../../yarn/resource-manager.ts';
 import { buildSubmission } from './application-master.ts';
 import type { ClusterConfig } from '../cluster-config.ts';
-import { jobXml } from './job-xml.ts';
+import { jobXml, type Properties } from './job-xml.ts';
 import { buildJobProperties } from './job-properties.ts';
 import { encodeSplitFiles, type FileSplit } from './split-files.ts';
 import { openStaging, resourceOf, upload, type Resource, type Staging } from './staging.ts';
@@ -17,6 +17,8 @@ export interface HttpSubmission {
   readonly job: StreamingJob;
   readonly hdfs: Hdfs;
   readonly cluster: ClusterConfig;
+  /** The properties from the client's files. Every other property overrides them. */
+  readonly inherited: Properties;
   readonly user: string;
   readonly application: NewApplication;
   /** The application's HDFS delegation token, or null without Kerberos. */
@@ -71,7 +73,7 @@ async function uploadAll(
   splits: readonly FileSplit[],
   staging: Staging,
 ): Promise<object> {
-  const { job, cluster, user, application, token } = submission;
+  const { job, cluster, inherited, user, application, token } = submission;
   const links = await Promise.all((job.links ?? []).map((link) => cacheResource(submission, link)));
   const files = [...job.files.map((file) => resourceOf(staging, file)), ...links];
   const properties = buildJobProperties({
@@ -86,7 +88,7 @@ async function uploadAll(
   const { splits: splitBytes, metaInfo } = encodeSplitFiles(splits);
   const secure = token === null ? {} : SECURE_JOB_PROPERTIES;
   const own: ShippedFile[] = [
-    { name: 'job.xml', bytes: Buffer.from(jobXml({ ...secure, ...properties })) },
+    { name: 'job.xml', bytes: Buffer.from(jobXml({ ...inherited, ...secure, ...properties })) },
     { name: 'job.split', bytes: splitBytes },
     { name: 'job.splitmetainfo', bytes: metaInfo },
   ];

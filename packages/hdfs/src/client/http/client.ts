@@ -32,6 +32,7 @@ export interface Operation {
 
 export interface Client {
   readonly chooseMode: ChooseMode;
+  readonly replication: HdfsOptions['replication'];
   readonly transport: Transport;
   readonly nameNodes: NameNodes;
   readonly failedDataNodes: FailedDataNodes;
@@ -86,6 +87,7 @@ export function createClient(options: HdfsOptions): Client {
   };
   return {
     chooseMode: createModeChooser(options.umask),
+    replication: options.replication,
     transport,
     nameNodes,
     failedDataNodes: new FailedDataNodes(),

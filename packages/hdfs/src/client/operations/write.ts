@@ -98,6 +98,7 @@ async function writeAndVerify(
       overwrite: false,
       createparent: false,
       ...client.chooseMode('file', permission),
+      replication: client.replication,
       blocksize: blockSize,
     },
     idempotent,

@@ -43,6 +43,14 @@ export const WRITE_CASES: readonly ConformanceCase[] = [
     },
   },
   {
+    name: "gives a new file the client's replication",
+    run: async ({ open, dir }) => {
+      const hdfs = await open({ replication: '2' });
+      await hdfs.create(`${dir}/f`, BYTES);
+      expect(await hdfs.status(`${dir}/f`)).toMatchObject({ replication: 2 });
+    },
+  },
+  {
     name: 'lets a default ACL take the place of the umask, except in a private directory',
     run: async (fixture) => {
       await fixture.oracle.addAcl(fixture.dir, 'default:user:hive:rwx');
