@@ -104,9 +104,21 @@ export function machine(host: string, isAlive: boolean): Processes {
 /** Commits until the process is about to create the marker `marker`, and then dies. */
 async function crashBefore(marker: string, ...[files, ...args]: Parameters<typeof stage>) {
   await new Promise<void>((resolve, reject) => {
-    const create: FileSystem['create'] = (location, content) =>
-      location.endsWith(marker) ? new Promise(() => resolve()) : files.create(location, content);
-    commit(replacing(files, { create }), ...args).catch(reject);
+    const hang = () => new Promise<void>(() => resolve());
+    commit(replacingCreation(files, marker, hang), ...args).catch(reject);
+  });
+}
+
+/** Returns a file system that calls `instead` when a marker would appear. In HDFS, a marker is moved into place. */
+function replacingCreation(
+  files: FileSystem,
+  marker: string,
+  instead: () => Promise<void>,
+): FileSystem {
+  return replacing(files, {
+    create: (location, content) =>
+      location.endsWith(marker) ? instead() : files.create(location, content),
+    move: (source, target) => (target.endsWith(marker) ? instead() : files.move(source, target)),
   });
 }
 
@@ -207,9 +219,8 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
 
   it('undoes a commit that fails', TABLE, async (files, out) => {
     const full = new LispingError('LISPING_E_DISK_FULL', 'No space left');
-    const create: FileSystem['create'] = (location, content) =>
-      location.endsWith('/committed') ? Promise.reject(full) : files.create(location, content);
-    const failed = commit(replacing(files, { create }), out, DELIVERY, byDay('written'));
+    const faulty = replacingCreation(files, '/committed', () => Promise.reject(full));
+    const failed = commit(faulty, out, DELIVERY, byDay('written'));
     await expect(failed).rejects.toBe(full);
     expect(await treeOf(files, out)).toEqual(TABLE);
   });
@@ -232,20 +243,24 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     expect(await treeOf(files, out)).toEqual({ ...TABLE, ...added });
   });
 
-  it('takes over from another machine only when it is told to', TABLE, async (files, out) => {
-    const there = { ...byDay('written'), processes: machine('there', true) };
-    await crashBefore('/_SUCCESS', files, out, DELIVERY, there);
-    const processes = machine('here', false);
-    const refusal = await repairTable(files, toLocation(out), { processes }).catch(
-      (error: unknown) => error,
-    );
-    expect(refusal).toEqual(hasCode('LISPING_E_TABLE_LOCKED'));
-    const { lockId: id = '', hint } = refusal as LispingError;
-    expect(hint).toContain(`--take-over ${id}`);
-    const repaired = await repairTable(files, toLocation(out), { processes, takeOver: [id] });
-    expect(repaired.recovery).toBe('completed');
-    expect(await treeOf(files, out)).toEqual(LOADED);
-  });
+  it(
+    'a repair takes over from another machine only when it is told to',
+    TABLE,
+    async (files, out) => {
+      const there = { ...byDay('written'), processes: machine('there', true) };
+      await crashBefore('/_SUCCESS', files, out, DELIVERY, there);
+      const processes = machine('here', false);
+      const refusal = await repairTable(files, toLocation(out), { processes }).catch(
+        (error: unknown) => error,
+      );
+      expect(refusal).toEqual(hasCode('LISPING_E_TABLE_LOCKED'));
+      const { lockId: id = '', hint } = refusal as LispingError;
+      expect(hint).toContain(`--take-over ${id}`);
+      const repaired = await repairTable(files, toLocation(out), { processes, takeOver: [id] });
+      expect(repaired.recovery).toBe('completed');
+      expect(await treeOf(files, out)).toEqual(LOADED);
+    },
+  );
 
   it(
     'refuses paths inside a Delta Lake table',
