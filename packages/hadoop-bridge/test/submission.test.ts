@@ -38,8 +38,9 @@ const settingsOf = ({ cache }: StubApplication) => readSettings(cache.get('lispi
 describe('a job that succeeds', () => {
   test("has Hadoop's parts, reports its steps, and leaves only its output", async () => {
     const cluster = await StubCluster.start(INPUT);
-    cluster.configuration.set('fs.permissions.umask-mode', '027');
-    const result = await cluster.submit(WORD_COUNT, { settings: { reduces: 3 } }).result;
+    const properties = { 'fs.permissions.umask-mode': '027' };
+    const result = await cluster.submit(WORD_COUNT, { properties, settings: { reduces: 3 } })
+      .result;
 
     const parts = { 'part-00000': '', 'part-00001': 'the\t3\n', 'part-00002': 'a\t1\nhello\t1\n' };
     expect(cluster.hdfs.texts('/out')).toEqual({ _SUCCESS: '', ...parts });

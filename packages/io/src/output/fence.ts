@@ -8,9 +8,9 @@
 //   to delete `day=1`    day=1 → _lisping.fence-ID/2
 //
 // The next owner first renames that directory, and every later change of the old owner fails.
-import { isLispingError, isUrl } from '@lisping/core';
+import { isLispingError } from '@lisping/core';
 import { contentOf, type FileSystem, type StagingArea } from '../file-system.ts';
-import { childOf, isS3 } from '../location.ts';
+import { childOf } from '../location.ts';
 import { COMMIT_PREFIX, FENCE_PREFIX } from './table.ts';
 
 const HEARTBEAT_MS = 10_000;
@@ -27,7 +27,7 @@ export interface TableEditor {
 
 /** Returns true for a table in HDFS. S3 has no rename, and on a local disk a socket shows whether an owner has ended. */
 export function usesFences(table: string): boolean {
-  return isUrl(table) && !isS3(table);
+  return /^(hdfs|s?webhdfs):\/\//i.test(table);
 }
 
 /** Returns an editor without a fence. */
