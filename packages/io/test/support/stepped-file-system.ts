@@ -97,12 +97,12 @@ export class SteppedFileSystem implements FileSystem {
 
   /**
    * A real rename also needs the target's parent. A directory in memory vanishes with its last file, so this is checked
-   * only for a commit's backup, which always holds a marker.
+   * only for a commit's backup and a lock's fence, which always hold a file.
    */
   async #rename(source: string, target: string): Promise<void> {
     const exists = async (at: string): Promise<boolean> => (await this.#store.status(at)) !== null;
     const parent = target.slice(0, target.lastIndexOf('/'));
-    const lacksParent = parent.endsWith('/backup') && !(await exists(parent));
+    const lacksParent = /\/(backup|_lisping\.fence-\w+)$/.test(parent) && !(await exists(parent));
     if (lacksParent || !(await exists(source)) || (await exists(target)))
       throw new LispingError('LISPING_E_OUTPUT_WRITE', `Cannot rename ${source} to ${target}`);
     await this.#store.move(source, target);
