@@ -5,8 +5,7 @@ import { CallerWatch, type Engine, type PassPlan } from '@lisping/driver';
 import { childOf, DEFAULT_NAMING, inParallel, type FileSystem } from '@lisping/io';
 import { storePart, type PartDestination } from '../streaming/store-part.ts';
 import { MORE_MEMORY } from './diagnose/symptoms.ts';
-import type { JobOutput } from './output/job-output.ts';
-import type { ClientRunner, PassOutcome, PassRequest } from './pass-runner.ts';
+import type { ClientRunner, PartPlacement, PassOutcome, PassRequest } from './pass-runner.ts';
 
 const CONCURRENCY = 4;
 /**
@@ -15,14 +14,12 @@ const CONCURRENCY = 4;
  */
 const MEMORY_REMEDY = `request larger containers, as in ${['map', 'reduce'].map((kind) => MORE_MEMORY.replace('KIND', kind)).join(' ')}`;
 
-interface ClientOptions {
+interface ClientOptions extends PartPlacement {
   /** The local engine, whose parts are local files. */
   readonly engine: Engine;
   readonly files: Pick<FileSystem, 'create'>;
   /** Creates the target directory of a pass, which must exist even if the pass writes no file. */
   readonly createDirectory: (location: string) => Promise<void>;
-  readonly namingOf: JobOutput['namingOf'];
-  readonly s3Of: JobOutput['s3Of'];
   readonly stop: AbortSignal;
 }
 

@@ -46,8 +46,7 @@ import type { Launcher, RunningPass } from './launcher.ts';
 import type { TaskMemory } from './memory.ts';
 import { SHIPPED_NODE } from './node-archive.ts';
 import { checkRecordsRead, jobCounters, type HadoopCounter } from './output/counters.ts';
-import type { JobOutput } from './output/job-output.ts';
-import type { PassOutcome, PassRequest, YarnRunner } from './pass-runner.ts';
+import type { PartPlacement, PassOutcome, PassRequest, YarnRunner } from './pass-runner.ts';
 import { prepareSideFiles } from './side-files.ts';
 import type { CacheEntry, StreamingInput, StreamingJob } from './streaming-job.ts';
 
@@ -56,7 +55,7 @@ export const CLUSTER = 'hdfs://';
 
 const CONCURRENCY = 8;
 
-export interface EngineOptions {
+export interface EngineOptions extends PartPlacement {
   readonly program: Program;
   readonly bundle: PortableBundle;
   readonly launcher: Launcher;
@@ -65,10 +64,8 @@ export interface EngineOptions {
   /** The absolute paths and patterns of each input of the program. */
   readonly patterns: ReadonlyMap<string, readonly string[]>;
   readonly settings: RunSettings;
-  readonly s3Of: JobOutput['s3Of'];
   /** A hidden directory for temporary files, which need not exist. */
   readonly work: string;
-  readonly namingOf: JobOutput['namingOf'];
   readonly queue: string | null;
   readonly properties: Properties;
   readonly memory: TaskMemory;

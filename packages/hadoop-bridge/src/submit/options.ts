@@ -5,7 +5,7 @@ import type { Engine, InputArgument, Program, RunProgress, RunSettings } from '@
 import type { HdfsOptions } from '@lisping/hdfs';
 import type { FileSystems, Location, OverwriteOptions, WriteMode } from '@lisping/io';
 import type { RouteOptions, Via } from './route.ts';
-import type { PassPlace } from './submission-engine.ts';
+import type { PassPlace } from './pass-runner.ts';
 
 /** The options of a `Submission`. */
 export interface SubmitOptions

@@ -1,6 +1,8 @@
 // The interfaces of the two runners that can run a pass of a submission: YARN and the client.
 import type { Counters } from '@lisping/core';
 import type { OnProgress, PassPlan } from '@lisping/driver';
+import type { PartNaming } from '@lisping/io';
+import type { PartDestination } from '../streaming/store-part.ts';
 
 /** A request to run a pass. */
 export interface PassRequest {
@@ -16,6 +18,27 @@ export interface PassOutcome {
   readonly application: string | null;
   /** The counters of the pass, or null if Hadoop has returned none. */
   readonly counters: Counters | null;
+}
+
+/** Where a pass has run. */
+export interface PassPlace {
+  /** `client` is the machine that has submitted the job. */
+  readonly ranOn: 'yarn' | 'client';
+  /** The id of its YARN application, or null on the client. */
+  readonly application: string | null;
+  /** Whether a resumed run has reused the pass's result from an earlier submission. */
+  readonly reused: boolean;
+}
+
+/** Tells a runner how to store the parts of the output. */
+export interface PartPlacement {
+  /**
+   * Says where in S3 the output in `directory` goes, or returns null if it goes to HDFS. For S3, tasks upload their
+   * files, and write to HDFS only a receipt for each pending upload.
+   */
+  readonly s3Of: (directory: string) => PartDestination['s3'];
+  /** Returns how the files of the output in `directory` must be named. */
+  readonly namingOf: (directory: string) => PartNaming;
 }
 
 export interface ClientRunner {

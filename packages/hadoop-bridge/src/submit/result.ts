@@ -5,7 +5,7 @@ import type { PartitionChanges, TableCommits } from '@lisping/io';
 import { WARNING_PREFIX } from '../streaming/reporter.ts';
 import type { HdfsPart } from './output/parts.ts';
 import type { Via } from './route.ts';
-import type { PassPlace } from './submission-engine.ts';
+import type { PassPlace } from './pass-runner.ts';
 
 /** One pass of a finished submission. */
 export interface SubmittedPass extends PassSummary, PassPlace {}

@@ -63,7 +63,9 @@ export async function runUntil(
     released.send();
     return outcome;
   };
-  onTestFinished(async () => void (await release()));
+  onTestFinished(async () => {
+    await release();
+  });
   return { isPaused, writes, release };
 }
 

@@ -2,16 +2,9 @@
 // For a lake table, they write a new directory as they would write any other, and one commit then adds its files.
 import { assert } from '@lisping/core';
 import { asOutputFile, commitJob, outputLayouts, type CommitResult } from '@lisping/driver';
-import {
-  childOf,
-  isS3,
-  isWithin,
-  type CommitTracker,
-  type PartNaming,
-  type StagingArea,
-} from '@lisping/io';
-import type { PartDestination } from '../../streaming/store-part.ts';
+import { childOf, isS3, isWithin, type CommitTracker, type StagingArea } from '@lisping/io';
 import type { Context } from '../context.ts';
+import type { PartPlacement } from '../pass-runner.ts';
 import type { SubmitSummary } from '../result.ts';
 import type { PlannedRun, Run } from '../resume/open-run.ts';
 import type { PlannedCommit, PlannedPart, RunLog } from '../resume/run-log.ts';
@@ -20,14 +13,7 @@ import { rethrowAsHdfsExists } from './errors.ts';
 import type { FoundParts } from './parts.ts';
 
 /** An output that is set up, so that passes can write to it. */
-export interface JobOutput {
-  /**
-   * Says where in S3 the output in `directory` goes, or returns null if it goes to HDFS. For S3, tasks upload their
-   * files, and write to HDFS only a receipt for each pending upload.
-   */
-  readonly s3Of: (directory: string) => PartDestination['s3'];
-  /** Returns how the files of the output in `directory` must be named. */
-  readonly namingOf: (directory: string) => PartNaming;
+export interface JobOutput extends PartPlacement {
   /** Commits `parts`. Just before the output changes, it logs them with the `summary` of the run. */
   commit(parts: FoundParts, summary: SubmitSummary): Promise<CommitResult<PlannedPart>>;
   /** Removes the staged output of a run that can no longer be resumed. No pass may be running. */
