@@ -1,9 +1,7 @@
 // Bundles a job, with the parts of Lisping that it needs, into one module for another machine.
-// The output depends only on the sources, not on the machine or the directory, so it can be cached
-// under its hash.
 import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Warning } from '@lisping/core';
+import { parseJson, type Warning } from '@lisping/core';
 import { decodeSourceName, INLINE_MAP_PREFIX, LIBRARY_PREFIX, LISPING_PREFIX } from '@lisping/host';
 import { buildModule, virtualModule } from './build-module.ts';
 import { encodingWarnings } from './invalid-sources.ts';
@@ -30,6 +28,8 @@ export interface PortableBundle {
   readonly code: Uint8Array;
   /** SHA-256 of `code`, in hex. */
   readonly hash: string;
+  /** A hash that is equal for the same sources, wherever they and Lisping are installed. */
+  readonly programHash: string;
   /** The names that the entry module exports. */
   readonly exports: readonly string[];
   /** Problems with the source files. */
@@ -70,9 +70,18 @@ export async function buildPortableBundle(options: PortableBundleOptions): Promi
   return {
     code,
     hash: sha256Of(code),
+    programHash: sha256Of(removeModuleLabels(script.text, Object.keys(built.metafile.inputs))),
     exports: Object.values(built.metafile.outputs).flatMap((output) => output.exports),
     warnings: encodingWarnings(built, directory),
   };
+}
+
+/** Removes the paths with which esbuild labels some modules, as in `__commonJS({"../node_modules/pako/index.js"(…`. */
+function removeModuleLabels(script: string, paths: readonly string[]): string {
+  const known = new Set<unknown>(paths);
+  return script.replaceAll(/(?<=\(\{(?:async ?)?)"(?:[^"\\]|\\.)*"(?=\()/g, (label) =>
+    known.has(parseJson(label)) ? '""' : label,
+  );
 }
 
 /** The directory that contains Lisping's packages. */

@@ -54,7 +54,6 @@ test.each([
   'textinputformat.record.delimiter',
   'map.output.key.field.separator',
   'mapreduce.map.skip.maxrecords',
-  'mapreduce.fileoutputcommitter.marksuccessfuljobs',
   'hadoop.security.group.mapping.ldap.bind.password',
   'fs.s3a.bucket.b.secret.key',
   'fs.s3a.session.token',

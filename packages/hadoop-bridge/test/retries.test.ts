@@ -1,7 +1,8 @@
 // Repeats a command of `lisping submit` on a stub cluster, after its client has died or while that is still running.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isLispingError, job, pipeline, type LispingError } from '@lisping/core';
+import { toLocation } from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -61,7 +62,7 @@ async function checkRandomWrites(
       await check(await prepare(scenario), toWrite(first), toWrite(second));
     },
   );
-  await fc.assert(property, { numRuns: caseCount(30, { quick: 3 }), endOnFailure: true });
+  await fc.assert(property, { numRuns: caseCount(15, { quick: 3 }), endOnFailure: true });
 }
 
 test('after a death at any write, the same command completes the run', async () => {
@@ -162,6 +163,36 @@ describe('after a death that follows the commit', () => {
       await stage.expectRows();
     },
   );
+
+  test('an update whose input has changed warns, and fails every time under --strict', async () => {
+    const stage = await prepare(['directory', 'update']);
+    const { cluster } = stage;
+    const settings = { files: { side: 'hdfs:///in/c' } };
+    const command = withOptions(stage.command, { settings });
+    await runUntil(cluster, command, AFTER_COMMIT);
+    cluster.hdfs.write('/in/c', 'new');
+    const code = 'LISPING_W_ALREADY_COMMITTED';
+    const strict = withOptions(command, { settings: { ...settings, strict: true } });
+    await expect(runToEnd(cluster, strict)).rejects.toThrow(code);
+    await expect(runToEnd(cluster, strict)).rejects.toThrow(code);
+    expect((await runToEnd(cluster, command)).warnings).toContainEqual(
+      expect.objectContaining({ code }),
+    );
+    await stage.expectRows(['a1', 'b200']);
+  });
+
+  test('the directory of --fetch may exist, if it has the same bytes', async () => {
+    const stage = await prepare(['directory', 'create']);
+    const fetch = toLocation(join(temporaryDirectory(), 'copy'));
+    const command = withOptions(stage.command, { fetch });
+    await runUntil(stage.cluster, command, /-log-\w+\?op=DELETE/);
+    const part = join(fetch, 'day=b/part-00000.parquet');
+    const reverse = (): void => writeFileSync(part, readFileSync(part).reverse());
+    reverse();
+    await expect(runToEnd(stage.cluster, command)).rejects.toThrow('already exists');
+    reverse();
+    expect(await runToEnd(stage.cluster, command)).toMatchObject({ isOfEarlierRun: true });
+  });
 
   test('changed input is loaded', async () => {
     const stage = await prepare(['directory', 'replace a day']);

@@ -150,6 +150,7 @@ describe('through the hadoop command', () => {
         expect(await applicationState(fixture, application)).toMatchObject({
           finalStatus: 'SUCCEEDED',
         });
+        expect(await submit('good.ts').result).toMatchObject({ code: 0 });
         const names = (await fixture.hdfs.list(fixture.output)).map(({ path }) => path);
         expect(names).toContain(`${fixture.output}/_SUCCESS`);
         expect(names).toContain(`${fixture.output}/part-00000`);

@@ -14,7 +14,7 @@ const siblingPath = (name: string): string =>
   fileURLToPath(new URL(`./${name}.${EXTENSION}`, import.meta.url));
 
 /**
- * Bundles a job file for Hadoop Streaming. The same sources always produce the same bytes.
+ * Bundles a job file for Hadoop Streaming.
  *
  * @throws LISPING_E_JOB_COMPILE with the file, line and column of the first error.
  *

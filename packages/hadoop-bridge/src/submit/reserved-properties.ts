@@ -31,10 +31,10 @@ function isReserved(name: string): boolean {
 
 /**
  * Returns true if a job takes this property from the client's files. Those files serve all jobs of a site, so a reserved
- * property in them is no error. An output keeps its `_SUCCESS`, as with `lisping run`.
+ * property in them is no error.
  */
 export function isInheritable(name: string): boolean {
-  return !isReserved(name) && name !== 'mapreduce.fileoutputcommitter.marksuccessfuljobs';
+  return !isReserved(name);
 }
 
 /**

@@ -4,7 +4,13 @@
 // stopped (ADR 70).
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createWarning, isLispingError, LispingError, type Warning } from '@lisping/core';
+import {
+  createWarning,
+  isLispingError,
+  LispingError,
+  rejectWarnings,
+  type Warning,
+} from '@lisping/core';
 import {
   environmentOf,
   openOutput,
@@ -13,7 +19,7 @@ import {
   type CommitResult,
   type RunRequest,
 } from '@lisping/driver';
-import { isS3, type OutputCommitter, type TableCommits } from '@lisping/io';
+import { isS3, type TableCommits } from '@lisping/io';
 import { createContext, settingsOfOutput, type Caller, type Context } from './context.ts';
 import { createEngines, type Engines } from './create-engines.ts';
 import { interruptionError, type Interruption, type Position } from './interruption.ts';
@@ -21,13 +27,14 @@ import { taskMemory } from './memory.ts';
 import { shipNode } from './node-archive.ts';
 import type { SubmitEvent, SubmitOptions } from './options.ts';
 import { ignoreFileErrors, rethrowAsHdfsExists } from './output/errors.ts';
+import { isCopyOf, openFetch, type Fetch } from './output/fetch.ts';
 import { setUpOutput, type JobOutput } from './output/job-output.ts';
 import { locateParts } from './output/locate-parts.ts';
 import { findParts, readParts } from './output/parts.ts';
-import { assertReachable, checkCluster, checkOptions, openFetch } from './preflight.ts';
+import { assertReachable, checkCluster, checkOptions } from './preflight.ts';
 import { withPlaces, type SubmitResult, type SubmitSummary } from './result.ts';
 import { removeAbandonedRuns, removeRun, startHeartbeat } from './resume/clean-up.ts';
-import { findEarlierCommit } from './resume/earlier-commit.ts';
+import { examineEarlierCommit } from './resume/earlier-commit.ts';
 import { hintToResume, settleFailure } from './resume/failure.ts';
 import { openRun, readEarlierLog, type PlannedRun, type Run } from './resume/open-run.ts';
 import type { PlannedPart, RunLog } from './resume/run-log.ts';
@@ -172,7 +179,7 @@ export class Submission {
     const route = await chooseRoute(this.#caller);
     const context = await createContext(this.#caller, route);
     this.#state = { kind: 'preparing', context };
-    const committed = await this.#commitOnce(context);
+    const committed = await this.#commitOnce(context, fetch);
     this.#state = { kind: 'succeeded', context };
     const result = await report(context, committed, fetch);
     // The log is deleted last. Until then, a repetition of the command reports this run. It also stays after an
@@ -184,11 +191,11 @@ export class Submission {
   }
 
   /** Runs the program and commits its output, unless an earlier client of the same command has done so. */
-  async #commitOnce(context: Context): Promise<Committed> {
+  async #commitOnce(context: Context, fetch: Fetch): Promise<Committed> {
     const { options, route, fileSystems, program, output, onNote } = context;
     const log = await readEarlierLog(context);
-    const earlier = await findEarlierCommit(context, log);
-    if (earlier.kind === 'all') {
+    const earlier = await examineEarlierCommit(context, log);
+    if (earlier.kind === 'report') {
       const { summary, parts } = earlier.planned;
       const passes = summary.passes.map((pass) => ({ ...pass, reused: true }));
       return {
@@ -200,11 +207,14 @@ export class Submission {
       };
     }
 
+    if (fetch.kind === 'existing') throw fetch.error;
+    // This check precedes the new run, which would erase the earlier one from the log.
+    if (options.settings.strict) rejectWarnings(earlier.warnings, options.settings.allow);
     const target = await openOutput(fileSystems, output, program, {
       ...options,
       ...settingsOfOutput(context),
-      programHash: options.bundle.hash,
-      committedMembers: earlier.kind === 'some members' ? earlier.members : [],
+      programHash: options.bundle.programHash,
+      committedMembers: earlier.committedMembers,
       onDirectoryError: isS3(output) ? undefined : rethrowAsHdfsExists,
     });
     const skip = (commits: TableCommits): Committed => {
@@ -219,7 +229,7 @@ export class Submission {
     for (const root of plan.tableRoots ?? []) assertReachable(context, root);
     if (plan.completeEarlierRun) return skip(await plan.completeEarlierRun());
     for (const { message } of inputs.warnings ?? []) onNote(message);
-    const planned = { plan, inputs, memory };
+    const planned = { plan, inputs, memory, warnings: earlier.warnings };
     const run = await openRun(context, planned, log);
     const { summary, parts, ...outcome } = await this.#runAndCommit(context, planned, run);
     await afterCommit(run.log, run.log.recordCommitted(outcome));
@@ -262,21 +272,24 @@ export class Submission {
 async function report(
   { options, route, fileSystems, program, output, stop }: Context,
   { summary, parts, warnings, log: _, ...outcome }: Committed,
-  fetch: OutputCommitter | null,
+  fetch: Fetch,
 ): Promise<SubmitResult> {
   const found = await locateParts(fileSystems, program, parts);
-  if (fetch !== null && found.length < parts.length) {
+  if (fetch.kind !== 'none' && found.length < parts.length) {
     const message = `Cannot fetch the output: it was committed, but another run has since changed ${options.output}`;
     throw new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
       hint: 'Repeat the command without `--fetch`, to complete the run.',
     });
   }
+  if (fetch.kind === 'existing' && !(await isCopyOf(fetch.directory, fileSystems, found)))
+    throw fetch.error;
+  const reading = { output, fetch: fetch.kind === 'new' ? fetch.committer : null, stop };
   const hasRun = summary.passes.length > 0;
   return {
     ...summary,
     output: options.output,
     via: route.via,
-    parts: hasRun ? await readParts(fileSystems, found, { output, fetch, stop }) : [],
+    parts: hasRun ? await readParts(fileSystems, found, reading) : [],
     ...outcome,
     warnings: [...summary.warnings, ...warnings],
   };
@@ -319,10 +332,10 @@ async function chooseRoute({ options, stop, onNote }: Caller): Promise<Context['
 
 function createRequest(
   { options, route, onNote }: Context,
-  { inputs, plan }: PlannedRun,
+  { inputs, plan, warnings: ofEarlierRun }: PlannedRun,
 ): RunRequest {
   const { settings, bundle, onEvent, environment = process.env } = options;
-  const warnings: Warning[] = [...bundle.warnings];
+  const warnings: Warning[] = [...bundle.warnings, ...ofEarlierRun];
   if (route.warning !== null)
     warnings.push(createWarning('LISPING_W_CLUSTER_MISMATCH', route.warning));
   return {

@@ -43,6 +43,16 @@ test('is identical when rebuilt, also from another directory', async () => {
   }
 });
 
+test('identifies a program with CommonJS modules alike at any distance from Lisping', async () => {
+  const job = `import { job, parquet } from 'lisping';
+export default job({ input: parquet(), map() {} });`;
+  const identify = async (name: string, text: string) =>
+    (await bundleForHadoop({ file: writeJob(name, text), jobApi })).programHash;
+  const near = await identify('near', job);
+  expect(await identify('far/from/there', job)).toBe(near);
+  expect(await identify('other', job.replace('map()', 'reduces: 2, map()'))).not.toBe(near);
+});
+
 test.each([
   ['orc', true],
   ['parquet', false],

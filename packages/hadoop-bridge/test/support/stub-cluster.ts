@@ -114,7 +114,13 @@ export class StubCluster {
         if (options.readsClock !== true) return program;
         return { ...program, facts: { ...program.facts, usesEvaluationConditions: true } };
       },
-      bundle: { code: Buffer.from('// the job\n'), hash: 'hash', exports: [], warnings: [] },
+      bundle: {
+        code: Buffer.from('// the job\n'),
+        hash: 'hash',
+        programHash: 'hash',
+        exports: [],
+        warnings: [],
+      },
       mode: { kind: 'create' },
       fetch: null,
       onEvent: (event) => this.events.push(event),

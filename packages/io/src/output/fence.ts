@@ -120,12 +120,12 @@ export class Fence implements TableEditor {
 
   /** Creates the directory with one file, and renames that regularly, which changes the version of the directory. */
   async #startHeartbeat(): Promise<void> {
-    let current = this.#unusedName();
-    await this.#files.create(current, contentOf(''));
+    const names = [this.#unusedName(), this.#unusedName()] as const;
+    await this.#files.create(names[0], contentOf(''));
     const beat = async (): Promise<void> => {
-      const next = this.#unusedName();
-      await this.#files.move(current, next);
-      current = next;
+      const [first, second] = names;
+      if ((await this.#files.status(first)) === null) await this.#files.move(second, first);
+      else await this.#files.move(first, second);
     };
     // A missed heartbeat can at worst cost the lock, which the fence makes safe.
     this.#timer = setInterval(() => void beat().catch(() => undefined), HEARTBEAT_MS).unref();

@@ -1,5 +1,5 @@
 // The lock of a table: a file that one process creates exclusively, and that identifies this process. Another process
-// breaks the lock only if the owner is provably dead, or the user declares it dead.
+// breaks the lock if the owner is provably dead, or the user declares it dead.
 //
 // The proof is a liveness socket, which is a Unix socket on which the owner listens while it holds the lock. Without
 // one, as in HDFS or S3, the proof is that the owner's pid no longer exists in this PID namespace.

@@ -6,10 +6,18 @@ import { childOf } from '../location.ts';
 import { Journal, type Recovery } from './journal.ts';
 import { COMMIT_WAIT_MS, LockWatcher, TableLock, type LockOptions } from './lock.ts';
 import { UnfinishedCommitError } from './table-checks.ts';
-import { COMMIT_PREFIX, INTENT, LOCK, readRecord, type TableOutput } from './table.ts';
+import {
+  COMMIT_PREFIX,
+  INTENT,
+  LOCK,
+  readRecord,
+  repairCommand,
+  type TableOutput,
+} from './table.ts';
 
 /** The maximum number of consecutive commits that one action waits for. */
 const COMMITS_AWAITED_MAX = 100;
+const NOT_WRITABLE = ['LISPING_E_OUTPUT_WRITE', 'LISPING_E_HDFS_DENIED'];
 
 /** Runs `action`. If an unfinished commit blocks the action, calls `settle` with that commit's table, and retries. */
 export async function retryAfterCommits<T>(
@@ -73,9 +81,12 @@ export async function recoverTable(
   try {
     return await lock.hold(waitMs, () => recoverLocked(files, table, lock, options));
   } catch (error) {
-    if (!isLispingError(error) || error.code !== 'LISPING_E_OUTPUT_WRITE') throw error;
+    if (!isLispingError(error) || !NOT_WRITABLE.includes(error.code)) throw error;
     throw new LispingError(error.code, `Cannot repair ${table}: ${error.message}`, {
-      hint: 'Check the disk, and try again as a user who may write to the table. No data is lost.',
+      hint:
+        error.code === 'LISPING_E_HDFS_DENIED'
+          ? `A commit to the table was interrupted, and you may not change its files. No data is lost. The user who began it can repeat that run, or run:\n${repairCommand(table, options)}`
+          : 'Check the disk, and try again as a user who may write to the table. No data is lost.',
       cause: error,
     });
   }
@@ -99,7 +110,7 @@ export async function recoverLocked(
     }
     // If this process has lost the lock, the listing may have the backup of a running commit.
     if (leftovers.length > 0) await lock.assertHeld();
-    for (const name of leftovers) await files.delete(childOf(table, name));
+    await Promise.allSettled(leftovers.map((name) => files.delete(childOf(table, name))));
   } catch (error) {
     if (!isLispingError(error)) throw error; // leftovers do no harm, and the next commit tries again
   }

@@ -3,6 +3,7 @@
 //
 // This must come before the output is opened. After the commit, a run into a new directory would be refused, and an
 // `--update` would be applied to its own result.
+import { createWarning, type Warning } from '@lisping/core';
 import { hasReceipt, requestAll, type CommitRecord, type TableCommit } from '@lisping/io';
 import { settingsOfOutput, type Context } from '../context.ts';
 import { findInputs } from '../preflight.ts';
@@ -17,27 +18,56 @@ type Progress =
   | { readonly kind: 'some members'; readonly members: readonly string[] }
   | { readonly kind: 'all'; readonly planned: PlannedCommit; readonly outcome: CommitOutcome };
 
+/** What the submission does: it reports the earlier run, or else runs the program. */
+export type Decision =
+  | { readonly kind: 'report'; readonly planned: PlannedCommit; readonly outcome: CommitOutcome }
+  | {
+      readonly kind: 'run';
+      /** The members of `outputs()` that must not be committed again. */
+      readonly committedMembers: readonly string[];
+      readonly warnings: readonly Warning[];
+    };
+
+const RUN = { kind: 'run', committedMembers: [], warnings: [] } as const;
 const NOTHING: Progress = { kind: 'nothing' };
 
 /**
- * Returns what the logged run has committed, as far as this submission must not commit it again. If that run has begun
- * its commit, this client takes it over, and completes or undoes the commit.
+ * Decides whether the logged run has already done this submission's work. If that run has begun its commit, this client
+ * takes it over, and completes or undoes the commit.
  */
-export async function findEarlierCommit(context: Context, log: RunLog | null): Promise<Progress> {
-  if (log?.plannedCommit === undefined) return NOTHING;
+export async function examineEarlierCommit(
+  context: Context,
+  log: RunLog | null,
+): Promise<Decision> {
+  if (log?.plannedCommit === undefined) return RUN;
   await log.takeOver();
   const progress = await settleCommit(context, log, log.plannedCommit);
-  const { resume } = context.options;
-  if (progress.kind === 'nothing' || resume === false) return NOTHING;
+  const { resume, output, mode } = context.options;
+  if (progress.kind === 'nothing' || resume === false) return RUN;
+  // This note also explains a later error, such as a missing input or an existing output.
+  const fact = `An interrupted run of this command has already committed to ${output}`;
+  context.onNote(fact);
+
   const { start } = log;
   const inputs = await identifyInputs(context.fileSystems, await findInputs(context), start);
-  if (findChangedSource(start.inputs, inputs) !== undefined) return NOTHING;
-  if (!isIdempotent(context, start)) return progress;
-  // Running again does no harm, so the earlier result counts only if it is certainly not stale.
+  const changed = findChangedSource(start.inputs, inputs);
+  if (changed !== undefined) {
+    // This may be the next scheduled run, or a retry after one more file has arrived. Only the user can tell.
+    const mayApplyTwice = start.readsOutput && mode.kind !== 'append';
+    const warning = createWarning(
+      'LISPING_W_ALREADY_COMMITTED',
+      `${fact}. Since ${changed} has changed, this is a second change to the table`,
+    );
+    return { ...RUN, warnings: mayApplyTwice ? [warning] : [] };
+  }
+  const isRepeatable = isIdempotent(context, start);
+  if (progress.kind === 'some members')
+    return isRepeatable ? RUN : { ...RUN, committedMembers: progress.members };
+  // If running again does no harm, the earlier result counts only if it is certainly not stale.
   const hasSameClock = start.loading === undefined || resume === true;
-  const isFresh =
-    hasSameClock && progress.kind === 'all' && (await isStillInOutput(context, progress.planned));
-  return isFresh ? progress : NOTHING;
+  if (isRepeatable && !(hasSameClock && (await isStillInOutput(context, progress.planned))))
+    return RUN;
+  return { ...progress, kind: 'report' };
 }
 
 /** Returns true if a run replaces rows without reading them, so that doing it twice gives the same output. */

@@ -21,7 +21,7 @@ const DIGEST_LENGTH = 32;
 
 export type Command = Pick<SubmitOptions, 'settings' | 'inputs' | 'mode' | 'compress' | 'delta'> & {
   /** The bundle includes the code of Lisping. */
-  readonly bundle: { readonly hash: string };
+  readonly bundle: { readonly programHash: string };
 };
 
 /** Digests of what a run reads. */
@@ -44,7 +44,7 @@ export function identifyCommand(command: Command, output: string): string {
   const flags = identityOfSettings({ ...settings, parameters: Object.fromEntries(parameters) });
   const sideFiles = Object.entries(settings.files).sort(([a], [b]) => compareStrings(a, b));
   return digestOf([
-    bundle.hash,
+    bundle.programHash,
     flags,
     sideFiles,
     inputs,

@@ -1,7 +1,7 @@
 // Decides whether a submission resumes the run that an earlier client of the same command has left, or starts a new
 // run (ADR 70). It never refuses, so that a scheduler can always repeat the command.
 import { randomUUID } from 'node:crypto';
-import { plural } from '@lisping/core';
+import { plural, type Warning } from '@lisping/core';
 import { ReevaluationRequest, type OutputPlan, type ResolvedInputs } from '@lisping/driver';
 import { newEvaluationConditions } from '@lisping/host';
 import { childOf, splitOrigin } from '@lisping/io';
@@ -24,6 +24,8 @@ export interface PlannedRun {
   readonly plan: OutputPlan;
   readonly inputs: ResolvedInputs;
   readonly memory: TaskMemory;
+  /** The warnings about an earlier run of the command. */
+  readonly warnings: readonly Warning[];
 }
 
 /**

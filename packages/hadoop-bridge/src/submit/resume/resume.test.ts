@@ -18,7 +18,7 @@ const FILE: FileRef = { path: '/in/a', location: 'hdfs:///in/a', size: 1, versio
 
 describe('the identity of a command', () => {
   const COMMAND: Command = {
-    bundle: { hash: 'a' },
+    bundle: { programHash: 'a' },
     settings: resolveSettings(),
     inputs: [],
     mode: { kind: 'create' },
@@ -39,7 +39,7 @@ describe('the identity of a command', () => {
     const identities = [
       identify({}),
       identify({}, '/other'),
-      identify({ bundle: { hash: 'b' } }),
+      identify({ bundle: { programHash: 'b' } }),
       identify({ inputs: [asLocation('/in')] }),
       identify({ compress: 'gzip' }),
       identify({ delta: true }),
@@ -145,7 +145,7 @@ describe('the log of a run', () => {
     const steps: [() => Promise<void>, pending: string | undefined, finishedCount: number][] = [
       [() => log.recordSubmitted(planWith(), SUBMITTED), id, 0],
       [takeOver, id, 0],
-      [() => log.recordAbandoned(), undefined, 0],
+      [() => log.recordFailed(), undefined, 0],
       [takeOver, undefined, 0],
       [() => log.recordSubmitted(planWith(), SUBMITTED), id, 0],
       [() => log.recordFinished(planWith(), FINISHED), undefined, 1],
@@ -243,9 +243,9 @@ describe('the log of a run', () => {
       },
     };
     const log = await RunLog.create(faulty, '/run', START);
-    await log.recordAbandoned();
+    await log.recordFailed();
     fault = 'throws';
-    await expect(log.recordAbandoned()).rejects.toBe(outage);
+    await expect(log.recordFailed()).rejects.toBe(outage);
     await log.assertOwned();
     fault = 'unreadable';
     expect(await log.isDisplaced()).toBe(false);

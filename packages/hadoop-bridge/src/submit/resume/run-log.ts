@@ -96,7 +96,7 @@ type Event =
   | ({ readonly kind: 'started' } & RunStart)
   | { readonly kind: 'taken over' }
   | ({ readonly kind: 'submitted'; readonly plan: string } & SubmittedStep)
-  | { readonly kind: 'abandoned' }
+  | { readonly kind: 'failed' }
   | ({ readonly kind: 'finished'; readonly plan: string } & FinishedStep)
   | ({ readonly kind: 'committing' } & PlannedCommit)
   | { readonly kind: 'committed'; readonly outcome: CommitOutcome }
@@ -164,10 +164,10 @@ export class RunLog {
     return this.#ofKind('finished').length;
   }
 
-  /** The latest submitted application, unless it has finished or was abandoned. The application may be running. */
+  /** The latest submitted application, unless it has finished or failed. The application may be running. */
   get pending(): EntryOf<'submitted'> | undefined {
     const last = this.#current().findLast(({ kind }) =>
-      ['submitted', 'finished', 'abandoned'].includes(kind),
+      ['submitted', 'finished', 'failed'].includes(kind),
     );
     return last?.kind === 'submitted' ? last : undefined;
   }
@@ -224,8 +224,8 @@ export class RunLog {
   }
 
   /** Records that the pending application has ended without a usable result, and that its files will be deleted. */
-  recordAbandoned(): Promise<void> {
-    return this.#append({ kind: 'abandoned' });
+  recordFailed(): Promise<void> {
+    return this.#append({ kind: 'failed' });
   }
 
   recordFinished(plan: PassPlan, step: FinishedStep): Promise<void> {
