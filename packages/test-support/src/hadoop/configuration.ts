@@ -177,6 +177,8 @@ shift
 # Only a job follows HADOOP_CONF_DIR, so that a test can never administer another cluster.
 conf="${conf}"
 [ "$command" = jar ] && conf=\${HADOOP_CONF_DIR:-$conf}
+# A daemon that a test starts needs the daemons' directory.
+case $command in *.server.*) conf="${installation.conf}" ;; esac
 case $command in
   jar) exec ${java} org.apache.hadoop.util.RunJar "$@" ;;
   fs) exec ${java} org.apache.hadoop.fs.FsShell "$@" ;;

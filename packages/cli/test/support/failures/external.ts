@@ -17,7 +17,7 @@ const CONNECTION_LOST: FailureCase['expected'] = {
   exit: 4,
   error: { code: 'LISPING_E_NETWORK' },
   message: /Lost contact with application_\w+, which may still be running/,
-  hint: /_SUCCESS/,
+  hint: /repeat the command/,
 };
 
 export const EXTERNAL_FAILURES: readonly FailureCase[] = [
@@ -93,7 +93,7 @@ export const EXTERNAL_FAILURES: readonly FailureCase[] = [
     },
     after: async (fixture, { application }) => await waitForState(fixture, application, 'FINISHED'),
     expected: CONNECTION_LOST,
-    output: 'complete',
+    output: 'uncommitted',
   },
   {
     name: 'the ResourceManager becomes unreachable right after the submission',
@@ -105,7 +105,7 @@ export const EXTERNAL_FAILURES: readonly FailureCase[] = [
     during: async () => await Promise.resolve(),
     after: async (fixture, { application }) => await waitForState(fixture, application, 'FINISHED'),
     expected: CONNECTION_LOST,
-    output: 'complete',
+    output: 'uncommitted',
   },
 ];
 

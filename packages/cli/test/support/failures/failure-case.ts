@@ -24,8 +24,11 @@ export interface FailureCase {
   /** Runs after the command exits and before HDFS is inspected. */
   readonly after?: (fixture: Fixture, running: Running) => Promise<void>;
   readonly expected: Expectation;
-  /** The expected output directory. `foreign` is one that the job did not write. Defaults to `none`. */
-  readonly output?: 'none' | 'complete' | 'foreign';
+  /**
+   * The expected output directory. `uncommitted` is none although the job has succeeded, and `foreign` is one that the
+   * job did not write. Defaults to `none`.
+   */
+  readonly output?: 'none' | 'uncommitted' | 'complete' | 'foreign';
 }
 
 interface SubmitOverrides {

@@ -82,11 +82,11 @@ export const HDFS_FAILURES: readonly FailureCase[] = [
     },
     expected: {
       exit: 4,
-      error: { code: 'LISPING_E_INPUT_CHANGED' },
-      message: /Found 2 parts in \S+\/out, but the job wrote 1/,
-      hint: /a different --output/,
+      error: { code: 'LISPING_E_HDFS_EXISTS' },
+      message: /another process/,
+      hint: /--overwrite/,
     },
-    output: 'complete',
+    output: 'foreign',
   },
 ];
 

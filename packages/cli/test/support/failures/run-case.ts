@@ -64,6 +64,7 @@ export function expectOutcome(failureCase: FailureCase, actual: CaseResult): voi
   else if (expected.error !== undefined) expect(application).toMatch(/^application_/);
   switch (output) {
     case 'none':
+    case 'uncommitted':
       expect(actual.output).toBeNull();
       break;
     case 'complete':
