@@ -2,6 +2,7 @@
 // installation, so the job shares it with the engine wherever the job file is.
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { compareStrings, isLispingError, LispingError, type Warning } from '@lisping/core';
 import type { BuiltModule } from '../build-cache.ts';
 import { buildModule, sourcesOf } from '../build-module.ts';
@@ -62,6 +63,8 @@ async function build(file: string, running: RunningCopy, entry: Entry): Promise<
         outfile: `${file}.bundle.mjs`,
         // The inline map is for debuggers, and the separate one is for error locations.
         sourcemap: 'both',
+        // The bundle is written to a temporary directory, where a debugger would look for the sources.
+        sourceRoot: new URL('.', pathToFileURL(file)).href,
       },
     });
   } catch (error) {
