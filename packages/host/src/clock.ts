@@ -21,7 +21,10 @@ export function replaceClock(now: () => number): () => void {
  * `format()` and `formatToParts()` read the system's clock, and not `Date`.
  */
 function replaceTimeOfFormats(now: () => number): () => void {
-  const { prototype } = Intl.DateTimeFormat;
+  let { prototype } = Intl.DateTimeFormat;
+  // Fake timers replace the class with one whose prototype only inherits from the real one.
+  while (!Object.hasOwn(prototype, 'format'))
+    prototype = Object.getPrototypeOf(prototype) as Intl.DateTimeFormat;
   const { format, formatToParts } = Object.getOwnPropertyDescriptors(prototype);
   Object.defineProperties(prototype, {
     format: {

@@ -7,6 +7,7 @@
  * s. If the last step was at 1 s, the action hangs. If it was at 11 s, the action starts again, with a deadline of 12 +
  * 3 × 11 = 45 s.
  */
+import { performance } from 'node:perf_hooks'; // fake timers stop the global one
 import vm from 'node:vm';
 import { errorCode, type AnyJob } from '@lisping/core';
 
