@@ -12,7 +12,7 @@ import {
   type ResolvedInputs,
   type TableVersions,
 } from '@lisping/driver';
-import { jobEnvironment, NO_WATCHERS } from '@lisping/host';
+import { jobEnvironment, NO_WATCHERS, printSynchronously } from '@lisping/host';
 import { FileSystems, localFileSystem } from '@lisping/io';
 import { auditDataset } from './audit/audit.ts';
 import { Budget, Meter } from './budget.ts';
@@ -43,6 +43,7 @@ export async function checkProgram(
     ...given,
     fileSystems: given.fileSystems ?? new FileSystems(localFileSystem),
   };
+  const restorePrinting = printSynchronously();
   try {
     return await withJobDirectory(async (directory) => {
       const check = await prepare(compiled, settings, host, directory);
@@ -50,6 +51,8 @@ export async function checkProgram(
     });
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: host.locate(error) }) : error;
+  } finally {
+    restorePrinting();
   }
 }
 

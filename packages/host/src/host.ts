@@ -9,7 +9,7 @@ import {
   type ReportReads,
 } from './environment.ts';
 import { interceptCrypto } from './impure-sources.ts';
-import { printSynchronously } from './pending-work.ts';
+import { printSynchronously } from './printing.ts';
 import { watchUnbundled, type UnbundledWatcher } from './unbundled.ts';
 
 /** The settings of a thread or process that runs only one job's code. */

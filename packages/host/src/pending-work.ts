@@ -1,9 +1,9 @@
 // Detects timers and callbacks that a job left pending. Job functions are synchronous, so such work
 // would run after its task has ended. It ships with the job, so it must not import esbuild.
 import { createHook, executionAsyncId } from 'node:async_hooks';
-import fs from 'node:fs';
-import { Module } from 'node:module';
+import type { Module } from 'node:module';
 import { LispingError } from '@lisping/core';
+import { printSynchronously } from './printing.ts';
 
 /**
  * The resources that a job can start. Message ports are excluded, since printing activates them. So are
@@ -27,17 +27,21 @@ export function watchPendingWork(): () => LispingError | null {
  * such as tsx then writes its cache in the background. Those requests are not the job's, and do not count.
  */
 export function watchTask(): () => LispingError | null {
+  const restorePrinting = printSynchronously();
+  // In vitest's `vm` pools, an import of `node:module` gives an imitation, whose `require` cannot be replaced.
+  const { prototype } = process.getBuiltinModule('node:module');
   let expected = countResources(USER_RESOURCE);
   // oxlint-disable-next-line typescript/unbound-method -- it is called with its module below
-  const { require: load } = Module.prototype;
-  Module.prototype.require = function (this: Module, name: string): unknown {
+  const { require: load } = prototype;
+  prototype.require = function (this: Module, name: string): unknown {
     const withoutRequests = expected - countResources(FILE_REQUEST);
     const exported: unknown = load.call(this, name);
     expected = withoutRequests + countResources(FILE_REQUEST);
     return exported;
   };
   return () => {
-    Module.prototype.require = load;
+    prototype.require = load;
+    restorePrinting();
     return pendingWorkError(countResources(USER_RESOURCE) - expected);
   };
 }
@@ -53,25 +57,6 @@ function pendingWorkError(pending: number): LispingError | null {
 }
 
 /**
- * Makes `fs.write` to stdout and stderr complete at once. A logger such as pino prints with it, which
- * would count as pending work.
- */
-export function printSynchronously(): void {
-  fs.write = new Proxy(fs.write, {
-    apply(write, self, args: unknown[]): void {
-      const done = args.at(-1);
-      if ((args[0] !== 1 && args[0] !== 2) || typeof done !== 'function')
-        return void Reflect.apply(write, self, args);
-      try {
-        process.nextTick(done, null, Reflect.apply(fs.writeSync, fs, args.slice(0, -1)), args[1]);
-      } catch (error) {
-        process.nextTick(done, error);
-      }
-    },
-  });
-}
-
-/**
  * The kinds of asynchronous resources with which a job might fetch data: timers, files, the network and child
  * processes.
  */
@@ -81,14 +66,41 @@ const STREAM_TICK = /^(constructNT|resume_|emitReadable_)$/;
 const STACK_FRAMES = 30;
 
 const SYNCHRONOUS_HINT =
-  "The job would start before the data has arrived. Read it synchronously, as in `readFileSync(context.file('names'), 'utf8')` in mapSetup() or reduceSetup().";
+  "The job would start before the data has arrived. Read it synchronously, as in `readFileSync(context.file('names'), 'utf8')` in mapSetup() or reduceSetup(). If a logger started the work, let it print directly to the console, without a file or a worker thread.";
 
 /** The members of Node's timers and ticks. */
 interface Resource {
   readonly callback?: { readonly name: string };
+  /** The arguments of a tick. The first one of a `STREAM_TICK` is its stream. */
+  readonly args?: readonly (Stream | undefined)[];
   readonly _repeat?: number | null;
   readonly _destroyed?: boolean;
   hasRef?(): boolean;
+}
+
+/** The members that Node's streams share with those of the package readable-stream. */
+interface Stream {
+  readonly _transform?: unknown;
+  readonly _readableState?: { readonly length: number };
+  readonly _writableState?: { readonly length: number; readonly ending: boolean };
+}
+
+/**
+ * Returns true for an open transform stream that holds no data, such as a logger of winston. It has nothing to deliver
+ * until it is written to, and a source that is piped into it has a tick of its own.
+ */
+function isIdleTransform(stream: Stream | undefined): boolean {
+  const { _transform: transform, _readableState: output, _writableState: input } = stream ?? {};
+  return transform !== undefined && output?.length === 0 && input?.length === 0 && !input.ending;
+}
+
+/**
+ * Returns true if the innermost stream on the stack of `origin` is a destination that is handling a write. Its data
+ * has arrived, and an immediate only acknowledges that, as winston's transports do for each message.
+ */
+function isInDestination(origin: Error): boolean {
+  const [, method] = /[. ]_(write|transform|flush|read)\]? [([]/.exec(origin.stack ?? '') ?? [];
+  return method === 'write';
 }
 
 /**
@@ -102,6 +114,7 @@ export function watchCallbacks(subject: string, withPromises: boolean): () => Li
   const started = new Map<number, { origin: Error; resource: Resource; hasRun: boolean }>();
   const hook = createHook({
     init(id, type, trigger, resource: Resource) {
+      if (type === 'Immediate' && isInDestination(here())) return;
       const current = executionAsyncId();
       const isChained = type === 'Microtask' || (type === 'PROMISE' && trigger !== current);
       const isStream = type === 'TickObject' && STREAM_TICK.test(resource.callback?.name ?? '');
@@ -127,6 +140,7 @@ export function watchCallbacks(subject: string, withPromises: boolean): () => Li
       .filter(
         ({ resource, hasRun }) => !hasRun && isPending(resource) && resource.hasRef?.() !== false,
       )
+      .filter(({ resource }) => !isIdleTransform(resource.args?.[0]))
       .map(
         ({ origin: cause }) =>
           new LispingError('LISPING_E_ASYNC', message, { cause, hint: SYNCHRONOUS_HINT }),

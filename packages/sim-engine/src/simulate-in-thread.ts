@@ -1,5 +1,6 @@
 // Simulates job objects, which cannot be sent to a worker.
 import type { CompiledProgram } from '@lisping/core';
+import { printSynchronously } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import { fromJobObjects } from './prepare.ts';
 import type { SimProgress, SimReply, SimRequest } from './messages.ts';
@@ -12,13 +13,18 @@ export async function simulateInThread(
   fileSystems: FileSystems,
   onProgress: (progress: SimProgress) => void,
 ): Promise<SimReply> {
-  return await simulateEvaluated(request, fromJobObjects(request, compiled), {
-    fileSystems,
-    ports: [],
-    progress: (event) =>
-      event.kind === 'start-helper' || event.kind === 'verdict' ? undefined : onProgress(event),
-    // The thread's uncaught errors and its exit belong to the calling program.
-    settled: async () => undefined,
-    onExit: () => undefined,
-  });
+  const restorePrinting = printSynchronously();
+  try {
+    return await simulateEvaluated(request, fromJobObjects(request, compiled), {
+      fileSystems,
+      ports: [],
+      progress: (event) =>
+        event.kind === 'start-helper' || event.kind === 'verdict' ? undefined : onProgress(event),
+      // The thread's uncaught errors and its exit belong to the calling program.
+      settled: async () => undefined,
+      onExit: () => undefined,
+    });
+  } finally {
+    restorePrinting();
+  }
 }

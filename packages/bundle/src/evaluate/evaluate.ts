@@ -39,7 +39,7 @@ export async function evaluateJobFile(
   const stop = watchCallbacks('The job file', false);
   try {
     const exported = unwrapTranspiled(await evaluate());
-    // What the job's own code has not started belongs to a library, or to the host.
+    // Work that no code in the bundle has started belongs to the host. A library's work counts, since it may load data.
     const pending = stop().find((error) => options.locator.find(error) !== undefined);
     if (pending !== undefined) throw pending;
     return exported;
