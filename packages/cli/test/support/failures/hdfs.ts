@@ -84,7 +84,7 @@ export const HDFS_FAILURES: readonly FailureCase[] = [
       exit: 4,
       error: { code: 'LISPING_E_HDFS_EXISTS' },
       message: /another process/,
-      hint: /--overwrite/,
+      hint: /another directory/,
     },
     output: 'foreign',
   },
