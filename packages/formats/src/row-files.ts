@@ -12,7 +12,6 @@ import {
 } from '@lisping/core';
 import { lineFormat } from './lines/line-format.ts';
 import { createRowCodec } from './lines/rows.ts';
-import { isRow } from './types/convert.ts';
 
 const SUFFIX = ' (rows in memory)';
 
@@ -43,24 +42,13 @@ export function createRowFileWriter(input: string): {
   const toLine = (row: unknown): string => {
     const index = count++;
     try {
-      validateNamingColumn(row);
+      validateRow(row);
       return `${codec.toText([index, row] satisfies IndexedRow)}\n`;
     } catch (error) {
       throw error instanceof InvalidValueError ? invalidRowError(path, index, error) : error;
     }
   };
   return { path, toLine };
-}
-
-function validateNamingColumn(row: unknown): void {
-  for (const [name, value] of isRow(row) ? Object.entries(row) : []) {
-    try {
-      validateRow(value);
-    } catch (error) {
-      if (!(error instanceof InvalidValueError)) throw error;
-      throw new InvalidValueError(`in column "${name}", ${error.problem}`, error.hint);
-    }
-  }
 }
 
 /** Returns a format that also reads row files. It checks their rows against its schema, if it has one. */

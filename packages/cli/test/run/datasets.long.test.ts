@@ -30,7 +30,7 @@ test.each<[program: string, code: string, message: string, { input?: string; lin
   ['sales.map((row) => row.a.b)', 'JOB_THREW', `map() threw TypeError: Cannot read properties of undefined (reading 'b'), on {"id":1,"n":5}`],
   ['sales.filter(async () => { throw 7; })', 'ASYNC', 'The function of filter() returned a Promise'],
   ['async () => sales', 'JOB_SHAPE', 'exports an async function', { line: null }],
-  ['sales.map(() => [new Map()])\n.distinct()', 'ROW', 'Invalid row in map(): a Map is not allowed in a row'],
+  ['sales.map(() => [new Map()])\n.distinct()', 'ROW', 'Invalid row in map(): a Map is not allowed in a row, at [0]'],
   ['items.join(large, "id", "id", { broadcast: true })', 'JOIN_MEMORY', 'join() cannot broadcast the input "sales"'],
   ['sales.iterate((rows) => rows, { maxIterations: 2, changes: (rows) => rows })', 'ITERATIONS', 'iterate() has not converged after 2 rounds: the last one had 1 change'],
   [BOTH, 'USAGE', `The input "items" is not bound. ${NAMES}`, { input: 'sales=other.csv', line: 4 }],

@@ -70,7 +70,7 @@ test('text is given as lines, and a row may look like a file', async () => {
 test.for<[object, string]>([
   [{ ...order, total: 9.5 }, 'column "total" has the type decimal(9,2), but its value is 9.5'],
   [{ ...order, day: null }, 'column "day" has the type day, but its value is null'],
-  [{ ...order, note: undefined }, 'in column "note", undefined is not allowed in a row'],
+  [{ ...order, note: undefined }, 'undefined is not allowed in a row, at note'],
   [{ id: 1n }, 'column "total" is missing'],
   [[1], 'the row is an array'],
 ])('an invalid row is an error, even in a column that is not used: %#', async ([row, problem]) => {

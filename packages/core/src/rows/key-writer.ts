@@ -15,8 +15,8 @@ import {
   type Unscaled,
 } from '../decimal/decimal.ts';
 import { describeValue } from '../errors/describe.ts';
-import { InvalidValueError } from '../errors/invalid-value.ts';
 import { fieldNamesOf, KEY_TAGS, NEGATIVE_END, NUMBER_DIGITS } from './key-format.ts';
+import { RefusedValueError, remedyFor, withPath } from './refused-value.ts';
 import { END } from './row-format.ts';
 import { isDate, isStruct } from './row.ts';
 import { writeEscapedString, writePlainString } from './strings.ts';
@@ -40,6 +40,14 @@ export function writeKey(out: ByteWriter, key: unknown, encode?: Encoder): void 
 
 /** Like `writeKey`, but no result is a prefix of another, so that anything may follow it. */
 export function writeKeyPart(out: ByteWriter, key: unknown, encode?: Encoder): void {
+  try {
+    writeValue(out, key, encode);
+  } catch (error) {
+    throw withPath(error, key);
+  }
+}
+
+function writeValue(out: ByteWriter, key: unknown, encode?: Encoder): void {
   if (typeof key === 'string') {
     if (!writePlainString(out, key, encode)) writeEscapedString(out, wellFormed(key), encode);
     return;
@@ -48,7 +56,7 @@ export function writeKeyPart(out: ByteWriter, key: unknown, encode?: Encoder): v
     writeNumber(out, KEY_TAGS.number, key);
   } else if (Array.isArray(key)) {
     out.writeByte(KEY_TAGS.array);
-    for (let at = 0; at < key.length; at++) writeKeyPart(out, key[at], encode);
+    for (let at = 0; at < key.length; at++) writeValue(out, key[at], encode);
   } else if (key === null) {
     out.writeByte(KEY_TAGS.null);
   } else if (typeof key === 'boolean') {
@@ -59,8 +67,8 @@ export function writeKeyPart(out: ByteWriter, key: unknown, encode?: Encoder): v
   } else if (isStruct(key)) {
     out.writeByte(KEY_TAGS.struct);
     for (const name of fieldNamesOf(key)) {
-      writeKeyPart(out, name, encode);
-      writeKeyPart(out, key[name], encode);
+      writeValue(out, name, encode);
+      writeValue(out, key[name], encode);
     }
   } else {
     writeNumber(out, KEY_TAGS.date, timeOf(key));
@@ -70,7 +78,8 @@ export function writeKeyPart(out: ByteWriter, key: unknown, encode?: Encoder): v
 
 function wellFormed(text: string): string {
   if (!/\p{Surrogate}/u.test(text)) return text;
-  throw new InvalidValueError(
+  throw new RefusedValueError(
+    text,
     `${describeValue(text)} has a lone surrogate`,
     'Call toWellFormed() on the string.',
   );
@@ -79,9 +88,11 @@ function wellFormed(text: string): string {
 function timeOf(key: unknown): number {
   const time = isDate(key) ? key.getTime() : Number.NaN;
   if (!Number.isNaN(time)) return time;
-  throw new InvalidValueError(
+  throw new RefusedValueError(
+    key,
     `${isDate(key) ? 'an invalid Date' : describeValue(key)} is not allowed in a key`,
-    'Use a string, number, bigint, Decimal, boolean, Date or null, or an array or a plain object of these.',
+    remedyFor(key) ??
+      'Use a string, number, bigint, Decimal, boolean, Date or null, or an array or a plain object of these.',
   );
 }
 

@@ -96,6 +96,14 @@ test('a row survives the codec, and its bytes do not depend on the rows before i
   fc.assert(property, { numRuns: caseCount(500) });
 });
 
+test('an error does not name a property that the projection drops', () => {
+  const row = { dropped: undefined, kept: [1, undefined] };
+  const projection = new Map([['kept', WHOLE]]);
+  const writer = new RowCodec().createWriter({ projection });
+  expect(() => writer.write(new ByteWriter(), row)).toThrow('at kept[1]');
+  expect(() => copyRow(row, projection)).toThrow('at kept[1]');
+});
+
 test('the codec, a copy and the validation accept the same rows, with the same errors', () => {
   const codec = new RowCodec();
   const law = (value: unknown): void => {

@@ -33,6 +33,7 @@ import {
   TRUE,
   WORD_VALUES,
 } from './row-format.ts';
+import { withPath } from './refused-value.ts';
 import { invalidRowError, isDate, isRowArray } from './row.ts';
 import { SHAPES_MAX, type ShapeCodec } from './shapes.ts';
 import { writeEscapedString, writePlainString } from './strings.ts';
@@ -122,7 +123,11 @@ export class RowWriter {
 
   /** Appends a row. @throws `LISPING_E_VALUE` if the part that is written is not a valid row. */
   write(out: ByteWriter, row: unknown): void {
-    if (!this.#writeCommon(out, row)) this.#writeOther(out, row, this.#currentRoot(), 0);
+    try {
+      if (!this.#writeCommon(out, row)) this.#writeOther(out, row, this.#currentRoot(), 0);
+    } catch (error) {
+      throw withPath(error, row, this.#root.projection);
+    }
   }
 
   /** Appends the object that has these names and values, without building it. */
@@ -132,7 +137,11 @@ export class RowWriter {
     out.writeByte(OBJECT);
     for (let at = 0; at < names.length; at++) {
       shape = this.#extend(shape, names[at]!, position);
-      this.#writeProperty(out, values[at], shape, position, 0);
+      try {
+        this.#writeProperty(out, values[at], shape, position, 0);
+      } catch (error) {
+        throw withPath(error, { [shape.name]: values[at] }, position.projection);
+      }
     }
     this.#writeTrailer(out, shape);
   }

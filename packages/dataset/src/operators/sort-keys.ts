@@ -7,6 +7,7 @@ import {
   InvalidValueError,
   KEY_PART_END,
   KEY_TAGS,
+  withPath,
   writeKeyPart,
   type ByteWriter,
   type RowCodec,
@@ -49,7 +50,11 @@ export function createSortKey(operator: Operator, columns: readonly SortColumn[]
 export function writeAscending(out: ByteWriter, value: unknown): void {
   if (Array.isArray(value)) {
     out.writeByte(KEY_TAGS.array);
-    for (const item of value) writeAscending(out, item);
+    try {
+      for (const item of value) writeAscending(out, item);
+    } catch (error) {
+      throw withPath(error, value);
+    }
     out.writeByte(KEY_PART_END);
   } else if (isDescending(value)) {
     writeDescending(out, value.descending);

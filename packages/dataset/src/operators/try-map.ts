@@ -1,6 +1,6 @@
 // The two steps of `tryMap()`. `tryMap` produces an outcome for each row, and the outcomes are stored. `outcome` then
 // extracts either the accepted or the rejected rows.
-import { describeThrown, InvalidValueError, isLispingError } from '@lisping/core';
+import { describeThrown, InvalidValueError, isLispingError, withPath } from '@lisping/core';
 import { wellFormed, type RejectedRow } from '../logical/rejected.ts';
 import type { OutcomeNode, TryMapNode } from '../logical/nodes.ts';
 import type { Call, Operator } from './operator.ts';
@@ -26,7 +26,13 @@ export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
   };
   const call = operator.bind(f, attempt);
   return (push, task) => {
-    const pushResult = (result: unknown): void => push([result] satisfies Outcome);
+    const pushResult = (result: unknown): void => {
+      try {
+        push([result] satisfies Outcome);
+      } catch (error) {
+        throw withPath(error, result); // the path must not include the outcome's array
+      }
+    };
     return (row) => {
       const tried = call(row, task.context) as Attempt; // `call` returns the result of `attempt`
       if ('result' in tried) return operator.pass(tried.result, pushResult);

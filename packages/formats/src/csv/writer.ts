@@ -57,8 +57,10 @@ export function openCsvOutput(
   // Without a schema, null is an empty field, except in escaped text.
   const [nullText = ''] = nulls;
   const line = (fields: readonly unknown[]): string => {
-    const texts = fields.map((field) =>
-      field === null || field === undefined ? nullText : syntax.spell(textOf(field)),
+    const texts = fields.map((field, at) =>
+      field === null || field === undefined
+        ? nullText
+        : syntax.spell(textOf(field, columns?.[at] ?? at + 1)),
     );
     return endLine(texts.join(delimiter), syntax);
   };
@@ -170,10 +172,19 @@ function namedFields(items: readonly unknown[], columns: readonly string[]): unk
   return columns.map((name) => (named.has(name) ? named.get(name) : others.shift()));
 }
 
-function textOf(field: unknown): string {
+/** `column` is the field's name or number, for errors. */
+function textOf(field: unknown, column: string | number): string {
   if (typeof field === 'string' || typeof field === 'bigint' || isDecimal(field))
     return field.toString();
-  return String(json().encode(field));
+  try {
+    return String(json().encode(field));
+  } catch (error) {
+    if (!(error instanceof InvalidValueError)) throw error;
+    throw new InvalidValueError(
+      `${error.problem}, in column ${JSON.stringify(column)}`,
+      error.hint,
+    );
+  }
 }
 
 function rowError(problem: string, hint: string): LispingError {

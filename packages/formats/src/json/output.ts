@@ -1,10 +1,11 @@
 // Writes the lines of JSON Lines, with or without a schema.
 import {
   describeValue,
-  InvalidValueError,
   isDate,
   isDecimal,
+  RefusedValueError,
   validateRow,
+  withPath,
   type OutputFormat,
 } from '@lisping/core';
 import {
@@ -33,7 +34,11 @@ export function jsonOutput(output: OutputColumns | null): OutputFormat {
 function untypedLine(key: unknown, value: unknown): string {
   const row = value === undefined ? key : [key, value];
   validateRow(row);
-  return `${needsOwnJson(row) ? jsonOf(row) : JSON.stringify(row)}\n`;
+  try {
+    return `${needsOwnJson(row) ? jsonOf(row) : JSON.stringify(row)}\n`;
+  } catch (error) {
+    throw withPath(error, row);
+  }
 }
 
 /** Returns whether a row has a value that `JSON.stringify` would refuse or write differently from `jsonOf`. */
@@ -181,5 +186,5 @@ function jsonOf(value: unknown): string {
     value instanceof Uint8Array
       ? "Write it as Base64, with a schema that gives it the type 'bytes'."
       : 'Replace it with null or a string.';
-  throw new InvalidValueError(`JSON cannot hold ${what}`, hint);
+  throw new RefusedValueError(value, `JSON cannot hold ${what}`, hint);
 }

@@ -144,7 +144,7 @@ export function normalizePartitionName(
   if (value === null) return nameOf(column, null);
   const typed = field ? field.type.fromText(value) : parseUntyped(value);
   if (typed === undefined) return nameOf(column, value);
-  return nameOf(column, field ? typedText(field.type, typed, column) : untypedText(typed));
+  return nameOf(column, field ? typedText(field.type, typed, column) : untypedText(typed, column));
 }
 
 /** Returns the text that Lisping would write for a directory's value, or undefined if it does not fit its column. */
@@ -176,7 +176,7 @@ export function createPartitionNamer(
           (value, path) =>
             typedText(type, value, path),
       )
-    : untypedText;
+    : (value: unknown) => untypedText(value, column.name);
   return (value) => {
     const text = textOf(value);
     if (text === '') {
@@ -213,14 +213,14 @@ function typedText(type: ScalarType, value: unknown, path: string): string {
   return type === TIMESTAMP || type === DATETIME ? hiveTime(text) : text;
 }
 
-function untypedText(value: unknown): string | null {
+function untypedText(value: unknown, column: string): string | null {
   if (value === null || typeof value === 'string') return value;
   if (typeof value === 'boolean' || typeof value === 'bigint') return String(value);
   if (typeof value === 'number' && Number.isFinite(value)) return String(value);
   if (isDecimal(value)) return value.toString();
   if (isDate(value) && DATE.fits(value)) return dateText(value);
   throw new InvalidValueError(
-    `${describeValue(value)} cannot name a directory`,
+    `${describeValue(value)} cannot name a directory, in column "${column}"`,
     'Partition by columns that hold a string, number, bigint, Decimal, boolean, Date or null.',
   );
 }

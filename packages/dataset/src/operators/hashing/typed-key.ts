@@ -9,6 +9,7 @@ import {
   isStruct,
   scaleOf,
   unscaledOf,
+  withPath,
   type ByteWriter,
 } from '@lisping/core';
 import { KeyBuffer } from '../encoding.ts';
@@ -147,7 +148,11 @@ export class TypedKey {
     if (Array.isArray(value)) {
       words.push(ARRAY);
       words.push(value.length);
-      for (let at = 0; at < value.length; at++) this.append(value[at]);
+      try {
+        for (let at = 0; at < value.length; at++) this.append(value[at]);
+      } catch (error) {
+        throw withPath(error, value);
+      }
     } else if (value === null) {
       words.push(NULL);
       this.hasNull = true;
@@ -180,7 +185,11 @@ export class TypedKey {
     words.push(names.length);
     for (const name of names) {
       this.#appendString(name);
-      this.append(struct[name]);
+      try {
+        this.append(struct[name]);
+      } catch (error) {
+        throw withPath(error, struct);
+      }
     }
   }
 
