@@ -38,6 +38,17 @@ const MISTAKES = [
     'price holds Decimals or bigints: convert them, as in (row) => row.price.toNumber()',
   ],
   ['sales.map((sale) => ({ ...sale, extra: 1 })).write(format)', 'extra'],
+  [
+    "sales.map(({ id }) => ({ agent: { vendor: ['a'].at(id) } }))",
+    'row.agent.vendor may be undefined: use ?? null',
+  ],
+  ['sales.map(({ id }) => [1].at(id))', 'row may be undefined: use ?? null'],
+  ['sales.map(async (sale) => sale)', 'row is a promise: the function must be synchronous'],
+  [
+    'sales.flatMap(({ id }) => [{ ids: new Set([id]) }])',
+    'row.ids is a Set or a Map: use [...value]',
+  ],
+  ["sales.tryMap(() => ({ page: new URL('a:b') }))", 'row.page has methods: use a plain object'],
 ] as const;
 
 let program: ts.Program;

@@ -168,7 +168,10 @@ describe('a job that succeeds', () => {
       '/out/key=a/part-00000.csv': 'old\n',
       '/out/key=c/part-00000.csv': 'kept\n',
     });
-    const rows = read('rows', lines()).map((line) => ({ key: line[0], value: line[2] }));
+    const rows = read('rows', lines()).map((line) => ({
+      key: line.charAt(0),
+      value: line.charAt(2),
+    }));
     const program = rows.write(csv({ columns: ['value'] }), { partitionBy: ['key'] });
     const { parts } = await cluster.submit(program, { mode: { kind: 'replace-written' } }).result;
     expect(cluster.hdfs.texts('/out')).toEqual({

@@ -146,7 +146,9 @@ export const WRONG_PROGRAMS: readonly [string, RegExp, () => unknown][] = [
     /^retry: .*Math.random/,
     () => {
       const ids = new Map<number, number>();
-      return table().map(({ group }) => ids.get(group) ?? ids.set(group, Math.random()).get(group));
+      return table().map(
+        ({ group }) => ids.get(group) ?? ids.set(group, Math.random()).get(group) ?? null,
+      );
     },
   ],
   [
@@ -170,7 +172,9 @@ export const WRONG_PROGRAMS: readonly [string, RegExp, () => unknown][] = [
     /^state: .*depends on the rows before it/,
     () => {
       const cache = new Map<number, number>();
-      return table().map(({ id, group }) => cache.get(group) ?? cache.set(group, id).get(group));
+      return table().map(
+        ({ id, group }) => cache.get(group) ?? cache.set(group, id).get(group) ?? null,
+      );
     },
   ],
   [

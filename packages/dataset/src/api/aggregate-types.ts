@@ -11,6 +11,7 @@ import type {
   TypeOf,
   Value,
 } from './key-types.ts';
+import type { ValidRow } from './row-types.ts';
 
 /** One column of the result of `aggregate()`. */
 export interface Aggregator<R> {
@@ -190,5 +191,9 @@ export interface Aggregators<T, Empty> {
    *   longest: a.fold({ start: () => 0, add: (most, word) => Math.max(most, word.length), merge: Math.max }),
    * }));
    */
-  fold<A>(fold: { start(): A; add(sum: A, row: T): A; merge(a: A, b: A): A }): Aggregator<A>;
+  fold<A>(fold: {
+    start(): A & ValidRow<A, T | T[]>;
+    add(sum: A, row: T): A;
+    merge(a: A, b: A): A;
+  }): Aggregator<A>;
 }

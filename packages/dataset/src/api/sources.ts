@@ -18,6 +18,7 @@ import {
   rejectedRecordsOf,
   type RejectedRecord,
 } from '../logical/rejected.ts';
+import type { ValidRow } from './row-types.ts';
 import type { Dataset as TypedDataset, RejectionOptions, Separated } from './types.ts';
 
 /**
@@ -90,7 +91,7 @@ function asTable(call: MethodCall, format: InputFormat<unknown>): InputFormat<un
  * @example
  * const rates = fromRows([{ currency: 'EUR', rate: 1.08 }, { currency: 'USD', rate: 1 }]);
  */
-export function fromRows<T>(rows: Iterable<T>): TypedDataset<T> {
+export function fromRows<T>(rows: Iterable<T & ValidRow<T>>): TypedDataset<T> {
   const call = currentCall('fromRows');
   const isIterable = typeof rows === 'object' && rows !== null && Symbol.iterator in rows;
   expectArgument(call, isIterable, 'an array', rows);

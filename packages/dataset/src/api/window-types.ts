@@ -2,6 +2,10 @@
 import type { Decimal } from '@lisping/core';
 import type { SumOf } from './aggregate-types.ts';
 import type { Numeric, TypeOf, Value } from './key-types.ts';
+import type { ValidRow } from './row-types.ts';
+
+/** Checks the result of a function. A column is part of a row already. */
+type ValidResult<T, V> = ValidRow<V extends (row: never) => infer R ? R : never, T>;
 
 /** One column that `window()` adds. */
 export interface WindowColumn<R> {
@@ -72,7 +76,10 @@ export interface WindowFunctions<T> {
    * // => { shop: 1, amount: 8, previous: 5 }
    * // => { shop: 2, amount: 6, previous: null }
    */
-  lag<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
+  lag<V extends Value<T, unknown>>(
+    value: V & ValidResult<T, V>,
+    offset?: number,
+  ): WindowColumn<TypeOf<T, V> | null>;
   /**
    * The value of the row that is `offset` rows later, or null if there is none. The default `offset` is 1.
    *
@@ -83,7 +90,10 @@ export interface WindowFunctions<T> {
    * // => { shop: 1, amount: 8, next: null }
    * // => { shop: 2, amount: 6, next: null }
    */
-  lead<V extends Value<T, unknown>>(value: V, offset?: number): WindowColumn<TypeOf<T, V> | null>;
+  lead<V extends Value<T, unknown>>(
+    value: V & ValidResult<T, V>,
+    offset?: number,
+  ): WindowColumn<TypeOf<T, V> | null>;
   /**
    * The sum over the rows up to and including this one, as exact as that of `aggregate`. Later rows with the same
    * sort key are left out, as with `ROWS UNBOUNDED PRECEDING` in SQL. With `decimal(0)` as `zero`, it is always a Decimal.

@@ -1,0 +1,80 @@
+// Lets the compiler reject a result that cannot be a row. For `{ agent: { vendor: string | undefined } }`, the error
+// says "row.agent.vendor may be undefined: use ?? null". A type that leaves the answer open is accepted, and the run
+// checks the values.
+import type { Scalar } from './key-types.ts';
+
+/**
+ * `unknown` if `U` can be a row, and otherwise a type that nothing has, whose text names the problem. A problem that the
+ * type of the `Input` already has is ignored, since a function such as `(row) => ({ ...row })` does not cause it.
+ */
+export type ValidRow<U, Input = never> = NoInfer<Verdict<NewProblems<U, Input>>>;
+
+/** Searches the type of the input only if the result has a problem, which saves the compiler's time. */
+type NewProblems<U, Input> = [Problems<U>] extends [never]
+  ? never
+  : Exclude<Problems<U>, Problems<Input>>;
+
+/**
+ * In a generic function the condition stays unresolved, and nothing is assignable to such a type. A property of it,
+ * however, accepts what either branch accepts, which here is everything.
+ */
+type Verdict<Found> = ([Found] extends [never]
+  ? { verdict: unknown }
+  : { verdict: InvalidRow<`row${Found & string}`> })['verdict'];
+
+/** Shows a message. A bare string would vanish from the error, since `number & 'text'` is `never`. */
+interface InvalidRow<Message> {
+  readonly invalidRow: Message;
+}
+
+/** The number of levels that are checked. The limit ends the search in a recursive type. */
+type DepthMax = 5;
+type Callable = (...args: never) => unknown;
+
+/** The union of the problems of a value, each after its path. `Depth` has one item for each enclosing level. */
+type Problems<V, Depth extends 0[] = []> = Depth['length'] extends DepthMax
+  ? never
+  : unknown extends V
+    ? never
+    : V extends Scalar | Uint8Array
+      ? never
+      : V extends void
+        ? ' may be undefined: use ?? null'
+        : V extends symbol | Callable
+          ? ' is a function or a symbol, which a row cannot hold'
+          : ObjectProblems<V, [...Depth, 0]>;
+
+type ObjectProblems<V, Depth extends 0[]> = V extends readonly unknown[]
+  ? `[]${Problems<Item<V>, Depth>}`
+  : V extends Promise<unknown>
+    ? ' is a promise: the function must be synchronous'
+    : V extends Iterable<unknown> & { readonly size: number }
+      ? ' is a Set or a Map: use [...value]'
+      : [MethodNames<V>] extends [never]
+        ? PropertyProblems<V, Depth>
+        : ' has methods: use a plain object with only data';
+
+/** The items of an array, without the `undefined` that stands for a tuple's absent item. */
+type Item<V extends readonly unknown[]> = V extends Required<V> ? V[number] : OptionalItem<V>;
+type OptionalItem<V extends readonly unknown[]> = V[number][] extends V
+  ? V[number]
+  : Exclude<V[number], undefined>;
+
+/** The names of an object's properties, except for those that every plain object inherits. */
+type Names<V> = Exclude<keyof V, symbol | keyof typeof Object.prototype>;
+
+/** The type of a property. One that is optional, or has an index signature, may just be absent. */
+type Property<V, N extends keyof V> =
+  {} extends Pick<V, N> ? Exclude<V[N], undefined | Callable> : V[N];
+
+type MethodNames<V, N = Names<V>> = N extends keyof V
+  ? [Property<V, N>] extends [null]
+    ? never // `any` and `never` would also pass for functions
+    : [Property<V, N>] extends [Callable]
+      ? N
+      : never
+  : never;
+
+type PropertyProblems<V, Depth extends 0[], N = Names<V>> = N extends keyof V & (string | number)
+  ? `.${N}${Problems<Property<V, N>, Depth>}`
+  : never;
