@@ -97,6 +97,35 @@ test.each([
   expect((await build()).text).toContain('NEW');
 });
 
+test.each(['base.json', 'tsconfig.json', 'app/tsconfig.json'])(
+  'rebuilds after %s is written',
+  async (name) => {
+    write({
+      ...job('./a.ts'),
+      'app/a.ts': 'export default class { field!: string }',
+      'tsconfig.json': '{ "extends": "./base.json" }',
+      'base.json': '{}',
+    });
+    await fillCache();
+    expect(await build()).toEqual({ text: expect.stringContaining('field'), isHit: true });
+    write({ [name]: '{ "compilerOptions": { "target": "es2020" } }' });
+    expect((await build()).text).not.toContain('field');
+  },
+);
+
+test('rebuilds after the alias of a library gains a better match', async () => {
+  write({
+    ...job('../lib/a.js'),
+    'lib/tsconfig.json':
+      '{ "compilerOptions": { "paths": { "b": ["./new/b.js", "./old/b.js"] } } }',
+    'lib/a.js': "export { default } from 'b';",
+    'lib/old/b.js': OLD,
+  });
+  await fillCache();
+  write({ 'lib/new/b.js': NEW });
+  expect((await build()).text).toContain('NEW');
+});
+
 test('rebuilds after a symbolic link is redirected', async () => {
   write({ ...job('./lib/a.js'), 'old/a.js': OLD, 'new/a.js': NEW });
   symlinkSync('../old', join(root, 'app/lib'));

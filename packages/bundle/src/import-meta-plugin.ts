@@ -7,6 +7,8 @@ import { basename, dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Loader, Plugin } from 'esbuild';
 import { PLACEHOLDER_ROOT, REQUIRE_HOOK } from '@lisping/host';
+import { adjustKeptNames } from './kept-names.ts';
+import { readCompilerOptions } from './tsconfig.ts';
 
 const NAMESPACE = 'import-meta';
 const NAME = '__lispingImportMeta';
@@ -82,10 +84,13 @@ export function importMetaPlugin(): Plugin {
               loader,
               sourcefile: basename(path),
               sourcemap: 'inline',
+              // The transform compiles the module, so it needs the settings that the build would apply.
+              keepNames: true,
+              tsconfigRaw: JSON.stringify({ compilerOptions: readCompilerOptions(dirname(path)) }),
             } as const;
             // The build reports a syntax error, with its position.
-            contents =
-              (await build.esbuild.transform(text, options).catch(() => null))?.code ?? text;
+            const result = await build.esbuild.transform(text, options).catch(() => null);
+            if (result !== null) contents = await adjustKeptNames(result.code);
           }
           if (contents.includes(RESOLVE)) contents += `\n${resolveFunction(path)}\n`;
           if (USES_IMPORT_META.test(text) && (IS_MODULE.test(text) || !IS_COMMONJS.test(text)))

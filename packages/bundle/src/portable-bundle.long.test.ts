@@ -1,10 +1,10 @@
 // A portable bundle must contain the libraries that Lisping otherwise reads from node_modules.
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { buildPortableBundle } from './portable-bundle.ts';
+import { buildHostBundle } from './portable-bundle.ts';
 
 test('decodes zstd without node_modules', async () => {
-  const { code } = await buildPortableBundle({
+  const { code } = await buildHostBundle({
     file: fileURLToPath(import.meta.url),
     jobApi: new URL('../../cli/dist/job.js', import.meta.url).href,
     entry: `import { decompressAll } from '@lisping/formats/decompress';

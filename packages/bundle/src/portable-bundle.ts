@@ -1,30 +1,25 @@
-// Bundles a job, with the parts of Lisping that it needs, into one module for another machine.
-import { dirname, relative, resolve, sep } from 'node:path';
+// Bundles code for another machine. A job and Lisping are separate modules, so that neither affects how the other is
+// compiled (ADR 115). The host module has Lisping, and passes its API to the job module.
+import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseJson, type Warning } from '@lisping/core';
 import { decodeSourceName, INLINE_MAP_PREFIX, LIBRARY_PREFIX, LISPING_PREFIX } from '@lisping/host';
-import { buildModule, virtualModule } from './build-module.ts';
+import { buildModule, virtualModule, type ModuleOptions } from './build-module.ts';
+import { toAsyncFactory } from './evaluate/job-module.ts';
 import { encodingWarnings } from './invalid-sources.ts';
 import { sha256Of } from './sha256.ts';
 
-/** Options of {@link buildPortableBundle}. */
+/** What a job's bundle for another machine is built from. */
 export interface PortableBundleOptions {
   /** Absolute path of the job file. */
   readonly file: string;
   /** File URL of `lisping/job`. The job's imports of `lisping` resolve to it. */
   readonly jobApi: string;
-  /** Source text of the entry module. Its relative imports start at the job file's directory. */
-  readonly entry: string;
-  /**
-   * Leaves Lisping out, for a bundle that becomes the body of a function. Its imports of `lisping`
-   * read the properties `names` of the free variable `variable`.
-   */
-  readonly external?: { readonly variable: string; readonly names: readonly string[] };
 }
 
 /** A self-contained ES module that needs nothing but Node to run. */
 export interface PortableBundle {
-  /** JavaScript. The last line is a source map, with user sources relative to the job file. */
+  /** JavaScript. It has an inline source map, with user sources relative to the job file. */
   readonly code: Uint8Array;
   /** SHA-256 of `code`, in hex. */
   readonly hash: string;
@@ -37,29 +32,55 @@ export interface PortableBundle {
 }
 
 /**
- * Builds a portable bundle in memory.
+ * Bundles Lisping's own code. `entry` is the source text of the entry module, whose imports start at the directory of
+ * `file`. The build takes seconds, so it depends on nothing of a job, and all jobs share its cache entry.
+ */
+export function buildHostBundle({
+  file,
+  jobApi,
+  entry,
+}: PortableBundleOptions & { readonly entry: string }): Promise<PortableBundle> {
+  return build(dirname(file), entry, {
+    isOwnCode: true,
+    lisping: () => ({ path: fileURLToPath(jobApi) }),
+  });
+}
+
+const API = '__lispingApi';
+
+/**
+ * Bundles a job file without Lisping. The module's default export is an async function, which takes an object with the
+ * exports of `host`, evaluates the job file with that object as `lisping`, and returns the file's default export.
  *
  * @throws LISPING_E_JOB_COMPILE with the file, line and column of the first error.
- *
- * @example
- * const entry = "import job from './job.ts'; console.log(job.name);";
- * const { code, hash } = await buildPortableBundle({ file: '/home/me/job.ts', jobApi, entry });
  */
-export async function buildPortableBundle(options: PortableBundleOptions): Promise<PortableBundle> {
-  const directory = dirname(options.file);
-  const { external } = options;
+export async function buildJobBundle(
+  file: string,
+  host: Pick<PortableBundle, 'exports'>,
+): Promise<PortableBundle> {
+  // The prefix keeps esbuild from renaming a job's own `sum` or `count`.
+  const api = host.exports.map(
+    (name) => `const lisping_${name} = ${API}.${name}; export { lisping_${name} as ${name} };`,
+  );
+  const entry = `import * as file from ${JSON.stringify(`./${basename(file)}`)};\nexport default file.default;`;
+  const bundle = await build(dirname(file), entry, { lisping: () => virtualModule(api.join('')) });
+  const code = Buffer.from(await toAsyncFactory(Buffer.from(bundle.code).toString(), API));
+  return { ...bundle, code, hash: sha256Of(code) };
+}
+
+async function build(
+  directory: string,
+  entry: string,
+  options: Pick<ModuleOptions, 'lisping' | 'isOwnCode'>,
+): Promise<PortableBundle> {
   const built = await buildModule({
+    ...options,
     directory,
-    lisping: () =>
-      external === undefined
-        ? { path: fileURLToPath(options.jobApi) }
-        : virtualModule(`export const { ${external.names.join()} } = ${external.variable};`),
     esbuildOptions: {
-      stdin: { contents: options.entry, resolveDir: directory, sourcefile: 'lisping:entry' },
+      stdin: { contents: entry, resolveDir: directory, sourcefile: 'lisping:entry' },
       outfile: `${directory}/lisping-job.mjs`,
       sourcemap: 'external',
       minifyWhitespace: true, // also drops esbuild's comments, which contain local paths
-      minifySyntax: true, // inlines constants, which V8 does not do for a bundle's top-level variables
       legalComments: 'none',
     },
   });

@@ -12,13 +12,15 @@ import { compareStrings, errorCode } from '@lisping/core';
 import type { Metafile } from 'esbuild';
 import { isVirtualModule, stripImportSuffix } from './input-names.ts';
 import { sha256Of } from './sha256.ts';
+import { readCompilerOptions } from './tsconfig.ts';
 
 /**
  * - `file`: the contents of a file.
  * - `similar`: the entries next to a path that differ from it only in their extensions.
  * - `tree`: the names and manifests in a directory, recursively.
+ * - `options`: the compiler options for the files in a directory.
  */
-export type Probe = `${'file' | 'similar' | 'tree'}:${string}`;
+export type Probe = `${'file' | 'similar' | 'tree' | 'options'}:${string}`;
 
 /** The files that affect resolution in their directory and below. */
 const MANIFESTS = ['package.json', '.pnp.cjs', '.pnp.js', '.pnp.data.json'];
@@ -35,7 +37,10 @@ export function probesOf({ inputs }: Metafile, directory: string): Probe[] {
   for (const [name, { imports }] of Object.entries(inputs)) {
     const path = resolve(directory, stripImportSuffix(name));
     if (!isVirtualModule(name)) {
-      probes.add(`file:${path}`).add(`similar:${path}`);
+      probes
+        .add(`file:${path}`)
+        .add(`similar:${path}`)
+        .add(`options:${dirname(path)}`);
       for (const map of sourceMapsOf(path)) probes.add(`file:${map}`);
     }
     const ancestors = ancestorsOf(path);
@@ -78,7 +83,7 @@ function ancestorsOf(path: string): string[] {
 /**
  * Hashes what the probes find now.
  *
- * @throws If a path cannot be read, or a tree is too large.
+ * @throws If a path cannot be read, a tree is too large, or a project has path aliases.
  */
 export function stateOf(probes: readonly Probe[]): string {
   const listings = new Map<string, string[]>();
@@ -91,11 +96,20 @@ export function stateOf(probes: readonly Probe[]): string {
     const path = probe.slice(probe.indexOf(':') + 1);
     if (probe.startsWith('file:')) return contentsOf(path);
     if (probe.startsWith('tree:')) return unlessMissing(() => treeOf(path));
+    if (probe.startsWith('options:')) return readTrackableOptions(path);
     const stem = stemOf(basename(path));
     const similar = list(dirname(path)).filter((name) => stemOf(name) === stem);
     return similar.map((name) => [name, targetOf(join(dirname(path), name))]);
   });
   return sha256Of(JSON.stringify([probes, states]));
+}
+
+/** Throws for a project with aliases, since no probe covers the directories that an alias searches. */
+function readTrackableOptions(directory: string): unknown {
+  const options = readCompilerOptions(directory);
+  if (options?.paths !== undefined || options?.baseUrl !== undefined)
+    throw new Error(`Cannot track the aliases of ${directory}`);
+  return options;
 }
 
 /** Returns a name without its extensions, and in lower case, since some file systems ignore case. */

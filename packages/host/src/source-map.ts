@@ -52,9 +52,14 @@ export function findSourceLocation(error: unknown, bundle: MappedBundle): Source
 /**
  * Like {@link findSourceLocation}, for the portable bundle at the file URL `url`. Skips frames in
  * Lisping and in libraries. The returned path is relative to the job file's directory.
+ *
+ * @param code The text of the bundle, if its file no longer exists.
  */
-export function findPortableSourceLocation(error: unknown, url: string): SourceRef | undefined {
-  const code = readFileSync(fileURLToPath(url), 'utf8');
+export function findPortableSourceLocation(
+  error: unknown,
+  url: string,
+  code: string = readFileSync(fileURLToPath(url), 'utf8'),
+): SourceRef | undefined {
   const start = code.lastIndexOf(INLINE_MAP_PREFIX);
   if (start < 0) return undefined;
   const encoded = code.slice(start + INLINE_MAP_PREFIX.length, code.indexOf('\n', start));

@@ -217,6 +217,18 @@ describe('calls of outer functions', () => {
     expectProjection(f, '0.price 0.discount 0.tax 1.date 1.key', 'key charge');
   });
 
+  test.each([
+    ['Object.defineProperty', 'target', 'row.a'],
+    ['Object.defineProperty', '(x) => x.b', 'row'],
+    ['() => String', 'target', 'row'],
+  ])('if __name calls %s with %s, the caller needs "%s"', (define, target, expected) => {
+    const { f } = evaluateSource({
+      'job.mjs': `var define = ${define}; var __name = (target, value) => define(${target}, 'name', { value });
+        const h = __name(${H}, 'g'); export ${F}`,
+    });
+    expectProjection(f, expected);
+  });
+
   test('without the inspector, needs the arguments whole', () => {
     const { f } = evaluateSource({ 'job.mjs': `const h = ${H}; export ${F}` });
     vi.spyOn(Session.prototype, 'connect').mockImplementation(() => {

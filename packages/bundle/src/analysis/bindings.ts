@@ -5,7 +5,8 @@
 // variable's scope contains another assignment to `net`, an `eval` or a `with`.
 import type { Scope, Variable } from 'eslint-scope';
 import type { Function as FunctionNode, Node } from 'estree';
-import { isFunction, someScope, type SourceFunction } from './script.ts';
+import { isFunction, someScope, type Script, type SourceFunction } from './script.ts';
+import { nameOf } from './syntax.ts';
 
 /** Returns true if a function may reach its parameters without naming them, through `arguments`, `eval` or `with`. */
 export function isOpaque({ node, script }: SourceFunction): boolean {
@@ -25,9 +26,38 @@ export function isDeclaredIn(variable: Variable, node: FunctionNode): boolean {
  * Returns the function that a variable is declared with, if nothing can assign another one. A computed value, as in
  * `const f = choose()`, does not count, because a task on another machine may compute another function.
  */
-export function fixedFunctionOf(variable: Variable): FunctionNode | undefined {
-  const node = fixedValueOf(variable);
+export function fixedFunctionOf(variable: Variable, script: Script): FunctionNode | undefined {
+  const value = fixedValueOf(variable);
+  const node =
+    value?.type === 'CallExpression' && isNameHelper(value.callee, script)
+      ? value.arguments[0]
+      : value;
   return node && isFunction(node) ? node : undefined;
+}
+
+/**
+ * Returns true for the helper in `const f2 = __name(() => 1, "f")`, with which esbuild restores a function's name. The
+ * helper returns its first argument. It is recognized by its definition, since any function could have that name.
+ */
+function isNameHelper(callee: Node, script: Script): boolean {
+  const { variables } = script;
+  // The definition is `(target, value) => __defProp(target, "name", …)`, after `__defProp = Object.defineProperty`.
+  const helperVariable = variables.get(callee);
+  const helper = helperVariable && fixedFunctionOf(helperVariable, script);
+  if (helper?.type !== 'ArrowFunctionExpression' || helper.async === true) return false;
+  const { params, body } = helper;
+  if (body.type !== 'CallExpression' || params.some(({ type }) => type !== 'Identifier'))
+    return false;
+  const [target] = body.arguments;
+  if (target?.type !== 'Identifier' || !isIdentifier(params[0], target.name)) return false;
+  const defineVariable = variables.get(body.callee);
+  const define = defineVariable && fixedValueOf(defineVariable);
+  if (define?.type !== 'MemberExpression' || nameOf(define) !== 'defineProperty') return false;
+  return isIdentifier(define.object, 'Object') && !variables.has(define.object);
+}
+
+function isIdentifier(node: Node | undefined, name: string): boolean {
+  return node?.type === 'Identifier' && node.name === name;
 }
 
 /** Returns the function or the expression that a variable is declared with, if nothing can assign another value. */

@@ -48,11 +48,12 @@ function projectionOf(f: object, result: Projection, locator: Locator): Projecti
 
   // `worst` comes from the text of `f` alone, so it assumes that a function declared outside `f` reads all of its
   // arguments. To know better we must find and parse the whole script, which takes milliseconds. So first assume the
-  // best case, in which those functions read nothing. If the answer is the same, the script cannot improve it.
-  const best = projectionOfArgument(alone, result, (name, script) =>
-    script.variables.has(name) || isGlobalFunction(name.name)
-      ? resolve(name, script)
-      : IGNORES_ARGUMENTS,
+  // best case, in which unknown functions read nothing. If the answer is the same, the script cannot improve it.
+  const best = projectionOfArgument(
+    alone,
+    result,
+    (name, script) =>
+      resolve(name, script) ?? (isGlobalFunction(name.name) ? undefined : IGNORES_ARGUMENTS),
   );
   if (unionOf(best, worst) === best) return worst;
   const located = locator.locate(f);

@@ -59,7 +59,7 @@ export class Locator {
     if (mayBeGlobal(variable, script)) return undefined;
     if (isLoaded(script) && variable.defs[0]?.type === 'ImportBinding')
       return this.#imported(variable, script);
-    const node = fixedFunctionOf(variable);
+    const node = fixedFunctionOf(variable, script);
     return node && { node, script };
   }
 
@@ -74,7 +74,9 @@ export class Locator {
     const { imported } = binding.node;
     const exported =
       imported.type === 'Identifier' && exportedVariable(callee.script, imported.name);
-    return exported && fixedFunctionOf(exported) === callee.node ? callee : undefined;
+    return exported && fixedFunctionOf(exported, callee.script) === callee.node
+      ? callee
+      : undefined;
   }
 
   #scriptOf(f: InspectedFunction): LoadedScript | undefined {

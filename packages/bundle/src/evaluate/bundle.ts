@@ -1,13 +1,14 @@
 // Bundles a job file for this machine. Imports of `lisping` stay external and resolve to the running
 // installation, so the job shares it with the engine wherever the job file is.
 import { readFileSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compareStrings, isLispingError, LispingError, type Warning } from '@lisping/core';
 import type { BuiltModule } from '../build-cache.ts';
 import { buildModule, sourcesOf } from '../build-module.ts';
 import { encodingWarnings } from '../invalid-sources.ts';
 import { sha256Of } from '../sha256.ts';
+import { readCompilerOptions } from '../tsconfig.ts';
 import { displayPath } from './display-path.ts';
 
 /** The file URLs of the running Lisping installation, by import specifier. */
@@ -24,7 +25,7 @@ export interface Bundle {
   readonly code: string;
   /** The source map as JSON. Its `sources` are relative to the job file's directory. */
   readonly sourceMap: string;
-  /** A SHA-256 of the contents of all bundled source files, independent of their paths. */
+  /** A SHA-256 of the contents and compiler options of all bundled source files, independent of their paths. */
   readonly hash: string;
   /** Problems with the source files. */
   readonly warnings: readonly Warning[];
@@ -92,8 +93,15 @@ function withDisplayPath({ code, message, hint, where }: LispingError, file: str
   });
 }
 
-/** Hashes only the contents, in sorted order, so that moving a job does not change its hash. */
+/** Hashes only contents and compiler options, in sorted order, so that moving a job does not change its hash. */
 function hashOfSources(result: BuiltModule): string {
-  const hashes = sourcesOf(result).map((path) => sha256Of(readFileSync(path)));
+  const optionsByDirectory = new Map<string, string>();
+  const hashes = sourcesOf(result).map((path) => {
+    const directory = dirname(resolve(path));
+    const options =
+      optionsByDirectory.get(directory) ?? JSON.stringify(readCompilerOptions(directory) ?? {});
+    optionsByDirectory.set(directory, options);
+    return sha256Of(readFileSync(path)) + options;
+  });
   return sha256Of(hashes.sort(compareStrings).join('\n'));
 }

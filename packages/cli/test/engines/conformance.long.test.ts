@@ -1,9 +1,10 @@
-// Checks every plan on the local engine against answers that were worked out by hand. Four plans must give the same
+// Checks every plan on the local engine against answers that were worked out by hand. Five plans must give the same
 // files, counters and warnings in the simulator and on a live cluster.
 import { expect, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { ALL_PLANS, BASIC_PLANS, useConformance, type Plan } from './conformance.ts';
-import { DELETED_TRIPS, TRIPS, TYPED_COLUMNS } from './plans.ts';
+import { measureWithTsc } from './monorepo.ts';
+import { DELETED_TRIPS, INPUTS, TRIPS, TYPED_COLUMNS } from './plans.ts';
 
 const { sandbox, local, expectFailedRule, compareInSimulator, compareOnLiveCluster } =
   useConformance(ALL_PLANS);
@@ -153,6 +154,16 @@ test('the local engine keeps each row of a lookup once', () => {
 
 test('the local engine reports the failures that an expectation tolerates', () => {
   expect(local.get('lookup.mjs')?.tolerated).toEqual([6]);
+});
+
+test("the local engine gives the rows of a monorepo's functions as tsc compiles them", () => {
+  const records = [...INPUTS['in/orders.csv'].matchAll(/^(\w+),(\d+)$/gm)];
+  const orders = records.map(([, user, amount]) => ({ user, amount: Number(amount) }));
+  const text = Object.values(local.get('monorepo.mjs')?.files ?? {}).join('');
+  expect(text).toBe(measureWithTsc(sandbox.path, orders));
+  expect(text).toContain(
+    '{"key":"Order,sum,round,user,ann","size":"Large","cents":12500,"draft":null}',
+  );
 });
 
 test.each(['run', 'sim'])('%s fails an expectation', async (command) => {

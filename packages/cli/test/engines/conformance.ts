@@ -4,6 +4,7 @@ import { beforeAll, expect, onTestFinished } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
+import { MONOREPO } from './monorepo.ts';
 import {
   FAILED_EXPECTATION,
   tripsTable,
@@ -17,12 +18,13 @@ import {
 export type Plan = keyof typeof PLANS;
 export const ALL_PLANS = Object.keys(PLANS) as Plan[];
 
-/** The plans that run on every engine in the tier `long`: a graph, a loop, a join with a trial, and Parquet. */
+/** The plans that run on every engine in the tier `long`: a graph, a loop, a join with a trial, Parquet, and a monorepo. */
 export const BASIC_PLANS: readonly Plan[] = [
   'diamond.mjs',
   'dataset.mjs',
   'joins.mjs',
   'parquet.mjs',
+  'monorepo.mjs',
 ];
 
 const TRIPS_FILE = 'in/trips.parquet';
@@ -70,7 +72,12 @@ export function argumentsOf(plan: Plan, flags: readonly string[], inputs: string
 
 /** Creates the inputs, and runs `plans` on the local engine, before the tests of a file. */
 export function useConformance(plans: readonly Plan[]) {
-  const sandbox = useSandbox({ ...PLANS, ...INPUTS, 'failing.mjs': FAILED_EXPECTATION });
+  const sandbox = useSandbox({
+    ...PLANS,
+    ...INPUTS,
+    ...MONOREPO,
+    'failing.mjs': FAILED_EXPECTATION,
+  });
 
   const local = new Map<Plan, Outcome>();
   let runs = 0;

@@ -220,6 +220,10 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
   .expectCount({ min: 12 })
   .lookup(users, 'user', 'next', { after: 'id' })
   .drop('amount');`,
+
+  'monorepo.mjs': `${ORDERS_AND_USERS}
+import { measure } from './repo/app/src/index.ts';
+export default ({ parameter }) => parameter('throws', 'yes') && orders.flatMap(measure);`,
 };
 
 /** A program whose expectation fails for rows of several tasks, which a later filter would drop. */

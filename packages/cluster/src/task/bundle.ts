@@ -3,8 +3,8 @@
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
-  buildPortableBundle,
-  toAsyncFactory,
+  buildHostBundle,
+  buildJobBundle,
   type PortableBundle,
   type PortableBundleOptions,
 } from '@lisping/bundle';
@@ -27,31 +27,24 @@ const JOB_NAME = '__lispingJobName';
  * const { code } = await bundleForCluster({ file: '/home/me/job.ts', jobApi });
  */
 export async function bundleForCluster(
-  options: Pick<PortableBundleOptions, 'file' | 'jobApi'>,
+  options: PortableBundleOptions,
 ): Promise<{ readonly code: Uint8Array }> {
   const name = basename(options.file);
   const host = await bundleHost(options.jobApi);
-  const external = { variable: '__lispingApi', names: host.exports };
-  const job = await buildPortableBundle({
-    ...options,
-    external,
-    entry: `import * as file from ${JSON.stringify(`./${name}`)};\nexport default file.default;`,
-  });
-  const factory = await toAsyncFactory(Buffer.from(job.code).toString(), external.variable);
+  const job = await buildJobBundle(options.file, host);
   // The declaration shares the first line with esbuild's banner, so the source map stays right.
   const declaration = Buffer.from(`const ${JOB_NAME} = ${JSON.stringify(name)};`);
-  const pieces = [declaration, host.code, Buffer.of(SEPARATOR), Buffer.from(factory)];
+  const pieces = [declaration, host.code, Buffer.of(SEPARATOR), job.code];
   return { code: Buffer.concat(pieces) };
 }
 
-/** Bundles the host module. That takes seconds, so it depends on nothing of the job, and all jobs share its cache entry. */
 function bundleHost(jobApi: string): Promise<PortableBundle> {
   const file = fileURLToPath(new URL(MAIN, import.meta.url));
   const entry = `import { main } from ${JSON.stringify(file)};
 import * as api from 'lisping';
 export * from 'lisping';
 await main(${JOB_NAME}, api);`;
-  return buildPortableBundle({ file, jobApi, entry });
+  return buildHostBundle({ file, jobApi, entry });
 }
 
 /** Splits a bundle into the files of a task process. */

@@ -1,7 +1,7 @@
 // The doctor's last check runs a one-task job. It proves that containers start and that the cluster
 // nodes have both the Streaming jar and Node.
 import { randomBytes } from 'node:crypto';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileJobs, outlineProgram } from '@lisping/core';
 import { programOf, resolveSettings } from '@lisping/driver';
 import type { Hdfs } from '@lisping/hdfs';
@@ -47,7 +47,7 @@ export async function startTrial(
     ...settings,
     outline: outlineProgram(compiled),
     connect: (files) => programOf(compiled, files),
-    bundle: await bundleForHadoop({ file, jobApi: import.meta.url }), // unused: the job does not import 'lisping'
+    bundle: await bundleForHadoop({ file, jobApi: pathToFileURL(file).href }), // any module, since the job does not import 'lisping'
     inputs: [],
     output: toLocation(`${directory}/trial-${randomBytes(4).toString('hex')}`),
     settings: resolveSettings({ splitBytes: 1 }),

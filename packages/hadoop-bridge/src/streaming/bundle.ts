@@ -1,9 +1,10 @@
 // Bundles a job with child.ts, the program that Hadoop Streaming starts for each task, so that one file serves as both
-// mapper and reducer.
-import { basename } from 'node:path';
+// mapper and reducer. The file has the job's module as a string, which the task loads apart from Lisping's own code.
 import { fileURLToPath } from 'node:url';
 import {
-  buildPortableBundle,
+  buildHostBundle,
+  buildJobBundle,
+  sha256Of,
   type PortableBundle,
   type PortableBundleOptions,
 } from '@lisping/bundle';
@@ -12,6 +13,8 @@ import {
 const EXTENSION = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 const siblingPath = (name: string): string =>
   fileURLToPath(new URL(`./${name}.${EXTENSION}`, import.meta.url));
+/** The free variable from which the host module takes the text of the job's module. */
+const JOB_CODE = '__lispingJobCode';
 
 /**
  * Bundles a job file for Hadoop Streaming.
@@ -21,16 +24,24 @@ const siblingPath = (name: string): string =>
  * @example
  * const { code, hash } = await bundleForHadoop({ file: '/home/me/job.ts', jobApi });
  */
-export async function bundleForHadoop(
-  options: Omit<PortableBundleOptions, 'entry'>,
-): Promise<PortableBundle> {
-  const entry = [
-    `import ${JSON.stringify(siblingPath('entry'))};`,
-    `import * as exported from ${JSON.stringify(`./${basename(options.file)}`)};`,
-    `import { runChild } from ${JSON.stringify(siblingPath('child'))};`,
-    'await runChild(exported.default);',
-  ];
-  return await buildPortableBundle({ ...options, entry: entry.join('\n') });
+export async function bundleForHadoop(options: PortableBundleOptions): Promise<PortableBundle> {
+  const file = siblingPath('child');
+  const entry = `import { runChild } from ${JSON.stringify(file)};
+import * as api from 'lisping';
+export * from 'lisping';
+await runChild(${JOB_CODE}, api);`;
+  const host = await buildHostBundle({ file, jobApi: options.jobApi, entry });
+  const job = await buildJobBundle(options.file, host);
+  // The declaration shares the first line with esbuild's banner, so the source map stays right.
+  const declaration = `const ${JOB_CODE} = ${JSON.stringify(Buffer.from(job.code).toString())};`;
+  const code = Buffer.concat([Buffer.from(declaration), host.code]);
+  return {
+    code,
+    hash: sha256Of(code),
+    programHash: sha256Of(host.programHash + job.programHash),
+    exports: host.exports,
+    warnings: job.warnings,
+  };
 }
 
 let hdfsAccess: Uint8Array | undefined;
@@ -39,6 +50,6 @@ let hdfsAccess: Uint8Array | undefined;
 export async function bundleHdfsAccess(): Promise<Uint8Array> {
   const file = siblingPath('hdfs-access');
   const entry = `export * from ${JSON.stringify(file)};`;
-  hdfsAccess ??= (await buildPortableBundle({ file, entry, jobApi: import.meta.url })).code;
+  hdfsAccess ??= (await buildHostBundle({ file, entry, jobApi: import.meta.url })).code;
   return hdfsAccess;
 }

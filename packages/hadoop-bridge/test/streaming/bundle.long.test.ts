@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { job as defineJob } from '@lisping/core';
 import { beforeAll, expect, test } from 'vitest';
 import { bundleForHadoop } from '../../src/streaming/bundle.ts';
@@ -53,26 +54,29 @@ export default job({ input: parquet(), map() {} });`;
   expect(await identify('other', job.replace('map()', 'reduces: 2, map()'))).not.toBe(near);
 });
 
-test.each([
-  ['orc', true],
-  ['parquet', false],
-])('has the ORC reader and pbf for a job with %s(): %s', async (format, isIncluded) => {
-  const job = `import { job, ${format} } from 'lisping';
-export default job({ input: ${format}(), map() {} });`;
-  const { code } = await bundleForHadoop({ file: writeJob(format, job), jobApi });
-  const markers = ['its stripes overlap', 'readPackedSFixed64'];
-  expect(markers.map((text) => Buffer.from(code).includes(text))).toEqual([isIncluded, isIncluded]);
+test("identifies a program by Lisping's code and by its compiler options", async () => {
+  const file = writeJob('options', 'export default class { field!: string }');
+  const api = join(scratch, 'api.js');
+  const identify = async (version: number, target: string) => {
+    writeFileSync(api, `export const version = ${version};`);
+    writeFileSync(join(file, '../tsconfig.json'), JSON.stringify({ compilerOptions: { target } }));
+    return (await bundleForHadoop({ file, jobApi: pathToFileURL(api).href })).programHash;
+  };
+  const first = await identify(1, 'es2022');
+  expect(await identify(1, 'es2020')).not.toBe(first);
+  expect(await identify(2, 'es2022')).not.toBe(first);
 });
 
 test('contains no local paths', async () => {
   const { code } = await bundleForHadoop({ file: writeJob('named'), jobApi });
   const text = Buffer.from(code).toString();
-  const map = Buffer.from(text.slice(text.lastIndexOf('base64,') + 7), 'base64').toString();
-  for (const part of [text, map]) {
+  const maps = [...text.matchAll(/json;base64,([\w+/=]+)/g)].map(([, map = '']) => atob(map));
+  expect(maps).toHaveLength(2);
+  for (const part of [text, ...maps]) {
     expect(part).not.toContain(scratch);
     expect(part).not.toContain(process.cwd());
   }
-  const { sources } = JSON.parse(map) as { readonly sources: readonly string[] };
+  const sources = maps.flatMap((map) => (JSON.parse(map) as { sources: string[] }).sources);
   expect(sources).toContain('job.ts');
   expect(sources).toContain('lib/words.ts');
   expect(sources.filter((source) => source.includes('..'))).toEqual([]);

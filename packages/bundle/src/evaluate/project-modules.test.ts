@@ -1,0 +1,104 @@
+// A module must mean in a bundle what it means in its own project.
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { projectionOnto, WHOLE } from '@lisping/core';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { evaluateSource } from '../../test/support/evaluate-source.ts';
+import { createAnalyzer } from '../analysis/index.ts';
+import { bundleJob, type Bundle } from './bundle.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+let root: string;
+beforeEach(() => {
+  root = realpathSync(mkdtempSync(join(tmpdir(), 'lisping-project-')));
+  return () => rmSync(root, { recursive: true });
+});
+
+function bundle(files: Files, directory = root): Promise<Bundle> {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), text);
+  }
+  return bundleJob(join(directory, 'job.ts'), { lisping: 'unused', 'lisping/job': 'unused' });
+}
+
+async function evaluate(files: Files): Promise<object> {
+  const { code } = await bundle(files);
+  return evaluateSource<{ default: object }>({ 'job.mjs': code }).default;
+}
+
+const config = (compilerOptions: object): string => JSON.stringify({ compilerOptions });
+const EXTENDS = '{ "extends": "./base.json" }';
+
+// A module that uses `__dirname` is compiled in a step of its own.
+describe.each(['', 'String(__dirname);'])('a module that starts with "%s"', (start) => {
+  test('is compiled by its nearest tsconfig.json', async () => {
+    const source = `${start} import name from '@/name';
+      class Row { field!: string; }
+      export const own = [name, ...Object.keys(new Row())];`;
+    const paths = { '@/*': ['./src/*'] };
+    const exported = await evaluate({
+      'tsconfig.json': config({ paths, target: 'es2022' }),
+      'src/name.ts': `export default 'job';`,
+      'job.ts': `${source} import { own as other } from './lib'; export default [own, other];`,
+      'lib/tsconfig.json': EXTENDS,
+      'lib/base.json': config({ paths, target: 'es2020' }),
+      'lib/src/name.ts': `export default 'lib';`,
+      'lib/index.ts': source,
+    });
+    expect(exported).toEqual([['job', 'field'], ['lib']]);
+  });
+
+  test('is refused if its configuration extends a missing file', async () => {
+    await expect(bundle({ 'tsconfig.json': EXTENDS, 'job.ts': start })).rejects.toMatchObject({
+      code: 'LISPING_E_JOB_COMPILE',
+      hint: expect.stringContaining('"extends"'),
+    });
+  });
+
+  test('keeps the names of its functions and classes', async () => {
+    const source = `${start} const early = declared.name;
+      function declared() { const arrow = () => {}; return arrow; }
+      const arrow = () => {};
+      class Self { static create() { return new Self(); } }
+      export const names = [early, arrow.name, declared().name, Self.name, { key: () => {} }.key.name];`;
+    const exported = await evaluate({
+      'other.ts': source,
+      'job.ts': `${source} import { names as other } from './other'; export default [names, other];`,
+    });
+    const names = ['declared', 'arrow', 'arrow', 'Self', 'key'];
+    expect(exported).toEqual([names, names]);
+  });
+
+  test('creates closures without a call that names them', async () => {
+    const exported = await evaluate({
+      'job.ts': `${start} export default (a = () => {}) => {
+        let b = () => {};
+        b = function () {};
+        function c() {}
+        return { a, b, c, d: () => {}, 'e f': () => {} };
+      };`,
+    });
+    expect(Function.prototype.toString.call(exported)).not.toContain('__name');
+  });
+
+  test.each([
+    'export default (row) => price(row);',
+    'export default (row) => { const price = (item) => item.a; return price(row); };',
+  ])('has its columns pruned through a renamed helper: %s', async (source) => {
+    const exported = await evaluate({
+      'other.ts': 'const price = () => 1; String(price);',
+      'job.ts': `${start} import './other'; const price = (item) => item.a; ${source}`,
+    });
+    expect(createAnalyzer().projectionOf(exported, WHOLE)).toEqual(projectionOnto('a', WHOLE));
+  });
+});
+
+test('the hash of a job depends on an extended configuration, and not on its location', async () => {
+  const files = { 'job.ts': '', 'tsconfig.json': EXTENDS, 'base.json': config({ baseUrl: '.' }) };
+  const { hash } = await bundle(files);
+  expect((await bundle(files, join(root, 'moved'))).hash).toBe(hash);
+  expect((await bundle({ 'base.json': config({ baseUrl: 'src' }) })).hash).not.toBe(hash);
+});
