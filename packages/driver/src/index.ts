@@ -34,6 +34,7 @@ export {
   pathsOf,
   type ResolvedInputs,
   resolveInputs,
+  skippedInputWarnings,
   withFiltersOfTasks,
 } from './inputs/inputs.ts';
 export { countPartitions, type InputPartitions } from './inputs/skipped-partitions.ts';

@@ -2,6 +2,7 @@
 import { type CompiledProgram, compressionOf, LispingError } from '@lisping/core';
 import {
   resolveInputs,
+  skippedInputWarnings,
   type ResolvedInputs,
   type InputArgument,
   type Program,
@@ -51,7 +52,9 @@ export async function prepareInputs(
   const sideFiles = await hashSideFiles(request, resolved, context.fileSystems);
   if (request.withOutput && share < 1) throw partialOutputError();
   const wholeInput = wholeInputOf(resolved, context.fileSystems);
-  return { inputs, share, wholeInput, sideFiles, inputWarnings: resolved.warnings };
+  // The passes get only the files that were read, and so cannot tell that partitions were skipped.
+  const inputWarnings = [...(resolved.warnings ?? []), ...skippedInputWarnings(resolved)];
+  return { inputs, share, wholeInput, sideFiles, inputWarnings };
 }
 
 function loadInputs(request: SimRequest, context: InputContext): Promise<LoadedInputs> {
