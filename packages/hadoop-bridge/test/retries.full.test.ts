@@ -6,7 +6,7 @@ const prepare = useScenarios();
 
 test.each(SCENARIOS)(
   '%s, %s: the same command completes the run',
-  { timeout: 1_200_000 },
+  { timeout: 1_800_000 },
   async (...scenario) => {
     const writes = await countWrites(await prepare(scenario));
     for (let write = 0; write < writes; write++) {

@@ -125,7 +125,11 @@ export function testOnHadoop(runs: readonly HadoopRun[]): void {
     // The run below needs the output directory, so it also shows that this one has left nothing.
     if (plan === 'lookup.mjs') await expectFailedRule(flags, inputs, env);
     const isResumed = onHadoop === 'every pass, resumed';
-    if (isResumed) await killInSecondRound(argumentsOf(plan, flags, inputs), env);
+    if (isResumed) {
+      // The plan reads the clock, and so is not resumed by default.
+      flags.push('--resume');
+      await killInSecondRound(argumentsOf(plan, flags, inputs), env);
+    }
     const checkPlaces = (passes: readonly Pass[]): void => {
       const lastReused = isResumed ? passes.findIndex(({ round }) => round === 2) : -1;
       expect(passes).toMatchObject(

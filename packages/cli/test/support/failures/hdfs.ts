@@ -78,6 +78,7 @@ export const HDFS_FAILURES: readonly FailureCase[] = [
   {
     name: 'another client writes into the output directory',
     during: async ({ hdfs, output }) => {
+      await hdfs.mkdirs(output, '777');
       await hdfs.create(`${output}/part-00001`, Buffer.from('mine\n'));
     },
     expected: {
