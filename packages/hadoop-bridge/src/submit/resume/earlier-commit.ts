@@ -60,14 +60,15 @@ export async function examineEarlierCommit(
     );
     return { ...RUN, warnings: mayApplyTwice ? [warning] : [] };
   }
-  const isRepeatable = isIdempotent(context, start);
-  if (progress.kind === 'some members')
-    return isRepeatable ? RUN : { ...RUN, committedMembers: progress.members };
-  // If running again does no harm, the earlier result counts only if it is certainly not stale.
+  if (!isIdempotent(context, start)) {
+    if (progress.kind === 'some members') return { ...RUN, committedMembers: progress.members };
+    return { ...progress, kind: 'report' };
+  }
+  // Running again does no harm, so the earlier result counts only if it is complete and certainly not stale.
   const hasSameClock = start.loading === undefined || resume === true;
-  if (isRepeatable && !(hasSameClock && (await isStillInOutput(context, progress.planned))))
-    return RUN;
-  return { ...progress, kind: 'report' };
+  if (progress.kind === 'some members' || !hasSameClock) return RUN;
+  const isCurrent = await isStillInOutput(context, progress.planned);
+  return isCurrent ? { ...progress, kind: 'report' } : RUN;
 }
 
 /** Returns true if a run replaces rows without reading them, so that doing it twice gives the same output. */
