@@ -1,6 +1,7 @@
+import { CounterSet } from '@lisping/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { replaceDefaultLocale } from './default-locale.ts';
-import { hasStandardLocale, jobEnvironment } from './environment.ts';
+import { enterVariables, hasStandardLocale, jobEnvironment } from './environment.ts';
 
 test.each(['Europe/Atlantis', '+01:00', ''])('rejects the time zone "%s"', (TZ) => {
   expect(() => jobEnvironment({ TZ }, {})).toThrow('Unknown time zone');
@@ -23,4 +24,16 @@ test('a locale that Node lacks falls back to the replaced default', () => {
     '1,5',
     '1.5',
   ]);
+});
+
+test.each([
+  ['TERM', 'node_modules/colors/index.js', false],
+  ['TERM', 'job.ts', true],
+  ['STAGE', 'node_modules/config/index.js', true],
+])('a read of %s in %s is a warning: %s', (name, file, isWarning) => {
+  const host = { env: { [name]: 'a' } };
+  const reportReads = enterVariables(host, jobEnvironment({}, host.env));
+  expect(host.env[name]).toBe('a');
+  const counters = new CounterSet().snapshot();
+  expect(reportReads(counters, () => ({ file, line: 1 })) !== counters).toBe(isWarning);
 });
