@@ -17,19 +17,26 @@ test("a file request that starts while a module is loaded is not the job's", () 
   expect(finish()?.message).toBe('The job finished with 1 pending timer or callback');
 });
 
-/** Returns a logger that is built like winston's, whose destination announces each message in an immediate. */
+/** A destination like winston's, which announces each message in an immediate. */
+class Transport extends Writable {
+  log(): void {
+    setImmediate(() => this.emit('logged'));
+  }
+
+  override _write(_message: unknown, _encoding: string, done: () => void): void {
+    this.log();
+    done();
+  }
+}
+
 function createLogger(): Writable {
   const logger = new PassThrough({ objectMode: true });
-  const destination = new Writable({
-    objectMode: true,
-    write(_message, _encoding, done) {
-      setImmediate(() => this.emit('logged'));
-      done();
-    },
-  });
-  logger.pipe(destination);
+  logger.pipe(new Transport({ objectMode: true }));
   return logger;
 }
+
+const createSlowStore = (): Writable =>
+  new Writable({ write: (_chunk, _encoding, done) => void setImmediate(done) });
 
 const createSlowParser = (): Transform =>
   new Transform({ transform: (chunk, _encoding, done) => void setImmediate(done, null, chunk) });
@@ -41,6 +48,7 @@ test.each<[string, boolean, () => unknown]>([
   ['a piped file', true, () => fs.createReadStream(import.meta.filename).pipe(createLogger())],
   ['piped rows', true, () => Readable.from(['a']).pipe(createLogger())],
   ['a parser that has yet to end', true, () => new PassThrough().resume().end()],
+  ['a destination that defers its work', true, () => createSlowStore().write('a')],
   ['a parser that defers its work', true, () => createSlowParser().write('a')],
   [
     'a parser that holds data',

@@ -66,7 +66,7 @@ const STREAM_TICK = /^(constructNT|resume_|emitReadable_)$/;
 const STACK_FRAMES = 30;
 
 const SYNCHRONOUS_HINT =
-  "The job would start before the data has arrived. Read it synchronously, as in `readFileSync(context.file('names'), 'utf8')` in mapSetup() or reduceSetup(). If a logger started the work, let it print directly to the console, without a file or a worker thread.";
+  "The job would start before the data has arrived. Read it synchronously, as in `readFileSync(context.file('names'), 'utf8')` in mapSetup() or reduceSetup(). If a logger started the work, let it print directly to the console, without a file, a timer or a worker thread.";
 
 /** The members of Node's timers and ticks. */
 interface Resource {
@@ -95,12 +95,15 @@ function isIdleTransform(stream: Stream | undefined): boolean {
 }
 
 /**
- * Returns true if the innermost stream on the stack of `origin` is a destination that is handling a write. Its data
- * has arrived, and an immediate only acknowledges that, as winston's transports do for each message.
+ * Returns true if `origin` is a call of `setImmediate` in the `log` method of a logger's destination. winston's transports
+ * announce each message in this way, after they have printed it. The stack is then:
+ *
+ *     at setImmediate (node:timers:307:10)
+ *     at Console.log (winston/transports/console.js:48:5)
+ *     at Console._write (winston-transport/modern.js:103:17)
  */
-function isInDestination(origin: Error): boolean {
-  const [, method] = /[. ]_(write|transform|flush|read)\]? [([]/.exec(origin.stack ?? '') ?? [];
-  return method === 'write';
+function announcesMessage(origin: Error): boolean {
+  return /setImmediate .*\n.*[. ]log\]? [([].*\n.*[. ]_write\]? [([]/.test(origin.stack ?? '');
 }
 
 /**
@@ -114,7 +117,7 @@ export function watchCallbacks(subject: string, withPromises: boolean): () => Li
   const started = new Map<number, { origin: Error; resource: Resource; hasRun: boolean }>();
   const hook = createHook({
     init(id, type, trigger, resource: Resource) {
-      if (type === 'Immediate' && isInDestination(here())) return;
+      if (type === 'Immediate' && announcesMessage(here())) return;
       const current = executionAsyncId();
       const isChained = type === 'Microtask' || (type === 'PROMISE' && trigger !== current);
       const isStream = type === 'TickObject' && STREAM_TICK.test(resource.callback?.name ?? '');
