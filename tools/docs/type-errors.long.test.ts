@@ -45,7 +45,7 @@ const MISTAKES = [
   ['sales.map(({ id }) => [1].at(id))', 'row may be undefined: use ?? null'],
   ['sales.map(async (sale) => sale)', 'row is a promise: the function must be synchronous'],
   [
-    'sales.flatMap(({ id }) => [{ ids: new Set([id]) }])',
+    'sales.tryMap(({ id }) => ({ ids: new Set([id]) }))',
     'row.ids is a Set or a Map: use [...value]',
   ],
   ["sales.tryMap(() => ({ page: new URL('a:b') }))", 'row.page has methods: use a plain object'],

@@ -56,7 +56,8 @@ function describeObject(value: object | null): string {
   if (Array.isArray(value)) return 'an array';
   const name = constructorName(value);
   if (name === undefined || name === 'Object') return 'an object';
-  return /^(?!Uint)[AEIOU]/.test(name) ? `an ${name}` : `a ${name}`;
+  // The U of `Uint8Array` and `URL` is spoken as "you".
+  return /^(?!Uint|Ur[il]|Use|U[A-Z])[AEIOU]/.test(name) ? `an ${name}` : `a ${name}`;
 }
 
 function constructorName(value: object): string | undefined {

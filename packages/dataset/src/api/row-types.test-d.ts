@@ -35,9 +35,11 @@ orders.map((order) => [order.id, order.note] as const);
 // @ts-expect-error A promise is no row.
 orders.map((order) => Promise.resolve(order));
 // @ts-expect-error An optional property is checked too.
-orders.map(make<{ ids?: Set<number> }>);
+orders.tryMap(make<{ ids?: Set<number> }>);
 // @ts-expect-error An object with methods is no row.
-orders.map(() => ({ pattern: /a/ }));
+orders.map(() => /a/);
+// @ts-expect-error The result of tryMap is stored.
+orders.tryMap(() => ({ pattern: /a/ }));
 // @ts-expect-error A symbol is no row.
 orders.map(() => DELETE);
 // @ts-expect-error The note may be undefined.
@@ -70,6 +72,9 @@ orders.map(make<{ a?: string | undefined; b: [1, 2?]; c: Record<string, 1 | unde
 orders.map(make<{ a: Iterable<string>; b: ArrayLike<1>; toString(): string; onEnd?(): void }>);
 orders.map(make<{ a: Record<string, Any>; b: { then: Any }; c: [1?, 2?] }>);
 make<Dataset<{ note: string | undefined }>>().map((row) => ({ ...row, n: 1 }));
+orders.map(({ id }) => ({ ids: new Set([id]) })).map(({ ids }) => ids.size);
+orders.flatMap(() => [[/a/]]);
+groups.flatMapGroups(() => [{ pattern: /a/ }]);
 fromRows([]);
 fromRows([{ a: 1 }, { b: 2 }, null]);
 

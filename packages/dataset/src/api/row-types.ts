@@ -9,6 +9,18 @@ import type { Scalar } from './key-types.ts';
  */
 export type ValidRow<U, Input = never> = NoInfer<Verdict<NewProblems<U, Input>>>;
 
+/**
+ * Like `ValidRow`, for a result that may never be stored. It accepts an instance of a class inside the row, as in
+ * `{ words: new Set() }`, which the next step can consume.
+ */
+export type ValidIntermediateRow<U, Input> = NoInfer<
+  Verdict<Exclude<NewProblems<U, Input>, NestedInstance>>
+>;
+
+type NestedInstance = `${'.' | '[]'}${string}${IsCollection | HasMethods}`;
+type IsCollection = ' is a Set or a Map: use [...value]';
+type HasMethods = ' has methods: use a plain object with only data';
+
 /** Searches the type of the input only if the result has a problem, which saves the compiler's time. */
 type NewProblems<U, Input> = [Problems<U>] extends [never]
   ? never
@@ -49,13 +61,21 @@ type ObjectProblems<V, Depth extends 0[]> = V extends readonly unknown[]
   : V extends Promise<unknown>
     ? ' is a promise: the function must be synchronous'
     : V extends Iterable<unknown> & { readonly size: number }
-      ? ' is a Set or a Map: use [...value]'
+      ? IsCollection
       : [MethodNames<V>] extends [never]
         ? PropertyProblems<V, Depth>
-        : ' has methods: use a plain object with only data';
+        : HasMethods;
 
-/** The items of an array, without the `undefined` that stands for a tuple's absent item. */
+/**
+ * The type of an array's items. `V[number]` includes `undefined` both for `[1, undefined]`, which holds that value, and
+ * for `[1, 2?]`, whose item is just absent. `Required` leaves the first tuple as it is, which tells them apart.
+ */
 type Item<V extends readonly unknown[]> = V extends Required<V> ? V[number] : OptionalItem<V>;
+
+/**
+ * The items of an array that `Required` changes. A plain array such as `(1 | undefined)[]` really holds `undefined`, and
+ * is recognized by accepting any array of its items. Anything else is a tuple with optional items.
+ */
 type OptionalItem<V extends readonly unknown[]> = V[number][] extends V
   ? V[number]
   : Exclude<V[number], undefined>;
@@ -67,9 +87,13 @@ type Names<V> = Exclude<keyof V, symbol | keyof typeof Object.prototype>;
 type Property<V, N extends keyof V> =
   {} extends Pick<V, N> ? Exclude<V[N], undefined | Callable> : V[N];
 
+/**
+ * The names of the properties that are functions. `any` and `never` also extend `Callable`. Unlike a function they
+ * extend `null` too, so the first condition excludes them.
+ */
 type MethodNames<V, N = Names<V>> = N extends keyof V
   ? [Property<V, N>] extends [null]
-    ? never // `any` and `never` would also pass for functions
+    ? never
     : [Property<V, N>] extends [Callable]
       ? N
       : never
