@@ -137,7 +137,7 @@ module.exports = {
       io,
       builtin,
       '^(node:)?inspector$',
-      npm('es-module-lexer', 'esbuild', 'get-tsconfig'),
+      npm('es-module-lexer', 'esbuild', 'get-tsconfig', '@jridgewell/sourcemap-codec'),
       npm('acorn', 'eslint-scope', 'estree'),
     ),
     only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),

@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import type { Loader, Plugin } from 'esbuild';
 import { PLACEHOLDER_ROOT, REQUIRE_HOOK } from '@lisping/host';
 import { adjustKeptNames } from './kept-names.ts';
-import { readCompilerOptions } from './tsconfig.ts';
+import { readOptionsOfFile } from './tsconfig.ts';
 
 const NAMESPACE = 'import-meta';
 const NAME = '__lispingImportMeta';
@@ -86,11 +86,11 @@ export function importMetaPlugin(): Plugin {
               sourcemap: 'inline',
               // The transform compiles the module, so it needs the settings that the build would apply.
               keepNames: true,
-              tsconfigRaw: JSON.stringify({ compilerOptions: readCompilerOptions(dirname(path)) }),
+              tsconfigRaw: JSON.stringify({ compilerOptions: readOptionsOfFile(path) }),
             } as const;
             // The build reports a syntax error, with its position.
             const result = await build.esbuild.transform(text, options).catch(() => null);
-            if (result !== null) contents = await adjustKeptNames(result.code);
+            if (result !== null) contents = (await adjustKeptNames({ code: result.code })).code;
           }
           if (contents.includes(RESOLVE)) contents += `\n${resolveFunction(path)}\n`;
           if (USES_IMPORT_META.test(text) && (IS_MODULE.test(text) || !IS_COMMONJS.test(text)))

@@ -1,9 +1,14 @@
 // Adjusts the calls with which esbuild's `keepNames` gives functions the names of their source.
 //
-// esbuild writes `const f = __name(() => 1, "f")` even if it has not renamed `f`. The call takes far longer than creating
-// the function, which a job may do for each row. So this module reduces it to `const f = (() => 1)`, which JavaScript
-// names by itself. Removed text becomes spaces, so that the source map still applies.
+// Such a call takes far longer than creating the function, which a job may do for each row. For a declared function it
+// also comes too late, since earlier statements can use the function. So this module rewrites the calls:
+//
+//   f = __name(() => 1, "f")                     f = (() => 1)
+//   f2 = __name(() => 1, "f")                    f2 = ({ "f": (() => 1) })["f"]
+//   use(f); function f() {} __name(f, "f")       use(f); function f() {}
+//   use(f2); function f2() {} __name(f2, "f")    Object.defineProperty(f2, "name", …); use(f2); function f2() {}
 import type { AnyNode } from 'acorn';
+import { applyEdits, type Edit, type GeneratedCode } from './code-edits.ts';
 
 const HELPER = /\b__name ?= ?\(target, ?value\) ?=> ?__defProp\(target, ?"name"/;
 
@@ -14,36 +19,115 @@ interface Naming {
   readonly name: string;
 }
 
-type Range = readonly [start: number, end: number];
+/** The functions that a scope declares. Each variable maps to the edits that give its function a name. */
+type Scope = ReadonlyMap<string, (name: string) => Edit[]>;
 
-/** Removes the calls that change no name, and names the renamed top-level functions before any code runs. */
-export async function adjustKeptNames(code: string): Promise<string> {
-  const program = HELPER.test(code) ? await parseModule(code) : undefined;
-  if (program === undefined) return code;
-  const removed: Range[] = [];
-  let hoisted = '';
-  const pending = [program];
-  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
-    const redundant = findRedundantNaming(node);
-    if (redundant !== undefined) {
-      const { call, target } = redundant;
-      removed.push([call.start, call.start + '__name'.length], [target.end, call.end - 1]);
-    }
-    const children = Object.values(node).flat().filter(isNode);
-    for (const [index, child] of children.entries()) {
-      pending.push(child);
-      if (child.type !== 'FunctionDeclaration') continue;
-      // esbuild names a declared function in the next statement, although earlier statements can use the function.
-      const next = children[index + 1];
-      const naming = next?.type === 'ExpressionStatement' ? asNaming(next.expression) : undefined;
-      if (naming?.target.type !== 'Identifier' || naming.target.name !== child.id?.name) continue;
-      if (naming.name === child.id.name) removed.push([naming.call.start, naming.call.end]);
-      else if (node === program)
-        hoisted += `Object.defineProperty(${child.id.name}, "name", { value: "${naming.name}" });`;
+/** Gives each function its name before any code can read the name, and without a call where that is possible. */
+export async function adjustKeptNames(generated: GeneratedCode): Promise<GeneratedCode> {
+  const program = HELPER.test(generated.code) ? await parseModule(generated.code) : undefined;
+  if (program === undefined) return generated;
+  const edits: Edit[] = [];
+  for (const { node, scopes } of walk(program)) {
+    edits.push(...rewriteBinding(node), ...rewriteStatement(node, scopes));
+  }
+  return applyEdits(generated, edits);
+}
+
+interface Visit {
+  readonly node: AnyNode;
+  /** The scopes around the node, innermost first. */
+  readonly scopes: readonly Scope[];
+}
+
+/** Yields all nodes. It does not recurse, since generated code can be deeply nested. */
+function* walk(program: AnyNode): Generator<Visit> {
+  const pending: Visit[] = [{ node: program, scopes: [] }];
+  for (let visit = pending.pop(); visit !== undefined; visit = pending.pop()) {
+    yield visit;
+    const scope = findDeclaredFunctions(visit.node);
+    const scopes = scope === undefined ? visit.scopes : [scope, ...visit.scopes];
+    for (const node of Object.values(visit.node).flat().filter(isNode))
+      pending.push({ node, scopes });
+  }
+}
+
+function findDeclaredFunctions(node: AnyNode): Scope | undefined {
+  const lists = listStatements(node);
+  if (lists.length === 0) return undefined;
+  // A directive such as "use strict" must stay at the start.
+  const starts = lists.flatMap(
+    (list) => list.find((statement) => !('directive' in statement)) ?? [],
+  );
+  const scope = new Map<string, (name: string) => Edit[]>();
+  for (const statement of lists.flat()) {
+    const declaration = 'declaration' in statement ? statement.declaration : statement;
+    if (declaration?.type === 'FunctionDeclaration' && declaration.id) {
+      const variable = declaration.id.name;
+      scope.set(variable, (name) => starts.flatMap((start) => nameBefore(start, variable, name)));
+    } else if (declaration?.type === 'VariableDeclaration') {
+      // esbuild turns a function that a block declares into `let f2 = function () {}` at the block's start.
+      for (const { id, init } of declaration.declarations) {
+        if (id.type === 'Identifier' && init && isAnonymousFunction(init))
+          scope.set(id.name, (name) => nameByProperty(init, name));
+      }
     }
   }
-  // The first line is the banner or a helper of esbuild, which have no source positions.
-  return hoisted + blank(code, removed);
+  return scope;
+}
+
+/** Returns the statements of a scope, as one list for each place where execution can enter it. */
+function listStatements(node: AnyNode): AnyNode[][] {
+  if (node.type === 'SwitchStatement') return node.cases.map(({ consequent }) => consequent);
+  return 'body' in node && Array.isArray(node.body) ? [node.body] : [];
+}
+
+/** Rewrites the statement `__name(f2, "f")`. In a lazily loaded module, an outer scope declares the function. */
+function rewriteStatement(node: AnyNode, scopes: readonly Scope[]): Edit[] {
+  const naming = node.type === 'ExpressionStatement' ? asNaming(node.expression) : undefined;
+  if (naming?.target.type !== 'Identifier') return [];
+  const { call, name } = naming;
+  const variable = naming.target.name;
+  const giveName = scopes.find((scope) => scope.has(variable))?.get(variable);
+  if (giveName === undefined) return [];
+  return [remove(call.start, call.end), ...(name === variable ? [] : giveName(name))];
+}
+
+/** Rewrites the call in `f = __name(() => 1, "f")` or `{ f: __name(() => 1, "f") }`. */
+function rewriteBinding(node: AnyNode): Edit[] {
+  const [key, value] = splitBinding(node);
+  const naming = asNaming(value);
+  if (naming === undefined || !isAnonymousFunction(naming.target)) return [];
+  const { call, target, name } = naming;
+  const implicitName = key?.type === 'Identifier' ? key.name : asString(key);
+  return [
+    remove(call.start, call.start + '__name'.length),
+    remove(target.end, call.end - 1),
+    ...(name === implicitName ? [] : nameByProperty(call, name)),
+  ];
+}
+
+function nameBefore(statement: AnyNode, variable: string, name: string): Edit[] {
+  return [
+    insert(
+      statement.start,
+      `Object.defineProperty(${variable},"name",{value:${JSON.stringify(name)}});`,
+    ),
+  ];
+}
+
+/** Makes an anonymous function the value of a property, after which JavaScript names it. */
+function nameByProperty({ start, end }: AnyNode, name: string): Edit[] {
+  const literal = JSON.stringify(name);
+  const key = name === '__proto__' ? `[${literal}]` : literal; // the plain key would set the prototype
+  return [insert(start, `({${key}:`), insert(end, `})[${literal}]`)];
+}
+
+function insert(start: number, text: string): Edit {
+  return { start, end: start, text };
+}
+
+function remove(start: number, end: number): Edit {
+  return { start, end, text: '' };
 }
 
 async function parseModule(code: string): Promise<AnyNode | undefined> {
@@ -53,16 +137,6 @@ async function parseModule(code: string): Promise<AnyNode | undefined> {
   } catch {
     return undefined; // The calls stay. If the syntax is really invalid, the evaluation reports it.
   }
-}
-
-/** Returns the call in `f = __name(() => 1, "f")` or `{ f: __name(() => 1, "f") }`. */
-function findRedundantNaming(node: AnyNode): Naming | undefined {
-  const [key, value] = splitBinding(node);
-  const naming = asNaming(value);
-  if (naming === undefined) return undefined;
-  const { target, name } = naming;
-  const isSameKey = key?.type === 'Identifier' ? key.name === name : asString(key) === name;
-  return isAnonymousFunction(target) && isSameKey ? naming : undefined;
 }
 
 function isAnonymousFunction(node: AnyNode): boolean {
@@ -97,12 +171,4 @@ function asString(node: OptionalNode): string | undefined {
 
 function isNode(value: unknown): value is AnyNode {
   return typeof value === 'object' && value !== null && 'type' in value;
-}
-
-function blank(code: string, ranges: readonly Range[]): string {
-  let result = '';
-  for (const [start, end] of ranges.toSorted(([a], [b]) => a - b)) {
-    result += code.slice(result.length, start) + code.slice(start, end).replaceAll(/[^\n]/g, ' ');
-  }
-  return result + code.slice(result.length);
 }

@@ -1,23 +1,112 @@
 // Finds the compiler options that esbuild applies to a source file. esbuild does not report them, but the build cache
 // and the hash of a job depend on them.
 import { existsSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { errorMessage, LispingError } from '@lisping/core';
-import { parseTsconfig, type TsConfigJson } from 'get-tsconfig';
+import {
+  createFilesMatcher,
+  parseTsconfig,
+  type TsConfigJson,
+  type TsConfigResult,
+} from 'get-tsconfig';
 
 /** The names of a project's configuration, in esbuild's order of preference. */
 const NAMES = ['tsconfig.json', 'jsconfig.json'];
 
+type Options = TsConfigJson.CompilerOptions;
+/** The results of get-tsconfig's file operations. */
+type Cache = Map<string, string>;
+
+/** The files that are compiled. The options affect other files only through aliases. */
+const COMPILED = /\.([cm]?ts|[jt]sx)$/;
+
 /**
  * Returns the options for the files in an absolute directory, including those that its configuration extends.
  *
- * @throws `LISPING_E_JOB_COMPILE` if an extended file is missing. esbuild would silently compile without its options.
+ * @throws `LISPING_E_JOB_COMPILE` if an extended file is missing.
  */
-export function readCompilerOptions(directory: string): TsConfigJson.CompilerOptions | undefined {
-  const file = directory.split(sep).includes('node_modules') ? undefined : findNearest(directory);
-  if (file === undefined) return undefined;
+export function readCompilerOptions(directory: string): Options | undefined {
+  return readNearest(directory)?.config.compilerOptions;
+}
+
+/**
+ * Returns the options for the source file at an absolute path.
+ *
+ * @throws `LISPING_E_JOB_COMPILE` if esbuild would silently compile TypeScript or JSX without some of its options,
+ * because an extended file is missing, or because they are in a referenced project.
+ */
+export function readOptionsOfFile(source: string, cache?: Cache): Options | undefined {
   try {
-    return parseTsconfig(file).compilerOptions;
+    const nearest = readNearest(dirname(source), cache);
+    if (nearest !== undefined && COMPILED.test(source)) assertOwnOptions(source, nearest, cache);
+    return nearest?.config.compilerOptions;
+  } catch (error) {
+    if (COMPILED.test(source)) throw error;
+    return undefined; // A built package's configuration may extend a development dependency.
+  }
+}
+
+/** Throws if `source` belongs to a referenced project with other options, since esbuild ignores `references`. */
+function assertOwnOptions(source: string, nearest: TsConfigResult, cache?: Cache): void {
+  if (nearest.config.references === undefined) return;
+  const owner = findOwner(source, nearest.path, cache);
+  if (owner === undefined) return;
+  const applied = selectEffectiveOptions(source, nearest.config.compilerOptions);
+  const missing = Object.entries(selectEffectiveOptions(source, owner.config.compilerOptions))
+    .filter(([name, value]) => !isDeepStrictEqual(value, applied[name]))
+    .map(([name, value]) => `"${name}": ${JSON.stringify(value ?? null)}`);
+  if (missing.length === 0) return;
+  throw new LispingError(
+    'LISPING_E_JOB_COMPILE',
+    `${source} belongs to ${owner.path}, but is compiled by ${nearest.path}, which has other options`,
+    {
+      where: { file: nearest.path, line: 1, column: 1 },
+      hint: `Set ${missing.join(', ')} in its "compilerOptions", or put a tsconfig.json that extends ${owner.path} beside the file.`,
+    },
+  );
+}
+
+/** Returns the first project that includes `source`, among `root` and all that it references. */
+function findOwner(source: string, root: string, cache?: Cache): TsConfigResult | undefined {
+  const files = new Set([root]);
+  for (const file of files) {
+    const project = readProject(file, cache);
+    if (createFilesMatcher(project)(source) !== undefined) return project;
+    for (const { path } of project.config.references ?? []) {
+      const referenced = resolve(
+        dirname(file),
+        path,
+        path.endsWith('.json') ? '' : 'tsconfig.json',
+      );
+      if (existsSync(referenced)) files.add(referenced);
+    }
+  }
+  return undefined;
+}
+
+/** Selects the options that change what esbuild makes of `source`. */
+function selectEffectiveOptions(source: string, options: Options = {}): Record<string, unknown> {
+  const { baseUrl, paths, jsx, jsxFactory, jsxFragmentFactory, jsxImportSource } = options;
+  return {
+    baseUrl,
+    paths,
+    // get-tsconfig sets this option for the targets that imply it.
+    useDefineForClassFields: options.useDefineForClassFields ?? options.target === undefined,
+    experimentalDecorators: options.experimentalDecorators ?? false,
+    verbatimModuleSyntax: options.verbatimModuleSyntax ?? false,
+    ...(source.endsWith('x') && { jsx, jsxFactory, jsxFragmentFactory, jsxImportSource }),
+  };
+}
+
+function readNearest(directory: string, cache?: Cache): TsConfigResult | undefined {
+  const file = directory.split(sep).includes('node_modules') ? undefined : findNearest(directory);
+  return file === undefined ? undefined : readProject(file, cache);
+}
+
+function readProject(file: string, cache?: Cache): TsConfigResult {
+  try {
+    return { path: file, config: parseTsconfig(file, cache) };
   } catch (cause) {
     throw new LispingError('LISPING_E_JOB_COMPILE', `Cannot read ${file}: ${errorMessage(cause)}`, {
       where: { file, line: 1, column: 1 },

@@ -229,6 +229,16 @@ describe('calls of outer functions', () => {
     expectProjection(f, expected);
   });
 
+  test.each([
+    [`({ g: ${H} }).g`, 'row.a'],
+    [`({ g: (x) => x.b, k: ${H} }).g`, 'row'],
+    [`({ g: ${H}, ...{ g: (x) => x.b } }).g`, 'row'],
+    ['({ get g() { return (x) => x.b; } }).g', 'row'],
+  ])('if a helper is %s, the caller needs "%s"', (helper, expected) => {
+    const { f } = evaluateSource({ 'job.mjs': `const h = ${helper}; export ${F}` });
+    expectProjection(f, expected);
+  });
+
   test('without the inspector, needs the arguments whole', () => {
     const { f } = evaluateSource({ 'job.mjs': `const h = ${H}; export ${F}` });
     vi.spyOn(Session.prototype, 'connect').mockImplementation(() => {

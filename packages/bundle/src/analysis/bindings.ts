@@ -28,15 +28,25 @@ export function isDeclaredIn(variable: Variable, node: FunctionNode): boolean {
  */
 export function fixedFunctionOf(variable: Variable, script: Script): FunctionNode | undefined {
   const value = fixedValueOf(variable);
-  const node =
-    value?.type === 'CallExpression' && isNameHelper(value.callee, script)
-      ? value.arguments[0]
-      : value;
+  const node = value && unwrapNaming(value, script);
   return node && isFunction(node) ? node : undefined;
 }
 
+/** Returns the `f` in `__name(f, "k")` or `({ k: f }).k`, with which a bundle names a function, and otherwise `node`. */
+function unwrapNaming(node: Node, script: Script): Node | undefined {
+  if (node.type === 'CallExpression' && isNameHelper(node.callee, script)) {
+    const [target] = node.arguments;
+    return target && unwrapNaming(target, script); // a module that is compiled twice has two calls
+  }
+  if (node.type !== 'MemberExpression' || node.object.type !== 'ObjectExpression') return node;
+  const last = node.object.properties.at(-1);
+  if (last?.type !== 'Property' || last.kind !== 'init') return node;
+  const name = nameOf(node);
+  return name !== undefined && name === nameOf(last) ? last.value : node;
+}
+
 /**
- * Returns true for the helper in `const f2 = __name(() => 1, "f")`, with which esbuild restores a function's name. The
+ * Returns true for the helper in `__name(function f2() {}, "f")`, with which esbuild restores a function's name. The
  * helper returns its first argument. It is recognized by its definition, since any function could have that name.
  */
 function isNameHelper(callee: Node, script: Script): boolean {

@@ -8,7 +8,7 @@ import type { BuiltModule } from '../build-cache.ts';
 import { buildModule, sourcesOf } from '../build-module.ts';
 import { encodingWarnings } from '../invalid-sources.ts';
 import { sha256Of } from '../sha256.ts';
-import { readCompilerOptions } from '../tsconfig.ts';
+import { readOptionsOfFile } from '../tsconfig.ts';
 import { displayPath } from './display-path.ts';
 
 /** The file URLs of the running Lisping installation, by import specifier. */
@@ -95,12 +95,9 @@ function withDisplayPath({ code, message, hint, where }: LispingError, file: str
 
 /** Hashes only contents and compiler options, in sorted order, so that moving a job does not change its hash. */
 function hashOfSources(result: BuiltModule): string {
-  const optionsByDirectory = new Map<string, string>();
+  const cache = new Map<string, string>();
   const hashes = sourcesOf(result).map((path) => {
-    const directory = dirname(resolve(path));
-    const options =
-      optionsByDirectory.get(directory) ?? JSON.stringify(readCompilerOptions(directory) ?? {});
-    optionsByDirectory.set(directory, options);
+    const options = JSON.stringify(readOptionsOfFile(resolve(path), cache) ?? {});
     return sha256Of(readFileSync(path)) + options;
   });
   return sha256Of(hashes.sort(compareStrings).join('\n'));

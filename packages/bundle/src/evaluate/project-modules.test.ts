@@ -1,11 +1,13 @@
 // A module must mean in a bundle what it means in its own project.
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { SourceMap, type SourceMapPayload } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { projectionOnto, WHOLE } from '@lisping/core';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { evaluateSource } from '../../test/support/evaluate-source.ts';
 import { createAnalyzer } from '../analysis/index.ts';
+import { buildJobBundle } from '../portable-bundle.ts';
 import { bundleJob, type Bundle } from './bundle.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -72,12 +74,72 @@ describe.each(['', 'String(__dirname);'])('a module that starts with "%s"', (sta
     expect(exported).toEqual([names, names]);
   });
 
+  test.each([
+    'return f.name; function f() {}',
+    '{ return f.name; function f() {} }',
+    '{ return f.name; async function* f() {} }',
+    'switch (1) { case 1: return f.name; function f() {} }',
+    'switch (1) { case 0: function* f() {} case 1: return f.name; }',
+    'let name; class C { static { name = f.name; function f() {} } } return name;',
+    'const Object = f; return Object.name; function f() {}',
+  ])('names a function before its declaration is reached: %s', async (body) => {
+    const source = `${start} const names = [f.name, (() => { ${body} })()]; function f() {}`;
+    const exported = await evaluate({
+      'common.cjs': `${source} module.exports = [...names, ...require('./lazy.mjs').default];`,
+      'lazy.mjs': `${source} export default names;`,
+      'job.ts': `${source} import other from './common.cjs'; export default [...names, ...other].join('');`,
+    });
+    expect(exported).toBe('ffffff');
+  });
+
+  test('keeps its directives and source positions where a name is inserted', async () => {
+    const line = `export default () => { 'use x'; const g = () => f; return [g, MARK]; function f() {} };`;
+    const local = await bundle({ 'job.ts': `${start} String(f, g);\n${line}` });
+    const portable = await buildJobBundle(local.file, { exports: [] });
+    for (const code of [local.code, Buffer.from(portable.code).toString()]) {
+      expect(code).toMatch(/\{\s*"use x";\s*Object/);
+      const json = Buffer.from(code.slice(code.lastIndexOf(',') + 1), 'base64').toString();
+      const map = new SourceMap(JSON.parse(json) as SourceMapPayload);
+      const before = code.slice(0, code.indexOf('MARK')).split('\n');
+      expect(map.findEntry(before.length - 1, before.at(-1)?.length ?? 0)).toMatchObject({
+        originalLine: 1,
+        originalColumn: line.indexOf('MARK'),
+      });
+    }
+  });
+
+  test('needs no extended configuration if it is JavaScript', async () => {
+    const exported = await evaluate({
+      'lib/tsconfig.json': EXTENDS,
+      'lib/index.js': `${start} export default [1];`,
+      'job.ts': `export { default } from './lib';`,
+    });
+    expect(exported).toEqual([1]);
+  });
+
+  test('is refused only if it belongs to a referenced project with other options', async () => {
+    const solution = { files: [], references: [{ path: './other.json' }, { path: './app.json' }] };
+    await bundle({
+      'tsconfig.json': JSON.stringify(solution),
+      'other.json': JSON.stringify({ include: ['other'], compilerOptions: { target: 'es2019' } }),
+      'app.json': config({ target: 'ES2023' }),
+      'job.ts': start,
+    });
+    await expect(bundle({ 'app.json': config({ target: 'es2019' }) })).rejects.toMatchObject({
+      code: 'LISPING_E_JOB_COMPILE',
+      hint: expect.stringContaining('Set "useDefineForClassFields": false in'),
+    });
+    const compilerOptions = { useDefineForClassFields: false };
+    await bundle({ 'tsconfig.json': JSON.stringify({ ...solution, compilerOptions }) });
+  });
+
   test('creates closures without a call that names them', async () => {
     const exported = await evaluate({
       'job.ts': `${start} export default (a = () => {}) => {
         let b = () => {};
         b = function () {};
         function c() {}
+        { const a = () => {}; b(a); }
         return { a, b, c, d: () => {}, 'e f': () => {} };
       };`,
     });
@@ -87,12 +149,21 @@ describe.each(['', 'String(__dirname);'])('a module that starts with "%s"', (sta
   test.each([
     'export default (row) => price(row);',
     'export default (row) => { const price = (item) => item.a; return price(row); };',
+    'const named = function price(item) { return item.a; }; export default (row) => named(row);',
+    'export default (row) => { return price(row); function price(item) { return item.a; } };',
   ])('has its columns pruned through a renamed helper: %s', async (source) => {
     const exported = await evaluate({
       'other.ts': 'const price = () => 1; String(price);',
       'job.ts': `${start} import './other'; const price = (item) => item.a; ${source}`,
     });
     expect(createAnalyzer().projectionOf(exported, WHOLE)).toEqual(projectionOnto('a', WHOLE));
+  });
+});
+
+test('the error for an empty tsconfig.json names the file and the remedy', async () => {
+  await expect(bundle({ 'tsconfig.json': '', 'job.ts': '' })).rejects.toMatchObject({
+    where: { file: expect.stringContaining('tsconfig.json') },
+    hint: expect.stringContaining('write {}'),
   });
 });
 
