@@ -117,6 +117,11 @@ export interface Engine {
   /** The smallest input for which another task is worth its startup cost. [default: 4 MiB] */
   readonly taskBytesMin?: number | undefined;
   /**
+   * Returns a default for `--split-bytes` in a pass that reads an input of the program, or null for the usual splits.
+   * Only the simulator has one, since it can change the parts of the output.
+   */
+  chooseSplitBytes?(files: readonly FileRef[]): number | null;
+  /**
    * The memory that each task has for data. If absent, the driver broadcasts only within the size limit that is the
    * same on every engine (the fixed limit of `joins/chooser.ts`).
    */

@@ -129,7 +129,7 @@ describe('splits', () => {
     ['have at least what the engine wants', grouped(t), { t: 2 }, { ...TWO_SLOTS, taskBytesMin: MIB }, [1, 1]],
     ['follow --split-bytes', grouped(t), { t: 90 }, { ...TWO_SLOTS, settings: { splitBytes: 30 * MIB } }, [30, 30, 30]],
     ['divide no compressed file', grouped(t), { t: { mib: 100, path: 't.gz' } }, TWO_SLOTS, [100]],
-    ['divide no rows from memory', grouped(t), { t: { mib: 100, path: 't (rows in memory)' } }, TWO_SLOTS, [100]],
+    ['divide rows from memory', grouped(t), { t: { mib: 100, path: 't (rows in memory)' } }, TWO_SLOTS, [50, 50]],
     ['combine files of one input, longest first', grouped(t.union(u)), { t: [1, 2], u: [3, 4] }, {}, [7, 3]],
     ['count the cost of opening a file', grouped(t), { t: Array<number>(8).fill(0) }, TWO_SLOTS, [0, 0]],
     ['scan a CSV file for several slots', grouped(inCsv), { t: 100 }, TWO_SLOTS, [50, 50]],

@@ -71,6 +71,14 @@ export function withRowFiles(format: InputFormat<unknown>): InputFormat<unknown>
   });
 }
 
+/** Returns the format that decides where a file can be divided. A row file has lines and no header, whatever its input's format. */
+export function layoutOf(
+  format: InputFormat<unknown>,
+  path: string,
+): Pick<InputFormat<unknown>, 'splittable' | 'planSplits' | 'headerLength'> {
+  return isRowFile(path) ? { splittable: true } : format;
+}
+
 /** In `tryRead()`, a row that does not fit is rejected like any other record. */
 function rowFileFormat({ name, table }: InputFormat<unknown>): InputFormat<unknown> {
   return lineFormat('rows', (path, emit, { reject }) => {

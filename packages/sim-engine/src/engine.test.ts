@@ -43,9 +43,10 @@ function load(): PreparedSimulation {
 
 function simulateSwarm(seed: string, schedules: number): Promise<PassesResult> {
   return simulatePasses(load(), {
+    dividesSmallInput: false,
     warnings: [],
     directory: () => expect.unreachable(),
-    faults: { kind: 'swarm' },
+    faults: { kind: 'swarm', seed: 's' },
     shared: {
       replicas: 3,
       slots: 2,

@@ -4,11 +4,10 @@
 import { BLOCK_BYTES_DEFAULT } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import {
+  createSwarm,
   NO_KNOBS,
   parseFaults,
   splitsOf,
-  swarmFaults,
-  swarmKnobs,
   type Fault,
   type Knobs,
   type SimulationOptions,
@@ -30,7 +29,7 @@ interface ParsedList {
  * that an earlier run has `drawn` for each pass.
  */
 export type SimFaults =
-  | { readonly kind: 'swarm' }
+  | { readonly kind: 'swarm'; readonly seed: string }
   /** `makespans` has the fault-free duration of each pass. It is empty except in a replay. */
   | {
       readonly kind: 'fail-rate';
@@ -42,6 +41,8 @@ export type SimFaults =
   | ({ readonly kind: 'list'; readonly mayBeFatal: boolean } & ParsedList)
   | { readonly kind: 'drawn'; readonly passes: readonly ParsedList[] };
 
+export const NO_FAULTS: SimFaults = { kind: 'fail-rate', rate: 0, makespans: [], knobs: NO_KNOBS };
+
 export function faultsOf(request: SimRequest, prepared: PreparedSimulation): SimFaults {
   const { faults, failRate, replicas, subject } = request;
   const recorded = replayOf(subject)?.record.generator;
@@ -51,7 +52,7 @@ export function faultsOf(request: SimRequest, prepared: PreparedSimulation): Sim
     case 'rate':
       return { kind: 'fail-rate', rate: failRate, makespans: [], knobs };
     case 'swarm':
-      return faults;
+      return { kind: 'swarm', seed: request.seed };
     case 'list':
       return { ...faults, faults: parseFaults(faults.faults, replicas), knobs };
     case 'file': {
@@ -106,7 +107,7 @@ export function faultOptions(
 ): Pick<SimulationOptions, 'failRate' | 'faults' | 'knobs' | 'makespan'> {
   switch (source.kind) {
     case 'swarm':
-      return { failRate: 0, faults: swarmFaults, knobs: swarmKnobs };
+      return { failRate: 0, ...createSwarm(source.seed) };
     case 'fail-rate': {
       const { rate, knobs, makespans } = source;
       const makespan = makespans[step];

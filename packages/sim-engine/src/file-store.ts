@@ -32,6 +32,11 @@ export class FileStore {
     return { file: this.#add({ path: '', bytes }) };
   }
 
+  /** Returns no bytes for the placeholder of a `source`. */
+  contentOf({ location }: Pick<FileRef, 'location'>): Pick<InputBytes, 'bytes' | 'compressedSize'> {
+    return this.#contents.get(location) ?? { bytes: new Uint8Array(0) };
+  }
+
   /** Returns the files that a pass reads, in the form that the simulator takes. */
   contentsFor(plan: PassPlan): InputBytes[] {
     const hasSeveralInputs = plan.inputs.length > 1;
@@ -40,7 +45,7 @@ export class FileStore {
       .map(({ path, base, location, input }) => ({
         path,
         base,
-        ...(this.#contents.get(location) ?? { bytes: new Uint8Array(0) }),
+        ...this.contentOf({ location }),
         ...(hasSeveralInputs && { input }),
       }));
   }

@@ -50,7 +50,7 @@ export async function prepareInputs(
 ): Promise<PreparedInputs> {
   const { resolved, inputs, share } = await loadInputs(request, context);
   const sideFiles = await hashSideFiles(request, resolved, context.fileSystems);
-  if (request.withOutput && share < 1) throw partialOutputError();
+  if (request.reportedOutput === 'parts' && share < 1) throw partialOutputError();
   const wholeInput = wholeInputOf(resolved, context.fileSystems);
   // The passes get only the files that were read, and so cannot tell that partitions were skipped.
   const inputWarnings = [...(resolved.warnings ?? []), ...skippedInputWarnings(resolved)];

@@ -60,8 +60,8 @@ export interface SimRequest {
   readonly trace?: string | undefined;
   /** Whether the reply includes a `recording`. */
   readonly withRecording: boolean;
-  /** Whether the reply includes the `outputs`. */
-  readonly withOutput: boolean;
+  /** What the caller uses of the program's output: nothing, the reply's `output`, or also its `outputs`. */
+  readonly reportedOutput: 'none' | 'summary' | 'parts';
 }
 
 /** A progress message from the worker. */

@@ -24,8 +24,26 @@ const PROPERTIES: readonly PropertyName[] = [
   'state',
 ];
 
+/**
+ * Call before the schedules. Returns a function that gives the result of the check, or throws its error.
+ *
+ * A program object is checked at once, because it cannot be evaluated again, and the schedules would hide its state. For
+ * example, a filter that remembers the keys it has seen rejects every row after one run, and then seems pure.
+ */
+export async function preparePropertyCheck(
+  request: SimRequest,
+  prepared: PreparedSimulation,
+  onProgress: () => void,
+): Promise<() => Promise<CheckResult | null>> {
+  const check = (): Promise<CheckResult | null> => checkProperties(request, prepared, onProgress);
+  if (prepared.evaluateInstance !== undefined) return check;
+  const result = check();
+  await Promise.allSettled([result]);
+  return () => result;
+}
+
 /** Returns null if there is nothing to check: for a replay, one pass cut out of its program, a built-in job or an empty input. */
-export async function checkProperties(
+async function checkProperties(
   request: SimRequest,
   prepared: PreparedSimulation,
   onProgress: () => void,

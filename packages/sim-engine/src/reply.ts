@@ -79,7 +79,7 @@ export function replyOf(
     })),
     output: summarize(outputs?.map(({ step }) => outputAt(step)) ?? [output]),
     ...(prepared.isBuiltIn === true && { commonWords: commonWordsIn(output) }),
-    outputs: (request.withOutput ? outputs : null)?.map((each) => ({
+    outputs: (request.reportedOutput === 'parts' ? outputs : null)?.map((each) => ({
       ...each,
       parts: outputAt(each.step).parts,
     })),

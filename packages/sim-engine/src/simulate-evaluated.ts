@@ -5,15 +5,15 @@ import type { MessagePort } from 'node:worker_threads';
 import { errorCode, isLispingError, rejectWarnings, type LispingError } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
 import { processExitError, watchForAsyncWork } from '@lisping/runtime';
-import { faultsOf, type SimFaults } from './faults.ts';
+import { faultsOf, NO_FAULTS, type SimFaults } from './faults.ts';
 import { Recorder } from './files/recorder.ts';
 import { SLOTS } from './files/recording.ts';
 import { withInputs, type EvaluatedProgram, type PreparedSimulation } from './prepare.ts';
 import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { findDivergence } from './nondeterminism.ts';
-import { simulatePasses, type PassesResult } from './engine.ts';
+import { simulatePasses, type EngineOptions, type PassesResult } from './engine.ts';
 import { inconclusiveError } from './partial-input.ts';
-import { checkProperties, withProperties } from './properties.ts';
+import { preparePropertyCheck, withProperties } from './properties.ts';
 import { poolOf } from './pool/pool.ts';
 import { progressReporters } from './progress.ts';
 import { assertSameTrace, recordOf } from './replay/record-run.ts';
@@ -21,6 +21,7 @@ import { regressionTest } from './replay/regression-test.ts';
 import { writeTest } from './replay/test-file.ts';
 import { located, replyOf, titleOf } from './reply.ts';
 import { shrinkFailure } from './shrink-failure.ts';
+import { dividesSmallInput } from './small-input.ts';
 import { notMinimized } from './not-minimized.ts';
 import { replayOf } from './subject.ts';
 
@@ -56,7 +57,7 @@ export async function simulateEvaluated(
     return await run(request).catch(async (error: unknown) => {
       if (errorCode(error) !== 'LISPING_E_NONDETERMINISTIC') throw error;
       // A helper thread got another result. One schedule, which needs no helper, looks for the cause.
-      const reply = await run({ ...request, schedules: 1, withOutput: false, shrink: false });
+      const reply = await run({ ...request, schedules: 1, reportedOutput: 'none', shrink: false });
       if (reply.error?.code !== 'LISPING_E_NONDETERMINISTIC') throw error;
       return reply;
     });
@@ -75,13 +76,15 @@ async function runSimulation(
   { ports, progress, settled }: Thread,
   directory: () => string,
 ): Promise<SimReply> {
-  const began = performance.now();
   const { replicas, seed, schedules, keepGoing, memo, taskTimeoutMs } = request;
   const asTest = replayOf(request.subject)?.asTest;
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
   const { onSchedule, onTasks, onProperties } = progressReporters(progress);
-  const run = await simulatePasses(prepared, {
+  const getProperties = await preparePropertyCheck(request, prepared, onProperties);
+  const began = performance.now();
+  const options: EngineOptions = {
+    dividesSmallInput: dividesSmallInput(prepared),
     shared: {
       replicas,
       slots: SLOTS,
@@ -97,6 +100,7 @@ async function runSimulation(
     withPool: poolOf({
       ports,
       jobHash: prepared.jobHash,
+      isSwarm: faults.kind === 'swarm',
       start: (helper) => progress({ kind: 'start-helper', helper }),
     }),
     onSchedule,
@@ -107,7 +111,8 @@ async function runSimulation(
       ...(prepared.inputWarnings ?? []),
     ],
     directory,
-  });
+  };
+  const run = await simulatePasses(prepared, options);
   const simulationMilliseconds = performance.now() - began;
   recorder.finishTrace();
   if (asTest === undefined) assertSameTrace(request, run);
@@ -117,10 +122,13 @@ async function runSimulation(
   let reply: SimReply = { ...replyOf(request, prepared, faults, run), simulationMilliseconds };
   // `check` would stop at the same error of the job.
   const hasJobFailed = reply.verdict !== 'passed' && reply.error !== null;
-  const checked = hasJobFailed ? null : await checkProperties(request, prepared, onProperties);
+  const checked = hasJobFailed ? null : await getProperties();
   if (checked !== null) reply = withProperties(reply, checked, prepared.compiled);
   // A failed property has already repeated its own runs.
   if (checked?.verdict !== 'failed') reply = await withDeterminism(reply, request, run, progress);
+  const hasOutput = reply.verdict === 'passed' && run.outputs !== null;
+  if (hasOutput && options.dividesSmallInput && request.reportedOutput !== 'none')
+    reply = await withUndividedOutput(reply, request, prepared, options);
   const isDeterministic = reply.divergence === undefined;
   if (asTest !== undefined) {
     // The replay of a nondeterministic job diverges, but still makes a test.
@@ -151,6 +159,37 @@ async function runSimulation(
   } catch (error) {
     return notMinimized(verdict, error);
   }
+}
+
+/**
+ * Replaces the output by that of one more schedule, which has the tasks of a real run and no faults. More tasks write the
+ * same rows in other parts, but the reported output must have the same bytes as on every other engine.
+ */
+async function withUndividedOutput(
+  reply: SimReply,
+  request: SimRequest,
+  prepared: PreparedSimulation,
+  { shared, directory, warnings }: EngineOptions,
+): Promise<SimReply> {
+  const run = await simulatePasses(prepared, {
+    shared: { ...shared, schedules: 1 },
+    faults: NO_FAULTS,
+    dividesSmallInput: false,
+    directory,
+    warnings,
+  });
+  const { verdict, error, stack, checks, output, outputs } = replyOf(
+    request,
+    prepared,
+    NO_FAULTS,
+    run,
+  );
+  return {
+    ...reply,
+    output,
+    outputs,
+    ...(verdict !== 'passed' && { verdict, error, stack, checks }),
+  };
 }
 
 /** Reruns the last pass if the user asks for it, if it has failed, or if it is to become a test. */

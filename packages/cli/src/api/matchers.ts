@@ -12,7 +12,8 @@ declare module 'vitest' {
   interface Matchers {
     /**
      * Asserts that `simulate()` passes for a job file, a job, a pipeline or a dataset. Without
-     * `faults` or `failRate`, it runs 20 schedules of the swarm on 5 replicas.
+     * `faults` or `failRate`, it runs 20 schedules of the swarm on 5 replicas. The first makes a task run again,
+     * so `schedules: 1` is enough in a property that generates the `seed`.
      *
      * @example
      * await expect('word-count.ts').toSurviveFaults({ input: { lines: ['a b', 'b'] } });
@@ -50,6 +51,7 @@ async function toSurviveFaults(
   const { result, reply } = await simulateJob(
     job,
     hasFaults ? options : { ...DEFAULT_FAULTS, ...options, faults: DEFAULT_FAULTS.faults },
+    'none',
   );
   return matcherResult(result, 'survive faults', () =>
     formatSimFailure(reply, result.error ?? null, MESSAGE_FORMAT),

@@ -14,8 +14,8 @@ export interface TestOptions<Progress> {
   readonly nameNode?: string | undefined;
   /** `all` tests the job's properties on the whole input, in memory. [default: a sample by key] */
   readonly sample?: 'all' | undefined;
-  /** Any string. The same seed gives the same result. [default: random] */
-  readonly seed?: string | undefined;
+  /** Any string or number. The same seed gives the same result. [default: random] */
+  readonly seed?: string | number | undefined;
   /** Stops the test. A job object stops only when progress is reported. */
   readonly signal?: AbortSignal | undefined;
   /**

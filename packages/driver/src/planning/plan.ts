@@ -104,7 +104,7 @@ export async function planPass(
   outline: PassOutline,
   { cursor, sizer, tentativeInputs }: RunState,
   request: PlanRequest,
-  capacity: Capacity & Pick<Engine, 'lacksRows'>,
+  capacity: Capacity & Pick<Engine, 'lacksRows' | 'chooseSplitBytes'>,
 ): Promise<PassPlan> {
   const { settings, inputs, environment } = request;
   const allFiles = outline.inputs.flatMap((each, input) =>
@@ -121,7 +121,12 @@ export async function planPass(
     const taskFiles = request.output?.taskFiles;
     if (taskFiles !== undefined) return planFileGroups(taskFiles);
     if (readsOnlyStart) return planWholeFiles(outline, allFiles);
-    return await planMapTasks(program, outline, allFiles, settings.splitBytes, {
+    const readsInput = allFiles.some(
+      ({ input }) => outline.inputs[input]?.origin?.input !== undefined,
+    );
+    const chosen = readsInput ? capacity.chooseSplitBytes?.(allFiles) : undefined;
+    const splitBytes = settings.splitBytes ?? chosen ?? null;
+    return await planMapTasks(program, outline, allFiles, splitBytes, {
       capacity,
       tentativeInputs,
     });

@@ -181,7 +181,8 @@ async function divide(
 ): Promise<FileRange[]> {
   const splittingOf = (file: PassFile): InputOutline['splitting'] => {
     const { splitting, origin } = inputs[file.input]!;
-    if (compressionOf(file.path) !== null || isRowFile(file.path)) return 'none';
+    if (isRowFile(file.path)) return 'bytes';
+    if (compressionOf(file.path) !== null) return 'none';
     if (splitting !== 'scan') return splitting;
     if (isRemote(file)) return tentativeInputs.has(origin?.input ?? '') ? 'bytes' : 'none';
     return scans ? 'format' : 'none';

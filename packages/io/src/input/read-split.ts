@@ -15,6 +15,7 @@ import {
   type OnRecord,
   type RecordParser,
 } from '@lisping/core';
+import { layoutOf } from '@lisping/formats/row-files';
 import { createDecompressingParser } from '@lisping/formats/decompress';
 import { inputChangedError } from '../errors.ts';
 import type { FileRef, OpenFile } from '../file-system.ts';
@@ -111,7 +112,7 @@ function readHeader(
   open: OpenFile,
   file: FileRef,
 ): Uint8Array | undefined {
-  if (format.headerLength === undefined) return undefined;
+  if (layoutOf(format, file.path).headerLength === undefined) return undefined;
   const head = readRange(open, file, { start: 0, length: Math.min(file.size, HEADER_BYTES_MAX) });
   return runParser(file.path, () => headerOf(format, file.path, head));
 }

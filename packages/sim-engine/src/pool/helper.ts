@@ -2,7 +2,7 @@
 import { on } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import { workerMain } from '@lisping/runtime';
-import { runAhead, swarmFaults, swarmKnobs, type RunAhead } from '@lisping/sim';
+import { createSwarm, runAhead, type RunAhead } from '@lisping/sim';
 import { evaluateSubject, type EvaluatedProgram } from '../prepare.ts';
 import type { SimRequest } from '../messages.ts';
 import { Claims } from './claims.ts';
@@ -10,7 +10,7 @@ import type { HelperReply, HelperTask } from './pool.ts';
 
 function runnerFor(task: HelperTask, evaluated: EvaluatedProgram): RunAhead {
   const { options, pass, isSwarm, jobHash } = task;
-  const swarm = isSwarm ? { faults: swarmFaults, knobs: swarmKnobs } : {};
+  const swarm = isSwarm ? createSwarm(options.seed) : {};
   const job = evaluated.compiled.passes[pass];
   if (job === undefined || evaluated.jobHash !== jobHash)
     throw new Error('The job file has changed');

@@ -6,14 +6,13 @@ import { faultOptions } from '../faults.ts';
 import { poolOf } from './pool.ts';
 
 test("helpers never run the swarm's faults in place of those of another generator", () => {
-  const withPool = poolOf({ ports: [new MessageChannel().port1], start() {}, jobHash: null });
-  const usesHelpers = (faults: Pick<SimulationOptions, 'faults'>): boolean =>
-    withPool(
+  const usesHelpers = (faults: Pick<SimulationOptions, 'faults'>, isSwarm = false): boolean =>
+    poolOf({ ports: [new MessageChannel().port1], start() {}, jobHash: null, isSwarm })(
       0,
       { ...faults, schedules: 100 } as SimulationOptions,
       (pool) => typeof pool === 'function',
     );
-  expect(usesHelpers(faultOptions({ kind: 'swarm' }, 0))).toBe(true);
+  expect(usesHelpers(faultOptions({ kind: 'swarm', seed: 's' }, 0), true)).toBe(true);
   expect(usesHelpers({ faults: [] })).toBe(true);
   expect(usesHelpers({ faults: () => [] })).toBe(false);
 });

@@ -2,12 +2,7 @@
 // waits for a helper: it runs later schedules meanwhile, and eventually the missing one. A helper
 // that is slow or dies therefore costs only time.
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import {
-  swarmFaults,
-  type SchedulePool,
-  type ScheduleSummary,
-  type SimulationOptions,
-} from '@lisping/sim';
+import { type SchedulePool, type ScheduleSummary, type SimulationOptions } from '@lisping/sim';
 import { Claims } from './claims.ts';
 
 /** Each helper needs this much remaining work to pay for its start and JIT warm-up. */
@@ -52,15 +47,16 @@ interface Helpers {
   /** Starts the helper with this index, unless it is already running. */
   readonly start: (helper: number) => void;
   readonly jobHash: string | null;
+  /** True if the swarm generates the faults. */
+  readonly isSwarm: boolean;
 }
 
 /** Returns a function that runs a pass, and enlists as many helpers as its remaining work pays for. */
-export function poolOf({ ports, start, jobHash }: Helpers): WithPool {
+export function poolOf({ ports, start, jobHash, isSwarm }: Helpers): WithPool {
   if (ports.length === 0) return withoutPool;
   let count = 0;
   return (pass, options, simulate) => {
     // A function cannot be sent to a thread, and the only generator of faults that a helper has itself is the swarm.
-    const isSwarm = options.faults === swarmFaults;
     if (typeof options.faults === 'function' && !isSwarm)
       return withoutPool(pass, options, simulate);
     const id = count++;

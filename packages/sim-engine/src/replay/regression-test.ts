@@ -26,7 +26,9 @@ export function regressionTest(
   const pass = only && plan.index;
   const hasOwnInput =
     request.inputs.length + (replayOf(request.subject)?.record.inputs.length ?? 0) > 0;
-  const reduces = only?.reduces ?? request.settings.reduces;
+  // The test embeds its input, which `small-input.ts` may divide differently. Faults need the tasks that they had.
+  const keepsReduces = only !== undefined || (hasFaults && plan.independentOfSplits);
+  const reduces = keepsReduces ? last.reduces : request.settings.reduces;
   // A number that the job chose itself is left out, because changing it may be the fix.
   const isOwnReduces =
     program.kind === 'job' &&
@@ -50,7 +52,7 @@ export function regressionTest(
       recursive: false,
       reduces: isOwnReduces ? null : reduces,
       parts: only ? null : prepared.settings.parts,
-      splitBytes: only?.job.kind === 'dataset' ? only.splitBytes : prepared.settings.splitBytes,
+      splitBytes: hasFaults ? last.splitBytes : prepared.settings.splitBytes,
     },
     options: {
       pass: pass ?? request.pass,

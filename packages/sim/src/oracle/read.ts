@@ -15,7 +15,7 @@ import {
   type InputBytes,
   type Split,
 } from '@lisping/core';
-import { inputFormatOf } from '@lisping/formats';
+import { inputFormatOf, layoutOf } from '@lisping/formats';
 import { readsOnlySource } from '../workload/job-workload.ts';
 import type { OracleInput } from './input.ts';
 
@@ -56,7 +56,7 @@ export function readTasks({ job, inputs, splits, parameters }: OracleInput): Tas
   const ranges = rangesOfTasks.flat();
   inputs.forEach((input, file) => {
     const mapper = mapperOf(job, input);
-    const format = inputFormatOf(mapper);
+    const format = layoutOf(inputFormatOf(mapper), input.path);
     const own = ranges.filter(({ range }) => range.file === file);
     if (mapper.source !== null) return;
     // A split that was cut at an arbitrary byte follows Hadoop's rule. Other splits, which a format has planned or a

@@ -32,7 +32,7 @@ import {
   type TaskConfig,
 } from '@lisping/core';
 import type { JobPlan, JobSpec, PlannedSplit, TaskCounters } from '@lisping/protocol';
-import { inputFormatOf } from '@lisping/formats';
+import { inputFormatOf, layoutOf } from '@lisping/formats';
 import { TaskWatchdog, WatchdogTimeout, withGroupSteps } from '@lisping/host/instruments';
 import { reverseValues, withoutCombiner } from './nondeterministic-map.ts';
 import type { MapResult, PartContent, ReduceResult } from '../cluster/task-result.ts';
@@ -84,8 +84,8 @@ export function splitsOf(
     input,
   }));
   const splitting = (file: number): boolean | ByteRange[] => {
-    const { bytes, input, compressedSize } = inputs[file]!;
-    const format = inputFormatOf(withInput(job, input));
+    const { path, bytes, input, compressedSize } = inputs[file]!;
+    const format = layoutOf(inputFormatOf(withInput(job, input)), path);
     if (!format.splittable || !format.planSplits || compressedSize !== undefined)
       return format.splittable;
     const reading = format.planSplits(files[file]!, splitBytes);
@@ -306,7 +306,9 @@ export class JobWorkload {
       open(record, context) {
         const format = inputFormatOf(job);
         const header =
-          start > 0 ? headerOf(format, path, bytes.subarray(0, HEADER_BYTES_MAX)) : undefined;
+          start > 0
+            ? headerOf(layoutOf(format, path), path, bytes.subarray(0, HEADER_BYTES_MAX))
+            : undefined;
         return format.open(range, record, { ...context, header });
       },
       read: (wanted) => bytes.subarray(wanted.start, wanted.start + wanted.length),

@@ -32,7 +32,8 @@ export async function checkJob(
   const job = toJobPath(given);
   validateCheck(job, unresolved);
   const options = withSettings(unresolved);
-  const { seed = defaultSeed(), timeLimit = TIME_LIMIT_DEFAULT } = options;
+  const seed = String(options.seed ?? defaultSeed());
+  const { timeLimit = TIME_LIMIT_DEFAULT } = options;
   const types = await typesOf(job, { ...options, timeLimit });
   if (types?.status === 'failed' && typeof job === 'string') return typesFailure(job, seed, types);
   const ofTypes = types === null ? [] : [types];

@@ -39,6 +39,8 @@ export interface SubjectOptions
     Partial<Pick<SimRequest, 'trace' | 'withRecording'>> {
   /** The directory to write the output to. */
   readonly output?: string | undefined;
+  /** `none` if the caller does not use the output's hash, which may cost one more schedule. [default: `summary`] */
+  readonly reportedOutput?: 'none' | 'summary' | undefined;
   readonly compress?: 'gzip' | undefined;
   /** A JSON file with a list of faults, instead of `faults`. */
   readonly faultsFile?: string | undefined;
@@ -55,6 +57,7 @@ interface JobObjects {
 export async function simulateJob(
   given: Program | string | URL | BuiltInJob,
   options: SimulateOptions,
+  reportedOutput?: SubjectOptions['reportedOutput'],
 ): Promise<{ result: SimulateResult; reply: SimReply }> {
   const began = performance.now();
   const job = isBuiltIn(given) ? given.builtIn : toJobPath(given);
@@ -70,7 +73,7 @@ export async function simulateJob(
   if (isBuiltIn(given)) subject = { kind: 'built-in' };
   else if (typeof job === 'string') subject = { kind: 'job', path: job };
   else subject = { kind: 'objects', compiled: await compileInThread(job, resolved.settings) };
-  const reply = await simulateSubject(subject, { ...resolved, onProgress });
+  const reply = await simulateSubject(subject, { ...resolved, reportedOutput, onProgress });
   const wallMilliseconds = Math.round(performance.now() - began);
   return { result: simResult(reply, simError(reply), wallMilliseconds), reply };
 }
@@ -161,7 +164,7 @@ function requestOf(
     failRate: options.failRate ?? 0,
     faults: faultsOf(options),
     knobs: options.knobs,
-    seed: options.seed ?? defaultSeed(),
+    seed: String(options.seed ?? defaultSeed()),
     schedules: options.schedules ?? 1,
     workers: options.workers ?? workersThatFit(0, THREAD_BYTES),
     keepGoing: options.keepGoing ?? false,
@@ -172,7 +175,7 @@ function requestOf(
     taskTimeoutMs: options.taskTimeoutMs,
     trace: options.trace,
     withRecording: options.withRecording ?? false,
-    withOutput: options.output !== undefined,
+    reportedOutput: options.output === undefined ? (options.reportedOutput ?? 'summary') : 'parts',
     warnings,
   };
 }

@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isLispingError, withInput, type AnyJob, type InputBytes } from '@lisping/core';
-import { inputFormatOf } from '@lisping/formats';
+import { inputFormatOf, layoutOf } from '@lisping/formats';
 import { readRecords } from '../../oracle/read.ts';
 
 /** A range of bytes. `start` is the offset of its first record, or 0 for a whole file. */
@@ -69,7 +69,11 @@ type Range = Pick<Piece, 'start' | 'end'>;
 function findCuts(job: AnyJob, input: InputBytes): number[] | null {
   const mapper = withInput(job, input.input);
   // A format that plans its own splits has blocks or an index.
-  if (mapper.source !== null || inputFormatOf(mapper).planSplits !== undefined) return null;
+  if (
+    mapper.source !== null ||
+    layoutOf(inputFormatOf(mapper), input.path).planSplits !== undefined
+  )
+    return null;
   const records = readRecords(job, [input]);
   const offsets = records.map(({ offset }) => offset);
   const [first = input.bytes.length] = offsets;

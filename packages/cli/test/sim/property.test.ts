@@ -1,0 +1,96 @@
+// What one call of a property test simulates: a few rows in memory, and one schedule.
+import fc from 'fast-check';
+import { csv, job, outputs, parquet, read, run, simulate, sum, type Emit } from 'lisping';
+import { matchers } from 'lisping/testing';
+import { expect, test } from 'vitest';
+
+expect.extend(matchers);
+
+const schema = { customer: 'string', cents: 'int' } as const;
+const fromCsv = read('orders', csv({ header: true, schema }));
+const totalsOf = (orders: typeof fromCsv) =>
+  orders.groupBy('customer').aggregate((a) => ({ cents: a.sum('cents') }));
+const orders = ['bob', 'ada', 'eve', 'ada', 'joe'].map((customer, cents) => ({ customer, cents }));
+const countLine = (line: string, emit: Emit<string, number>): void => emit(line, 1);
+
+test.each([
+  ['an aggregate', totalsOf(fromCsv), 2],
+  ['an aggregate of Parquet', totalsOf(read('orders', parquet({ schema }))), 2],
+  ['a sort', fromCsv.sortBy('customer'), 2],
+  ['a conversion', fromCsv.write(parquet({ schema })), 0],
+])('%s gets several tasks, and reports the output of one', async (_name, program, reduces) => {
+  const options = { input: { orders }, replicas: 3, seed: 1 };
+  const divided = await simulate(program, options);
+  const whole = await simulate(program, { ...options, splitBytes: 1_000_000 });
+  expect(whole.passes[0]?.maps).toBe(1);
+  expect(divided).toMatchObject({ verdict: 'passed', seed: '1', output: whole.output });
+  expect(divided.passes.at(-1)?.maps).toBeGreaterThan(1);
+  expect(divided.passes.at(-1)?.reduces).toBe(reduces);
+});
+
+test('the reduces that the user has set stay', async () => {
+  const result = await simulate(totalsOf(fromCsv), { input: { orders }, replicas: 3, reduces: 1 });
+  expect(result.passes[0]?.reduces).toBe(1);
+});
+
+test.each([
+  ['a', 'b'],
+  ['short', 'long'.repeat(10)],
+  ['long'.repeat(10), 'short'],
+])('the lines %s and %s reach different maps', async (...lines) => {
+  const byTask = job({
+    map(line, emit: Emit<string, number>, context) {
+      context.counter(`task ${context.task}`);
+      emit(line, 1);
+    },
+  });
+  const { counters } = await simulate(byTask, { input: { lines }, replicas: 3, seed: 1 });
+  expect(JSON.stringify(counters).match(/task \d+/g)).toHaveLength(2);
+});
+
+test.each([
+  ['with', totalsOf(fromCsv)],
+  ['without', fromCsv.select('cents')],
+])(
+  "the first schedule of a program %s a shuffle runs a task's code again",
+  async (_name, program) => {
+    for (let seed = 0; seed < 5; seed++) {
+      const options = { input: { orders }, replicas: 5, seed };
+      const withFaults = await simulate(program, { ...options, faults: 'swarm' });
+      const without = await simulate(program, options);
+      expect(withFaults.output).toEqual(without.output);
+      expect(withFaults.memo.misses).toBeGreaterThan(without.memo.misses);
+    }
+  },
+);
+
+test("a property finds a job that is wrong only in a reduce's third attempt", async () => {
+  const wrong = job({
+    map: countLine,
+    reduce(line, ones, emit, { attempt }) {
+      if (attempt !== 2) emit(line, sum(ones));
+    },
+  });
+  const inputs = fc.array(fc.constant('a'));
+  const property = fc.asyncProperty(inputs, fc.noShrink(fc.nat()), (lines, seed) =>
+    expect(wrong).toSurviveFaults({ input: { lines }, seed, schedules: 1, shrink: false }),
+  );
+  const { counterexample } = await fc.check(property, { seed: 1 });
+  expect(counterexample?.[0]).toEqual(['a']);
+});
+
+test('a program object whose state stops changing after one run fails', async () => {
+  const seen = new Set<string>();
+  const firsts = fromCsv.filter(({ customer }) => seen.size < seen.add(customer).size);
+  const { error } = await simulate(firsts, { input: { orders }, replicas: 3, seed: 1 });
+  expect(error?.code).toBe('LISPING_E_IMPURE');
+});
+
+test.each([csv({ header: true, schema }), parquet({ schema })])(
+  'a real run reads each row once from small splits of $name rows',
+  async (format) => {
+    const program = outputs({ rows: read('orders', format) });
+    const result = await run(program, { input: { orders }, splitBytes: 20 });
+    expect(result.outputs.rows).toEqual(orders);
+  },
+);
