@@ -25,6 +25,9 @@ interface Entry {
   readonly result: { readonly state: string; readonly built: BuiltModule } | null;
 }
 
+/** The result of `builderVersion`. The code that this thread has loaded never changes. */
+let version: string[] | undefined;
+
 /**
  * Returns the cached result of `build`, or else calls it.
  *
@@ -35,7 +38,9 @@ export async function cachedBuild(
   build: () => Promise<BuiltModule>,
 ): Promise<BuiltModule> {
   const directory = nullOnError(() => privateDirectory('jobs'));
-  const key = nullOnError(() => sha256Of(JSON.stringify([options, builderVersion()])));
+  const key = nullOnError(() =>
+    sha256Of(JSON.stringify([options, (version ??= builderVersion())])),
+  );
   if (directory === null || key === null) return await build();
   const file = join(directory, `${key}.json`);
   const entry = nullOnError(() => JSON.parse(readFileSync(file, 'utf8')) as Entry); // written below

@@ -65,6 +65,18 @@ export function textOf(f: object): string {
  */
 export function parseFunction(f: object): SourceFunction | undefined {
   const text = textOf(f);
+  if (!parsedFunctions.has(text)) {
+    if (parsedFunctions.size === PARSED_FUNCTIONS_MAX) parsedFunctions.clear();
+    parsedFunctions.set(text, parseFunctionText(text));
+  }
+  return parsedFunctions.get(text);
+}
+
+/** The latest functions, by their text. Each task of `sim` and `check` compiles the program, and asks about them again. */
+const parsedFunctions = new Map<string, SourceFunction | undefined>();
+const PARSED_FUNCTIONS_MAX = 1000;
+
+function parseFunctionText(text: string): SourceFunction | undefined {
   const parseBetween = (before: string, after: string): SourceFunction | undefined => {
     const script = parseScript(before + text + after, false);
     return script && functionAt(script, before.length, before.length + text.length);

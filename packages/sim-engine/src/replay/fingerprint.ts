@@ -18,8 +18,15 @@ const PACKAGES = [
 const IMPORT = /\b(?:from|import)\s*\(?\s*['"](\.{1,2}\/[^'"]+)['"]/g;
 const SOURCE_MAP_COMMENT = /^\/\/# sourceMappingURL=.*$/gm;
 
+let fingerprint: string | undefined;
+
 /** Returns the fingerprint of the installed code as 16 hex digits. */
 export function protocolFingerprint(): string {
+  fingerprint ??= hashModules();
+  return fingerprint;
+}
+
+function hashModules(): string {
   const hash = createHash('sha256');
   for (const name of PACKAGES) {
     const entry = new URL(import.meta.resolve(name));
