@@ -1,6 +1,6 @@
 // Starts the thread of `lisping check`.
 import type { RunningCopy } from '@lisping/bundle';
-import { supervise, type Supervised, type SupervisorOptions } from '@lisping/runtime';
+import { superviseTest, type Supervised, type SupervisorOptions } from '@lisping/runtime';
 import type { CheckSettings } from './request.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
 
@@ -15,5 +15,7 @@ export function checkInWorker(
   request: CheckRequest,
   options: SupervisorOptions<CheckProgress>,
 ): Supervised<CheckResult> {
-  return supervise(new URL('worker.js', import.meta.url), request, options);
+  const { job, running, run } = request;
+  const entry = new URL('worker.js', import.meta.url);
+  return superviseTest({ entry, job, running, timeZone: run.env['TZ'], task: request }, options);
 }

@@ -1,15 +1,14 @@
 // The worker thread of `lisping check`. It evaluates the job file in a task's environment and checks it.
-import { evaluateJob } from '@lisping/bundle';
 import { jobEnvironment } from '@lisping/host';
-import { watchForAsyncWork, workerMain } from '@lisping/runtime';
+import { testWorkerMain, watchForAsyncWork } from '@lisping/runtime';
 import type { CheckRequest } from './check-in-worker.ts';
 import { checkProgram } from './check-program.ts';
 import { interceptSideEffects } from './instrument/side-effects.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
 import { sharedStateWarnings } from './shared-state.ts';
 
-await workerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progress, side) => {
-  const evaluated = await evaluateJob(request.job, request.running, {
+await testWorkerMain<CheckRequest, CheckProgress, CheckResult>(async (request, progress, side) => {
+  const evaluated = await side.evaluateJobFile({
     ...request.run,
     host: {
       environment: jobEnvironment(request.run.env, process.env),

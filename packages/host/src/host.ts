@@ -31,6 +31,7 @@ export const NO_WATCHERS: Watchers = {
   reportReads: (counters) => counters,
   reportUnbundled: (counters) => counters,
   explainUnbundled: (error) => error,
+  resetUnbundled: () => undefined,
 };
 
 /**
@@ -50,8 +51,9 @@ export function prepareHost(jobFile: string | null, options: HostOptions): Watch
 }
 
 /** Gives a prepared thread the environment of its next run. The caller has put `process.env` back in its original state. */
-export function changeEnvironment(watchers: Watchers, environment: JobEnvironment): Watchers {
-  const reportReads = enterVariables(process, environment);
+export function changeEnvironment(watchers: Watchers, options: HostOptions): Watchers {
+  const reportReads = enterVariables(process, options.environment, options.unexported);
+  watchers.resetUnbundled();
   syncBuiltinESMExports();
   return { ...watchers, reportReads };
 }

@@ -46,7 +46,7 @@ interface UnbundledWarning {
 interface Watch {
   /** Null in a portable bundle. */
   readonly jobFile: string | null;
-  readonly began: number;
+  began: number;
   /** The first use of each target by each function, since the last report. */
   readonly uses: Map<string, Use>;
 }
@@ -60,6 +60,8 @@ export interface UnbundledWatcher {
   ) => Counters;
   /** Extends the hint of a job's error, which a library may have thrown in place of the real one. */
   readonly explainUnbundled: (error: LispingError, locate: Locate) => LispingError;
+  /** Begins another run, which must not get the warnings of the last one. */
+  readonly resetUnbundled: () => void;
 }
 
 /**
@@ -92,6 +94,10 @@ export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
     reportUnbundled: (counters, locate, sideFiles = {}) =>
       withWarnings(counters, takeWarnings(watch, locate, Object.values(sideFiles))),
     explainUnbundled: (error, locate) => withLikelyCause(watch, error, locate),
+    resetUnbundled() {
+      uses.clear();
+      watch.began = Date.now();
+    },
   };
 }
 

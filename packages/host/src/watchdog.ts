@@ -82,6 +82,13 @@ const box: { action: (() => void) | null } = { action: null };
 const context = vm.createContext({ run: () => box.action?.() });
 const script = new vm.Script('run()');
 
+let hasTerminated = false;
+
+/** Returns true if the watchdog has ever terminated an action on this thread, which may have left any state half changed. */
+export function hasTerminatedAction(): boolean {
+  return hasTerminated;
+}
+
 /** Returns null if the action was terminated, which skips its `finally` blocks. */
 function runWithin<T>(action: () => T, milliseconds: number): { readonly result: T } | null {
   let finished: { readonly result: T } | null = null;
@@ -91,6 +98,7 @@ function runWithin<T>(action: () => T, milliseconds: number): { readonly result:
     script.runInContext(context, { timeout: Math.min(Math.ceil(milliseconds), DEADLINE_MAX_MS) });
   } catch (error) {
     if (errorCode(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    hasTerminated = true;
   } finally {
     box.action = outer;
   }

@@ -18,6 +18,7 @@ import {
 } from '@lisping/driver';
 import { NO_WATCHERS, type Watchers } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
+import type { EvaluateJobFile } from '@lisping/runtime';
 import { referenceWorkload } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { ReplayRecord } from './replay/record.ts';
@@ -55,12 +56,18 @@ export interface EvaluatedProgram {
   readonly evaluateInstance?: () => Promise<CompiledProgram>;
 }
 
-/** Evaluates what a request names. The calling thread becomes the host of a job file. */
-export async function evaluateSubject(request: SimRequest): Promise<EvaluatedProgram> {
+/**
+ * Evaluates what a request names. The calling thread becomes the host of a job file, and compiles the file unless
+ * `evaluateJobFile` is given.
+ */
+export async function evaluateSubject(
+  request: SimRequest,
+  evaluateJobFile?: EvaluateJobFile,
+): Promise<EvaluatedProgram> {
   const replay = replayOf(request.subject);
   const fingerprint = protocolFingerprint();
   if (replay !== undefined && !replay.anyway) assertSameProtocol(replay.record, fingerprint);
-  return { ...(await evaluate(request)), fingerprint };
+  return { ...(await evaluate(request, evaluateJobFile)), fingerprint };
 }
 
 /** Prepares job objects, which share their state and their environment with the calling thread. */
@@ -115,11 +122,14 @@ export async function withInputs(
 
 type Evaluated = Omit<EvaluatedProgram, 'fingerprint'>;
 
-async function evaluate(request: SimRequest): Promise<Evaluated> {
+async function evaluate(
+  request: SimRequest,
+  evaluateJobFile?: EvaluateJobFile,
+): Promise<Evaluated> {
   const program = programOf(request.subject);
   switch (program.kind) {
     case 'job':
-      return await evaluateUserJob(request, program.path);
+      return await evaluateUserJob(request, program.path, evaluateJobFile);
     case 'built-in':
       return { ...WITHOUT_FILE, compiled: compileJobs(referenceWorkload().job), isBuiltIn: true };
   }
@@ -131,8 +141,12 @@ const WITHOUT_FILE = {
   watchers: NO_WATCHERS,
 };
 
-async function evaluateUserJob(request: SimRequest, path: string): Promise<Evaluated> {
-  const evaluated = await evaluateJob(path, request.running, {
+async function evaluateUserJob(
+  request: SimRequest,
+  path: string,
+  evaluateJobFile: EvaluateJobFile = (options) => evaluateJob(path, request.running, options),
+): Promise<Evaluated> {
+  const evaluated = await evaluateJobFile({
     ...request.settings,
     host: {
       environment: environmentOf(request.settings, process.env),

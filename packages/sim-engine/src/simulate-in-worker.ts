@@ -1,10 +1,16 @@
 // Starts the threads of `lisping sim` and `lisping replay`: one worker, and helpers on its request.
 import { Writable } from 'node:stream';
 import { MessageChannel } from 'node:worker_threads';
-import { supervise, type Supervised, type SupervisorOptions } from '@lisping/runtime';
+import {
+  supervise,
+  superviseTest,
+  type Supervised,
+  type SupervisorOptions,
+} from '@lisping/runtime';
 import { SIMULATION_LIMITS } from '@lisping/sim';
 import type { SimProgress, SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { notMinimized } from './not-minimized.ts';
+import { programOf } from './subject.ts';
 
 /**
  * Simulates a job file in worker threads, so that the caller can stop even a job that loops forever.
@@ -37,13 +43,21 @@ export function simulateInWorker(
   };
   const stopHelpers = async (): Promise<void> => {
     await Promise.all([...helpers.values()].map((helper) => helper.stop()));
+    // The worker may stay for another simulation, and would keep its ends of the channels.
+    for (const { port2 } of channels) port2.close();
   };
 
   let verdict: SimReply | undefined;
   const ports = channels.map(({ port1 }) => port1);
-  const worker = supervise<WorkerProgress, SimReply>(
-    new URL('sim-worker.js', import.meta.url),
-    { request, ports },
+  const program = programOf(request.subject);
+  const worker = superviseTest<WorkerProgress, SimReply>(
+    {
+      entry: new URL('sim-worker.js', import.meta.url),
+      job: program.kind === 'job' ? program.path : null,
+      running: request.running,
+      timeZone: request.settings.env['TZ'],
+      task: { request, ports },
+    },
     {
       ...options,
       onProgress(event) {

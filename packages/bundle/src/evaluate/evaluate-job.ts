@@ -13,7 +13,7 @@ import {
   type JobFactory,
   type EvaluationOptions,
 } from './evaluate-program.ts';
-import { createSourceLocator } from './source-locator.ts';
+import { createSourceLocator, type SourceLocator } from './source-locator.ts';
 
 export interface EvaluatedJob extends JobFactory, Pick<JobModule, 'hash' | 'warnings'> {
   readonly compiled: CompiledProgram;
@@ -24,6 +24,8 @@ export interface EvaluatedJob extends JobFactory, Pick<JobModule, 'hash' | 'warn
   readonly isIsolated: boolean;
 }
 
+type JobOptions = Omit<EvaluationOptions, 'loadAnalyzer'> & PlanningOptions;
+
 /**
  * Compiles a job file, and makes this thread its host.
  *
@@ -32,21 +34,33 @@ export interface EvaluatedJob extends JobFactory, Pick<JobModule, 'hash' | 'warn
 export function evaluateJob(
   path: string,
   running: RunningCopy,
-  options: Omit<EvaluationOptions, 'loadAnalyzer'> & PlanningOptions,
+  options: JobOptions,
 ): Promise<EvaluatedJob> {
   return withJobDirectory(async (directory) => {
     const module = await compileJobModule(path, running, directory());
+    return await createJobEvaluator(module)(options);
+  });
+}
+
+/**
+ * Returns a function that evaluates a compiled job file. Only its first call loads modules, which Node never unloads, and
+ * only that call needs the module's directory.
+ */
+export function createJobEvaluator(
+  module: JobModule,
+): (options: JobOptions) => Promise<EvaluatedJob> {
+  let synchronous: SynchronousModule | null | undefined;
+  return async (options) => {
     const { optimizer, ...factory } = evaluateProgram(module, {
       ...options,
       loadAnalyzer: (exported) => loadAnalyzer(exported, options),
     });
-    const { file, hash, warnings } = module;
+    const { file, hash, warnings, running } = module;
     const evaluated = { ...factory, hash, warnings, compiled: await factory.instantiate() };
-    const url = await writeSynchronousModule(module, directory());
-    const evaluate = await importSynchronous(url);
-    if (evaluate === null) return { ...evaluated, isIsolated: false };
+    if (synchronous === undefined) synchronous = await importSynchronous(module);
+    if (synchronous === null) return { ...evaluated, isIsolated: false };
 
-    const locator = createSourceLocator(module, url);
+    const { evaluate, locator } = synchronous;
     const context = { file, locator, running, watchers: factory.watchers };
     const instantiate = (): CompiledProgram => {
       const evaluation = new Evaluation(options.host?.environment.loading);
@@ -73,7 +87,7 @@ export function evaluateJob(
       // Top-level code has run in the first instance too, so that is where it first read something.
       locator: { find: (error) => locator.find(error) ?? factory.locator.find(error) },
     };
-  });
+  };
 }
 
 /** Returns an instance of a program that can create further instances, of itself and of each pass. */
@@ -86,10 +100,17 @@ function withInstances(instantiate: () => CompiledProgram): CompiledProgram {
   return { ...program, passes, instantiate };
 }
 
+interface SynchronousModule {
+  readonly evaluate: () => unknown;
+  readonly locator: SourceLocator;
+}
+
 /** Returns null if the job file uses top-level `await`. */
-async function importSynchronous(url: string): Promise<(() => unknown) | null> {
+async function importSynchronous(module: JobModule): Promise<SynchronousModule | null> {
+  const url = await writeSynchronousModule(module);
   try {
-    return (await importDefault(url)) as () => unknown; // written by `writeSynchronousModule`
+    const evaluate = (await importDefault(url)) as () => unknown; // written by `writeSynchronousModule`
+    return { evaluate, locator: createSourceLocator(module, url) };
   } catch (error) {
     if (error instanceof SyntaxError) return null;
     throw error;

@@ -4,8 +4,8 @@
 // In outline, `import x from 'x'; var job = f(x); export { job as default }` becomes `export default async () => { var
 // job = f(x); return job; }; import x from 'x';`.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { dirname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { parse } from 'es-module-lexer';
 import { withWriteErrors } from '@lisping/io';
 import { sha256Of } from '../sha256.ts';
@@ -61,13 +61,10 @@ export async function compileJobModule(
  * Writes a module like `module.url`, but with a synchronous function, and returns its URL. Top-level
  * `await` makes it invalid.
  */
-export async function writeSynchronousModule(
-  module: JobModule,
-  directory: string,
-): Promise<string> {
+export async function writeSynchronousModule(module: JobModule): Promise<string> {
   const code = readFileSync(new URL(module.bundleUrl), 'utf8');
   const factory = toFactory(code, (await loadLexer()).parse(code), '()');
-  return writeModule(directory, 'synchronous.mjs', factory);
+  return writeModule(dirname(fileURLToPath(module.url)), 'synchronous.mjs', factory);
 }
 
 /**

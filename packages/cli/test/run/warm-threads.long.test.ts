@@ -1,15 +1,15 @@
-// A later `run()` of a job file reuses the thread of an earlier one, and sees nothing that it has left.
+// A later `run()`, `simulate()` or `check()` of a job file reuses the thread of an earlier one, and sees nothing that it has left.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { PassThrough } from 'node:stream';
 import type * as Lisping from 'lisping';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
 const require = createRequire(import.meta.url);
-const { run } = require('lisping') as typeof Lisping;
+const { check, run, simulate } = require('lisping') as typeof Lisping;
 
 const sandbox = useSandbox({ 'in.txt': 'a\n', 'count.cjs': 'exports.n = 0;' });
 const input = sandbox.file('in.txt');
@@ -132,4 +132,58 @@ test('a thread keeps the process alive only while it works', () => {
     timeout: 40_000,
   });
   expect({ status, stdout }).toEqual({ status: 0, stdout: 'task\ntask\ndone\n' });
+});
+
+describe.each([
+  ['simulate', (job: string, options: object) => simulate(job, { replicas: 3, ...options })],
+  ['check', (job: string, options: object) => check(job, { types: false, ...options })],
+])('%s()', (name, call) => {
+  /** Writes a job that prints its thread when it is evaluated. */
+  function writeTested(expression: string, topLevel = ''): string {
+    const source = `import { threadId } from 'node:worker_threads';
+      import { job } from 'lisping';
+      console.log(threadId);
+      let count = 0;
+      ${topLevel}
+      export default job({ map: (line, emit) => emit(line, ${expression}) });`;
+    writeFileSync(sandbox.file(`${name}.ts`), source);
+    return sandbox.file(`${name}.ts`);
+  }
+
+  async function testOnce(job: string, options: object = {}) {
+    const jobOutput = new PassThrough({ encoding: 'utf8' });
+    const lines = ['a', 'b', 'c'];
+    const result = await call(job, { input: { lines }, seed: 's', jobOutput, ...options });
+    const thread = Number.parseInt(String(jobOutput.read()));
+    expect(thread).toBeGreaterThan(0);
+    return { ...result, wallMilliseconds: 0, passes: [], thread }; // each pass has a wall time too
+  }
+
+  test('gives a job with state the same result on one thread, until the file changes', async () => {
+    for (const [expression, verdict] of [
+      ['++count', 'failed'],
+      ['Math.sign(++count)', 'passed'],
+    ] as const) {
+      const job = writeTested(expression);
+      const first = await testOnce(job);
+      expect(first.verdict).toBe(verdict);
+      for (let calls = 1; calls < 5; calls++) expect(await testOnce(job)).toEqual(first);
+    }
+  });
+
+  test('gives a reused thread only the variables of its call', async () => {
+    const job = writeTested('process.env.COUNTS ? ++count : 0');
+    const without = await testOnce(job);
+    const counting = await testOnce(job, { env: { COUNTS: 'yes' } });
+    expect(counting.error?.message).toContain('state');
+    expect(await testOnce(job)).toEqual(without);
+  });
+
+  test.each([
+    'Math.extra = 1;',
+    "import { createRequire } from 'node:module'; createRequire(import.meta.url)('./count.cjs');",
+  ])('does not reuse a thread after %s', async (topLevel) => {
+    const job = writeTested('0', topLevel);
+    expect((await testOnce(job)).thread).not.toBe((await testOnce(job)).thread);
+  });
 });

@@ -9,9 +9,7 @@ import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import type { RunSettings } from '@lisping/driver';
 import {
-  changeEnvironment,
   createRecordWriter,
-  prepareHost,
   type Watchers,
   type JobEnvironment,
   type SharedRecord,
@@ -19,7 +17,7 @@ import {
 import { createRequestHandler } from './handle-request.ts';
 import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';
-import { resetVariables, watchThreadState } from './thread-state.ts';
+import { enterHost, resetVariables, watchThreadState } from './thread-state.ts';
 import { workerMain, type WorkerContext } from './worker-main.ts';
 
 export interface WorkerData {
@@ -92,16 +90,11 @@ async function serveRun(
 }
 
 await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
-  let watchers: Watchers | undefined;
   for (;;) {
     const { start, request } = await receive(data);
     assert(start !== undefined, 'the first request of a run names the job');
-    if (watchers === undefined) {
-      watchers = prepareHost(start.module.file, { environment: start.environment });
-    } else {
-      resetVariables(start.inherited);
-      watchers = changeEnvironment(watchers, start.environment);
-    }
+    resetVariables(start.inherited);
+    const watchers = enterHost(start.module.file, { environment: start.environment });
     const isClean = start.mayStay ? watchThreadState() : null;
     await serveRun({ data, send, context, watchers }, start, request);
     if (isClean === null || !(await isClean())) return null;

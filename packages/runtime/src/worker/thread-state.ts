@@ -1,10 +1,16 @@
-// Decides whether a task thread can serve another run, which must see nothing of the last one.
+// Decides whether a thread can serve another run, which must see nothing of the last one.
 import type { EventEmitter } from 'node:events';
 import { trackGlobals } from '@lisping/bundle/evaluate';
-import { watchLeftovers } from '@lisping/host';
+import {
+  changeEnvironment,
+  prepareHost,
+  watchLeftovers,
+  type HostOptions,
+  type Watchers,
+} from '@lisping/host';
 import { collectGarbage, usedBytes } from './release-buffers.ts';
 
-/** The most memory that an idle thread may hold. */
+/** The most memory that an idle task thread may hold. */
 const IDLE_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The variables as they are before `prepareHost` wraps them. Reading the wrapper would count as a read by the job. */
@@ -16,11 +22,20 @@ export function resetVariables(parent: NodeJS.ProcessEnv): void {
   process.env = Object.assign(variables, parent);
 }
 
+let watchers: Watchers | undefined;
+
+/** Prepares this thread for its first or next run of a job file. Call `resetVariables` first. */
+export function enterHost(jobFile: string, host: HostOptions): Watchers {
+  watchers =
+    watchers === undefined ? prepareHost(jobFile, host) : changeEnvironment(watchers, host);
+  return watchers;
+}
+
 /**
  * Records the thread's state before a run. The returned function compares that state once the run's asynchronous work has
  * settled, deletes the globals that the run has added, and resolves to true if the thread can serve another run.
  */
-export function watchThreadState(): () => Promise<boolean> {
+export function watchThreadState(bytesMax: number = IDLE_BYTES_MAX): () => Promise<boolean> {
   const globals = Object.entries(Object.getOwnPropertyDescriptors(globalThis)).filter(
     ([, { writable }]) => writable === true,
   );
@@ -37,8 +52,8 @@ export function watchThreadState(): () => Promise<boolean> {
     if (after.length !== before.length || after.some((value, at) => value !== before[at]))
       return false;
     removeNewGlobals();
-    if (usedBytes() > IDLE_BYTES_MAX) collectGarbage();
-    return usedBytes() <= IDLE_BYTES_MAX;
+    if (usedBytes() > bytesMax) collectGarbage();
+    return usedBytes() <= bytesMax;
   };
 }
 
