@@ -8,8 +8,16 @@ import { displayPath, withJobDirectory } from '@lisping/bundle/evaluate';
 import { errorMessage, plural } from '@lisping/core';
 import { passed, skipped, type Finding } from '../properties/invariance.ts';
 import type { PropertyResult } from '../result.ts';
-import { writeConfig } from './config.ts';
-import { parseDiagnostics, stopsCompiler, userErrors, type Diagnostic } from './diagnostics.ts';
+import { resolveConfig, writeConfig, type CompilerConfig } from './config.ts';
+import {
+  isUnresolvedImport,
+  parseDiagnostics,
+  parseListedFiles,
+  stopsCompiler,
+  userErrors,
+  type Diagnostic,
+} from './diagnostics.ts';
+import { listDeclarations, watchSources } from './sources.ts';
 
 interface TypesOptions {
   readonly running: RunningCopy;
@@ -28,6 +36,21 @@ interface CompilerManifest {
   readonly version: string;
 }
 
+/** What one run of the compiler has reported. */
+interface Compilation {
+  readonly error: Error | null;
+  readonly diagnostics: readonly Diagnostic[];
+  /** The files that the compiler has read. */
+  readonly files: readonly string[];
+}
+
+/** The latest findings, by compiler and configuration. A property test must not start the compiler in each of its runs. */
+const findings = new Map<
+  string,
+  { readonly finding: Finding; readonly isCurrent: () => boolean }
+>();
+const FINDINGS_MAX = 32;
+
 const ERRORS_LISTED_MAX = 5;
 const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
 
@@ -42,7 +65,7 @@ export async function checkTypes(
   const finding =
     compiler === null
       ? skipped('Not tested: TypeScript is not installed. Run `npm install --save-dev typescript`')
-      : await withJobDirectory((directory) => compile(compiler, job, directory(), options));
+      : await checkUnlessUnchanged(compiler, job, options);
   // A file that does not compile has the same error in every command.
   if (finding.status === 'failed') await bundleJob(job, options.running);
   return { ...finding, name: 'types', pass: 0 };
@@ -61,19 +84,46 @@ function findCompiler(importer: string): Compiler | null {
   }
 }
 
-async function compile(
-  { script, version }: Compiler,
+async function checkUnlessUnchanged(
+  compiler: Compiler,
   job: string,
-  directory: string,
-  { running, timeoutMs, signal }: TypesOptions,
+  options: TypesOptions,
 ): Promise<Finding> {
-  let config: string;
+  let config: CompilerConfig;
   try {
-    config = writeConfig(job, running, directory);
+    config = resolveConfig(job, options.running);
   } catch (error) {
     return notChecked(`tsconfig.json cannot be read: ${errorMessage(error)}`, 'Correct it');
   }
-  const args = [script, '--project', config, '--pretty', 'false'];
+  const declarations = config.json.include.flatMap(listDeclarations);
+  // A finding has paths that are relative to the working directory.
+  const key = JSON.stringify([compiler, config, declarations, process.cwd()]);
+  const known = findings.get(key);
+  if (known?.isCurrent() === true) return known.finding;
+
+  const startedAt = Date.now();
+  const compilation = await withJobDirectory((directory) =>
+    compile(compiler, config, directory(), options),
+  );
+  const finding = toFinding(compilation, compiler);
+  const { files, diagnostics } = compilation;
+  // The file of an unresolved import may appear in a place that is not watched.
+  const areSourcesKnown = files.length > 0 && !diagnostics.some(isUnresolvedImport);
+  if (areSourcesKnown && finding.status !== 'warning' && options.signal?.aborted !== true) {
+    if (findings.size === FINDINGS_MAX) findings.clear();
+    findings.set(key, { finding, isCurrent: watchSources(files, startedAt) });
+  }
+  return finding;
+}
+
+async function compile(
+  { script }: Compiler,
+  config: CompilerConfig,
+  directory: string,
+  { timeoutMs, signal }: TypesOptions,
+): Promise<Compilation> {
+  const project = writeConfig(config, directory);
+  const args = [script, '--project', project, '--pretty', 'false', '--listFiles'];
   const timeout = timeoutMs === Infinity ? 0 : Math.ceil(timeoutMs);
   const { error, printed } = await new Promise<{ error: Error | null; printed: string }>(
     (resolve) => {
@@ -83,12 +133,19 @@ async function compile(
       );
     },
   );
+  return {
+    error,
+    diagnostics: parseDiagnostics(printed, directory),
+    files: parseListedFiles(printed),
+  };
+}
+
+function toFinding({ error, diagnostics }: Compilation, { version }: Compiler): Finding {
   if (error !== null && 'killed' in error && error.killed === true)
     return notChecked(
       'the compiler did not finish within half of the time limit',
       'Raise `--time-limit`',
     );
-  const diagnostics = parseDiagnostics(printed, directory);
   const [first, ...others] = userErrors(diagnostics);
   if (first !== undefined) return failure(first, others);
   const rejected = diagnostics.find(stopsCompiler);

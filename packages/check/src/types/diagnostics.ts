@@ -1,5 +1,5 @@
 // Reads the errors that the compiler has printed, and tells those of the user's code from the others.
-import { resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 
 export interface Diagnostic {
   /** Absent for an error in the options. The path is absolute. */
@@ -11,10 +11,9 @@ export interface Diagnostic {
 const FIRST_SEMANTIC_CODE = 2000;
 const DIAGNOSTIC = /^(?:(.+)\((\d+),(\d+)\): )?error TS(\d+): (.*(?:\n .*)*)/gm;
 
+const UNRESOLVED_IMPORT: ReadonlySet<number> = new Set([2307, 2732, 2792, 2882, 7016]);
 /** A module, or a global of Node or the web, that exists when the job runs, but has no declaration. */
-const MISSING_DECLARATION: ReadonlySet<number> = new Set([
-  2307, 2580, 2584, 2591, 2732, 2792, 2882, 7016,
-]);
+const MISSING_DECLARATION: ReadonlySet<number> = new Set([...UNRESOLVED_IMPORT, 2580, 2584, 2591]);
 const UNKNOWN_NAME: ReadonlySet<number> = new Set([2304, 2503, 2552]);
 /** A parameter, a variable or an index whose type is `any` by default. */
 const IMPLICIT_ANY: ReadonlySet<number> = new Set([7005, 7006, 7019, 7031, 7034, 7053]);
@@ -33,6 +32,20 @@ export function parseDiagnostics(printed: string, directory: string): Diagnostic
       message: message.replaceAll(/\n\s+/g, ' '),
     }),
   );
+}
+
+/** Returns the paths that `--listFiles` has printed. */
+export function parseListedFiles(printed: string): string[] {
+  return printed
+    .replaceAll('\r', '')
+    .replaceAll(DIAGNOSTIC, '')
+    .split('\n')
+    .filter((line) => isAbsolute(line));
+}
+
+/** Whether the compiler has found no file for an import. */
+export function isUnresolvedImport({ code }: Diagnostic): boolean {
+  return UNRESOLVED_IMPORT.has(code);
 }
 
 /** Whether an error is in the configuration or in the syntax of a file. The compiler then checks no types. */

@@ -1,0 +1,41 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { checkTypes } from './check-types.ts';
+
+const running = { lisping: import.meta.url, 'lisping/job': import.meta.url };
+const base = (strict: boolean): string =>
+  JSON.stringify({ compilerOptions: { strict, types: [], lib: ['es5'], module: 'preserve' } });
+const PROJECT = {
+  'base.json': base(false),
+  'tsconfig.json': '{ "extends": "./base.json" }',
+  'id/index.ts': 'export type Id = number;',
+  'row.d.ts': 'interface Row { name: string }',
+  'job.ts': `import type { Id } from './id';
+    const id: Id = 1;
+    const row: Row = { name: null };
+    export default [id, row];`,
+};
+
+test.each([
+  ['id/index.ts', 'export type Id = string;'],
+  ['id.ts', 'export type Id = string;'],
+  ['base.json', base(true)],
+  ['types/more.d.ts', 'interface Row { age: number }'],
+])('the compiler runs again only after %s is written', async (changed, contents) => {
+  const directory = mkdtempSync(join(tmpdir(), 'lisping-types-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const write = (name: string, text: string): void => {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), text);
+  };
+  const statusWithin = async (timeoutMs: number): Promise<string | undefined> =>
+    (await checkTypes(join(directory, 'job.ts'), { running, timeoutMs }))?.status;
+  for (const [name, text] of Object.entries(PROJECT)) write(name, text);
+  expect(await statusWithin(Infinity)).toBe('passed');
+  write('output/part-00000', '');
+  expect(await statusWithin(1)).toBe('passed'); // too short for the compiler
+  write(changed, contents);
+  expect(await statusWithin(Infinity)).toBe('failed');
+});
