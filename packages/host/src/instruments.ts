@@ -3,7 +3,6 @@ export { replaceClock } from './clock.ts';
 export { replaceDefaultLocale } from './default-locale.ts';
 export { Draws, hashText, mixKey, unboxed } from './random.ts';
 export {
-  hasTerminatedAction,
   runWithWatchdog,
   type Step,
   TaskWatchdog,

@@ -3,9 +3,16 @@ import { createHook } from 'node:async_hooks';
 import { setImmediate } from 'node:timers/promises';
 import { DECLARATION_SCOPE } from '@lisping/core';
 
+let wasTerminated = false;
+
+/** Records that the watchdog has terminated code on this thread. That skips `finally` blocks, so any state may be left. */
+export function noteTermination(): void {
+  wasTerminated = true;
+}
+
 /**
  * Call before the job's code runs. Call the result after `waitUntilIdle`. It resolves to true if the job has left a timer,
- * a socket or other work behind, or has changed a built-in object.
+ * a socket or other work behind, has changed a built-in object, or was terminated.
  */
 export function watchLeftovers(): () => Promise<boolean> {
   const hasOpenHandles = trackHandles();
@@ -13,7 +20,8 @@ export function watchLeftovers(): () => Promise<boolean> {
   // Work on the thread pool has no handle, but keeps the event loop from becoming empty.
   let hasDrained = false;
   process.once('beforeExit', () => void (hasDrained = true));
-  return async () => (await hasOpenHandles()) || !hasDrained || hasChangedBuiltIns();
+  return async () =>
+    (await hasOpenHandles()) || !hasDrained || wasTerminated || hasChangedBuiltIns();
 }
 
 /** Watches the properties of global objects, such as `console` and `Array`, and of their prototypes. */

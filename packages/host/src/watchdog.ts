@@ -10,6 +10,7 @@
 import { performance } from 'node:perf_hooks'; // fake timers stop the global one
 import vm from 'node:vm';
 import { errorCode, type AnyJob } from '@lisping/core';
+import { noteTermination } from './leftovers.ts';
 
 export class WatchdogTimeout extends Error {
   override readonly name: string = 'WatchdogTimeout';
@@ -82,13 +83,6 @@ const box: { action: (() => void) | null } = { action: null };
 const context = vm.createContext({ run: () => box.action?.() });
 const script = new vm.Script('run()');
 
-let hasTerminated = false;
-
-/** Returns true if the watchdog has ever terminated an action on this thread, which may have left any state half changed. */
-export function hasTerminatedAction(): boolean {
-  return hasTerminated;
-}
-
 /** Returns null if the action was terminated, which skips its `finally` blocks. */
 function runWithin<T>(action: () => T, milliseconds: number): { readonly result: T } | null {
   let finished: { readonly result: T } | null = null;
@@ -98,7 +92,7 @@ function runWithin<T>(action: () => T, milliseconds: number): { readonly result:
     script.runInContext(context, { timeout: Math.min(Math.ceil(milliseconds), DEADLINE_MAX_MS) });
   } catch (error) {
     if (errorCode(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-    hasTerminated = true;
+    noteTermination();
   } finally {
     box.action = outer;
   }

@@ -179,6 +179,15 @@ describe.each([
     expect(await testOnce(job)).toEqual(without);
   });
 
+  // `check()` has no option for its timeout.
+  if (name === 'simulate') {
+    test('does not reuse a thread on which a task was terminated', async () => {
+      const job = writeTested('hang()', 'function hang() { for (;;); }');
+      const options = { taskTimeoutMs: 20, shrink: false };
+      expect((await testOnce(job, options)).thread).not.toBe((await testOnce(job, options)).thread);
+    });
+  }
+
   test.each([
     'Math.extra = 1;',
     "import { createRequire } from 'node:module'; createRequire(import.meta.url)('./count.cjs');",

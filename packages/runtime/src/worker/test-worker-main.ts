@@ -5,7 +5,6 @@ import { createJobEvaluator, type EvaluatedJob, type JobModule } from '@lisping/
 import type { PlanningOptions } from '@lisping/bundle/load-analyzer';
 import { assert } from '@lisping/core';
 import type { HostOptions } from '@lisping/host';
-import { hasTerminatedAction } from '@lisping/host/instruments';
 import { enterHost, resetVariables, watchThreadState } from './thread-state.ts';
 import { workerMain, type WorkerContext } from './worker-main.ts';
 
@@ -67,7 +66,7 @@ export function testWorkerMain<Task, Progress, Result>(
           return { ...(await evaluate({ ...options, watchers })), hash, warnings };
         };
         const result = await work(task, report, { ...context, evaluateJobFile });
-        if (isClean === null || hasTerminatedAction() || !(await isClean())) return result;
+        if (isClean === null || !(await isClean())) return result;
         try {
           await context.settled();
         } catch {
