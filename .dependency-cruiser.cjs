@@ -18,7 +18,7 @@ const sim = built('sim');
 const io = '^packages/io/dist/(index|errors)\\.';
 const driver = built('driver');
 const formats =
-  '^packages/formats/dist/(index|compression/decompress|fit/index|preview/(file-start|first-records|preview)|schema/partitions|tables/index)\\.';
+  '^packages/formats/dist/(index|compression/decompress|fit/index|preview/(file-start|first-records|preview)|row-files|schema/partitions|tables/index)\\.';
 const tables = built('tables');
 const host = built('host');
 /** What `sim` and `check` both use to control a job's code. */

@@ -60,7 +60,7 @@ export interface SimRequest {
   readonly trace?: string | undefined;
   /** Whether the reply includes a `recording`. */
   readonly withRecording: boolean;
-  /** What the caller uses of the program's output: nothing, the reply's `output`, or also its `outputs`. */
+  /** What the caller uses of the program's output: nothing, the reply's `output`, or also its `outputs`. With `none`, the reply has no `jobTime` either. */
   readonly reportedOutput: 'none' | 'summary' | 'parts';
 }
 

@@ -93,6 +93,7 @@ async function runSimulation(
       keepGoing,
       memo,
       ...(taskTimeoutMs !== undefined && { taskTimeoutMs }),
+      timesJob: request.reportedOutput !== 'none',
       onLate: late.onLate,
       onTasks,
     },

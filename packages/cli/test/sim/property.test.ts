@@ -16,21 +16,21 @@ const countLine = (line: string, emit: Emit<string, number>): void => emit(line,
 test.each([
   ['an aggregate', totalsOf(fromCsv), 2],
   ['an aggregate of Parquet', totalsOf(read('orders', parquet({ schema }))), 2],
-  ['a sort', fromCsv.sortBy('customer'), 2],
+  ['a sort', fromCsv.sortBy('customer'), 3], // one reduce is that of the sample,
   ['a conversion', fromCsv.write(parquet({ schema })), 0],
 ])('%s gets several tasks, and reports the output of one', async (_name, program, reduces) => {
   const options = { input: { orders }, replicas: 3, seed: 1 };
   const divided = await simulate(program, options);
   const whole = await simulate(program, { ...options, splitBytes: 1_000_000 });
-  expect(whole.passes[0]?.maps).toBe(1);
+  expect(whole.tasks.map.total).toBe(1);
   expect(divided).toMatchObject({ verdict: 'passed', seed: '1', output: whole.output });
-  expect(divided.passes.at(-1)?.maps).toBeGreaterThan(1);
-  expect(divided.passes.at(-1)?.reduces).toBe(reduces);
+  expect(divided.tasks.map.total).toBeGreaterThan(1);
+  expect(divided.tasks.reduce.total).toBe(reduces);
 });
 
 test('the reduces that the user has set stay', async () => {
   const result = await simulate(totalsOf(fromCsv), { input: { orders }, replicas: 3, reduces: 1 });
-  expect(result.passes[0]?.reduces).toBe(1);
+  expect(result.tasks.reduce.total).toBe(1);
 });
 
 test.each([

@@ -39,7 +39,7 @@ export interface SubjectOptions
     Partial<Pick<SimRequest, 'trace' | 'withRecording'>> {
   /** The directory to write the output to. */
   readonly output?: string | undefined;
-  /** `none` if the caller does not use the output's hash, which may cost one more schedule. [default: `summary`] */
+  /** `none` if the caller uses neither the output's hash nor the job's time, each of which may cost one more schedule. [default: `summary`] */
   readonly reportedOutput?: 'none' | 'summary' | undefined;
   readonly compress?: 'gzip' | undefined;
   /** A JSON file with a list of faults, instead of `faults`. */
