@@ -4,9 +4,9 @@ import type { InputBytes } from '@lisping/core';
 import type { PreparedSimulation } from './prepare.ts';
 
 const LINE_FEED = 0x0a;
-/** Up to twice this many bytes get two tasks. A larger input gets one task per this many, while there are slots. */
+/** An input gets one task for each this many bytes, but at least two, and at most one for each slot. */
 const TASK_BYTES = 512;
-/** A cluster with fewer slots may still get this many splits, which it needs if the rows differ much in length. */
+/** The splits that are allowed even with fewer slots. A short first line needs a small split size, and so many splits. */
 const SPLITS_ALLOWED = 16;
 
 /** Returns true if an input in memory has two or more lines, and the user has left the splits to the simulator. */

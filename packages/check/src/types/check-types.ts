@@ -17,7 +17,7 @@ import {
   userErrors,
   type Diagnostic,
 } from './diagnostics.ts';
-import { listDeclarations, watchSources } from './sources.ts';
+import { listDeclarations, snapshotSources } from './sources.ts';
 
 interface TypesOptions {
   readonly running: RunningCopy;
@@ -111,7 +111,7 @@ async function checkUnlessUnchanged(
   const areSourcesKnown = files.length > 0 && !diagnostics.some(isUnresolvedImport);
   if (areSourcesKnown && finding.status !== 'warning' && options.signal?.aborted !== true) {
     if (findings.size === FINDINGS_MAX) findings.clear();
-    findings.set(key, { finding, isCurrent: watchSources(files, startedAt) });
+    findings.set(key, { finding, isCurrent: snapshotSources(files, startedAt) });
   }
   return finding;
 }

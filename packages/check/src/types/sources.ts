@@ -14,7 +14,7 @@ const COARSE_TIME_MS = 2000;
  * Returns a function that tells whether `files` are as they were at `startedAt`, and no new file takes the place of one.
  * The libraries have several megabytes of declarations, so it compares the files' times instead of their contents.
  */
-export function watchSources(files: readonly string[], startedAt: number): () => boolean {
+export function snapshotSources(files: readonly string[], startedAt: number): () => boolean {
   const directories = new Set(files.flatMap((file) => ancestorsOf(dirname(file))));
   const entries = [...directories].flatMap((directory) =>
     RESOLUTION_ENTRIES.map((name) => join(directory, name)),

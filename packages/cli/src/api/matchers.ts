@@ -5,7 +5,7 @@ import { formatSimFailure } from '../render/sim/failure.ts';
 import { escapeControls } from '../render/terminal/escape.ts';
 import { PLAIN, type Output } from '../render/terminal/output.ts';
 import { check, type CheckOptions } from './check/check.ts';
-import type { SimulateOptions } from './simulate/options.ts';
+import type { SimulateOptions, SimulateResult } from './simulate/options.ts';
 import { simulateJob } from './simulate/simulation.ts';
 
 declare module 'vitest' {
@@ -42,6 +42,7 @@ interface MatcherResult {
 const DEFAULT_FAULTS = { faults: 'swarm', schedules: 20, replicas: 5 } as const;
 
 const MESSAGE_FORMAT: Output = { ...PLAIN, width: 100 };
+const REPLAY_ID_LENGTH_MAX = 2_000;
 
 async function toSurviveFaults(
   job: Parameters<typeof simulateJob>[0],
@@ -51,11 +52,19 @@ async function toSurviveFaults(
   const { result, reply } = await simulateJob(
     job,
     hasFaults ? options : { ...DEFAULT_FAULTS, ...options, faults: DEFAULT_FAULTS.faults },
-    'none',
+    { reportedOutput: 'none' },
   );
-  return matcherResult(result, 'survive faults', () =>
-    formatSimFailure(reply, result.error ?? null, MESSAGE_FORMAT),
+  return matcherResult(
+    result,
+    'survive faults',
+    () => formatSimFailure(reply, result.error ?? null, MESSAGE_FORMAT) + formatReplayId(result),
   );
+}
+
+/** Returns a line with the id of a failed schedule, unless the id embeds too much input to print. */
+function formatReplayId({ shrunk, failing }: SimulateResult): string {
+  const id = (shrunk ?? failing)?.replay;
+  return id === undefined || id.length > REPLAY_ID_LENGTH_MAX ? '' : `\n\nReplay id: ${id}`;
 }
 
 async function toPassCheck(

@@ -75,8 +75,9 @@ test("a property finds a job that is wrong only in a reduce's third attempt", as
   const property = fc.asyncProperty(inputs, fc.noShrink(fc.nat()), (lines, seed) =>
     expect(wrong).toSurviveFaults({ input: { lines }, seed, schedules: 1, shrink: false }),
   );
-  const { counterexample } = await fc.check(property, { seed: 1 });
+  const { counterexample, errorInstance } = await fc.check(property, { seed: 1 });
   expect(counterexample?.[0]).toEqual(['a']);
+  expect(String(errorInstance)).toMatch(/Replay id: \S+/);
 });
 
 test('a program object whose state stops changing after one run fails', async () => {

@@ -57,7 +57,7 @@ interface JobObjects {
 export async function simulateJob(
   given: Program | string | URL | BuiltInJob,
   options: SimulateOptions,
-  reportedOutput?: SubjectOptions['reportedOutput'],
+  { reportedOutput }: Pick<SubjectOptions, 'reportedOutput'> = {},
 ): Promise<{ result: SimulateResult; reply: SimReply }> {
   const began = performance.now();
   const job = isBuiltIn(given) ? given.builtIn : toJobPath(given);
