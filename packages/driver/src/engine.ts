@@ -100,10 +100,16 @@ export interface RunProgress {
    * An estimate of the completed fraction of the whole run, from 0 to 1. It never falls. Each pass has an equal share.
    */
   readonly fraction: number;
+  /** True while the pass reads its input only to sample the keys of a sort. */
+  readonly isSampling?: boolean;
+  /** True if no tasks follow those of this phase. */
+  readonly isLastPhase?: boolean;
 }
 
-/** Receives the progress of a pass. The driver adds the `job`, the `pass` and the `fraction`. */
-export type OnProgress = (progress: Omit<RunProgress, 'job' | 'pass' | 'fraction'>) => void;
+/** Receives the progress of a pass. The driver adds what relates the pass to the run. */
+export type OnProgress = (
+  progress: Omit<RunProgress, 'job' | 'pass' | 'fraction' | 'isSampling' | 'isLastPhase'>,
+) => void;
 
 /** The fraction of a task's memory that its broadcast tables may use. */
 export const TABLE_SHARE = 0.5;

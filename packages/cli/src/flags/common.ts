@@ -212,6 +212,6 @@ export const localResourceFlags = {
   'max-memory': memoryFlag({
     ...TUNING,
     summary:
-      'Limit for the buffers of all workers together, in MiB or with a unit; more data spills to disk [default: 512, if memory allows]',
+      'Limit for the buffers of all workers together, in MiB or with a unit; more data spills to disk [default: 256 per worker, if memory allows]',
   }),
 };

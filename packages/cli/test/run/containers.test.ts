@@ -1,7 +1,7 @@
 // The defaults in a container with little memory, on a machine with 16 cores and 64 GiB.
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
-import { bufferBytesThatFit, workersThatFit } from '@lisping/host';
+import { chooseRunSize } from '@lisping/host';
 import { fromRows, job, run } from 'lisping';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { chooseReplicaSize } from '../../src/handlers/replica-size.ts';
@@ -23,16 +23,27 @@ function limitTo(mib: number): void {
 }
 
 test.each([
-  { limit: 0, buffers: 512, workers: 16, slots: 16, heap: 1024 },
-  { limit: 2 ** 44, buffers: 512, workers: 16, slots: 16, heap: 1024 },
-  { limit: 4096, buffers: 512, workers: 16, slots: 3, heap: 1024 },
-  { limit: 1024, buffers: 256, workers: 4, slots: 1, heap: 512 },
+  { limit: 0, buffers: 4096, workers: 16, slots: 16, heap: 1024 },
+  { limit: 2 ** 44, buffers: 4096, workers: 16, slots: 16, heap: 1024 },
+  { limit: 4096, buffers: 1024, workers: 4, slots: 3, heap: 1024 },
+  { limit: 1024, buffers: 256, workers: 2, slots: 1, heap: 512 },
   { limit: 128, buffers: 64, workers: 1, slots: 1, heap: 256 },
 ])('the defaults if Node reports $limit MiB', ({ limit, buffers, workers, slots, heap }) => {
   limitTo(limit);
-  expect(bufferBytesThatFit()).toBe(buffers * MIB);
-  expect(workersThatFit()).toBe(workers);
+  expect(chooseRunSize({})).toEqual({ workers, bufferBytes: buffers * MIB });
   expect(chooseReplicaSize(1)).toEqual({ slots, taskMemoryMiB: heap });
+});
+
+test.each([
+  [{ maxMemory: 256 }, 2, 256],
+  [{ maxMemory: 1100 }, 4, 1100],
+  [{ maxMemory: 8192 }, 16, 8192],
+  [{ maxMemory: 256, workers: 8 }, 8, 256],
+  [{ workers: 1 }, 1, 512],
+  [{ workers: 32 }, 32, 8192],
+])('%j gives %i workers and %i MiB', (given, workers, buffers) => {
+  limitTo(0);
+  expect(chooseRunSize(given)).toEqual({ workers, bufferBytes: buffers * MIB });
 });
 
 test('local replicas share the memory', () => {

@@ -1,6 +1,6 @@
 // Estimates how much of a pass is done, for progress reports. For example, a pass that is halfway through its reduce
 // phase is 0.6 + 0.4 / 2 = 80% done. `PassCursor.fractionOfRun` turns that into the fraction of the whole run.
-import type { OnProgress, PassPlan } from '../engine.ts';
+import type { OnProgress, PassPlan, RunProgress } from '../engine.ts';
 import { doesMainWork } from '@lisping/core';
 
 type PhaseProgress = Parameters<OnProgress>[0];
@@ -9,11 +9,27 @@ type PhaseProgress = Parameters<OnProgress>[0];
 const MAP_SHARE = 0.6;
 /** The most progress that a pass shows while an auxiliary pass prepares it, such as one that measures a join's side. */
 const PREPARING_SHARE = 0.25;
+/** The most progress that a pass shows while it stores its rows for a final shuffle. */
+const STORING_SHARE = 0.75;
 
-/** Returns the completed fraction of a pass. `plan` is that pass, or an auxiliary pass that prepares it. */
-export function fractionOfPass(plan: PassPlan, progress: PhaseProgress): number {
-  const own = weighPhase(plan, progress);
-  return doesMainWork(plan) ? own : own * PREPARING_SHARE;
+/** Returns the fraction of a main pass that is done once `plan` has ended, which is that pass or one of its auxiliary passes. */
+export function fractionAfter(plan: PassPlan): number {
+  if (plan.role === 'store') return STORING_SHARE;
+  return doesMainWork(plan) || plan.destination.kind === 'output' ? 1 : PREPARING_SHARE;
+}
+
+/** Describes a pass's progress in terms of the run, whose completed fraction the pass raises from `start` to `end`. */
+export function relateToRun(
+  plan: PassPlan,
+  progress: PhaseProgress,
+  { start, end }: { readonly start: number; readonly end: number },
+): Pick<RunProgress, 'fraction' | 'isSampling' | 'isLastPhase'> {
+  const lastPhase = plan.reduces === 0 ? 'map' : 'reduce';
+  return {
+    fraction: end - (end - start) * (1 - weighPhase(plan, progress)),
+    ...(plan.role === 'sample' && { isSampling: true }),
+    ...(end === 1 && progress.phase === lastPhase && { isLastPhase: true }),
+  };
 }
 
 function weighPhase({ reduces }: PassPlan, progress: PhaseProgress): number {

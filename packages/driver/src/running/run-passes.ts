@@ -25,7 +25,7 @@ import type { Quota } from '../planning/joins/trials.ts';
 import { planPass, type PlanRequest } from '../planning/plan.ts';
 import { PassCursor, storedOutput, type EndsLoop, type Stored } from './pass-cursor.ts';
 import type { Program } from '../program.ts';
-import { fractionOfPass } from './run-fraction.ts';
+import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
 import { summarize, type FinishedPass, type RunSummary } from '../summary/summary.ts';
 import { tentativeInputsOf } from '../planning/tentative.ts';
@@ -257,15 +257,18 @@ class Run {
       const readsAll = plan.limit === undefined || plan.hasReduce;
       if (readsAll) this.#warnOfPlan(plan);
       const headers = readsAll ? await sampleHeaders(program, plan) : [];
+      const span = {
+        start: Math.max(this.#fraction, cursor.fractionOfRun(0)),
+        end: cursor.fractionOfRun(fractionAfter(plan)),
+      };
       const result = await this.#engine.runPass(plan, (progress) => {
-        this.#fraction = Math.max(
-          this.#fraction,
-          cursor.fractionOfRun(fractionOfPass(plan, progress)),
-        );
+        const ofRun = relateToRun(plan, progress, span);
+        this.#fraction = Math.max(this.#fraction, ofRun.fraction);
         request.onProgress?.({
           job: outline.name,
           ...(pass && { pass }),
           ...progress,
+          ...ofRun,
           fraction: this.#fraction,
         });
       });

@@ -18,32 +18,34 @@ const PHASES = {
 export function phaseLabel({
   pass,
   phase,
+  isSampling = false,
 }: {
   readonly pass?: RunProgress['pass'];
   readonly phase: RunProgress['phase'];
+  readonly isSampling?: boolean;
 }): string {
-  const { label } = PHASES[phase];
+  const label = isSampling && phase === 'map' ? 'Sample' : PHASES[phase].label;
   return pass === undefined ? label : `Pass ${describePass(pass)} · ${label}`;
 }
 
-/** Describes a phase that has been running for `elapsedMs`. */
-export function describeRunProgress(
-  { pass, phase, tasks, bytes, phaseFraction: fraction }: Omit<RunProgress, 'fraction'>,
-  elapsedMs: number,
-): ProgressUpdate {
-  const label = phaseLabel({ pass, phase });
-  const { items } = PHASES[phase];
-  const details = [`${formatCount(tasks.done)}/${formatCount(tasks.total)} ${items}`];
-  if (bytes.total === 0) {
-    if (fraction === undefined) return { label, ...tasks };
-    return { label, done: fraction, total: 1, unit: 'percent', details };
-  }
+/**
+ * Describes a run whose current phase has lasted `elapsedMs`, as in `Run 85%, Reduce 1/4 tasks, 6s left, 50.0 MiB/s`. The
+ * rate of one phase says nothing about the next, so only the last phase has a time left.
+ */
+export function describeRunProgress(progress: RunProgress, elapsedMs: number): ProgressUpdate {
+  const { phase, tasks, bytes, fraction, isLastPhase = false } = progress;
+  const counts = `${formatCount(tasks.done)}/${formatCount(tasks.total)} ${PHASES[phase].items}`;
   const timing: string[] = [];
   if (elapsedMs >= RATE_AFTER_MS && bytes.done > 0) {
     const perSecond = (1000 * bytes.done) / elapsedMs;
     const seconds = Math.ceil((bytes.total - bytes.done) / perSecond);
     const left = seconds < 60 ? `${seconds}s` : formatDuration(1000 * seconds);
-    timing.push(`${formatBytes(perSecond)}/s`, `${left} left`);
+    if (isLastPhase && seconds > 0) timing.push(`${left} left`);
+    timing.push(`${formatBytes(perSecond)}/s`);
   }
-  return { label, ...bytes, unit: 'bytes', details, timing };
+  const details = [`${phaseLabel(progress)} ${counts}`];
+  // A transfer does not advance the run's fraction, so it shows its own bytes.
+  if (phase === 'upload' || phase === 'download')
+    details.push(`${formatBytes(bytes.done)}/${formatBytes(bytes.total)}`);
+  return { label: 'Run', done: fraction, total: 1, unit: 'percent', details, timing };
 }

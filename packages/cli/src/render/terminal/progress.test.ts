@@ -50,12 +50,24 @@ const progress = {
   phase: 'map',
   tasks: { done: 1, total: 4 },
   bytes: { done: 100 * MIB, total: 400 * MIB },
+  fraction: 0.7,
+  isLastPhase: true,
 } as const;
 
 test('shows tasks, throughput and time left', () => {
   expect(describeRunProgress(progress, 2000)).toMatchObject({
-    details: ['1/4 tasks'],
-    timing: ['50.0 MiB/s', '6s left'],
+    details: ['Map 1/4 tasks'],
+    done: 0.7,
+    total: 1,
+    timing: ['6s left', '50.0 MiB/s'],
+  });
+});
+
+test('names a sample, and shows no time left before the last phase', () => {
+  const sampling = { ...progress, isSampling: true, isLastPhase: false };
+  expect(describeRunProgress(sampling, 2000)).toMatchObject({
+    details: ['Sample 1/4 tasks'],
+    timing: ['50.0 MiB/s'],
   });
 });
 
@@ -95,8 +107,8 @@ describe('a log', () => {
       wait(1);
     }
     expect(lines).toEqual([
-      expect.stringMatching(/^2 .* left$/),
-      expect.stringMatching(/^62 .* left$/),
+      expect.stringMatching(/^2 .* left/),
+      expect.stringMatching(/^62 .* left/),
     ]);
   });
 

@@ -2,7 +2,7 @@
 import { Writable } from 'node:stream';
 import { formatCount } from '@lisping/core';
 import { escapeControls } from './escape.ts';
-import { formatBytes, formatDuration } from './numbers.ts';
+import { formatDuration } from './numbers.ts';
 import type { Output } from './output.ts';
 
 export interface ProgressUpdate {
@@ -10,7 +10,7 @@ export interface ProgressUpdate {
   readonly done: number;
   readonly total: number;
   /** Defaults to `count`. `none` hides the amounts. */
-  readonly unit?: 'count' | 'bytes' | 'percent' | 'none';
+  readonly unit?: 'count' | 'percent' | 'none';
   /** Follows the amounts, such as the number of finished tasks. */
   readonly details?: readonly string[];
   /** Follows the details, such as the throughput. It changes even if no work is done, so it causes no line in a log. */
@@ -164,10 +164,9 @@ function formatUpdate({
   details = [],
   timing = [],
 }: ProgressUpdate): string {
-  const format = unit === 'bytes' ? formatBytes : formatCount;
   const amount =
     unit === 'percent'
       ? `${Math.round((100 * done) / total)}%`
-      : `${format(done)}/${format(total)}`;
+      : `${formatCount(done)}/${formatCount(total)}`;
   return [unit === 'none' ? label : `${label} ${amount}`, ...details, ...timing].join(', ');
 }

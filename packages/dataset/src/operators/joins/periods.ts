@@ -197,6 +197,6 @@ function tooManyPeriodsError(operator: Operator, row: unknown, memoryBytes: numb
   return operator.error(
     'LISPING_E_GROUP_MEMORY',
     `The periods of one key need more than the ${Math.round(memoryBytes / 2 ** 20)} MiB of a task, for lookup(). One of them is ${showRow(row)}`,
-    'Raise `--max-memory`, or first filter() out the periods that no row can need.',
+    'Raise `--max-memory` and set fewer `--workers`, or first filter() out the periods that no row can need.',
   );
 }
