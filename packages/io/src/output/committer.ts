@@ -91,6 +91,8 @@ interface Job<Area> {
   readonly staging: Area;
   readonly load: Load;
   readonly tracker: CommitTracker | undefined;
+  /** The paths of the files that `commitTask` has staged. */
+  readonly written: string[];
 }
 
 /**
@@ -147,7 +149,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   async setupJob(setup: JobSetup = {}, area?: Area): Promise<Area> {
     const load = await this.#betweenCommits(() => this.#planLoad(setup));
     const staging = area ?? (await this.#files.stage(this.location));
-    this.#job = { staging, load, tracker: setup.tracker };
+    this.#job = { staging, load, tracker: setup.tracker, written: [] };
     return staging;
   }
 
@@ -158,7 +160,11 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
 
   /** Stages the files of a task's successful attempt. */
   async commitTask(files: readonly OutputFile[]): Promise<void> {
-    for (const file of files) await this.#currentJob().staging.add(file);
+    for (const file of files) {
+      const { staging, written } = this.#currentJob();
+      await staging.add(file);
+      written.push(file.name);
+    }
   }
 
   /**
@@ -174,6 +180,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     const { mode, allowShrink, tableName } = this.#options;
     const summary = await this.#betweenCommits(async () => {
       const staged = await staging.list();
+      await this.#assertStillStaged(job, staged);
       await assertStagedInNamed(this.#files, staging, load);
       await load.checkRewritten(staged);
       if (staging.isAtomic) await load.checkWritten(staged, staging.directory);
@@ -219,6 +226,26 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       this.#assertNoOuterCommit(),
     ]);
     await assertWritable(files, location, this.#options);
+  }
+
+  /**
+   * Throws if a staged file has been deleted during the run. HDFS creates a deleted staging area again for the next
+   * file, so the commit would otherwise publish only the later files.
+   */
+  async #assertStillStaged(
+    { staging, written }: Job<Area>,
+    staged: CommitRequest['staged'],
+  ): Promise<void> {
+    const listed = new Set(staged.map(({ path }) => path));
+    for (const path of written.filter((each) => !listed.has(each))) {
+      // A listing omits internal files, and may spell a name differently.
+      const location = childOf(staging.directory, path);
+      if (staging.isAtomic && (await this.#files.status(location)) !== null) continue;
+      const message = `Cannot commit to ${this.location}: another process has deleted the staged file ${path}`;
+      const hint =
+        'The output is unchanged. Run the command again, and do not delete its hidden directory while it runs.';
+      throw new LispingError('LISPING_E_OUTPUT_TAKEN', message, { hint });
+    }
   }
 
   async #planLoad(setup: JobSetup): Promise<Load> {

@@ -176,6 +176,17 @@ export function testCommitter(withFileSystem: WithFileSystem): void {
     expect(await files.list(out.slice(0, -'/out'.length))).toHaveLength(1);
   });
 
+  it('commits nothing if a staged file has been deleted', OLD, async (files, out) => {
+    const committer = await OutputCommitter.open(files, toLocation(out), { mode: MODES.overwrite });
+    const staging = await committer.setupJob();
+    await committer.commitTask([{ name: 'part-00007', content: contentOf('lost') }]);
+    await (staging.isAtomic ? files.delete(`${staging.directory}/part-00007`) : staging.discard());
+    await committer.commitTask([{ name: 'part-00008', content: contentOf('kept') }]);
+    await expect(committer.commitJob()).rejects.toThrow('deleted the staged file part-00007');
+    await committer.abortJob();
+    expect(await treeOf(files, out)).toEqual(OLD);
+  });
+
   it('replaces old output as a whole, and only on request', OLD, async (files, out) => {
     await expect(commit(files, out, NEW, { mode: MODES.create })).rejects.toEqual(EXISTS);
     for (let run = 0; run < 2; run++) {
