@@ -57,7 +57,8 @@ export {
 export { type PassOutput, runPasses, type RunRequest } from './running/run-passes.ts';
 export type { PassSummary, RunSummary } from './summary/summary.ts';
 export { asOutputFile, emptyFileOf, type EmptyFile } from './output/empty-file.ts';
-export { commitJob, commitOutputs, type CommitResult, commitPart } from './output/commit.ts';
+export { commitJob, type CommitResult, commitPart, type TemporaryParts } from './output/commit.ts';
+export { commitOutputs, PartStager } from './output/part-stager.ts';
 export { outputLayouts } from './output/output-layouts.ts';
 export {
   inputsOf,

@@ -9,7 +9,6 @@ import { pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
 import {
   assert,
-  compareStrings,
   listArchive,
   partName,
   totalLength,
@@ -29,20 +28,29 @@ import {
   type PartNaming,
   type TableCommits,
 } from '@lisping/io';
-import { asOutputFile } from './empty-file.ts';
 import type { TaskPart } from '../engine.ts';
 import type { PassOutput } from '../running/run-passes.ts';
 
 /** The number of files to commit at once. It is the default size of Node's thread pool, in which zlib runs. */
-const CONCURRENCY = 4;
+export const CONCURRENCY = 4;
 /** More files are committed at once if all are small and need no gzip, since they mostly wait for their requests. */
 const SMALL_FILES = { concurrency: 32, bytesMax: 256 * 1024 };
 const CHUNK_BYTES = 1024 * 1024;
+
+/** Changes the files of parts, so that their data need not be on the disk twice. */
+export interface TemporaryParts {
+  /** Shortens a file durably, and returns its new version. */
+  truncate(file: FileRef, size: number): FileRef;
+  /** Deletes a file, unless it has been moved. */
+  delete(file: FileRef): void;
+}
 
 export interface CommitOptions {
   /** The file system that holds the parts. */
   readonly files: Pick<FileSystem, 'read'>;
   readonly committer: Pick<Committer, 'commitTask' | 'namingOf'>;
+  /** Present if nothing else reads the parts. */
+  readonly temporaryParts?: TemporaryParts;
   /** Aborts the commit, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -75,33 +83,6 @@ export async function commitJob<P extends { readonly name: string }>(
   };
 }
 
-/** Commits the files of every task, and returns their descriptions, sorted by path. */
-export async function commitOutputs(
-  outputs: readonly PassOutput[],
-  options: CommitOptions,
-): Promise<Part[]> {
-  const files: Part[][] = [];
-  try {
-    for (const output of outputs) files.push(await commitOutput(output, options));
-  } catch (error) {
-    options.signal?.throwIfAborted(); // an interrupt makes an upload give up its retries
-    throw error;
-  }
-  return files.flat().sort((a, b) => compareStrings(a.name, b.name));
-}
-
-async function commitOutput(output: PassOutput, options: CommitOptions): Promise<Part[]> {
-  const ofTasks = await inParallel(CONCURRENCY, [...output.parts.entries()], ([task, part]) =>
-    commitPart(output, part, task, options),
-  );
-  const files = ofTasks.flat();
-  if (files.length > 0 || output.emptyFile === null) return files;
-  const { name, bytes } = output.emptyFile;
-  await options.committer.commitTask([asOutputFile(output.emptyFile)]);
-  const sha256 = createHash('sha256').update(bytes).digest('hex');
-  return [{ name, bytes: bytes.length, records: 0, sha256 }];
-}
-
 /** Commits the files of one task. */
 export async function commitPart(
   { directory, writesArchives }: Pick<PassOutput, 'directory' | 'writesArchives'>,
@@ -109,7 +90,7 @@ export async function commitPart(
   task: number,
   options: CommitOptions,
 ): Promise<Part[]> {
-  const { files, committer } = options;
+  const { files, committer, temporaryParts } = options;
   const naming = committer.namingOf(directory);
   const { compress } = naming;
   const textSuffix = naming.suffix + (compress === undefined ? '' : '.gz');
@@ -119,6 +100,14 @@ export async function commitPart(
       .join('/');
   if (writesArchives) {
     const archived = await runRangeReader(files, file, listArchive(file.size));
+    const [only] = archived.length === 1 ? archived : [];
+    if (temporaryParts && only && only.suffix !== '' && isPrefix(only.ranges)) {
+      // Without its index, the archive of one binary file is that file.
+      const whole = temporaryParts.truncate(file, totalLength(only.ranges));
+      const name = nameIn(only.directory, only.suffix);
+      const sha256 = await hashFile(whole, options);
+      return [await move(whole, { name, records: only.records, sha256 }, options)];
+    }
     const areSmall = archived.every(({ ranges }) => totalLength(ranges) <= SMALL_FILES.bytesMax);
     return await inParallel(
       areSmall && compress === undefined ? SMALL_FILES.concurrency : CONCURRENCY,
@@ -135,10 +124,37 @@ export async function commitPart(
   const ranges = [{ start: 0, length: file.size }];
   if (compress !== undefined)
     return [await copy(file, ranges, { name, records: summary.records }, { ...options, compress })];
-  await committer.commitTask([
-    { name, location: file.location, content: () => chunksOf(file, ranges, options) },
+  return [await move(file, { ...summary, name }, options)];
+}
+
+/** Returns true if the ranges follow each other without gaps, from the start of the file. */
+function isPrefix(ranges: readonly ByteRange[]): boolean {
+  let end = 0;
+  for (const { start, length } of ranges) {
+    if (start !== end) return false;
+    end += length;
+  }
+  return true;
+}
+
+async function hashFile(file: FileRef, options: CommitOptions): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const chunk of chunksOf(file, [{ start: 0, length: file.size }], options))
+    hash.update(chunk);
+  return hash.digest('hex');
+}
+
+/** Commits a whole file. The staging area renames the file if it can, and otherwise copies it. */
+async function move(
+  file: FileRef,
+  { name, records, sha256 }: Omit<Part, 'bytes'>,
+  options: CommitOptions,
+): Promise<Part> {
+  const ranges = [{ start: 0, length: file.size }];
+  await options.committer.commitTask([
+    { name, records, location: file.location, content: () => chunksOf(file, ranges, options) },
   ]);
-  return [{ name, bytes: file.size, records: summary.records, sha256: summary.sha256 }];
+  return { name, bytes: file.size, records, sha256 };
 }
 
 /** Commits `ranges` of a file as one output file, which is compressed if `options.compress` is set. */
