@@ -7,15 +7,15 @@ import { mountSmallDisk, unmount } from '../support/small-disk.ts';
 
 const DISK_BYTES = 256 * 1024;
 
-/** Emits more than the disk holds, either as spills or as the output of a map-only job. */
-const LARGE_MAP = `map(line, emit) { for (let i = 0; i < 4000; i++) emit(line + i, 'x'.repeat(100)); },`;
+/** Emits more than the disk holds, either as compressed spills or as the output of a map-only job. */
+const LARGE_MAP = `map(line, emit) { for (let i = 0; i < 40000; i++) emit(line + i, 'x'.repeat(100)); },`;
 
 const sandbox = useSandbox({
   'in.txt': 'a\nb\nc\n',
   'fine.ts': WORD_COUNT,
   'spills.ts': jobFile(`${LARGE_MAP} reduce(key, values, emit) { emit(key); },`),
   'catches.ts': jobFile(
-    `map(line, emit) { for (let i = 0; i < 9000; i++) try { emit(line + i, 'x'.repeat(100)); } catch {} }, reduce() {},`,
+    `map(line, emit) { for (let i = 0; i < 40000; i++) try { emit(line + i, 'x'.repeat(100)); } catch {} }, reduce() {},`,
   ),
   'prints.ts': jobFile(LARGE_MAP),
   'amplifies.ts': jobFile(

@@ -24,7 +24,14 @@ import {
   type MapInput,
 } from './runner.ts';
 import type { ScratchFile } from './spill/pre-merge.ts';
-import { totalLength, type StoredSegment } from './spill/stored-run.ts';
+import { totalLength, type SpillCodec, type StoredSegment } from './spill/stored-run.ts';
+
+/** Reverses and pads the blocks of even length, so that a run has blocks of both kinds. */
+const spillCodec: SpillCodec = {
+  compress: (pairs) =>
+    pairs.length % 2 === 0 ? Buffer.concat([pairs, Buffer.of(0)]).reverse() : null,
+  decompress: (stored) => stored.subarray(1).toReversed(),
+};
 
 class MemoryScratchFile implements ScratchFile {
   readonly #contents = new ByteWriter();
@@ -69,7 +76,7 @@ function boundedMap(one: AnyJob, records: readonly string[], options: Options, t
   const { memoryBytes, onRecord } = options;
   const data = new MemoryScratchFile();
   const config = { ...taskConfigOf(one, options), task, file: 'in.txt' };
-  const host = { memoryBytes, crc32, write: options.write ?? data.append, onRecord };
+  const host = { memoryBytes, crc32, spillCodec, write: options.write ?? data.append, onRecord };
   const output = runBoundedMapTask(config, inputOf(records), host);
   const segments = output.segments.map((info): StoredSegment => ({ ...info, read: data.read }));
   return { ...output, segments, bytes: data.bytes };
@@ -85,6 +92,7 @@ function boundedReduce(
   const output = runBoundedReduceTask({ ...taskConfigOf(one, options), task }, segments, {
     memoryBytes: options.memoryBytes,
     crc32,
+    spillCodec,
     scratch,
     write: (chunk) => part.append(chunk),
   });
@@ -212,7 +220,8 @@ test('a reduce task merges only its surplus segments on disk', () => {
       { memoryBytes: ROOMY },
     ).spilled;
   expect(spilled(128)).toBe(0);
-  expect(spilled(130)).toBe(8 + 3 * (totalLength(segment!.runs) - 8)); // one block header
+  const framing = 10; // the header, the flag, and the padding of `spillCodec`
+  expect(spilled(130)).toBe(framing + 3 * (totalLength(segment!.runs) - framing)); // one block header
 });
 
 test('a large group streams through combine and reduce', () => {
@@ -253,6 +262,7 @@ test('a map-only task writes before its input ends', () => {
   runBoundedMapTask(config, inputOf(LINES), {
     memoryBytes: ROOMY,
     crc32,
+    spillCodec,
     write: () => void writtenAt.push(offset),
     onRecord: (at) => void (offset = at ?? offset),
   });

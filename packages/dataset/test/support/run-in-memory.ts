@@ -26,7 +26,7 @@ import {
   type PassPlan,
   type PassResult,
 } from '@lisping/driver';
-import { inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
+import { createSpillCodec, inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
 import { DEFAULT_NAMING, splitFiles, type FileRef } from '@lisping/io';
 import { expect } from 'vitest';
 
@@ -161,7 +161,7 @@ export async function runInMemory(
       const [slices, data] = [slicesOf(split, plan.files), new Bytes()];
       const [{ file }] = slices;
       const mapper = withInput(job, file.input);
-      const host = { memoryBytes, crc32, write: data.append };
+      const host = { memoryBytes, crc32, spillCodec: createSpillCodec(), write: data.append };
       const input =
         mapper.source === null ? splitFiles({ format: inputFormatOf(mapper), open, slices }) : null;
       return {
@@ -172,7 +172,13 @@ export async function runInMemory(
     const reducers = Array.from({ length: reduces }, (_, task) => {
       const segments = maps.map((map) => ({ ...map.segments[task]!, read: map.data.read }));
       const data = new Bytes();
-      const host = { memoryBytes, crc32, write: data.append, scratch: new Bytes() };
+      const host = {
+        memoryBytes,
+        crc32,
+        spillCodec: createSpillCodec(),
+        write: data.append,
+        scratch: new Bytes(),
+      };
       // Only a shuffle join gets the budget, since a broadcast that the program asks for would fail.
       const budget = plan.join && Object.keys(plan.sideFiles).length === 0 ? { memoryBytes } : {};
       return { ...runBoundedReduceTask({ ...config, ...budget, job, task }, segments, host), data };

@@ -12,7 +12,7 @@ import {
   mergeLimits,
   readRun,
   writeRun,
-  type Crc32,
+  type BlockHost,
   type ReadAt,
   type StoredRun,
 } from './stored-run.ts';
@@ -28,8 +28,9 @@ export interface ScratchFile {
 export function preMerge(
   job: AnyJob,
   all: readonly StoredRun[],
-  { memoryBytes, scratch, crc32 }: { memoryBytes: number; scratch: ScratchFile; crc32: Crc32 },
+  host: BlockHost & { readonly memoryBytes: number; readonly scratch: ScratchFile },
 ): readonly StoredRun[] {
+  const { memoryBytes, scratch } = host;
   const { fanIn, blockBytes } = mergeLimits(memoryBytes);
   const runs = [...all];
   const out = new ByteWriter();
@@ -38,9 +39,9 @@ export function preMerge(
     const group = runs.slice(at, at + Math.min(fanIn, runs.length - fanIn + 1));
     const merge = new GroupMerge(
       job,
-      group.map((run) => readRun(run, crc32)),
+      group.map((run) => readRun(run, host)),
     );
-    const length = writeRun(out, crc32, () => appendMerged(out, blockBytes, merge), scratch.append);
+    const length = writeRun(out, host, () => appendMerged(out, blockBytes, merge), scratch.append);
     runs.splice(at, group.length, { offset, length, read: scratch.read });
     offset += length;
   }

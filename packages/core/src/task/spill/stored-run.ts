@@ -2,9 +2,9 @@
 // full, and does not merge them, because the reduce task has to merge anyway. A stored segment is
 // therefore a list of runs, and a run is a sequence of blocks:
 //
-//   4 bytes   the length of the pairs, little-endian
-//   4 bytes   their CRC-32
-//   the pairs, in the format of `segment.ts`
+//   4 bytes   the length of the body, little-endian
+//   4 bytes   its CRC-32
+//   the body: pairs in the format of `segment.ts`, and then one byte that says whether they are compressed
 //
 // A block is verified before any of its pairs reaches the job.
 import type { ByteWriter } from '../../bytes/byte-writer.ts';
@@ -12,9 +12,24 @@ import { LispingError } from '../../errors/lisping-error.ts';
 import type { SegmentSource } from '../segment/segment.ts';
 
 const HEADER_BYTES = 8;
+const PLAIN = 0;
+const COMPRESSED = 1;
 
 /** Computes a CRC-32, continuing from `previous`, as `zlib.crc32` does. */
-export type Crc32 = (bytes: Uint8Array, previous?: number) => number;
+type Crc32 = (bytes: Uint8Array, previous?: number) => number;
+
+/** Compresses the blocks of one attempt. Each result is a new array. */
+export interface SpillCodec {
+  /** Returns null if the pairs are better stored as they are. Equal sequences of blocks must give equal results. */
+  readonly compress: (pairs: Uint8Array) => Uint8Array | null;
+  readonly decompress: (stored: Uint8Array) => Uint8Array;
+}
+
+/** What a host provides for writing and reading blocks. */
+export interface BlockHost {
+  readonly crc32: Crc32;
+  readonly spillCodec: SpillCodec;
+}
 
 /** The place of a run in a file, in bytes. */
 export interface RunExtent {
@@ -57,7 +72,7 @@ export function totalLength(runs: readonly { readonly length: number }[]): numbe
 /** Writes a run, and returns its length. It calls `fill` to append pairs until that appends none. */
 export function writeRun(
   out: ByteWriter,
-  crc32: Crc32,
+  { crc32, spillCodec }: BlockHost,
   fill: () => void,
   write: (block: Uint8Array) => void,
 ): number {
@@ -65,14 +80,23 @@ export function writeRun(
     out.length = HEADER_BYTES;
     fill();
     if (out.length === HEADER_BYTES) return length;
+    const compressed = spillCodec.compress(out.bytes.subarray(HEADER_BYTES, out.length));
+    if (compressed !== null) {
+      out.length = HEADER_BYTES;
+      out.writeBytes(compressed, 0, compressed.length);
+    }
+    out.writeByte(compressed === null ? PLAIN : COMPRESSED);
     out.view.setUint32(0, out.length - HEADER_BYTES, true);
     out.view.setUint32(4, crc32(out.bytes.subarray(HEADER_BYTES, out.length)), true);
     write(out.bytes.subarray(0, out.length));
   }
 }
 
-/** Reads a run. Each read takes the pairs of one block along with the header of the next. */
-export function readRun({ offset, length, read }: StoredRun, crc32: Crc32): SegmentSource {
+/** Reads a run. Each read takes the body of one block along with the header of the next. */
+export function readRun(
+  { offset, length, read }: StoredRun,
+  { crc32, spillCodec }: BlockHost,
+): SegmentSource {
   let buffer = new Uint8Array(HEADER_BYTES);
   let filled = 0; // the last read took this many bytes
   let left = length;
@@ -91,9 +115,10 @@ export function readRun({ offset, length, read }: StoredRun, crc32: Crc32): Segm
       const size = header.getUint32(0, true);
       const checksum = header.getUint32(4, true);
       readNext(size === left ? size : size + HEADER_BYTES);
-      const pairs = buffer.subarray(0, size);
-      if (size === 0 || crc32(pairs) !== checksum) throw corruptError('a checksum does not match');
-      return pairs;
+      const body = buffer.subarray(0, size);
+      if (size === 0 || crc32(body) !== checksum) throw corruptError('a checksum does not match');
+      const stored = body.subarray(0, -1);
+      return body.at(-1) === COMPRESSED ? spillCodec.decompress(stored) : stored;
     },
   };
 }
