@@ -7,8 +7,6 @@ import { hyparquet } from '../libraries.ts';
 const TAIL_BYTES = 32 * 1024;
 /** The footer's length and the magic number. */
 const TRAILER_BYTES = 8;
-/** A parsed footer takes many times its bytes, so a longer one is not kept. */
-const CACHED_BYTES_MAX = 1024 * 1024;
 /** Keeps the bounds of days and times as they are stored. The library would round them to Dates. */
 const EXACT_TIMES = {
   dateFromDays: BigInt,
@@ -64,8 +62,8 @@ let lastParsed:
 
 export function* readFooter(size: number): RangeReader<Footer> {
   const tail = yield* readFooterBytes(size);
-  if (tail.length > CACHED_BYTES_MAX) return parseFooter(tail, size);
   if (lastParsed?.size !== size || !lastParsed.bytes.equals(tail)) {
+    lastParsed = undefined; // frees the old footer first, since a parsed one takes many times its bytes
     const copy = new Uint8Array(tail);
     lastParsed = { size, bytes: Buffer.from(copy.buffer), footer: parseFooter(copy, size) };
   }
