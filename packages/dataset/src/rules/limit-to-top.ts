@@ -1,6 +1,6 @@
 // limit(sort(rows))  →  sort(top(rows))
 //
-// Each map task of a `top` keeps only n rows, so the other rows are never shuffled. The new sort records that the
+// Each map task of a `top` drops rows that cannot be among the first n. The new sort records that the
 // result is ordered. In most plans, a later rule removes that sort.
 import { assert } from '@lisping/core';
 import type { Plan } from '../logical/nodes.ts';
