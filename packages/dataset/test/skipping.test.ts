@@ -12,7 +12,7 @@ import { runInMemory } from './support/run-in-memory.ts';
 import { runOnTable } from './support/run-on-table.ts';
 
 type Row = Record<string, unknown>;
-type Step = (rows: Dataset<Row>) => Dataset<Row>;
+type Step = (rows: Dataset<Row>, isInTask?: boolean) => Dataset<Row>;
 
 const RUNS = caseCount(200, { quick: 12 });
 const STORED = {
@@ -101,9 +101,14 @@ async function run(
   options: { optimize: boolean; isRewrite?: boolean },
 ) {
   const [format, files]: [InputFormat<Row>, InputBytes[]] = SOURCES[source];
-  const program = steps.reduce((rows, step) => step(rows), read('t', format)).select('id', 'part');
+  const evaluate = (isInTask: boolean) =>
+    steps.reduce((rows, step) => step(rows, isInTask), read('t', format)).select('id', 'part');
   changing = 100;
-  const running = runInMemory(program, { t: files }, options);
+  const running = runInMemory(
+    evaluate(false),
+    { t: files },
+    { ...options, inTasks: evaluate(true) },
+  );
   changing = 1;
   const { parts, summary } = await running;
   const lines = Object.values(parts).join('').split('\n').sort();
@@ -113,15 +118,26 @@ async function run(
   };
 }
 
-/** `condition` names a column as in `row.id`. */
+/** Returns the filter that the statements in `body` return. They may use `isInTask`. */
+function filterFrom(body: string): Step {
+  // oxlint-disable-next-line no-implied-eval, no-new-func -- the analysis needs each filter's own source
+  const create = new Function('isInTask', body) as (isInTask?: boolean) => (row: Row) => boolean;
+  const step: Step = (rows, isInTask) => rows.filter(create(isInTask));
+  return Object.assign(step, { toString: () => body });
+}
+
+/** `condition` names a column as in `row.id`. `{5}` is a computed constant, which is 5 only in the tasks. */
 function filterBy(condition: string, destructures = false): Step {
   const columns = new Set(condition.match(/(?<=row\.)\w+/g));
   const text = destructures
     ? `({ ${[...columns].join()} }) => ${condition.replaceAll('row.', '')}`
     : `(row) => ${condition}`;
-  // oxlint-disable-next-line no-implied-eval, no-new-func -- the analysis needs each filter's own source
-  const f = new Function(`return ${text}`)() as (row: Row) => boolean;
-  return Object.assign((rows: Dataset<Row>) => rows.filter(f), { toString: () => text });
+  let declarations = '';
+  const f = text.replaceAll(/\{(\S+?)\}/g, (_, value: string, at: number) => {
+    declarations += `const c${at} = isInTask ? ${value} : 100; `;
+    return `c${at}`;
+  });
+  return filterFrom(`${declarations}return ${f}`);
 }
 
 function joinWith(method: 'semiJoin' | 'antiJoin', column: string, keys: readonly number[]): Step {
@@ -136,6 +152,11 @@ test.each<[Source, string, number]>([
   ['pyarrow', `row.big === ${2n ** 60n + 7n}n`, 20],
   ['pyarrow', "row.text === 'a' && row.id < -2 && row.x * 2 < 5", 20],
   ['pyarrow', "row.at > '2024-10-10T00:00:00.000998Z'", 16],
+  ['pyarrow', 'row.id === {-2}', 16],
+  ['pyarrow', `row.big === {${2n ** 60n + 7n}n}`, 20],
+  ['pyarrow', 'row.id === {-2} || row.id === {[]}', 0],
+  ['orc', "row.day === {'2024-10-05'}", 20],
+  ['own', 'row.n === {null}', 6],
   ['pyarrow', 'row.x > 100', 0],
   ['pyarrow', "row.day.startsWith.call('z', 'z')", 0],
   ['pyarrow', 'row.id[Symbol.toPrimitive] === undefined', 0],
@@ -152,6 +173,33 @@ test.each<[Source, string, number]>([
   const steps = [filterBy(condition, true)];
   const { answer } = await run(source, steps, { optimize: false });
   expect(await run(source, steps, { optimize: true })).toEqual({ answer, skipped: expected });
+});
+
+test.each([
+  [
+    'shadows another',
+    'const id = +100, get = () => id; { const id = 1 + 1; return (row) => row.id === id }',
+    3,
+  ],
+  [
+    'is assigned',
+    'let id = +100; const set = () => (id = 2); return (row) => set() && row.id === id',
+    0,
+  ],
+  [
+    'is local',
+    'const id = +100, get = () => id; return (row) => { const id = 1 + 1; return row.id === id }',
+    0,
+  ],
+  [
+    'is renamed in the tasks',
+    'const id = +100, id2 = +2; return isInTask ? (row) => row.id === id2 : (row) => row.id === id',
+    0,
+  ],
+])('no row is lost if a computed variable %s', async (_, body, skipped) => {
+  const steps = [filterFrom(body)];
+  const { answer } = await run('own', steps, { optimize: false });
+  expect(await run('own', steps, { optimize: true })).toEqual({ answer, skipped });
 });
 
 test.each<[Source, number]>([
@@ -231,9 +279,14 @@ const OPERANDS: Record<string, fc.Arbitrary<string | number>> = {
   'row.part': fc.nat(2),
 };
 const operator = fc.constantFrom('===', '===', '!==', '==', '<', '<=', '>', '>=');
+const maybeComputed = (operand: fc.Arbitrary<string | number>) =>
+  fc.oneof(
+    operand,
+    operand.filter((text) => text !== 'row.n').map((text) => `{${text}}`),
+  );
 const comparison = fc.oneof(
   ...Object.entries(OPERANDS).map(([left, right]) =>
-    fc.tuple(operator, right).map((rest) => `${left} ${rest.join(' ')}`),
+    fc.tuple(operator, maybeComputed(right)).map((rest) => `${left} ${rest.join(' ')}`),
   ),
   fc.constantFrom(
     'row.id',
@@ -259,6 +312,7 @@ const timeCondition = fc
   .tuple(fc.constantFrom('row.day', 'row.at'), operator, day, clock)
   .map(([column, sign, ...texts]) => `${column} ${sign} '${texts.join('')}'`);
 const anyStep = fc.oneof(
+  { weight: 2, arbitrary: small.map((id) => filterBy(`row.id === {${id}}`)) },
   { weight: 4, arbitrary: timeCondition.map((condition) => filterBy(condition)) },
   {
     weight: 8,

@@ -17,6 +17,7 @@ import {
   type ProgramHost,
 } from '@lisping/core';
 import { takeImpureSource } from './impure-sources.ts';
+import { readCaptured } from './inspector.ts';
 import { watchCallbacks } from './pending-work.ts';
 import { warmUpSpread } from './slow-spread.ts';
 import { createSpillFile, readBlocks } from './task-files.ts';
@@ -62,6 +63,7 @@ export function compileExport(
     createSpillFile,
     warmUpSpread,
     takeImpureSource,
+    readCaptured,
     get memoryBytes() {
       return dataBytesOf(getHeapStatistics().heap_size_limit);
     },

@@ -3,11 +3,11 @@
 // An object notices `>=`, which converts it to a primitive, and the reading of a property. It does not notice
 // `=== 'a'`, but behaves there like every value except 'a', so the filter is also tried with that constant. For
 // `(row) => row.day >= from && row.shop === 'a' && isLate(row.at)`, the result has `day`, and `shop` with 'a'.
-import type { ComparedColumn, Constant } from '@lisping/core';
+import { hashWords, toConstant, type ComparedColumn, type Constant } from '@lisping/core';
 import type { BinaryExpression, MemberExpression, Node } from 'estree';
 import { isOpaque } from './bindings.ts';
 import { nameOf } from './comparisons.ts';
-import { findConstant, toConstant } from './constants.ts';
+import { findConstant, isCapturedConstant } from './constants.ts';
 import type { Locator } from './locator.ts';
 import { childrenOf, parseFunction, type Script, type SourceFunction } from './script.ts';
 
@@ -20,10 +20,12 @@ const FALSY = [null, false, 0, 0n, Number.NaN, ''].flatMap((value) => toConstant
 
 /**
  * What a filter does with a value. A `comparison` is any use that a stand-in and the `constants` cover together.
- * An `outer variable` is tested with `===`, and declared outside the parsed text.
+ * An `outer variable` is tested with `===`, and declared outside the parsed text. The whole script may show that it is
+ * a `captured constant`.
  */
 type Effect =
   | { readonly kind: 'comparison'; readonly constants: readonly Constant[] }
+  | { readonly kind: 'captured constant'; readonly name: string }
   | { readonly kind: 'arithmetic' | 'outer variable' | 'other' };
 
 interface Filter extends SourceFunction {
@@ -46,12 +48,17 @@ export function comparedColumnsOf(f: object, locator: Locator): ComparedColumn[]
   const located = needsScript ? locator.locate(f) : undefined;
   return [...(located === undefined ? alone : findEffects(located))]
     .filter(([, effects]) =>
-      effects.every(({ kind }) => kind === 'comparison' || kind === 'arithmetic'),
+      effects.every(({ kind }) => kind !== 'outer variable' && kind !== 'other'),
     )
     .map(([column, effects]) => ({
       column,
       constants: effects.flatMap((effect) =>
         effect.kind === 'comparison' ? effect.constants : [],
+      ),
+      captured: effects.flatMap((effect) =>
+        effect.kind === 'captured constant'
+          ? { name: effect.name, functionHash: hashWords(f) }
+          : [],
       ),
       isInArithmetic: effects.some(({ kind }) => kind === 'arithmetic'),
     }));
@@ -106,7 +113,7 @@ function classifyUse(value: Node, filter: Filter): Effect {
   const parent = filter.parents.get(value);
   if (parent?.type === 'MemberExpression' && parent.object === value)
     return classifyMember(parent, filter);
-  if (parent?.type === 'BinaryExpression') return classifyOperand(value, parent, filter.script);
+  if (parent?.type === 'BinaryExpression') return classifyOperand(value, parent, filter);
   return isCondition(value, filter) ? { kind: 'comparison', constants: FALSY } : { kind: 'other' };
 }
 
@@ -123,17 +130,18 @@ function classifyMember(member: MemberExpression, { parents }: Filter): Effect {
 function classifyOperand(
   value: Node,
   { operator, left, right }: BinaryExpression,
-  script: Script,
+  filter: Filter,
 ): Effect {
   if (ORDERINGS.includes(operator)) return { kind: 'comparison', constants: [] };
   if (ARITHMETIC.includes(operator)) return { kind: 'arithmetic' };
   const other = left === value ? right : left;
-  const constant = findConstant(other, script);
+  const constant = findConstant(other, filter.script);
   const isNullTest = LOOSE_EQUALITIES.includes(operator) && constant?.type === 'nullish';
   if (!STRICT_EQUALITIES.includes(operator) && !isNullTest) return { kind: 'other' };
   if (constant !== undefined) return { kind: 'comparison', constants: [constant] };
-  const isOuter = other.type === 'Identifier' && !script.variables.has(other);
-  return { kind: isOuter ? 'outer variable' : 'other' };
+  if (other.type !== 'Identifier') return { kind: 'other' };
+  if (isCapturedConstant(other, filter)) return { kind: 'captured constant', name: other.name };
+  return { kind: filter.script.variables.has(other) ? 'other' : 'outer variable' };
 }
 
 /** Returns true if all that matters about an expression is whether it is truthy. */

@@ -5,9 +5,9 @@
 // The search omits any doubtful case, to avoid false warnings.
 import { types } from 'node:util';
 import { EXAMPLE_RESULT, isDecimal, type Comparison } from '@lisping/core';
+import { findCaptured, inspectFunction, type InspectedFunction } from '@lisping/host';
 import type { Variable } from 'eslint-scope';
 import type { MemberExpression, Node, Property } from 'estree';
-import { inspectFunction, type InspectedFunction } from './inspector.ts';
 import { childrenOf, parseFunction, type Script } from './script.ts';
 
 /** The property names and array indexes that lead from the row to one of its parts. */
@@ -109,8 +109,7 @@ function createConstantOf(f: object, script: Script): ConstantOf {
   let inspected: InspectedFunction | undefined;
   const capturedValueOf = (name: string): unknown => {
     inspected ??= inspectFunction(f);
-    const scope = inspected?.scopes.find(({ object }) => Object.hasOwn(object, name));
-    return scope && Object.getOwnPropertyDescriptor(scope.object, name)?.value;
+    return findCaptured(inspected, name);
   };
   const constantOf = (node: Node): unknown => {
     if (node.type === 'Literal') return node.value;

@@ -1,12 +1,12 @@
 // Finds the value of an expression from the source alone, so that every task is sure to see the same value.
 //
-// For example, `ID` is a constant after `const ID = -5`. It is none after `const ID = Number(process.env.ID)`, or if
-// any code assigns it. A property such as `limits.id` never is one.
-import type { Constant } from '@lisping/core';
-import type { Literal, Node } from 'estree';
-import { fixedValueOf } from './bindings.ts';
+// For example, `ID` is a constant after `const ID = -5`. After `const ID = Number(process.env.ID)`, it is a "captured
+// constant", whose value each task must read itself. An assigned variable, or a property such as `limits.id`, is neither.
+import { toConstant, type Constant } from '@lisping/core';
+import type { Node } from 'estree';
+import { fixedValueOf, isDeclaredIn } from './bindings.ts';
 import { mayBeGlobal } from './locator.ts';
-import type { Script } from './script.ts';
+import type { Script, SourceFunction } from './script.ts';
 
 /** Returns the value of a literal, or of a variable that always holds one. */
 export function findConstant(node: Node, script: Script): Constant | undefined {
@@ -23,10 +23,10 @@ function parseLiteral(node: Node): Constant | undefined {
   return typeof value === 'number' || typeof value === 'bigint' ? toConstant(-value) : undefined;
 }
 
-export function toConstant(value: Literal['value']): Constant | undefined {
-  if (value === null) return { type: 'nullish' };
-  const type = typeof value;
-  const isPrimitive =
-    type === 'string' || type === 'number' || type === 'bigint' || type === 'boolean';
-  return isPrimitive ? { type, text: String(value) } : undefined;
+/** Returns true if `node` names a variable outside the function, which keeps the value that it is declared with. */
+export function isCapturedConstant(node: Node, { node: f, script }: SourceFunction): boolean {
+  const variable = script.variables.get(node);
+  if (variable === undefined || isDeclaredIn(variable, f) || mayBeGlobal(variable, script))
+    return false;
+  return fixedValueOf(variable) !== undefined;
 }

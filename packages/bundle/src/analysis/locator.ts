@@ -3,15 +3,15 @@
 // For example, the text of `(item) => netPrice(item)` does not show which columns `netPrice` reads. The locator asks V8
 // for the script and the position of the arrow function, parses that script, and finds the declaration of `netPrice`
 // there, or in the module from which the script imports it.
-import type { Variable } from 'eslint-scope';
-import type { ImportDeclaration } from 'estree';
-import { fixedFunctionOf } from './bindings.ts';
 import {
   inspectFunction,
   inspectScript,
   type InspectedFunction,
   type InspectedScript,
-} from './inspector.ts';
+} from '@lisping/host';
+import type { Variable } from 'eslint-scope';
+import type { ImportDeclaration } from 'estree';
+import { fixedFunctionOf } from './bindings.ts';
 import { functionAt, parseScript, textOf, type Script, type SourceFunction } from './script.ts';
 
 /** The length of the longest script to parse, in characters. Parsing that many takes about a second. */

@@ -1,4 +1,5 @@
 // The parts of a row that the rest of a program can observe. The other parts need not be read or shuffled.
+import type { CapturedConstant, Constant } from './constants.ts';
 
 /**
  * `WHOLE` keeps a value as it is, with the order of its properties. A map keeps only the properties of a
@@ -71,14 +72,11 @@ export interface ComparedColumn {
   readonly column: string;
   /** The values that the filter can tell from an object without touching it, as with `===`. */
   readonly constants: readonly Constant[];
+  /** Further constants, whose values are not known yet. The column gets no stand-in while it has any. */
+  readonly captured: readonly CapturedConstant[];
   /** True if the filter does arithmetic on the value. The ends of a range then say nothing about the values between. */
   readonly isInArithmetic: boolean;
 }
-
-/** A primitive value, in a form that JSON can hold. */
-export type Constant =
-  | { readonly type: 'nullish' }
-  | { readonly type: 'string' | 'number' | 'bigint' | 'boolean'; readonly text: string };
 
 /** An analyzer that has the source of the functions, and not only recorded answers. */
 export interface SourceAnalyzer extends FunctionAnalyzer {

@@ -40,6 +40,8 @@ export interface ProgramHost {
   readonly warmUpSpread?: ((row: unknown) => void) | undefined;
   /** Returns which impure source was read last, or null if the host has seen no such read since the previous call. */
   readonly takeImpureSource?: (() => ImpureSource | null) | undefined;
+  /** Returns the value of an outer variable that the function `f` uses, or undefined if the host cannot read it. */
+  readonly readCaptured?: ((f: object, name: string) => unknown) | undefined;
   /** Creates an empty file, for the rows that a task cannot hold in memory. */
   readonly createSpillFile: (context: Context) => SpillFile;
 }

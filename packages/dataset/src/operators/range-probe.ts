@@ -41,7 +41,7 @@ export function probeRanges(
 ): Outcome {
   const choices = new Choices();
   const cases = new Map<string, unknown[]>();
-  for (const compared of filter.compares)
+  for (const compared of filter.compares.filter(({ captured }) => captured.length === 0))
     cases.set(compared.column, listCases(compared, known, probe, choices));
   for (const [column, value] of known.constants) cases.set(column, [value]);
   // A case is chosen when the filter first reads the column, so a column that it does not reach costs no calls.

@@ -13,6 +13,7 @@ import {
   type ColumnTest,
   type ColumnVerdict,
   type InputFormat,
+  type ProgramHost,
   type RangeTest,
   type Statistic,
 } from '@lisping/core';
@@ -20,6 +21,7 @@ import { callError } from '../logical/call.ts';
 import type { BroadcastJoinNode, FilterNode, Node, RuntimeFilterNode } from '../logical/nodes.ts';
 import { isSemiOrAntiJoin } from '../logical/properties.ts';
 import type { FusedStep } from '../planner/pass.ts';
+import { resolveCapturedConstants } from './captured-constants.ts';
 import { keyColumnsOf, buildSideOf } from './joins/matching.ts';
 import { Probe, type ProbeHost } from './probe.ts';
 import { listRangedColumns, type KnownValues } from './range-probe.ts';
@@ -38,14 +40,17 @@ export class ReaderTests {
   readonly skippedSteps: readonly FusedStep[];
   readonly #steps: readonly TestableStep[];
   readonly #host: ProbeHost;
+  readonly #readCaptured: ProgramHost['readCaptured'];
   /** The tests that each join has offered in the current task. */
   readonly #offered = new Map<Node, readonly ColumnTest[]>();
   /** The tests of the current task, or null until its reader asks. A reader outside a task gets none. */
   #tests: readonly ColumnTest[] | null = [];
-  #isInTask = false;
+  /** The steps that judge ranges in the current task, or null until its reader asks. */
+  #droppingSteps: readonly DroppingStep[] | null = [];
 
   /** `steps` are all steps of the branch. */
-  constructor(steps: readonly FusedStep[], { takeImpureSource }: ProbeHost) {
+  constructor(steps: readonly FusedStep[], { takeImpureSource, readCaptured }: ProgramHost) {
+    this.#readCaptured = readCaptured;
     this.#host = { takeImpureSource };
     this.#steps = testableSteps(steps);
     const end = steps.findIndex(({ node }) => node === this.#steps.at(-1)) + 1;
@@ -57,14 +62,14 @@ export class ReaderTests {
   /** Must be called before the steps of a task are opened. */
   beginTask(): void {
     this.#tests = null;
-    this.#isInTask = true;
+    this.#droppingSteps = null;
   }
 
   /** Forgets the tests, since the broadcast tables of the next task may hold other keys. */
   endTask(): void {
     this.#offered.clear();
     this.#tests = [];
-    this.#isInTask = false;
+    this.#droppingSteps = [];
   }
 
   /** Returns `Task.offerTests` for one of the steps. */
@@ -112,10 +117,12 @@ export class ReaderTests {
   }
 
   #dropsAllRows(known: KnownValues): boolean {
-    const steps = this.#steps.map((step): DroppingStep =>
-      step.kind === 'filter' ? step : { kind: 'join', tests: this.#offered.get(step) ?? [] },
+    this.#droppingSteps ??= this.#steps.map((step): DroppingStep =>
+      step.kind === 'filter'
+        ? resolveCapturedConstants(step, this.#readCaptured)
+        : { kind: 'join', tests: this.#offered.get(step) ?? [] },
     );
-    return this.#isInTask && dropsAllRows(steps, known, this.#host);
+    return dropsAllRows(this.#droppingSteps, known, this.#host);
   }
 
   /** Creates one test for each column by which some step can decide alone. */

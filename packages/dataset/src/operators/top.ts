@@ -17,10 +17,10 @@ const ESTIMATE_ROWS_MIN = 1000;
 /** Returns a shuffle that produces the first `n` rows, in order. */
 export function top(codec: RowCodec, sortKey: WriteSortKey, n: number): Shuffle {
   const sort = sortRows(codec, sortKey);
-  const { start, add } = first(codec, n, sortKey);
+  const firstRows = first(codec, n, sortKey);
   const open: MapSide['open'] = (emit, { memoryBytes, atEnd }) => {
     const emitRow = emittingSortable(codec, sortKey, emit);
-    let collected = start();
+    let collected = firstRows.start();
     let isCollecting = true;
     const flush = (): void => {
       const [rows, bound] = collected;
@@ -31,7 +31,7 @@ export function top(codec: RowCodec, sortKey: WriteSortKey, n: number): Shuffle 
     atEnd(flush);
     return (row) => {
       if (!isCollecting) return emitRow(row);
-      collected = add(collected, row);
+      collected = firstRows.add(collected, row);
       const [rows, , bytes] = collected;
       const growth = Math.max(1, (2 * n) / Math.max(rows.length, ESTIMATE_ROWS_MIN));
       if (bytes * growth > memoryBytes * MEMORY_SHARE) flush();

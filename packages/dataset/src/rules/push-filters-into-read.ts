@@ -29,6 +29,8 @@ function asLeadingStep(node: Node, analyzer: SourceAnalyzer): LeadingStep | null
   const { f, isDelete, call } = node;
   const mayUseContext = analyzer.mayUseContext(f);
   const observes = analyzer.projectionOf(f, NOTHING);
-  const compares = analyzer.assignsOutside(f) ? [] : analyzer.comparedColumnsOf(f);
+  const compared = analyzer.assignsOutside(f) ? [] : analyzer.comparedColumnsOf(f);
+  // Only a task knows its values of captured constants.
+  const compares = compared.filter(({ captured }) => captured.length === 0);
   return { kind: 'filter', f, isDelete, call, mayUseContext, observes, compares };
 }

@@ -26,6 +26,7 @@ import {
   type PassPlan,
   type PassResult,
 } from '@lisping/driver';
+import { readCaptured } from '@lisping/host';
 import { createSpillCodec, inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
 import { DEFAULT_NAMING, splitFiles, type FileRef } from '@lisping/io';
 import { expect } from 'vitest';
@@ -87,6 +88,8 @@ export async function runInMemory(
     readonly reduces?: number | undefined;
     /** Reads the first input of each pass as `--update` does. */
     readonly isRewrite?: boolean;
+    /** The program as the tasks evaluate it, from another bundle. [default: `exported`] */
+    readonly inTasks?: unknown;
     readonly parts?: number | undefined;
     /** As in `RunRequest`. */
     readonly fixedTableBytes?: number | undefined;
@@ -125,6 +128,7 @@ export async function runInMemory(
     ...HOST_WITHOUT_FILES,
     readBlocks,
     createSpillFile,
+    readCaptured,
     memoryBytes: options.hostMemoryBytes ?? Infinity,
   };
   const planned = compileProgram(exported, {
@@ -143,8 +147,9 @@ export async function runInMemory(
       rewrittenInputs: options.isRewrite ? [0] : [],
     });
     tasks.push(plan.splits.length);
-    loaded ??= compileProgram(exported, {
+    loaded ??= compileProgram(options.inTasks ?? exported, {
       ...loader,
+      isRebundled: options.inTasks !== undefined,
       analysis: instructionsIn(parameters).analysis,
     });
     const job = passAt(loaded, plan.index);

@@ -52,6 +52,17 @@ export function inspectFunction(f: object): InspectedFunction | undefined {
   });
 }
 
+/** Implements `ProgramHost.readCaptured`. It calls no getter. */
+export function readCaptured(f: object, name: string): unknown {
+  return findCaptured(inspectFunction(f), name);
+}
+
+/** Returns the value of the innermost captured variable called `name`. */
+export function findCaptured(f: InspectedFunction | undefined, name: string): unknown {
+  const scope = f?.scopes.find(({ object }) => Object.hasOwn(object, name));
+  return scope && Object.getOwnPropertyDescriptor(scope.object, name)?.value;
+}
+
 /** Evaluates an expression in the global scope, and returns the inspector's id for the resulting object. */
 function evaluate(session: Session, expression: string): string | undefined {
   let objectId: string | undefined;

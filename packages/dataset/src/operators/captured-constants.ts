@@ -1,0 +1,26 @@
+// Gives a filter's analysis the values that only a task knows (ADR 102).
+//
+// After `const wanted = Number(parameter('id'))`, the analysis of `(row) => row.id === wanted` has only the name `wanted`.
+// The driver may have computed another value than a task, so each task reads its own from the filter's closure.
+import { hashWords, toConstant, type ComparedColumn, type ProgramHost } from '@lisping/core';
+import type { TestableFilter } from './range-test.ts';
+
+/** Returns the filter with the value of each captured constant, as far as it can be read and is a primitive. */
+export function resolveCapturedConstants(
+  filter: TestableFilter,
+  readCaptured: ProgramHost['readCaptured'],
+): TestableFilter {
+  const { f, compares } = filter;
+  const resolve = (compared: ComparedColumn): ComparedColumn => {
+    const constants = [...compared.constants];
+    for (const { name, functionHash } of compared.captured) {
+      // Another bundle may have renamed the variable, and given its name to a different one.
+      const value = functionHash === hashWords(f) ? readCaptured?.(f, name) : undefined;
+      const constant = toConstant(value);
+      if (constant === undefined) return compared;
+      constants.push(constant);
+    }
+    return { ...compared, constants, captured: [] };
+  };
+  return { ...filter, compares: compares.map(resolve) };
+}
