@@ -127,6 +127,7 @@ module.exports = {
       core,
       io,
       builtin,
+      '^(node:)?inspector$',
       npm('seedrandom'),
     ),
     only(
@@ -136,7 +137,6 @@ module.exports = {
       host,
       io,
       builtin,
-      '^(node:)?inspector$',
       npm('es-module-lexer', 'esbuild', 'get-tsconfig', '@jridgewell/sourcemap-codec'),
       npm('acorn', 'eslint-scope', 'estree'),
     ),
