@@ -1,4 +1,4 @@
-// A remote CSV file is divided tentatively, and read undivided if a split begins within quotes (ADR 84).
+// A remote CSV file is divided tentatively, and scanned if a split begins within quotes (ADR 84).
 import { csv } from '@lisping/formats';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -23,7 +23,7 @@ function fileWith(multiline: number | null): string {
 test.each([
   ['no quoted line break', null, [4], 0],
   ['a quoted line break within a split', 15, [4], 0],
-  ['a quoted line break at the end of a split', 19, [4, 1], 1],
+  ['a quoted line break at the end of a split', 19, [4, 4], 1],
 ])(
   'a file with %s gives the rows and counters of a local run',
   async (_, multiline, tasks, discarded) => {
@@ -38,7 +38,7 @@ test.each([
   },
 );
 
-test('an error of the program is reported from the undivided file', async () => {
+test('an error of the program is reported from the scanned file', async () => {
   const failing = read('t', format)
     .filter(({ id }) => id !== 30 || expect.unreachable())
     .distinct();
@@ -49,9 +49,16 @@ test('an error of the program is reported from the undivided file', async () => 
 });
 
 test.each([
-  ['maps write the output', read('t', format)],
-  ['invalid records are rejected', tryRead('t', format).rows.distinct()],
-])('the file stays undivided if %s', async (_, program) => {
+  [15, [4]],
+  [19, [4, 4]],
+])('maps write the parts of a local run, with a line break in row %d', async (multiline, tasks) => {
+  const inputs = { t: [fileWith(multiline)] };
+  const { parts } = await runInMemory(read('t', format), inputs, { splitBytes: 100 });
+  expect(await runInMemory(read('t', format), inputs, REMOTE)).toMatchObject({ parts, tasks });
+});
+
+test('the file stays undivided if invalid records are rejected', async () => {
+  const program = tryRead('t', format).rows.distinct();
   expect((await runInMemory(program, { t: [fileWith(19)] }, REMOTE)).tasks).toEqual([1]);
 });
 

@@ -61,9 +61,9 @@ test.each([
   expect(await passesOf(joined, { a: left, b: other })).toEqual(expected);
 });
 
-test('a large CSV file that only a scan can split keeps the ordering shuffle', async () => {
+test('a large CSV file that only a scan can split needs no ordering shuffle', async () => {
   const passes = await passesOf(a.join(b, 'k', 'k'), { a: MANY, b: FEW }, { splitBytes: 100 });
-  expect(passes).toEqual(['collected', 'shuffle']);
+  expect(passes).toEqual(['collected', 'map']);
 });
 
 test('a broadcast gives the bytes of `broadcast: true`', async () => {

@@ -40,7 +40,7 @@ export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'side
   readonly target?: TableTarget | undefined;
   /**
    * True if a CSV file was divided at arbitrary offsets, so that a split may begin within a quoted field. If a task of
-   * such a tentative pass fails, the driver repeats the pass with the file undivided. See `tentative.ts`.
+   * such a tentative pass fails, the driver scans the file and repeats the pass. See `tentative.ts`.
    */
   readonly isTentative?: boolean;
   /**
@@ -139,6 +139,11 @@ export interface Engine {
    * return `DISCARDED` instead of throwing.
    */
   readonly runsTentativePasses?: boolean | undefined;
+  /**
+   * True if the output may be divided into other parts than on other engines, as in `lisping check`, which discards it.
+   * The driver then does not scan a CSV file only to get the same parts.
+   */
+  readonly allowsOtherParts?: boolean;
   /**
    * Runs the tasks of a pass. The driver runs one pass at a time, and none after an error. A returned part can be an
    * input file or a side file of a later plan.

@@ -94,11 +94,12 @@ export function programOf(
     planSplits: ({ pass, files: given }) =>
       requestAll(given, ({ file, splitBytes }) => {
         const { input } = withInput(passAt(compiled, pass), file.input);
-        return runRangeReader(
-          cache,
-          file,
-          input!.planSplits?.(file, splitBytes) ?? input!.csv!.scanSplits!(file, splitBytes),
-        );
+        if (input?.planSplits)
+          return runRangeReader(cache, file, input.planSplits(file, splitBytes));
+        const scan = input?.csv?.scanSplits?.(file, splitBytes);
+        assert(scan !== undefined, 'the format plans its splits, or scans for them');
+        // A scan reads most of the file, which would fill the cache.
+        return runRangeReader(files, file, scan);
       }),
     async readHeaders({ pass, files: given }) {
       const headers = await requestAll(given, (file) =>

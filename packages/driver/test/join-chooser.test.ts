@@ -330,18 +330,17 @@ describe('with the fixed limit', () => {
     ['streams an earlier pass', a.distinct().leftJoin(b, 'k', 'k'), small, other(1), true],
     ['also streams an earlier pass', a.union(c.distinct()).leftJoin(b, 'k', 'k'), small, other(1), true],
     ['follows a broadcast within the host limit', chain, small, { report: ({ mainIndex }) => ({ tableMib: mainIndex === 0 ? 33 : 1 }) }, true],
-    ['streams a CSV file of one split', quoted, { a: 128, b: 1 }, other(1), false],
-    ['streams a larger CSV file', quoted, { a: 128 + BYTE, b: 1 }, other(1), true],
-    ['streams a CSV file beyond --split-bytes', quoted, { a: 3, b: 1 }, { ...other(1), settings: { splitBytes: 2 * MIB } }, true],
+    ['streams a CSV file of several splits', quoted, { a: 300, b: 1 }, other(1), false],
   ])('a broadcast is written at once only if every host has its order: it %s', async (_, program, inputs, options, hasShuffle) => {
     const { plans } = await run(program, inputs, options);
     expect(plans.at(-1)).toMatchObject({ role: 'stand-in', hasReduce: hasShuffle });
   });
 
   test('an ordered broadcast writes as many parts as the shuffle would', async () => {
-    const inputs = { a: 200, b: 100 };
+    const inputs = { a: 200, b: 100, c: 0 };
     const partsWith = async (tableMib: number) =>
-      (await run(quoted, inputs, other(tableMib))).plans.at(-1)?.reduces;
+      (await run(a.union(c.distinct()).leftJoin(b, 'k', 'k'), inputs, other(tableMib))).plans.at(-1)
+        ?.reduces;
     expect([await partsWith(1), await partsWith(1e6)]).toEqual([5, 5]);
   });
 });

@@ -145,7 +145,9 @@ describe('splits', () => {
     ['share the cost of opening files', t, { t: Array<number>(12).fill(5) }, {}, [30, 30]],
     ['keep the order of the input', t.union(u), { t: 1, u: 2 }, {}, [1, 2]],
     ['follow --split-bytes', t, { t: 4 }, { settings: { splitBytes: 2 * MIB } }, [2, 2]],
-    ['divide no CSV file', inCsv, { t: 100 }, TWO_SLOTS, [100]],
+    ['scan a CSV file, even for one slot', inCsv, { t: 48 }, { parallelism: 1 }, [24, 24]],
+    ['scan a remote one, if no pass can be repeated', inCsv, { t: { mib: 48, location: 's3://bucket/t' } }, {}, [24, 24]],
+    ['do not scan it for parts that are discarded', inCsv, { t: 48 }, { parallelism: 1, allowsOtherParts: true }, [48]],
     ['are whole files in a preview', t, { t: [200, 300] }, PREVIEW, [200, 300]],
   ])('if each writes a part, they %s', check);
 
@@ -186,14 +188,14 @@ describe('a tentative pass', () => {
     ['one that fits one task', grouped(inCsv), { t: remote(5) }, { ...GUESSING, taskBytesMin: 4 * MIB }, '1'],
     ['a local file', grouped(inCsv), { t: 100 }, GUESSING, '2'],
     ['another format', grouped(t), { t: remote(100) }, GUESSING, '2'],
-    ['one whose tasks write parts', inCsv, { t: remote(100) }, GUESSING, '1'],
+    ['one whose tasks write parts', inCsv, { t: remote(100) }, { ...GUESSING, parallelism: 1 }, '4 tentative'],
     ['an engine that cannot repeat a pass', grouped(inCsv), { t: remote(100) }, { ...GUESSING, runsTentativePasses: false }, '1'],
     ['an engine with one slot', grouped(inCsv), { t: { ...remote(100), blockSize: MIB } }, { ...GUESSING, parallelism: 1 }, '1'],
-  ])('divides only a large remote CSV file before a shuffle: %s', async (_, program, inputs, options, expected) => {
+  ])('divides only a large remote CSV file: %s', async (_, program, inputs, options, expected) => {
     expect((await dryRun(program, inputs, options)).plans.map(show)).toEqual([expected]);
   });
 
-  test('is repeated as a new step, and only its own input stays undivided', async () => {
+  test('is repeated as a new step, and only its own input is scanned', async () => {
     const other = read('u', csv({ schema, header: true }));
     const program = outputs({ a: grouped(inCsv), b: totals(inCsv), c: grouped(other) });
     const report = ({ step }: PassPlan): Report => (step === 0 ? { result: DISCARDED } : {});
@@ -204,8 +206,8 @@ describe('a tentative pass', () => {
     );
     expect(plans.map((plan) => `${plan.step}: ${show(plan)}`)).toEqual([
       '0: 2 tentative',
-      '1: 1',
-      '2: 1',
+      '1: 2',
+      '2: 2',
       '3: 2 tentative',
     ]);
     expect(summary.passes).toHaveLength(3);

@@ -1,7 +1,9 @@
 // For any split size and chunk size, every format must produce the same records and offsets as a
 // naive reader of the whole file.
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { InputFormat } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
 import { allRecords, type OffsetRecord, readSplits } from './support/read-splits.ts';
 import { bytes, csv, jsonLines, keyValue, lines } from '../src/index.ts';
@@ -176,6 +178,43 @@ describe('csv()', () => {
       }),
       { numRuns: caseCount(400, { quick: 50 }) },
     );
+  });
+
+  test('a scan gives the splits of a tentative pass, unless that pass fails', () => {
+    const cell = fc.constantFrom('a', 'a long field', '"a""b"', '"\n"', '"a\r\n\nb"');
+    const lineBreak = fc.constantFrom('\n', '\r\n', '\r', '\n\n');
+    const files = fc.record({
+      skipped: fc.array(fc.constantFrom('title\n', '5" nails\n', 'title\r'), { maxLength: 2 }),
+      header: fc.boolean(),
+      rows: fc.array(fc.tuple(cell, lineBreak), { maxLength: 5 }),
+      last: fc.option(cell, { nil: '' }),
+      splitBytes: fc.integer({ min: 1, max: 20 }),
+    });
+    const property = fc.property(files, ({ skipped, header, rows, last, splitBytes }) => {
+      const content = Buffer.from([...skipped, ...rows.flat(), last].join(''));
+      const skipLines = skipped.length;
+      const format: InputFormat<unknown> = header ? csv({ header, skipLines }) : csv({ skipLines });
+      const scanned = readSplits(format, content, splitBytes, 7, { scans: true });
+      expect(allRecords(scanned)).toEqual(allRecords(readSplits(format, content, splitBytes, 7)));
+      const readTentatively = () =>
+        readSplits({ ...format, splittable: true }, content, splitBytes, 7);
+      const multiples = readSplits(lines(), content, splitBytes, 7).map(({ split }) => split);
+      if (
+        isDeepStrictEqual(
+          scanned.map(({ split }) => split),
+          multiples,
+        )
+      )
+        expect(readTentatively()).toEqual(scanned);
+      else expect(readTentatively).toThrow('Invalid CSV');
+    });
+    fc.assert(property, { numRuns: caseCount(3000, { quick: 200 }) });
+  });
+
+  test('rejects an invalid header that follows the first split', () => {
+    const format = csv({ header: true, skipLines: 1 });
+    const file = Buffer.from('title\n"a\n');
+    expect(() => readSplits(format, file, 2, 7, { scans: true })).toThrow('Invalid CSV');
   });
 
   test('can be split anywhere with quotedNewlines: false', () => {

@@ -1,4 +1,4 @@
-// Checks every plan on the local engine against answers that were worked out by hand. Five plans must give the same
+// Checks every plan on the local engine against answers that were worked out by hand. Six plans must give the same
 // files, counters and warnings in the simulator and on a live cluster.
 import { expect, test } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
@@ -116,6 +116,25 @@ test('the local engine filters a large side by the keys of the other, and keeps 
   const text = Object.values(files).join('');
   expect(text).toContain(String.raw`{"id":"bob","note":"two lines:\nzoe,"}`);
   expect(text).toContain('{"id":"zoe","note":null}');
+});
+
+test('the local engine divides a CSV file at the first record after each multiple of the split size', async () => {
+  const rowsOf = (name: string) =>
+    duckdb(
+      `SELECT parse_filename(filename, true), replace(note, '.', '') FROM read_parquet('${localOutput('converted.mjs')}/${name}/*.parquet', filename = true) ORDER BY id`,
+    );
+  expect(await rowsOf('edges')).toEqual([
+    ['part-00000', '\n9,'],
+    ['part-00001', 'b'],
+    ['part-00001', '\n\r\n9,"c" '],
+    ['part-00002', 'd'],
+    ['part-00002', 'e\n'],
+  ]);
+  expect(await rowsOf('inner')).toEqual([
+    ['part-00000', '\n'],
+    ['part-00002', 'b\n9,'],
+    ['part-00002', 'c'],
+  ]);
 });
 
 test('the local engine reads a table with its current columns, and without its deleted rows', async () => {

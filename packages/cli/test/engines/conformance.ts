@@ -18,12 +18,13 @@ import {
 export type Plan = keyof typeof PLANS;
 export const ALL_PLANS = Object.keys(PLANS) as Plan[];
 
-/** The plans that run on every engine in the tier `long`: a graph, a loop, a join with a trial, Parquet, and a monorepo. */
+/** The plans that run on every engine in the tier `long`: a graph, a loop, a join with a trial, Parquet, divided CSV, and a monorepo. */
 export const BASIC_PLANS: readonly Plan[] = [
   'diamond.mjs',
   'dataset.mjs',
   'joins.mjs',
   'parquet.mjs',
+  'converted.mjs',
   'monorepo.mjs',
 ];
 

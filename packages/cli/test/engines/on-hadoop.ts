@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { hadoopCluster, installLocalRunner } from '@lisping/test-support/hadoop';
 import { BIN } from '../support/lisping.ts';
-import { argumentsOf, useConformance, type Outcome, type Pass, type Plan } from './conformance.ts';
+import { argumentsOf, useConformance, type Pass, type Plan } from './conformance.ts';
 
 interface HadoopRun {
   readonly plan: Plan;
@@ -23,8 +23,8 @@ export function runOf(plan: Plan, route: HadoopRun['route']): HadoopRun {
   return { plan, route, passes: isLong ? 'the first pass' : 'every pass' };
 }
 
-/** These plans need the error of a failed task, which only YARN reports. Both are joins of several passes. */
-export const WITH_FAILED_TASKS: readonly Plan[] = ['filtered.mjs', 'lookup.mjs'];
+/** These plans need the error of a failed task, which only YARN reports. */
+export const WITH_FAILED_TASKS: readonly Plan[] = ['filtered.mjs', 'converted.mjs', 'lookup.mjs'];
 
 /** These plans fail their first attempt, unless a parameter prevents it. */
 const FAILING_ONCE: readonly Plan[] = ['one-pass.mjs', 'diamond.mjs'];
@@ -53,27 +53,6 @@ export function testOnHadoop(runs: readonly HadoopRun[]): void {
       if (/\(round 2\).*YARN accepted/s.test(printed)) child.kill('SIGKILL');
     });
     expect(await once(child, 'close'), printed).toEqual([null, 'SIGKILL']);
-  }
-
-  /**
-   * Checks `filtered.mjs` on a file in HDFS: the outcome on YARN, and that of a local run. The tentative pass fails, so
-   * one task reads the file. That changes the counters of the shuffle.
-   */
-  async function checkRemoteCsv(onYarn: Outcome, inHdfs: string, env: object): Promise<void> {
-    const onClient = await outcomeOf(
-      'filtered.mjs',
-      ['run', '--workers=2', '--output'],
-      inHdfs,
-      env,
-    );
-    const { files, parts, warnings = [] } = local.get('filtered.mjs') ?? {};
-    for (const outcome of [onYarn, onClient]) {
-      expect(outcome).toMatchObject({ files, parts, passes: [{ trial: 'collected' }, {}, {}] });
-      expect(outcome.warnings).toEqual([
-        { code: 'LISPING_W_UNDIVIDED_CSV', count: 1 },
-        ...warnings,
-      ]);
-    }
   }
 
   /** Returns the cluster of a route, and the variables and the flags with which `lisping submit` takes that route. */
@@ -140,9 +119,13 @@ export function testOnHadoop(runs: readonly HadoopRun[]): void {
       );
     };
     const outcome = await outcomeOf(plan, [...flags, '--fetch'], inputs, env, checkPlaces);
-    if (plan === 'filtered.mjs')
-      await checkRemoteCsv(outcome, `hdfs:///user/${cluster.user}/${inputs}`, env);
-    else expect(outcome).toEqual(local.get(plan));
+    expect(outcome).toEqual(local.get(plan));
+    // On a CSV file in HDFS, the local engine also discards a tentative pass.
+    if (plan === 'filtered.mjs' || plan === 'converted.mjs') {
+      const inHdfs = `hdfs:///user/${cluster.user}/${inputs}`;
+      const onClient = await outcomeOf(plan, ['run', '--workers=2', '--output'], inHdfs, env);
+      expect(onClient).toEqual(local.get(plan));
+    }
     // Neither the failed attempt nor an intermediate pass has left a file.
     const copy = `copy-${randomUUID()}`;
     await hdfs(env, 'get', home, copy);

@@ -194,6 +194,12 @@ export default ({ parameter }) => parameter('throws', 'yes') && users
   .leftJoin(notes, 'id', 'user')
   .map(([{ id }, match]) => ({ id, note: match?.note ?? null }));`,
 
+  // Maps write the output, so the parts show where each host has divided the files. See `EDGES` and `INNER`.
+  'converted.mjs': `import { csv, outputs, parquet, read } from 'lisping';
+const schema = { id: 'int', note: 'string' };
+const convert = (name) => read(name, csv({ header: true, schema })).write(parquet({ schema }));
+export default ({ parameter }) => parameter('throws', 'yes') && outputs({ inner: convert('inner'), edges: convert('edges') });`,
+
   // It reads one partition of `visits`, and none of `archive`. The others would fail. One task reads its files.
   'partitions.mjs': `import { csv, outputs, read } from 'lisping';
 const format = csv({ header: true, schema: { day: 'int', n: 'int' } });
@@ -326,6 +332,7 @@ export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
   if (plan === 'types.mjs') return { trips: 'trips.parquet' };
   if (plan === 'table.mjs') return { trips: 'table' };
   if (plan === 'filtered.mjs') return { users: 'users.jsonl', notes: 'notes.csv' };
+  if (plan === 'converted.mjs') return { inner: 'inner.csv', edges: 'edges.csv' };
   if (plan === 'rejected.mjs') return { orders: 'orders.csv', events: 'events' };
   if (plan === 'empty.mjs') return { sales: 'shop=path/batch=path' };
   if (plan === 'partitions.mjs') return { visits: 'visits', archive: 'visits/day=*' };
@@ -342,7 +349,19 @@ export function splitBytesOf(plan: keyof typeof PLANS): string {
 const unmatched = (rows: number): string => `nobody,${'x'.repeat(1016)}\n`.repeat(rows);
 const NOTES = `user,note\n${unmatched(2047)}ann,${'y'.repeat(999)}\nbob,"two lines:\nzoe,"\n${unmatched(2500)}cy,last\n`;
 
+/** Returns a CSV file from pieces of text. Each piece but the last is padded at its `~` to fill a split of 80 bytes. */
+function inSplits(...pieces: string[]): string {
+  return pieces.map((piece) => piece.replace('~', '.'.repeat(81 - piece.length))).join('');
+}
+
+/** A quoted line break is the first byte of the second split. Others surround the next edge. A tentative pass fails. */
+const EDGES = inSplits('id,note\n1,"~', '\n9,"\n2,b\n3,"~\n', '\r\n9,""c"" "\r\n4,d\n5,"e\n"');
+/** A quoted line break is the last byte of the first split, and no record starts in the second. A tentative pass succeeds. */
+const INNER = inSplits('id,note\n1,"~\n', '~', '"\n2,"b\n9,"\n3,c\n');
+
 export const INPUTS = {
+  'in/edges.csv': EDGES,
+  'in/inner.csv': INNER,
   'in/notes.csv': NOTES,
   'in/000000_0': Array.from({ length: 40 }, (_, n) => `${300 + n}\n`).join(''),
   'in/sales.orc': readFileSync(

@@ -26,6 +26,7 @@ import {
   usefulSlots,
   type Capacity,
   type MapTasks,
+  type RemoteCsvInputs,
 } from './splits.ts';
 
 /** What the user asked for. It is the same for all passes. */
@@ -91,18 +92,16 @@ export function filesOf(
 }
 
 /** What a run has learned so far. */
-interface RunState {
+interface RunState extends RemoteCsvInputs {
   readonly cursor: PassCursor;
   readonly sizer: OutputSizer;
-  /** The inputs whose remote CSV files may be divided at arbitrary offsets. See `tentative.ts`. */
-  readonly tentativeInputs: ReadonlySet<string>;
 }
 
 /** Plans the pass `outline`, which is the cursor's current pass or one of its auxiliary passes. */
 export async function planPass(
   program: Program,
   outline: PassOutline,
-  { cursor, sizer, tentativeInputs }: RunState,
+  { cursor, sizer, ...remote }: RunState,
   request: PlanRequest,
   capacity: Capacity & Pick<Engine, 'lacksRows' | 'chooseSplitBytes'>,
 ): Promise<PassPlan> {
@@ -126,10 +125,7 @@ export async function planPass(
     );
     const chosen = readsInput ? capacity.chooseSplitBytes?.(allFiles) : undefined;
     const splitBytes = settings.splitBytes ?? chosen ?? null;
-    return await planMapTasks(program, outline, allFiles, splitBytes, {
-      capacity,
-      tentativeInputs,
-    });
+    return await planMapTasks(program, outline, allFiles, splitBytes, { capacity, ...remote });
   };
   const maps = await planMaps();
 

@@ -33,6 +33,7 @@ test.each([
       const { splits } = await planMapTasks(program, outline, files, null, {
         capacity: { parallelism },
         tentativeInputs: new Set(),
+        discardedInputs: new Set(),
       });
       expect(splits).toHaveLength(tasks);
     }

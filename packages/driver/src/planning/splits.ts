@@ -27,19 +27,22 @@ type PassFile = PassPlan['files'][number];
 export type MapTasks = Pick<PassPlan, 'files' | 'splits' | 'splitBytes' | 'isTentative'>;
 
 /** The properties of an engine that determine how many tasks it can use. */
-export type Capacity = Pick<Engine, 'parallelism' | 'taskBytesMin'>;
+export type Capacity = Pick<Engine, 'parallelism' | 'taskBytesMin' | 'allowsOtherParts'>;
 
-/** Which CSV files can be divided, although a quoted field may contain a line break that does not end a record. */
-interface CsvSplitting {
-  /** True if local files are scanned for the ends of their records. */
-  readonly scans: boolean;
-  /**
-   * The inputs whose remote files are divided at arbitrary offsets, at the risk of a repeated pass (`tentative.ts`).
-   */
+/** The inputs with large remote CSV files, by their names. See `tentative.ts`. */
+export interface RemoteCsvInputs {
+  /** The inputs that are divided without a scan, at the risk of a repeated pass. */
   readonly tentativeInputs: ReadonlySet<string>;
+  /** The inputs with which such a pass has failed. */
+  readonly discardedInputs: ReadonlySet<string>;
 }
 
-const UNDIVIDED: CsvSplitting = { scans: false, tentativeInputs: new Set() };
+/** How a file is divided. `scan` and `tentative` are for CSV whose quoted fields may contain line breaks. */
+type Splitting = InputOutline['splitting'] | 'tentative';
+
+/** Chooses how to divide such a CSV file. `input` is the name of its input. */
+type CsvSplitting = (file: FileRef, input: string) => 'scan' | 'tentative' | 'none';
+
 const TASK_BYTES_MIN = 4 * 1024 * 1024;
 /**
  * The least input for a map task that writes a part. Each task of a join builds its own broadcast table, and each
@@ -61,14 +64,11 @@ export async function planMapTasks(
   outline: PassOutline,
   allFiles: readonly PassFile[],
   requested: number | null,
-  {
-    capacity,
-    tentativeInputs,
-  }: { readonly capacity: Capacity } & Pick<CsvSplitting, 'tentativeInputs'>,
+  { capacity, ...remote }: { readonly capacity: Capacity } & RemoteCsvInputs,
 ): Promise<MapTasks> {
   if (!outline.independentOfSplits) {
-    const splits = await divide(program, outline, allFiles, requested, UNDIVIDED);
-    return { files: allFiles, splits, splitBytes: requested };
+    const { ranges } = await divide(program, outline, allFiles, requested, () => 'none');
+    return { files: allFiles, splits: ranges, splitBytes: requested };
   }
   const files = withoutEmptyParts(allFiles, outline.inputs);
   // A map-only pass must keep its rows in input order, whatever the size of a split.
@@ -77,20 +77,41 @@ export async function planMapTasks(
   if (mapsWriteOutput) {
     // Each task writes a part, which must not depend on the engine or on the block size of the input.
     const taskBytes = requested ?? inputBytesPerPart(files);
-    const ranges = await divide(program, outline, files, taskBytes, UNDIVIDED);
+    const csv =
+      capacity.allowsOtherParts === true
+        ? divideIfFaster(remote, capacity, taskBytes)
+        : divideAlways(remote);
+    const { ranges, isTentative } = await divide(program, outline, files, taskBytes, csv);
     const splits = packSplits(ranges, files, { taskBytes, keepsOrder });
-    return { files, splits, splitBytes: taskBytes };
+    return { files, splits, splitBytes: taskBytes, ...(isTentative && { isTentative }) };
   }
   const bytes = bytesOf(files);
   const splitBytes = requested ?? evenShare(bytes, capacity);
-  const scans = (capacity.parallelism ?? 1) > 1 && splitBytes !== null;
-  const ranges = await divide(program, outline, files, splitBytes, { scans, tentativeInputs });
+  const csv = divideIfFaster(remote, capacity, splitBytes);
+  const { ranges, isTentative } = await divide(program, outline, files, splitBytes, csv);
   const cost = bytes + files.length * OPEN_COST_BYTES;
   const taskBytes = requested ?? evenShare(cost, capacity) ?? BLOCK_BYTES_DEFAULT;
   const splits = packSplits(ranges, files, { taskBytes, keepsOrder });
-  const isGuessed = ({ file, start }: FileRange): boolean =>
-    start > 0 && isRemote(files[file]!) && outline.inputs[files[file]!.input]?.splitting === 'scan';
-  return { files, splits, splitBytes, ...(ranges.some(isGuessed) && { isTentative: true }) };
+  return { files, splits, splitBytes, ...(isTentative && { isTentative }) };
+}
+
+/** Divides every CSV file. A tentative pass that succeeds has the ranges of a scan, so all hosts get the same splits. */
+function divideAlways({ tentativeInputs }: RemoteCsvInputs): CsvSplitting {
+  return (file, input) => (isRemote(file) && tentativeInputs.has(input) ? 'tentative' : 'scan');
+}
+
+/** Divides a CSV file only where that saves time. It is for a pass whose splits do not show in an output. */
+function divideIfFaster(
+  { tentativeInputs, discardedInputs }: RemoteCsvInputs,
+  { parallelism }: Capacity,
+  splitBytes: number | null,
+): CsvSplitting {
+  return (file, input) => {
+    if (parallelism === 1) return 'none';
+    if (!isRemote(file)) return parallelism !== undefined && splitBytes !== null ? 'scan' : 'none';
+    if (tentativeInputs.has(input)) return 'tentative';
+    return discardedInputs.has(input) ? 'scan' : 'none';
+  };
 }
 
 /**
@@ -177,29 +198,32 @@ async function divide(
   { index: pass, inputs }: PassOutline,
   files: readonly PassFile[],
   splitBytes: number | null,
-  { scans, tentativeInputs }: CsvSplitting,
-): Promise<FileRange[]> {
-  const splittingOf = (file: PassFile): InputOutline['splitting'] => {
+  csv: CsvSplitting,
+): Promise<{ ranges: FileRange[]; isTentative: boolean }> {
+  const splittingOf = (file: PassFile): Splitting => {
     const { splitting, origin } = inputs[file.input]!;
     if (isRowFile(file.path)) return 'bytes';
     if (compressionOf(file.path) !== null) return 'none';
-    if (splitting !== 'scan') return splitting;
-    if (isRemote(file)) return tentativeInputs.has(origin?.input ?? '') ? 'bytes' : 'none';
-    return scans ? 'format' : 'none';
+    return splitting === 'scan' ? csv(file, origin?.input ?? '') : splitting;
   };
   assertFewEnoughSplits(bytesOf(files.filter((file) => splittingOf(file) !== 'none')), splitBytes);
 
   // Send all files in one request, since a program in a worker thread handles one request at a time.
-  const asked = files.filter((file) => splittingOf(file) === 'format');
+  const asked = files.filter((file) => ['format', 'scan'].includes(splittingOf(file)));
   const requests = asked.map((file) => ({
     file,
     splitBytes: splitBytes ?? file.blockSize ?? BLOCK_BYTES_DEFAULT,
   }));
   const answers = asked.length === 0 ? [] : await program.planSplits({ pass, files: requests });
-  const ranges = new Map(asked.map((file, at) => [file, answers[at]]));
+  const planned = new Map(asked.map((file, at) => [file, answers[at]]));
 
-  const divisions = files.map((file) => ranges.get(file) ?? splittingOf(file) === 'bytes');
-  return planSplits(files, splitBytes, (file) => divisions[file]!);
+  const splittings = files.map(splittingOf);
+  const divisions = files.map((file, at) => planned.get(file) ?? splittings[at] !== 'none');
+  const ranges = planSplits(files, splitBytes, (file) => divisions[file]!);
+  const isTentative = ranges.some(
+    ({ file, start }) => start > 0 && splittings[file] === 'tentative',
+  );
+  return { ranges, isTentative };
 }
 
 function assertFewEnoughSplits(bytes: number, splitBytes: number | null): void {

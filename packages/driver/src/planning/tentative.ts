@@ -1,7 +1,6 @@
-// Tentative passes (ADR 84). A remote CSV file whose fields may contain line breaks is too slow to scan for the ends of
-// its records. The driver divides it at arbitrary offsets instead, and each task starts at the next line. If that line
-// starts within quotes, the preceding task fails. The driver then discards the pass, and repeats it with the file
-// undivided.
+// Tentative passes (ADR 84). A remote CSV file whose fields may contain line breaks is slow to scan for the ends of its
+// records. The driver first divides it without a scan, and each task starts at the next line. If that line starts
+// within quotes, the preceding task fails. The driver then discards the pass, scans the file, and repeats the pass.
 import { isLispingError, isUrl, type ErrorCode, type PassOutline } from '@lisping/core';
 import { MEMORY, type FileRef } from '@lisping/io';
 import type { PassPlan, PassResult } from '../engine.ts';

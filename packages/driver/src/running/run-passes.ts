@@ -29,7 +29,7 @@ import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
 import { summarize, type FinishedPass, type RunSummary } from '../summary/summary.ts';
 import { tentativeInputsOf } from '../planning/tentative.ts';
-import { undividedCsvWarning } from '../planning/undivided-csv.ts';
+import { undividedFileWarning } from '../planning/undivided-file.ts';
 
 export interface RunRequest extends PlanRequest {
   /** Overrides the fixed limit of `joins/chooser.ts`. Only tests set it, since it affects the output. */
@@ -127,10 +127,8 @@ class Run {
     this.#engine = engine;
     this.#cursor = new PassCursor(program.passes);
     this.#sizer = new OutputSizer(request);
-    // An engine that runs one task at a time would gain nothing from more tasks.
-    const guesses = engine.runsTentativePasses === true && engine.parallelism !== 1;
     this.#tentativeInputs = tentativeInputsOf(
-      guesses ? program.passes : [],
+      engine.runsTentativePasses === true ? program.passes : [],
       request.inputs,
       request.settings.splitBytes,
     );
@@ -247,7 +245,12 @@ class Run {
       const planned = await planPass(
         program,
         outline,
-        { cursor, sizer: this.#sizer, tentativeInputs: this.#tentativeInputs },
+        {
+          cursor,
+          sizer: this.#sizer,
+          tentativeInputs: this.#tentativeInputs,
+          discardedInputs: this.#discardedInputs,
+        },
         request,
         this.#engine,
       );
@@ -274,7 +277,7 @@ class Run {
       });
       cursor.step++;
       if (result.isDiscarded === true) {
-        this.#stopDividing(plan);
+        this.#switchToScans(plan);
         return await this.#runPass(outline, quota);
       }
       const wallMilliseconds = Math.round(performance.now() - began);
@@ -285,8 +288,8 @@ class Run {
     }
   }
 
-  /** Leaves the tentatively divided inputs of a discarded pass undivided, for the rest of the run. */
-  #stopDividing({ inputs }: PassPlan): void {
+  /** Has the tentatively divided inputs of a discarded pass scanned, for the rest of the run. */
+  #switchToScans({ inputs }: PassPlan): void {
     for (const { isActive, origin } of inputs) {
       const name = isActive ? origin?.input : undefined;
       if (name !== undefined && this.#tentativeInputs.delete(name)) this.#discardedInputs.add(name);
@@ -296,11 +299,9 @@ class Run {
   #warnOfPlan(plan: PassPlan): void {
     // An engine that runs one task at a time would gain nothing from more tasks.
     if (this.#engine.parallelism === 1 || this.planWarnings.length > 0) return;
-    const warning = undividedCsvWarning(
-      plan,
-      this.#request.settings.splitBytes,
-      this.#discardedInputs,
-    );
+    // A compaction reads whole files by design.
+    if (this.#request.output?.taskFiles !== undefined) return;
+    const warning = undividedFileWarning(plan, this.#request.settings.splitBytes);
     if (warning === null) return;
     this.planWarnings.push(warning);
     this.#request.onWarning?.(warning);

@@ -46,7 +46,7 @@ import { textFormat } from '../text/text-format.ts';
  * malformed, and a file that lacks a column without `?` is an error. The same format writes such rows.
  * To read with a schema, `header` must be given: it finds the columns by name, or else by position.
  *
- * A dataset divides a large file among its tasks before a shuffle. Without a shuffle, in a `job()`, and if malformed
+ * A dataset divides a large file among its tasks. In a `job()`, and if malformed
  * records are skipped or rejected, that needs `quotedNewlines: false`, or `quote: false` without `escape`.
  *
  * Invalid CSV, or a record whose number of fields differs from the number of named columns, fails

@@ -3,12 +3,11 @@
 //
 // For example, in `1,"a LF b" LF`, the first LF follows one quote and is data. The second follows two and ends the
 // record.
-import { HEADER_BYTES_MAX, SPLIT_SLOP, type ByteRange, type RangeReader } from '@lisping/core';
+import { HEADER_BYTES_MAX, planSplits, type ByteRange, type RangeReader } from '@lisping/core';
 import { csvHeaderLength } from './header.ts';
 import type { CheckedCsvOptions } from './options.ts';
 
-const SKIP_CHUNK_BYTES = 4 * 1024 * 1024;
-const SEARCH_CHUNK_BYTES = 4096;
+const CHUNK_BYTES = 4 * 1024 * 1024;
 const LF = 0x0a;
 
 /** Whether every quote of a file opens or closes a field, unless the job fails. */
@@ -17,35 +16,50 @@ export function hasPairedQuotes(options: CheckedCsvOptions): boolean {
   return isScannable && escape === quote && comment === null && !relaxQuotes && !skipsMalformed;
 }
 
-/** Divides a file into ranges of about `splitBytes` that are cut between records. It reads most of the file. */
+/**
+ * Divides a file at the multiples of `splitBytes`, like a file of lines. A parser starts after the first LF in its
+ * range, so a cut whose next LF lies within quotes moves to the end of that record. The scan reads most of the file.
+ *
+ * A cut moves only if a parser would otherwise fail. So a tentative pass, which skips the scan, has had exactly these
+ * ranges if it succeeds (ADR 84).
+ */
 export function* scanSplits(
   options: CheckedCsvOptions,
   size: number,
   splitBytes: number,
 ): RangeReader<ByteRange[]> {
-  const isLastSplit = (start: number): boolean => size - start <= splitBytes * SPLIT_SLOP;
-  if (isLastSplit(0)) return [{ start: 0, length: size }];
+  const whole = [{ start: 0, length: size }];
+  const multiples = planSplits([{ path: '', size }], splitBytes, () => true)
+    .map(({ start }) => start)
+    .sort((a, b) => a - b);
+  if (multiples.length === 1) return whole;
 
-  const head = yield { start: 0, length: HEADER_BYTES_MAX };
-  const scanner = new RecordScanner(options, csvHeaderLength(options, head) ?? size, size);
-  const starts: number[] = [];
-  let nextStart = 0;
-  while (nextStart < size) {
-    starts.push(nextStart);
-    if (isLastSplit(nextStart)) break;
-    yield* scanner.skipAhead(nextStart + splitBytes);
-    nextStart = yield* scanner.findRecordEnd();
+  const head = yield { start: 0, length: Math.min(size, HEADER_BYTES_MAX) };
+  const headerEnd = csvHeaderLength(options, head);
+  if (headerEnd === null && size >= HEADER_BYTES_MAX) return whole;
+  const skippedEnd = csvHeaderLength({ ...options, header: false }, head) ?? size;
+  const scanner = new QuoteScanner(options, skippedEnd, size);
+
+  const cuts = [0];
+  for (const multiple of multiples) {
+    if (multiple <= (cuts.at(-1) ?? 0)) continue;
+    // Quotes have no meaning in skipped lines. Each parser but the first also skips the header.
+    const ignoredEnd = cuts.length === 1 ? skippedEnd : (headerEnd ?? size);
+    const isIgnored = head.subarray(multiple, ignoredEnd).includes(LF);
+    const cut = isIgnored ? multiple : yield* scanner.findCut(multiple);
+    if (cut === size) break;
+    cuts.push(cut);
   }
-  // A split begins with the LF before its first record.
-  const cuts = starts.map((start) => Math.max(0, start - 1));
   return cuts.map((start, index) => ({ start, length: (cuts[index + 1] ?? size) - start }));
 }
 
 /** Moves forward through a file from the start of a record, and tracks whether it is within a quoted field. */
-class RecordScanner {
+class QuoteScanner {
   readonly #quote: number | null;
   readonly #fileSize: number;
   #offset: number;
+  /** The bytes from `#offset` on that have already been read. */
+  #buffer: Uint8Array = new Uint8Array(0);
   #isQuoted = false;
 
   constructor({ quote }: CheckedCsvOptions, offset: number, fileSize: number) {
@@ -54,28 +68,33 @@ class RecordScanner {
     this.#fileSize = fileSize;
   }
 
-  /** Moves to an offset within the file, unless the scanner is already past it. */
-  *skipAhead(target: number): RangeReader<void> {
-    while (this.#offset < target) {
-      const length = Math.min(target - this.#offset, SKIP_CHUNK_BYTES);
-      const bytes = yield { start: this.#offset, length };
-      if (this.#quote !== null && parityOf(bytes, this.#quote) === 1)
-        this.#isQuoted = !this.#isQuoted;
-      this.#offset += bytes.length;
-    }
+  /**
+   * Returns `wanted`, unless the next LF from there lies within quotes. It then returns the offset of the next LF outside
+   * quotes, or else the size of the file. `wanted` must exceed the previous result.
+   */
+  *findCut(wanted: number): RangeReader<number> {
+    yield* this.#moveToLineFeed(wanted);
+    if (!this.#isQuoted) return wanted;
+    while (this.#isQuoted && this.#offset < this.#fileSize)
+      yield* this.#moveToLineFeed(this.#offset + 1);
+    return this.#offset;
   }
 
-  /** Moves past the next LF outside quotes, or else to the end of the file. Returns the new offset. */
-  *findRecordEnd(): RangeReader<number> {
+  /** Moves forward to the first LF at or after `from`, or else to the end of the file. */
+  *#moveToLineFeed(from: number): RangeReader<void> {
     while (this.#offset < this.#fileSize) {
-      const bytes = yield { start: this.#offset, length: SEARCH_CHUNK_BYTES };
-      for (const byte of bytes) {
-        this.#offset++;
-        if (byte === this.#quote) this.#isQuoted = !this.#isQuoted;
-        if (byte === LF && !this.#isQuoted) return this.#offset;
+      if (this.#buffer.length === 0) {
+        const length = Math.min(this.#fileSize - this.#offset, CHUNK_BYTES);
+        this.#buffer = yield { start: this.#offset, length };
       }
+      const found = this.#buffer.indexOf(LF, Math.max(0, from - this.#offset));
+      const passed = found < 0 ? this.#buffer : this.#buffer.subarray(0, found);
+      if (this.#quote !== null && parityOf(passed, this.#quote) === 1)
+        this.#isQuoted = !this.#isQuoted;
+      this.#offset += passed.length;
+      this.#buffer = this.#buffer.subarray(passed.length);
+      if (found >= 0) return;
     }
-    return this.#offset;
   }
 }
 

@@ -59,10 +59,12 @@ export function readTasks({ job, inputs, splits, parameters }: OracleInput): Tas
     const format = layoutOf(inputFormatOf(mapper), input.path);
     const own = ranges.filter(({ range }) => range.file === file);
     if (mapper.source !== null) return;
-    // A split that was cut at an arbitrary byte follows Hadoop's rule. Other splits, which a format has planned or a
-    // scan has found, start exactly at a record, so they own the records within their range.
-    const belongs = format.splittable && format.planSplits === undefined ? owns : contains;
     const isWhole = !format.splittable && own.length === 1;
+    if (!format.splittable)
+      for (const each of own) each.range = alignToLines(each.range, input.bytes);
+    // A split that was cut at an arbitrary byte follows Hadoop's rule. Other splits, which a format has planned or which
+    // were aligned above, start exactly at a record, so they own the records within their range.
+    const belongs = format.splittable && format.planSplits === undefined ? owns : contains;
     runParser(input.path, () => {
       for (const read of readFile(mapper, input, context))
         own.find(({ range }) => isWhole || belongs(range, read.offset))?.records.push(read);
@@ -112,6 +114,16 @@ function drain(source: NonNullable<AnyJob['source']>, file = 0): TaskInput {
   } catch (thrown) {
     return { records, sourceFailure: { thrown } };
   }
+}
+
+/** Moves both ends of a split of a scanned CSV file past the next line feed. The start of the file stays. */
+function alignToLines({ file, start, length }: Split, bytes: Uint8Array): Split {
+  const nextLine = (offset: number): number => {
+    const lineFeed = bytes.indexOf(0x0a, offset);
+    return lineFeed < 0 ? bytes.length : lineFeed + 1;
+  };
+  const first = start === 0 ? 0 : nextLine(start);
+  return { file, start: first, length: nextLine(start + length) - first };
 }
 
 /** Hadoop's rule: a split owns the records that start in (start, start + length], and byte 0. */

@@ -23,17 +23,11 @@
 //   output without another shuffle, since the strategy then determines their order and their parts.
 // - Exact trial: the trial of a join with a fixed limit. Its result depends only on the rows and the limit, and not on
 //   the splits or on counters: it writes the whole side if its table fits, and otherwise nothing.
-import {
-  BLOCK_BYTES_DEFAULT,
-  type FixedLimit,
-  type InputOutline,
-  type JoinSide,
-  type PassOutline,
-} from '@lisping/core';
+import { type FixedLimit, type InputOutline, type JoinSide, type PassOutline } from '@lisping/core';
 import { TABLE_SHARE } from '../../engine.ts';
 import { inputFilesOf } from '../../inputs/inputs.ts';
 import type { PassCursor } from '../../running/pass-cursor.ts';
-import { filesOf, type PlanRequest } from '../plan.ts';
+import type { PlanRequest } from '../plan.ts';
 import { bytesOf } from '../splits.ts';
 import { canBroadcast, rankCandidates, type Candidate, type Fit } from './candidates.ts';
 import { HostLimitSearch } from './host-limit-search.ts';
@@ -128,20 +122,8 @@ export class JoinChooser {
   hasFixedOrder({ inputs }: PassOutline): boolean {
     const isFixed = (input: InputOutline): boolean =>
       input.origin?.pass === undefined &&
-      (input.alternative?.choices ?? []).every(({ join }) => this.#fixedJoins.has(join)) &&
-      !this.#hasHostDependentSplits(input);
+      (input.alternative?.choices ?? []).every(({ join }) => this.#fixedJoins.has(join));
     return inputs.filter((input) => this.#cursor.isActive(input)).every(isFixed);
-  }
-
-  /**
-   * Returns true if the input has a large CSV file whose fields may contain line breaks. Hosts divide such a file at
-   * different places, so it can be read by several tasks only before a shuffle.
-   */
-  #hasHostDependentSplits(input: InputOutline): boolean {
-    if (input.splitting !== 'scan') return false;
-    const splitBytes = this.#request.settings.splitBytes ?? BLOCK_BYTES_DEFAULT;
-    const files = filesOf(input, this.#cursor, this.#request);
-    return files.some(({ size }) => size > splitBytes);
   }
 
   /** Returns the most memory that a map task of a pass needs for the chosen tables and filters. */

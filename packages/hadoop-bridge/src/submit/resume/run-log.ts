@@ -58,7 +58,7 @@ export interface FinishedStep extends PassOutcome {
   readonly parts: readonly FileRef[];
   /**
    * True if the pass tried to divide a CSV file at arbitrary offsets, and failed. Its target is deleted, and the driver
-   * repeats it with the file undivided.
+   * repeats it after a scan of the file.
    */
   readonly isDiscarded?: true;
 }

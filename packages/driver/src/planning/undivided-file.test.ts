@@ -1,5 +1,5 @@
 import { compileJobs, graph, job, type InputFormat } from '@lisping/core';
-import { csv, lines } from '@lisping/formats';
+import { csv, json, lines } from '@lisping/formats';
 import { FileSystems } from '@lisping/io';
 import { expect, test } from 'vitest';
 import { programOf } from '../program.ts';
@@ -43,6 +43,18 @@ async function warningsOf(given: Case) {
   return summary.warnings;
 }
 
+/** Returns a format that divides a file into `count` blocks, which follow a signature. */
+function inBlocks(count: number): InputFormat<unknown> {
+  return {
+    ...lines(),
+    // oxlint-disable-next-line require-yield
+    *planSplits({ size }) {
+      const length = (size - 4) / count;
+      return Array.from({ length: count }, (_, at) => ({ start: 4 + at * length, length }));
+    },
+  };
+}
+
 const SPLITTABLE = csv({ quotedNewlines: false });
 
 test.each<[string, Case, string]>([
@@ -51,10 +63,13 @@ test.each<[string, Case, string]>([
   ['it is compressed', { input: SPLITTABLE, path: 't.csv.gz' }, 'Decompress it. Or'],
   ['it is compressed, and a quoted', { path: 't.csv.gz' }, 'Decompress it. If no field'],
   ['it is in UTF-16', { input: csv({ quote: false, encoding: 'utf-16le' }) }, 'to UTF-8. Or'],
+  ['it is compressed', { input: lines(), path: 't.gz' }, 'Decompress it. Or'],
+  ['its format', { input: json() }, 'one record per line'],
+  ['most of it is one row group', { input: inBlocks(1) }, 'smaller ones'],
 ])('warns once of one task because %s', async (reason, given, remedy) => {
   expect(await warningsOf(given)).toEqual([
     {
-      code: 'LISPING_W_UNDIVIDED_CSV',
+      code: 'LISPING_W_UNDIVIDED_FILE',
       message: expect.stringContaining(`because ${reason}`),
       hint: expect.stringContaining(remedy),
       count: 1,
@@ -66,12 +81,12 @@ test.each<[string, Case]>([
   ['a file that is divided', { input: SPLITTABLE }],
   ['a file of less than two splits', { size: 255 * MIB }],
   ['a small file with tiny splits', { size: MIB, splitBytes: 100 }],
-  ['another format', { input: lines(), path: 't.gz' }],
+  ['a file that its format divides', { input: inBlocks(2) }],
   ['an engine with one worker', { parallelism: 1 }],
 ])('does not warn of %s', async (_, given) => {
   expect(await warningsOf(given)).toEqual([]);
 });
 
 test('a strict run reports the warning, and succeeds', async () => {
-  expect(await warningsOf({ strict: true })).toMatchObject([{ code: 'LISPING_W_UNDIVIDED_CSV' }]);
+  expect(await warningsOf({ strict: true })).toMatchObject([{ code: 'LISPING_W_UNDIVIDED_FILE' }]);
 });
