@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { job } from '@lisping/core';
+import { job, type Emit } from '@lisping/core';
 import { withSettings } from '@lisping/driver';
 import { parquet } from '@lisping/formats';
 import { useDirectory } from '@lisping/test-support/directory';
@@ -44,11 +44,11 @@ it("moves a task's only Parquet file without copying it", async () => {
   const output = join(parent, 'out');
   let inodes: number[] = [];
   const converting = job({
-    output: parquet({ schema: { line: 'string' } }),
-    map(line: string, emit) {
+    output: parquet({ schema: { line: 'string', nothing: 'string?' } }),
+    map(line: string, emit: Emit<string, null>) {
       if (line === 'a')
         inodes = findFirstParts(parent).map((path) => statSync(join(parent, path)).ino);
-      emit({ line });
+      emit(line, null);
     },
   });
   const { parts } = await run(converting, withSettings({ input, output }));
