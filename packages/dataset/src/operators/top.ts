@@ -1,8 +1,8 @@
 // Finds the first rows of a sort, for `sortBy(…).limit(n)`. This is a sort into one part, whose map tasks drop rows.
 //
 // A map task collects up to 2n rows, and then keeps the first n. With n = 2, the rows 5, 9, 3, 8 and 7 leave 3 and 5,
-// and any later row above 5 is dropped at once. If 2n rows would not fit in memory, the task shuffles all rows, as
-// for a plain sort. The reduce task holds no rows.
+// and any later row above 5 is dropped at once. If 2n rows would not fit in memory, the task shuffles all rows that it
+// cannot drop yet, as for a plain sort. The reduce task holds no rows.
 import type { RowCodec } from '@lisping/core';
 import { first } from './aggregators.ts';
 import type { WriteSortKey } from './sort-keys.ts';
@@ -20,6 +20,7 @@ export function top(codec: RowCodec, sortKey: WriteSortKey, n: number): Shuffle 
   const firstRows = first(codec, n, sortKey);
   const open: MapSide['open'] = (emit, { memoryBytes, atEnd }) => {
     const emitRow = emittingSortable(codec, sortKey, emit);
+    // The collected rows, the bound above which a row is dropped, and the bytes of the rows.
     let collected = firstRows.start();
     let isCollecting = true;
     const flush = (): void => {
@@ -33,6 +34,7 @@ export function top(codec: RowCodec, sortKey: WriteSortKey, n: number): Shuffle 
       if (!isCollecting) return emitRow(row);
       collected = firstRows.add(collected, row);
       const [rows, , bytes] = collected;
+      // The factor by which the bytes will grow until there are 2n rows.
       const growth = Math.max(1, (2 * n) / Math.max(rows.length, ESTIMATE_ROWS_MIN));
       if (bytes * growth > memoryBytes * MEMORY_SHARE) flush();
     };

@@ -35,7 +35,7 @@ export class PartStager {
     task: number,
   ): Promise<void> {
     while (this.#running.size >= CONCURRENCY) await Promise.race(this.#running);
-    if (this.#options.signal.aborted) return await this.flush();
+    if (this.#options.signal.aborted) await this.flush(); // throws, once the other parts have stopped
     if (this.#files.has(part)) return;
     this.#files.set(part, []);
     const running = commitPart(output, part, task, this.#options)

@@ -19,7 +19,8 @@ const CAUSES = {
   encoding: { reason: 'it is in UTF-16', remedy: 'Convert it to UTF-8.' },
   quotedNewlines: {
     reason: 'a quoted field may contain a line break',
-    remedy: 'If no field contains a line break, set `quotedNewlines: false` in csv().',
+    remedy:
+      'If no field contains a line break, set `quotedNewlines: false` in csv(). Otherwise, only a dataset divides the file, if it is in UTF-8, and is read without `comment`, `escape`, `relaxQuotes`, tryRead() or skipping malformed records.',
   },
   format: {
     reason: 'its format or encoding can be read only from the start',
