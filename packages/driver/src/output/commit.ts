@@ -106,7 +106,8 @@ export async function commitPart(
       const whole = temporaryParts.truncate(file, totalLength(only.ranges));
       const name = nameIn(only.directory, only.suffix);
       const sha256 = await hashFile(whole, options);
-      return [await move(whole, { name, records: only.records, sha256 }, options)];
+      await move(whole, { name, records: only.records }, options);
+      return [{ name, bytes: whole.size, records: only.records, sha256 }];
     }
     const areSmall = archived.every(({ ranges }) => totalLength(ranges) <= SMALL_FILES.bytesMax);
     return await inParallel(
@@ -124,7 +125,9 @@ export async function commitPart(
   const ranges = [{ start: 0, length: file.size }];
   if (compress !== undefined)
     return [await copy(file, ranges, { name, records: summary.records }, { ...options, compress })];
-  return [await move(file, { ...summary, name }, options)];
+  // The committer gets no count, since a task on Hadoop has not counted the records of its summary.
+  await move(file, { name }, options);
+  return [{ name, bytes: file.size, records: summary.records, sha256: summary.sha256 }];
 }
 
 /** Returns true if the ranges follow each other without gaps, from the start of the file. */
@@ -147,14 +150,13 @@ async function hashFile(file: FileRef, options: CommitOptions): Promise<string> 
 /** Commits a whole file. The staging area renames the file if it can, and otherwise copies it. */
 async function move(
   file: FileRef,
-  { name, records, sha256 }: Omit<Part, 'bytes'>,
+  description: { readonly name: string; readonly records?: number },
   options: CommitOptions,
-): Promise<Part> {
+): Promise<void> {
   const ranges = [{ start: 0, length: file.size }];
   await options.committer.commitTask([
-    { name, records, location: file.location, content: () => chunksOf(file, ranges, options) },
+    { ...description, location: file.location, content: () => chunksOf(file, ranges, options) },
   ]);
-  return { name, bytes: file.size, records, sha256 };
 }
 
 /** Commits `ranges` of a file as one output file, which is compressed if `options.compress` is set. */
