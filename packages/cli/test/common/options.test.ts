@@ -56,7 +56,7 @@ const INVALID: [string, unknown, string, Name[]?][] = [
   ['input', { orders: 1 }, STREAMS, ['run']],
   ['output', '', "the path of a directory, got ''", ['run', 'submit']],
   ['compress', 'zip', `"gzip", got 'zip'`, ['run', 'submit']],
-  ['seed', 1, 'a string, got 1', ['simulate', 'check']],
+  ['seed', true, 'a string or a number, got true', ['simulate', 'check']],
   ['timeLimit', 0, 'a positive number of seconds, got 0', ['check']],
   ['sample', 100, '"all", got 100', ['simulate', 'check']],
   ['overwrite', 'false', "a boolean, got 'false'", ['run']],
