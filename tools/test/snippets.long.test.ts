@@ -2,6 +2,7 @@
 // commands against the built command line, and compares the output with the page.
 import {
   chmodSync,
+  copyFileSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -45,6 +46,12 @@ beforeAll(() => {
     mkdirSync(home);
     symlinkSync(join(ROOT, 'examples'), join(home, 'examples'));
   }
+  // The README's test runs in a project from `lisping init`.
+  const config = 'vitest.config.ts';
+  copyFileSync(
+    join(ROOT, 'packages/cli/templates/shared', config),
+    join(homeOf('README.md'), config),
+  );
 });
 
 describe.each(pages.filter(({ blocks }) => blocks.length > 0))('$path', ({ path }) => {
