@@ -32,7 +32,8 @@ export interface SupervisorOptions<Progress> {
   /** Receives the worker's stdout. With `--json`, this must not be the process's stdout. */
   readonly jobOutput: NodeJS.WritableStream;
   /** Serves the worker's reads of URLs. This thread's event loop must stay free for that. */
-  readonly files?: Pick<FileSystem, 'status' | 'list' | 'read'> | undefined;
+  readonly files?:
+    Required<Pick<FileSystem, 'status' | 'list' | 'read' | 'openMetastore'>> | undefined;
   /** The worker's heap limits. [default: Node's] */
   readonly resourceLimits?: ResourceLimits;
   /** The objects in the task to transfer to the worker rather than clone. */

@@ -55,6 +55,7 @@ export class TaskThread implements TaskWorker {
         status: (location) => this.#currentRun().files.status(location),
         list: (location) => this.#currentRun().files.list(location),
         read: (file, range) => this.#currentRun().files.read(file, range),
+        openMetastore: () => this.#currentRun().files.openMetastore(),
       },
       transferred: [port2],
       describePlace: () => this.#describePlace(),

@@ -87,6 +87,7 @@ class TestThread<Progress, Result> {
         status: (location) => this.#files().status(location),
         list: (location) => this.#files().list(location),
         read: (file, range) => this.#files().read(file, range),
+        openMetastore: () => this.#files().openMetastore(),
       },
       resourceLimits,
       transferred: [port2],
