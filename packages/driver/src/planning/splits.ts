@@ -77,6 +77,7 @@ export async function planMapTasks(
   if (mapsWriteOutput) {
     // Each task writes a part, which must not depend on the engine or on the block size of the input.
     const taskBytes = requested ?? inputBytesPerPart(files);
+    // Equal parts need a scan of each CSV file. An engine that discards its output, such as `check`, may skip the scan.
     const csv =
       capacity.allowsOtherParts === true
         ? divideIfFaster(remote, capacity, taskBytes)

@@ -32,8 +32,7 @@ export interface SupervisorOptions<Progress> {
   /** Receives the worker's stdout. With `--json`, this must not be the process's stdout. */
   readonly jobOutput: NodeJS.WritableStream;
   /** Serves the worker's reads of URLs. This thread's event loop must stay free for that. */
-  readonly files?:
-    Required<Pick<FileSystem, 'status' | 'list' | 'read' | 'openMetastore'>> | undefined;
+  readonly files?: ServedFiles | undefined;
   /** The worker's heap limits. [default: Node's] */
   readonly resourceLimits?: ResourceLimits;
   /** The objects in the task to transfer to the worker rather than clone. */
@@ -162,4 +161,16 @@ export function processExitError(code: number, record?: RecordRef): LispingError
     hint: 'Remove the call. To fail the job, throw an error instead.',
     record,
   });
+}
+
+type ServedFiles = Required<Pick<FileSystem, 'status' | 'list' | 'read' | 'openMetastore'>>;
+
+/** Returns the `files` of a thread that serves one caller after another. Each call goes to the `current` caller's files. */
+export function forwardFiles(current: () => ServedFiles): ServedFiles {
+  return {
+    status: (location) => current().status(location),
+    list: (location) => current().list(location),
+    read: (file, range) => current().read(file, range),
+    openMetastore: () => current().openMetastore(),
+  };
 }

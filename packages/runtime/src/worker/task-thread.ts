@@ -9,7 +9,7 @@ import type { FileSystems } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import type { TaskWorker } from './pool.ts';
 import type { ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
-import { supervise } from './supervise.ts';
+import { forwardFiles, supervise } from './supervise.ts';
 
 /** The run that a thread serves. */
 export interface ThreadRun {
@@ -51,12 +51,7 @@ export class TaskThread implements TaskWorker {
           done();
         },
       }),
-      files: {
-        status: (location) => this.#currentRun().files.status(location),
-        list: (location) => this.#currentRun().files.list(location),
-        read: (file, range) => this.#currentRun().files.read(file, range),
-        openMetastore: () => this.#currentRun().files.openMetastore(),
-      },
+      files: forwardFiles(() => this.#currentRun().files),
       transferred: [port2],
       describePlace: () => this.#describePlace(),
     });

@@ -5,7 +5,7 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { compileJobModule, type RunningCopy } from '@lisping/bundle';
 import { withJobDirectory } from '@lisping/bundle/evaluate';
 import { assert, toLispingError } from '@lisping/core';
-import { supervise, type Supervised, type SupervisorOptions } from './supervise.ts';
+import { forwardFiles, supervise, type Supervised, type SupervisorOptions } from './supervise.ts';
 import type { TestEvent, TestStart } from './test-worker-main.ts';
 import { hasIdleThreads, keepsThreads, keepThread, takeThread, threadKey } from './warm-threads.ts';
 
@@ -83,12 +83,7 @@ class TestThread<Progress, Result> {
           done();
         },
       }),
-      files: {
-        status: (location) => this.#files().status(location),
-        list: (location) => this.#files().list(location),
-        read: (file, range) => this.#files().read(file, range),
-        openMetastore: () => this.#files().openMetastore(),
-      },
+      files: forwardFiles(() => this.#files()),
       resourceLimits,
       transferred: [port2],
     });
