@@ -52,6 +52,8 @@ interface OpenFile {
   /** The output since its last piece, and the number of records. */
   pending: ByteWriter;
   records: number;
+  /** The size of `pending` and of the formatter's buffer. It is stored, since a formatter adds up all its columns. */
+  heldBytes: number;
 }
 
 /** Builds one archive. Each method returns the next bytes of the archive, which are empty while output is buffered. */
@@ -69,13 +71,11 @@ class ArchiveWriter {
 
   write(directory: string, key: unknown, value: unknown): Uint8Array {
     const file = this.#files.get(directory) ?? this.#open(directory);
-    const before = heldBytes(file);
     append(file.pending, file.formatter.format(key, value));
     file.records++;
-    this.#heldBytes += heldBytes(file) - before;
+    this.#measure(file);
     if (this.#heldBytes > HELD_BYTES_MAX) return this.#flushLargest();
     if (file.pending.length < PIECE_BYTES) return NO_BYTES;
-    this.#heldBytes -= file.pending.length;
     return this.#takePiece(file);
   }
 
@@ -97,19 +97,24 @@ class ArchiveWriter {
       throw new LispingError('LISPING_E_VALUE', message);
     }
     const formatter = this.#format.openOutput(this.#warn);
-    const file = { directory, formatter, pending: new ByteWriter(), records: 0 };
+    const file = { directory, formatter, pending: new ByteWriter(), records: 0, heldBytes: 0 };
     append(file.pending, formatter.header);
     this.#files.set(directory, file);
-    this.#heldBytes += heldBytes(file);
     return file;
+  }
+
+  /** Updates the size of a file that has changed, and the total. */
+  #measure(file: OpenFile): void {
+    const heldBytes = file.pending.length + (file.formatter.buffer?.bytes() ?? 0);
+    this.#heldBytes += heldBytes - file.heldBytes;
+    file.heldBytes = heldBytes;
   }
 
   /** Empties the files that hold most, until half of the limit is free. */
   #flushLargest(): Uint8Array {
     const out = new ByteWriter();
-    for (const file of [...this.#files.values()].sort((a, b) => heldBytes(b) - heldBytes(a))) {
+    for (const file of [...this.#files.values()].sort((a, b) => b.heldBytes - a.heldBytes)) {
       if (this.#heldBytes <= HELD_BYTES_MAX / 2) break;
-      this.#heldBytes -= heldBytes(file);
       append(file.pending, file.formatter.buffer?.flush() ?? '');
       out.writeBytes(this.#takePiece(file));
     }
@@ -121,12 +126,9 @@ class ArchiveWriter {
     this.#index.push([directory, this.#format.binary?.suffix ?? '', pending.length, records]);
     file.pending = new ByteWriter();
     file.records = 0;
+    this.#measure(file);
     return pending.bytes.subarray(0, pending.length);
   }
-}
-
-function heldBytes({ pending, formatter }: OpenFile): number {
-  return pending.length + (formatter.buffer?.bytes() ?? 0);
 }
 
 function append(out: ByteWriter, output: string | Uint8Array): void {
