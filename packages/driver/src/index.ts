@@ -40,7 +40,8 @@ export {
 export { countPartitions, type InputPartitions } from './inputs/skipped-partitions.ts';
 export { LocalCopies } from './inputs/local-copies.ts';
 export type { JoinSummary } from './planning/joins/chooser.ts';
-export { type EndsLoop, stepsMax } from './running/pass-cursor.ts';
+export type { EndsLoop } from './running/loops.ts';
+export { stepsMax } from './running/pass-cursor.ts';
 export { isSource, reducesOf } from './planning/plan.ts';
 export { bytesOf } from './planning/splits.ts';
 export { assertPartsApply, OutputSizer } from './planning/sizes.ts';

@@ -23,7 +23,9 @@ import { skippedInputWarnings } from '../inputs/inputs.ts';
 import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
 import type { Quota } from '../planning/joins/trials.ts';
 import { planPass, type PlanRequest } from '../planning/plan.ts';
-import { PassCursor, storedOutput, type EndsLoop, type Stored } from './pass-cursor.ts';
+import type { EndsLoop } from './loops.ts';
+import { PassCursor } from './pass-cursor.ts';
+import { storedOutput, type Stored } from './stored-outputs.ts';
 import type { Program } from '../program.ts';
 import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
@@ -180,7 +182,7 @@ class Run {
     const main = this.#cursor.outline;
     const isStandIn = outline.role === 'stand-in';
     // The output of a stand-in belongs to its main pass, under which `advance` stores it.
-    if (!isStandIn) this.#cursor.store(index, stored);
+    if (!isStandIn) this.#cursor.outputs.set(index, stored);
     this.#sizer.notePass(
       isStandIn ? main : outline,
       result.isPartial === true ? undefined : stored.records,

@@ -104,8 +104,8 @@ export class JoinChooser {
     const { index } = this.#cursor.outline;
     // Forget the previous round of a loop.
     this.#builtBytes.delete(index);
-    this.#cursor.store(join.trial.index, undefined);
-    this.#cursor.store(join.filter.index, undefined);
+    this.#cursor.outputs.set(join.trial.index, undefined);
+    this.#cursor.outputs.set(join.filter.index, undefined);
     if (join.standIn === null) {
       const bytes = this.#fixedBytesOf(join, 'left') + this.#fixedBytesOf(join, 'other');
       this.#unstoredBytes.set(index, bytes);
@@ -137,23 +137,23 @@ export class JoinChooser {
     const { index, name } = cursor.outline;
     if (fit === null) {
       cursor.choose('nothing');
-      cursor.store(join.trial.index, undefined);
+      cursor.outputs.set(join.trial.index, undefined);
       return { summary: { name, pass: index, strategy: 'shuffle' } };
     }
     const { side, rows } = fit;
     const isBroadcast = fit.fits === 'table' && canBroadcast(join, side);
-    cursor.store(join.trial.index, rows);
+    cursor.outputs.set(join.trial.index, rows);
     // A side without input files has no part, and would get no task. The merge gives it an empty part.
     const needsMerge =
       rows.files.length === 0 || (isBroadcast && rows.files.length > SIDE_FILES_MAX);
-    if (needsMerge) cursor.store(join.trial.index, await this.#trials.prepare(join.merge));
+    if (needsMerge) cursor.outputs.set(join.trial.index, await this.#trials.prepare(join.merge));
     if (isBroadcast) {
       cursor.choose(side);
       this.#builtBytes.set(index, rows.tableBytes ?? 0);
     } else {
       cursor.choose(`${side}-keys`);
       const filter = await this.#trials.prepare(join.filter);
-      cursor.store(join.filter.index, filter);
+      cursor.outputs.set(join.filter.index, filter);
       this.#builtBytes.set(index, bytesOf(filter.files));
     }
     const loaded = { dataset: side === 'left' ? 'first' : 'second', rows: rows.records } as const;

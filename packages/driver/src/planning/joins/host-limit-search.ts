@@ -1,6 +1,7 @@
 // Looks for a side of a join that fits this host's memory, as a broadcast table or else as a Bloom filter. Quick trials
 // come first, and then full trials of the doubtful sides. `chooser.ts` defines the terms.
-import type { PassCursor, Stored } from '../../running/pass-cursor.ts';
+import type { PassCursor } from '../../running/pass-cursor.ts';
+import type { Stored } from '../../running/stored-outputs.ts';
 import { canBroadcast, ROW_BYTES_MIN, type Candidate, type Fit } from './candidates.ts';
 import { SMALL_BYTES, type Join, type Side } from './sides.ts';
 import type { Trials, Abandoned, TrialLimits } from './trials.ts';
@@ -94,7 +95,7 @@ export class HostLimitSearch {
       (await this.#measure(join, side, 'filter', { bytes: filterLimit, judgedAfterBytes }));
     if (!isStored(rows)) return null;
     // Register the rows, so that the cursor deletes them if the other side is broadcast after all.
-    this.#cursor.store(join.trial.index, rows);
+    this.#cursor.outputs.set(join.trial.index, rows);
     const fitsTable = (rows.tableBytes ?? Infinity) <= tableLimit;
     return { side: name, rows, fits: fitsTable ? 'table' : 'filter' };
   }

@@ -2,7 +2,8 @@
 // `left`, and `shops` is the side `other`. `chooser.ts` uses this to decide which side gets the first trial: an extra
 // pass that measures whether the side is small enough to broadcast.
 import type { AdaptiveJoin, InputOutline, JoinSide, PassOutline } from '@lisping/core';
-import type { PassCursor, Stored } from '../../running/pass-cursor.ts';
+import type { PassCursor } from '../../running/pass-cursor.ts';
+import type { Stored } from '../../running/stored-outputs.ts';
 import { filesOf, type PlanRequest } from '../plan.ts';
 import { bytesOf, estimateTasks, withoutEmptyParts } from '../splits.ts';
 

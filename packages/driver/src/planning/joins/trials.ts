@@ -8,7 +8,8 @@
 // uses an exact trial instead, whose result depends only on the rows and the limit.
 import { statisticsOf, type JoinSide, type PassOutline, type TrialQuota } from '@lisping/core';
 import type { PassResult } from '../../engine.ts';
-import { storedOutput, type PassCursor, type Stored } from '../../running/pass-cursor.ts';
+import type { PassCursor } from '../../running/pass-cursor.ts';
+import { storedOutput, type Stored } from '../../running/stored-outputs.ts';
 import { bytesOf } from '../splits.ts';
 import type { Side } from './sides.ts';
 
