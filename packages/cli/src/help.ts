@@ -14,9 +14,9 @@ const HELP_ARGS = ['--help', '-h', 'help'];
 /** The sections of `lisping --help`, with the ids of their commands and topics. The rest are listed under OTHER. */
 const SECTIONS = {
   PROGRAMS: ['init', 'head', 'run', 'explain'],
-  TABLES: ['table:history', 'table:restore', 'table:compact', 'table:vacuum', 'repair'],
   TESTING: ['check', 'sim', 'replay'],
   HADOOP: ['submit', 'doctor', 'hdfs'],
+  TABLES: ['table:history', 'table:restore', 'table:compact', 'table:vacuum', 'repair'],
   'YOUR OWN CLUSTER': ['primary', 'replica', 'status', 'logs', 'cancel'],
 };
 
