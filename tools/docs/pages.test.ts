@@ -75,7 +75,8 @@ test("the diagram has each package's dependencies, except those that a longer pa
   };
   const below = (name: string): string[] =>
     dependenciesOf(name).flatMap((each) => [each, ...below(each)]);
-  const edges = readdirSync(join(ROOT, 'packages')).flatMap((name) => {
+  const packages = readdirSync(join(ROOT, 'packages')).filter((name) => name !== 'README.md');
+  const edges = packages.flatMap((name) => {
     const implied = dependenciesOf(name).flatMap(below);
     return dependenciesOf(name)
       .filter((each) => !implied.includes(each))

@@ -37,7 +37,7 @@ function sourcesIn(directory: string): string[] {
     .sort();
 }
 
-const packages = readdirSync(join(root, 'packages'));
+const packages = readdirSync(join(root, 'packages')).filter((name) => name !== 'README.md');
 
 /** Returns `path: problem` for each problem that `problemsIn` finds in the sources of the packages. */
 function offenders(names: readonly string[], problemsIn: (text: string) => string[]): string[] {
