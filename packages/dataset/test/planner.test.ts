@@ -118,6 +118,16 @@ describe('passes', () => {
     ]);
   });
 
+  test.each([
+    ['filter', t.deleteWhere(isLarge)],
+    ['updateWhere', t.updateWhere(isLarge, same)],
+  ])('a verdict in an update leaves the counters of its %s to the rewrite', (kind, rows) => {
+    expect(showPasses(rows.expectCount({ min: 1 }), { searchedInput: 't' }).slice(1)).toEqual([
+      `t* ${kind}* findings | verdict`,
+      `t ${kind} expect`,
+    ]);
+  });
+
   test('the sample of a sort has its own, narrower read', () => {
     const wide = read('t', jsonLines({ schema: { ...schema, c: 'int', d: 'int', e: 'int' } }));
     const [sample] = listPasses(planPasses(rewrite(wide.sortBy('k')))).flatMap(auxiliaryPassesOf);

@@ -6,6 +6,8 @@ import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 
 const schema = { at: 'timestamp', wall: 'datetime?', on: 'day', note: 'string' } as const;
 const events = read('events', csv({ header: true, schema }));
+const groups = events.groupBy('note').sortBy('at');
+const texts = events.map((e) => ({ at: e.note }));
 
 function warningsOf(program: unknown): string[] {
   return compileProgram(program, { ...HOST_WITHOUT_FILES, analyzer }).facts.warnings.map(
@@ -28,6 +30,18 @@ test.each<[string, unknown]>([
   ['a prefix that is tested for equality', events.map((e) => e.on === '2026-03')],
   ['a blank in a prefix', events.filter((e) => e.wall?.startsWith('2026-03-01 08') === true)],
   ['a time for a day', events.aggregate((a) => ({ n: a.count((e) => e.on < '2026-03-01T12:00') }))],
+  ['a row after a window', groups.window((w) => ({ n: w.rank() })).filter((e) => e.at > '2026-03')],
+  [
+    'a looked-up column',
+    events.lookup(events, 'note', 'note', { since: 'at' }).filter((e) => e.since === '2026-03'),
+  ],
+  [
+    'the key of a group',
+    events
+      .groupBy('on')
+      .aggregate((a) => ({ n: a.count() }))
+      .filter((e) => e.on > '2026-03'),
+  ],
   ['a merged row', events.merge(events, 'note', 'note').filter((e) => e.at > '2026-03')],
   ['a side of a join', events.join(events, 'note', 'note').filter(([, b]) => b.at > '2026-03')],
 ])('warns of %s', (_, program) => {
@@ -44,6 +58,25 @@ test.each<[string, unknown]>([
   [
     'a replaced column',
     events.map((e) => ({ at: e.at.slice(0, 7) })).filter((e) => e.at === '2026-03'),
+  ],
+  [
+    'a union with text',
+    events
+      .select('at')
+      .union(texts)
+      .filter((e) => e.at === '2026-03'),
+  ],
+  [
+    'the key of a side with text',
+    events.join(
+      texts,
+      () => true,
+      (e) => e.at === '2026-03',
+    ),
+  ],
+  [
+    'the key of a group function',
+    events.groupBy((e) => ({ at: e.note })).flatMapGroups((key) => [key.at === '2026-03']),
   ],
   ['a join of days', events.join(events, 'on', (e) => day(e.at))],
 ])('does not warn of %s', (_, program) => {

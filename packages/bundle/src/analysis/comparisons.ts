@@ -1,4 +1,4 @@
-// Finds where a user's function compares a part of its row (its first argument) with a constant, so that Lisping can
+// Finds where a user's function compares a part of its row (one of its arguments) with a constant, so that Lisping can
 // warn of a mistake such as a misspelled timestamp. For `(row) => '2026-03-01' <= row.order.at`, the result is `{ path:
 // ['order', 'at'], operator: '>=', constant: '2026-03-01' }`.
 //
@@ -40,8 +40,12 @@ type ConstantOf = (node: Node) => unknown;
 const HELPER_DEPTH = 2;
 
 /** Returns the comparisons that `f` makes of the wanted parts of its row. Implements `SourceAnalyzer.comparisonsIn`. */
-export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Comparison[] {
-  const { comparisons, constantOf } = scanFunction(f);
+export function comparisonsIn(
+  f: object,
+  at: number,
+  isWanted: (path: Path) => boolean,
+): Comparison[] {
+  const { comparisons, constantOf } = scanFunction(f, at);
   return comparisons.flatMap(({ path, operator, other }) => {
     if (path === undefined || !isWanted(path)) return [];
     const { value, call } = exampleOf(other, constantOf);
@@ -52,8 +56,8 @@ export function comparisonsIn(f: object, isWanted: (path: Path) => boolean): Com
 }
 
 /** Finds a test such as `row.vat === decimal(0)`, in `f` or its helpers. Implements `SourceAnalyzer.testsDecimalIdentity`. */
-export function testsDecimalIdentity(f: object, depth: number = HELPER_DEPTH): boolean {
-  const { comparisons, callees, constantOf } = scanFunction(f);
+export function testsDecimalIdentity(f: object, at: number, depth: number = HELPER_DEPTH): boolean {
+  const { comparisons, callees, constantOf } = scanFunction(f, at);
   const isInOwnText = comparisons.some(({ part, path, operator, other }) => {
     if (operator !== '===') return false; // `!==` is reported as `===` too
     // A local value may be tested against a constant on purpose, as in `(tip ?? ZERO) === ZERO`.
@@ -66,26 +70,26 @@ export function testsDecimalIdentity(f: object, depth: number = HELPER_DEPTH): b
   });
   if (isInOwnText || depth === 0) return isInOwnText;
   return [...new Set(callees.map(constantOf))].some(
-    (helper) => typeof helper === 'function' && testsDecimalIdentity(helper, depth - 1),
+    (helper) => typeof helper === 'function' && testsDecimalIdentity(helper, 0, depth - 1),
   );
 }
 
 /** What the text of one function contains. */
 interface Scan {
-  /** `path` is present if the operand `part` is a part of the function's first argument. */
+  /** `path` is present if the operand `part` is a part of the function's row. */
   readonly comparisons: (Candidate & { readonly path: Path | undefined })[];
   /** The names by which it calls other functions. */
   readonly callees: Node[];
   readonly constantOf: ConstantOf;
 }
 
-function scanFunction(f: object): Scan {
+function scanFunction(f: object, rowAt: number): Scan {
   const parsed = parseFunction(f);
-  const [row] = parsed?.node.params ?? [];
-  if (parsed === undefined || row === undefined)
+  if (parsed === undefined || parsed.node.params.length === 0)
     return { comparisons: [], callees: [], constantOf: () => undefined };
   const parts = new RowParts(parsed.script);
-  parts.bind(row, []);
+  const row = parsed.node.params[rowAt];
+  if (row !== undefined) parts.bind(row, []);
   const scan: Scan = {
     comparisons: [],
     callees: [],

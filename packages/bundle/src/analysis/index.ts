@@ -21,8 +21,8 @@ export function createAnalyzer(): SourceAnalyzer {
     projectionOf: (f, result) => orElse(WHOLE, () => projectionOf(f, result, locator)),
     mayUseContext: (f) => orElse(true, () => mayUseContext(f)),
     assignsOutside: (f) => orElse(true, () => assignsOutside(f)),
-    testsDecimalIdentity: (f) => orElse(false, () => testsDecimalIdentity(f)),
-    comparisonsIn: (f, isWanted) => orElse([], () => comparisonsIn(f, isWanted)),
+    testsDecimalIdentity: (f, at) => orElse(false, () => testsDecimalIdentity(f, at)),
+    comparisonsIn: (f, at, isWanted) => orElse([], () => comparisonsIn(f, at, isWanted)),
     comparedColumnsOf: (f) => orElse([], () => comparedColumnsOf(f, locator)),
   };
 }

@@ -80,8 +80,12 @@ export interface ComparedColumn {
 
 /** An analyzer that has the source of the functions, and not only recorded answers. */
 export interface SourceAnalyzer extends FunctionAnalyzer {
-  /** Returns the comparisons that `f` certainly makes of the `wanted` parts of its first argument. */
-  comparisonsIn(f: object, isWanted: (path: readonly string[]) => boolean): Comparison[];
-  /** Returns true if `f` or one of its helpers tests data against a Decimal with `===` or `!==`. */
-  testsDecimalIdentity(f: object): boolean;
+  /** Returns the comparisons that `f` certainly makes of the `wanted` parts of its argument at index `at`. */
+  comparisonsIn(
+    f: object,
+    at: number,
+    isWanted: (path: readonly string[]) => boolean,
+  ): Comparison[];
+  /** Returns true if `f` or one of its helpers tests data, such as its argument at `at`, against a Decimal with `===` or `!==`. */
+  testsDecimalIdentity(f: object, at: number): boolean;
 }

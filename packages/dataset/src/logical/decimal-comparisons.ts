@@ -1,25 +1,17 @@
 // Finds the places where a program tests a Decimal with `===` or `!==`, as in `row.vat === decimal(0)`. A Decimal is an
 // object, so that test is false even for equal values, and the compiler accepts it.
 import { createWarning, type SourceAnalyzer, type Warning } from '@lisping/core';
-import type { Node, Plan } from './nodes.ts';
-import { rowFunctionsOf } from './row-functions.ts';
+import type { Plan } from './nodes.ts';
+import { functionsOf } from './parent-uses.ts';
 import { nodesOf } from './traverse.ts';
 
 /** Returns at most one warning, for a plan as the API has built it. */
 export function decimalWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined): Warning[] {
   const nodes = nodesOf(plan).filter((node) =>
-    functionsOf(node).some((f) => analyzer?.testsDecimalIdentity(f) === true),
+    functionsOf(node).some(({ f, rowAt = 0 }) => analyzer?.testsDecimalIdentity(f, rowAt) === true),
   );
   const [first] = nodes;
   if (first === undefined) return [];
   const message = `${first.call.method}() tests a Decimal with === or !==, which compare objects and not their values`;
   return [{ ...createWarning('LISPING_W_DECIMAL_EQUALITY', message), count: nodes.length }];
-}
-
-/** Returns a node's functions of rows, and also those that get a group or the change of a merge. */
-function functionsOf(node: Node): object[] {
-  if (node.kind === 'join' && node.resolve !== undefined) return [node.resolve];
-  if (node.kind === 'flatMapGroups' && node.body.kind === 'function')
-    return [...rowFunctionsOf(node), node.body.f];
-  return rowFunctionsOf(node);
 }

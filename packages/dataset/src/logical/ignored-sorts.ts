@@ -5,7 +5,7 @@
 import { describeNode, describeOrder } from './describe.ts';
 import type { Aggregation, Order } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
-import { keepsOrder, sourceOfOrder } from './properties.ts';
+import { groupsOf, keepsOrder, sourceOfOrder } from './properties.ts';
 import { nodesOf, parentsOf } from './traverse.ts';
 
 /** An order that a node receives, and neither keeps nor uses. */
@@ -42,15 +42,19 @@ function usesOrderOfRows({ kind }: Node): boolean {
   return kind === 'write' || kind === 'limit';
 }
 
+function groupOrdersOf(node: Node): readonly Order[] {
+  return 'groupOrders' in node ? node.groupOrders : [];
+}
+
 function ordersUsedBy(node: Node): readonly Order[] {
-  if (node.kind === 'flatMapGroups') return node.groupOrders.slice(-1);
+  if (groupsOf(node) === 'streamed') return groupOrdersOf(node).slice(-1);
   return usesOrderOfRows(node) ? ordersReceivedBy(node) : [];
 }
 
 function ordersLostAt(node: Node): LostOrder[] {
   if (keepsOrder(node) || usesOrderOfRows(node)) return [];
   const ignored = `has no effect on "${describeNode(node)}"`;
-  const groupOrders = 'groupOrders' in node ? node.groupOrders : [];
+  const groupOrders = groupOrdersOf(node);
   return [
     ...ordersReceivedBy(node).map((order) => ({
       order,
@@ -68,7 +72,7 @@ function ordersLostAt(node: Node): LostOrder[] {
  * a node to follow an earlier `sortBy`, so that `sortBy` is reported even if another node uses its order.
  */
 function mayDependOnOrder(node: Node): boolean {
-  if (node.kind === 'flatMapGroups') return node.groupOrders.length === 0;
+  if (groupsOf(node) === 'streamed') return groupOrdersOf(node).length === 0;
   return node.kind === 'aggregate' && Object.values(node.columns).some(lacksOrder);
 }
 

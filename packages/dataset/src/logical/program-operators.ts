@@ -5,6 +5,7 @@ import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';
 import type { Expectation } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
+import { groupsOf } from './properties.ts';
 import { nodesOf } from './traverse.ts';
 
 /** Returns the operators of a plan as the API has built it. The counted ones come first, each after its parents. */
@@ -47,7 +48,7 @@ function describeOperator(node: Node): Pick<ProgramOperator, 'kind' | 'name' | '
 /** Returns true for a grouping that the user has written. */
 export function isGrouping(node: Node): boolean {
   if (node.kind === 'flatMapGroups') return node.body.kind !== 'duplicates';
-  return node.kind === 'aggregate' || node.kind === 'distinct';
+  return groupsOf(node) !== null;
 }
 
 /** Returns true for an `expect()` with a `maxFailed`. A run that succeeds reports how many rows have failed it. */

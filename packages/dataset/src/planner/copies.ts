@@ -2,6 +2,7 @@
 // some join strategies would encode, so that an invalid row fails with every strategy.
 import { WHOLE, type JoinSide, type Projection } from '@lisping/core';
 import type { Join, Node } from '../logical/nodes.ts';
+import { emitsUsersValues } from '../logical/properties.ts';
 import { withSteps, type Branch, type FusedStep } from './pass.ts';
 
 /** Returns the steps that drop the unused parts of a node's rows. */
@@ -36,9 +37,7 @@ function copying(parent: Node, projection: Projection): FusedStep {
 
 /** Returns true if the user's code may have created a branch's rows. Other rows are unchanged by encoding. */
 function hasUsersRows({ source, steps }: Branch): boolean {
-  const creator = steps.findLast(({ node }) =>
-    ['map', 'updateWhere', 'flatMap', 'copy'].includes(node.kind),
-  );
+  const creator = steps.findLast(({ node }) => node.kind === 'copy' || emitsUsersValues(node));
   if (creator !== undefined) return creator.node.kind !== 'copy';
   if (source.kind !== 'input') return false;
   const hasSchema = source.node.kind === 'read' && Boolean(source.node.format.table?.select);

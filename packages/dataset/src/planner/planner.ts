@@ -19,8 +19,9 @@ import type {
   VariableNode,
   WriteNode,
 } from '../logical/nodes.ts';
+import { functionsOf } from '../logical/parent-uses.ts';
 import {
-  groupsByKey,
+  groupsOf,
   hasOneReduce,
   isAdaptiveJoin,
   isGlobalAggregate,
@@ -324,10 +325,11 @@ class Planner {
 
 /** Returns true if running both nodes would increment the same counters twice. */
 function countsAlike(a: Node, b: Node): boolean {
+  if (a.call !== b.call || a.kind !== b.kind) return false;
   // The two results of `tryRead` parse the same records.
-  if (a.kind === 'read' && b.kind === 'read') return a.call === b.call && a.columns === b.columns;
-  // A rule may copy a step. The copy has the same call, and the same function, which does the counting.
-  return a === b || ('f' in a && 'f' in b && a.call === b.call && a.f === b.f);
+  if (a.kind === 'read' && b.kind === 'read') return a.columns === b.columns;
+  // A rule may copy a step. The copy has the same functions, which do the counting.
+  return a === b || functionsOf(a).some(({ f }, at) => f === functionsOf(b)[at]?.f);
 }
 
 /** Adds to a branch the copy, if any, that prunes or validates the rows of the shuffle's parent at index `at`. */
@@ -344,11 +346,7 @@ function asInputOf(shuffle: ShuffleNode, at: number, branch: Branch): Branch {
 function finalShuffleFor(pass: Pass, output: WriteNode): FinalShuffle<Pass> | undefined {
   if (pass.kind === 'map-only') return { store: null, write: orderingPass(output, pass.branches) };
   // The input size of an aggregate or a `distinct` does not predict its number of groups, and so its output size.
-  const hasGroups =
-    groupsByKey(pass.shuffle) &&
-    !hasOneReduce(pass.shuffle) &&
-    pass.shuffle.kind !== 'flatMapGroups';
-  return hasGroups
+  return groupsOf(pass.shuffle) === 'combined' && !hasOneReduce(pass.shuffle)
     ? { store: pass, write: orderingPass(output, [branchReading(pass)]) }
     : undefined;
 }

@@ -42,10 +42,7 @@ function copyStep(step: Node, originalParent: Node, parent: Node): Node {
   if (step.kind === 'join')
     return { ...step, left: parent, other: { kind: 'cache', call: step.call, parent: step.other } };
   // The copy of an expectation still waits for the original's `verdict`, the pass that tests all rows of the table.
-  assert(
-    step.kind === 'filter' || step.kind === 'updateWhere' || step.kind === 'expect',
-    'a path has no other operator',
-  );
+  assert('parent' in step, 'every other operator of a path has one parent');
   return { ...step, parent };
 }
 
@@ -78,7 +75,8 @@ function divide(rows: Node, step: Node): Record<'touched' | 'untouched', Node> |
       untouched: searchStep(rows, step, { kind: 'test', f, keeps: false }),
     };
   }
-  if (step.kind !== 'join') return null;
+  if (step.kind === 'union' || step.kind === 'expect') return null;
+  assert(step.kind === 'join', 'the search knows which rows each operator of a path touches');
   // A merge touches a matched row even if `resolve` keeps it. In a kept file, the rewrite would not see that row, and
   // would insert its change.
   return { touched: searchJoin(rows, step, 'semi'), untouched: searchJoin(rows, step, 'anti') };

@@ -1,0 +1,112 @@
+// Puts the two mistakes that Lisping finds in a function's source into every place that takes a function of rows.
+import { compileProgram, decimal, type Decimal } from '@lisping/core';
+import { csv } from '@lisping/formats';
+import { describe, expect, test } from 'vitest';
+import { fromRows, read } from '../src/index.ts';
+import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
+
+type Row = { id: number; at: string; vat: Decimal };
+/** Fits every place. The programs are only compiled, so its result does not matter. */
+type AnyFunction = () => never;
+
+const schema = { id: 'int', at: 'timestamp', vat: 'decimal(4,3)' } as const;
+const t = read('t', csv({ header: true, schema }));
+const untyped = fromRows<Row>([]);
+const groups = t.groupBy('id').sortBy('id');
+const ZERO = decimal(0);
+const harmless: AnyFunction = () => expect.unreachable();
+
+function warningsOf(program: unknown): string[] {
+  const { warnings } = compileProgram(program, { ...HOST_WITHOUT_FILES, analyzer }).facts;
+  return warnings.map(({ code }) => code);
+}
+
+const folding = (functions: object) =>
+  t.aggregate((a) => ({
+    v: a.fold<number>({ start: harmless, add: harmless, merge: harmless, ...functions }),
+  }));
+
+type Place = [name: string, program: (f: AnyFunction) => unknown];
+
+// prettier-ignore
+const ROW_FIRST: Place[] = [
+  ...(['map', 'flatMap', 'filter', 'deleteWhere', 'sortBy', 'expectUnique'] as const).map(
+    (name): Place => [name, (f) => t[name as 'filter'](f)],
+  ),
+  ...(['join', 'leftJoin', 'fullJoin', 'semiJoin', 'antiJoin', 'deleteMatching', 'merge'] as const).flatMap((name): Place[] => [
+    [`the left key of ${name}`, (f) => t[name as 'join'](untyped, f, harmless)],
+    [`the other key of ${name}`, (f) => untyped[name as 'join'](t, harmless, f)],
+  ]),
+  ...(['count', 'sum', 'mean', 'min', 'max', 'stddev', 'collect', 'countDistinct', 'approxCountDistinct'] as const).map(
+    (name): Place => [`a.${name}`, (f) => t.aggregate((a) => ({ v: a[name as 'count'](f) }))],
+  ),
+  ...(['quantile', 'approxQuantile'] as const).map(
+    (name): Place => [`a.${name}`, (f) => t.aggregate((a) => ({ v: a[name as 'quantile'](f, 1) }))],
+  ),
+  ...(['lag', 'lead', 'sum'] as const).map(
+    (name): Place => [`w.${name}`, (f) => groups.window((w) => ({ v: w[name as 'lag'](f) }))],
+  ),
+  ['a.first', (f) => t.aggregate((a) => ({ v: a.first(1, f) }))],
+  ['tryMap', (f) => t.tryMap(f).rows],
+  ['the test of updateWhere', (f) => t.updateWhere(f, harmless)],
+  ['the change of updateWhere', (f) => t.updateWhere(harmless, f)],
+  ['expect', (f) => t.expect('rule', f)],
+  ['sample', (f) => t.sample(1, { by: f })],
+  ['the left key of lookup', (f) => t.lookup(untyped, f, harmless, { v: 'id' })],
+  ['the other key of lookup', (f) => untyped.lookup(t, harmless, f, { v: 'id' })],
+  ['the row of a merge', (f) => t.merge(untyped, 'id', 'id', f)],
+  ['the key of an aggregate', (f) => t.groupBy(f as () => number).aggregate((a) => ({ v: a.count() }))],
+  ['the key of streamed groups', (f) => t.groupBy(f).flatMapGroups(harmless)],
+  ['the order of groups', (f) => t.groupBy('id').sortBy(f).limit(1)],
+];
+const ROW_SECOND: Place[] = [
+  ['the change of a merge', (f) => untyped.merge(t, 'id', 'id', f)],
+  ['the add of a fold', (add) => folding({ add })],
+];
+
+describe.each([
+  {
+    code: 'LISPING_W_DECIMAL_EQUALITY',
+    inFirst: ({ vat }: Row) => vat === ZERO,
+    inSecond: (_: unknown, { vat }: Row) => vat === ZERO,
+  },
+  {
+    code: 'LISPING_W_TIME_SPELLING',
+    inFirst: ({ at }: Row) => at <= '2026-03-02',
+    inSecond: (_: unknown, { at }: Row) => at <= '2026-03-02',
+  },
+])('$code', ({ code, inFirst, inSecond }) => {
+  test.each(ROW_FIRST)('is found in %s', (_, program) => {
+    expect(warningsOf(program(inFirst as AnyFunction))).toEqual([code]);
+  });
+
+  test.each(ROW_SECOND)('is found in %s', (_, program) => {
+    expect(warningsOf(program(inSecond as AnyFunction))).toEqual([code]);
+  });
+
+  test('does not take the accumulator of a fold for a row', () => {
+    expect(warningsOf(folding({ add: inFirst }))).toEqual([]);
+  });
+});
+
+test.each<Place>([
+  ['the merge of a fold', (merge) => folding({ merge })],
+  ['flatMapGroups', (f) => groups.flatMapGroups(f)],
+])('%s gets no single row, so only its Decimals are known', (_, program) => {
+  const f = ({ at, vat }: Row) => vat === ZERO && at <= '2026-03-02';
+  expect(warningsOf(program(f as AnyFunction))).toEqual(['LISPING_W_DECIMAL_EQUALITY']);
+});
+
+test('the functions of a fold are called on their object', async () => {
+  const fold = {
+    step: 2n,
+    start: () => 0,
+    add(total: number) {
+      return total + Number(this.step);
+    },
+    merge: (left: number, right: number) => left + right,
+  };
+  const program = fromRows([1, 2]).aggregate((a) => ({ v: a.fold(fold) }));
+  const { parts } = await runInMemory(program, {}, { optimize: true });
+  expect(parts).toEqual({ 'part-00000': '{"v":4}\n' });
+});
