@@ -1,7 +1,7 @@
 // The rows into and out of each operator. The random programs compare them across strategies.
 import { csv, parquet } from '@lisping/formats';
 import { expect, test } from 'vitest';
-import { outputs, read, tryRead, type Dataset } from '../src/index.ts';
+import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
 import { parquetFile } from './support/parquet-file.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
@@ -137,21 +137,45 @@ test.each([
   },
 );
 
-test('an operator after a union has the rows of all branches, and unknown rows are null', async () => {
+test('an operator after a union has the rows of all branches, and two flatMaps in a row have theirs', async () => {
   const program = sales
     .map(({ id }) => ({ id }))
     .union(shops)
     .flatMap((row) => [row, row])
-    .flatMap((row) => [row])
+    .flatMap((row) => [row, row, row])
     .filter(({ id }) => id === 2);
   expect(await passOperatorsOf(program)).toEqual([
     [0, 'read sales', 100, 100],
     [0, 'map', 100, 100],
     [0, 'read shops', 4, 4],
-    [0, 'flatMap', 104, null],
-    [0, 'flatMap', null, null],
-    [0, 'filter', 208, 6],
+    [0, 'flatMap', 104, 208],
+    [0, 'flatMap', 208, 624],
+    [0, 'filter', 624, 18],
   ]);
+});
+
+test('rows in the program, a limit and the steps after a shuffle are counted', async () => {
+  const program = fromRows([{ id: 1 }, { id: 2 }, { id: 3 }])
+    .sortBy('id')
+    .limit(2)
+    .flatMap((row) => [row, row])
+    .map(({ id }) => id);
+  expect((await passOperatorsOf(program))?.map((each) => each.slice(2))).toEqual([
+    [3, 3],
+    [3, 2],
+    [2, 4],
+    [4, 4],
+  ]);
+});
+
+test('a select between two filters is marked with the rows that the reader drops', async () => {
+  const program = sales
+    .filter(({ shop }) => shop === 1)
+    .select('id')
+    .filter(({ id }) => id < 50);
+  const { summary } = await runInMemory(program, INPUTS, { optimize: true });
+  const select = summary.passOperators?.find(({ name }) => name === 'select id');
+  expect(select?.droppedEarly).toBeGreaterThanOrEqual(80);
 });
 
 test('a read that a verdict repeats names the pass that counts its rows', async () => {

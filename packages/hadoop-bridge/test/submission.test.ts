@@ -205,6 +205,16 @@ describe('a job that succeeds', () => {
     expect(rowsIn('/days')).toEqual(['', 'all a,1']);
   });
 
+  test('with more steps than Hadoop has counters, counts its filter before its maps', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    let rows = read('rows', lines());
+    for (let step = 0; step < 130; step++) rows = rows.map((line) => line);
+    const program = rows.filter((line) => line === 'a the').write(lines());
+    const { passOperators = [] } = await cluster.submit(program).result;
+    const ofMaps = Array.from({ length: 130 }, (_, step) => (step < 6 ? 2 : null));
+    expect(passOperators.map(({ rowsOut }) => rowsOut)).toEqual([2, ...ofMaps, 1]);
+  });
+
   test('appends to a new lake table beside an unfinished append, and only once under one name', async () => {
     const cluster = await StubCluster.start(INPUT);
     cluster.configuration.set('fs.permissions.umask-mode', '027');

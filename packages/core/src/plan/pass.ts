@@ -116,19 +116,14 @@ export interface CountedBroadcast {
   readonly pass: number;
 }
 
-/** A source, a step or a shuffle through which the rows of a pass flow. */
+/** An operator through which the rows of a pass flow. */
 export interface ChainStep {
-  /** The index in `ProgramFacts.operators`, and the display name. Null for a step that a summary does not list. */
-  readonly operator: { readonly index: number; readonly name: string } | null;
-  /**
-   * What is known about the rows that enter and leave the step.
-   *
-   * - `counted`: the operator's counts give both.
-   * - `input-counted`: they give only the first, as for a `tryMap`, which also passes its rejected rows on.
-   * - `output-counted`: they give only the second, as for a join that streams its second dataset.
-   * - `one-to-one`: the step is not counted, but both numbers are equal.
-   */
-  readonly rows: 'counted' | 'input-counted' | 'output-counted' | 'one-to-one' | 'unknown';
+  /** The index in `ProgramFacts.operators`. */
+  readonly index: number;
+  /** The display name after optimization. */
+  readonly name: string;
+  /** False if the step repeats work whose rows another branch or pass counts. */
+  readonly isCounted: boolean;
 }
 
 /** The steps in the map tasks of each input of a pass, and those in its reduce tasks. */

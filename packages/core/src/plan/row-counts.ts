@@ -4,7 +4,7 @@
 // For example, `lisping.rows.2.out` counts the rows that leave the third counted operator.
 import type { SourceRef } from '../errors/lisping-error.ts';
 
-/** An operator of a dataset. Tasks count its rows, unless its kind is `other`. */
+/** An operator of a dataset. */
 export interface ProgramOperator {
   readonly kind: 'read' | 'tryMap' | 'filter' | 'join' | 'grouping' | 'expect' | 'other';
   /** The display name, such as `join sales with shops on shop`. */

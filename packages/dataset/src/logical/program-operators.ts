@@ -1,16 +1,45 @@
 // Lists the operators of a program, for the summary of a run (ADR 88). Optimizer rules copy and replace
 // nodes, so an operator is identified by the method call that created it.
-import type { ProgramOperator } from '@lisping/core';
+import { assert, type ProgramOperator } from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';
 import type { Expectation } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
-import { groupsOf } from './properties.ts';
+import { groupsOf, isShuffle, isStep } from './properties.ts';
 import { nodesOf } from './traverse.ts';
 
-/** Returns the operators of a plan as the API has built it. The counted ones come first, each after its parents. */
+/** The nodes that are only a part of an operator, or that the planner adds. A summary does not list them. */
+const UNLISTED: ReadonlySet<Node['kind']> = new Set([
+  'attach',
+  'byteOrder',
+  'copy',
+  'exactTrial',
+  'expect',
+  'findings',
+  'joinKeys',
+  'outcome',
+  'runtimeFilter',
+  'sample',
+  'search',
+  'trial',
+  'verdict',
+]);
+
+export function isListed({ kind }: Node): boolean {
+  return !UNLISTED.has(kind);
+}
+
+/**
+ * Returns the operators of a plan as the API has built it, each after its parents. Those of the kind `other` come last,
+ * because Hadoop has room for the counts of only the first operators of a pass.
+ */
 export function listOperators(plan: Plan): Map<MethodCall, ProgramOperator> {
   const nodes = nodesOf(plan);
+  const listed = nodes.filter((node) => (isStep(node) || isShuffle(node)) && isListed(node));
+  assert(
+    new Set(listed.map(({ call }) => call)).size === listed.length,
+    'each listed node has a currentCall() of its own, under which its rows are counted',
+  );
   const limited = new Set(nodes.filter(({ kind }) => kind === 'expect').map(({ call }) => call));
   const operators = new Map<MethodCall, ProgramOperator>(
     nodes.flatMap((node) => {
@@ -42,13 +71,7 @@ function describeOperator(node: Node): Pick<ProgramOperator, 'kind' | 'name' | '
   const name = describeNode(node);
   if (node.kind === 'read' || node.kind === 'tryMap' || node.kind === 'filter')
     return { kind: node.kind, name };
-  return isGrouping(node) ? { kind: 'grouping', name } : null;
-}
-
-/** Returns true for a grouping that the user has written. */
-export function isGrouping(node: Node): boolean {
-  if (node.kind === 'flatMapGroups') return node.body.kind !== 'duplicates';
-  return groupsOf(node) !== null;
+  return groupsOf(node) === null ? null : { kind: 'grouping', name };
 }
 
 /** Returns true for an `expect()` with a `maxFailed`. A run that succeeds reports how many rows have failed it. */

@@ -36,7 +36,7 @@ type TestableStep = TestableFilter | BroadcastJoinNode | RuntimeFilterNode;
 
 /** The tests for the reader of one branch: an input of a pass, with its steps. It serves one task at a time. */
 export class ReaderTests {
-  /** The filters and joins that a dropped row would have met, up to the last one that can drop it. */
+  /** The steps that a dropped row would have met, up to the last one that can drop it. */
   readonly skippedSteps: readonly FusedStep[];
   readonly #steps: readonly TestableStep[];
   readonly #host: ProbeHost;
@@ -54,9 +54,7 @@ export class ReaderTests {
     this.#host = { takeImpureSource };
     this.#steps = testableSteps(steps);
     const end = steps.findIndex(({ node }) => node === this.#steps.at(-1)) + 1;
-    this.skippedSteps = steps
-      .slice(0, end)
-      .filter(({ node }) => node.kind !== 'copy' && node.kind !== 'select');
+    this.skippedSteps = steps.slice(0, end);
   }
 
   /** Must be called before the steps of a task are opened. */

@@ -1,4 +1,7 @@
 // Counts the rows into and out of the operators of one pass, and reports them at the end of each task (ADR 88).
+//
+// Each operator counts the rows that it emits. When the task ends, it passes that number to the next operator, as the
+// number of its input. In `read → filter → flatMap`, the read reports 100 rows to the filter, and the filter 5 to the flatMap.
 import {
   adaptParsers,
   counterOf,
@@ -7,20 +10,23 @@ import {
   RowCounts,
   type Context,
   type InputFormat,
+  type PassChains,
 } from '@lisping/core';
+import { specialize } from '@lisping/formats';
 import type { MethodCall } from '../logical/call.ts';
-import { isGrouping, toleratesFailures } from '../logical/program-operators.ts';
+import { isListed } from '../logical/program-operators.ts';
 import type { Node, ShuffleNode, StepNode } from '../logical/nodes.ts';
-import { branchesOf, type FusedStep, type Pass, type Source } from '../planner/pass.ts';
+import { isOneToOne } from '../logical/properties.ts';
+import type { FusedStep } from '../planner/pass.ts';
 import { buildSideOf } from './joins/matching.ts';
 import type { Push } from './operator.ts';
 
-const COUNTED_STEPS: readonly StepNode['kind'][] = [
-  'filter',
-  'tryMap',
-  'broadcastJoin',
-  'runtimeFilter',
-];
+/** An operator that a task has opened, with the operators after it. */
+export interface Consumer {
+  readonly push: Push;
+  /** Takes the number of input rows, when the task ends. */
+  readonly end: (rows: number) => void;
+}
 
 /** The row counts of a pass's operators. A job runs one task at a time, so each task resets and reuses them. */
 export class RowCounter {
@@ -28,24 +34,10 @@ export class RowCounter {
   readonly calls: readonly MethodCall[];
   readonly #counts: ReadonlyMap<MethodCall, RowCounts>;
 
-  constructor(pass: Pass, isCounted: (source: Source) => boolean) {
-    const ofSteps = (steps: readonly FusedStep[]): Node[] =>
-      steps.filter(isCountedStep).map(({ node }) => node);
-    const inMap = branchesOf(pass).flatMap(({ source, steps }) => [
-      ...(source.kind === 'input' && source.node.kind === 'read' && isCounted(source)
-        ? [source.node]
-        : []),
-      ...ofSteps(steps),
-    ]);
-    const inReduce =
-      pass.kind === 'map-only'
-        ? []
-        : [...[pass.shuffle].filter(isCountedShuffle), ...ofSteps(pass.steps)];
-    const rules =
-      pass.kind === 'shuffle' && pass.shuffle.kind === 'verdict'
-        ? pass.shuffle.expectations.filter(toleratesFailures)
-        : [];
-    this.calls = [...new Set([...inMap, ...inReduce, ...rules].map(({ call }) => call))];
+  constructor({ inputs, reduce }: PassChains, operatorCalls: readonly MethodCall[]) {
+    const counted = [...inputs.flat(), ...reduce].filter(({ isCounted }) => isCounted);
+    const indexes = new Set(counted.map(({ index }) => index));
+    this.calls = operatorCalls.filter((_, index) => indexes.has(index));
     this.#counts = new Map(this.calls.map((call) => [call, new RowCounts()]));
   }
 
@@ -63,53 +55,55 @@ export class RowCounter {
     if (rows > 0) context.count?.(failedRowsCounterOf(this.calls.indexOf(rule)), rows);
   }
 
-  /** Returns the counts of an operator. If the pass does not count it, nothing reports them. */
-  of({ call }: Node): RowCounts {
-    return this.#counts.get(call) ?? new RowCounts();
+  /**
+   * Returns the counts of a node's operator. Nothing reports them if the node is not listed, or if it repeats a step that
+   * another branch counts. A runtime filter shares the counts of its join.
+   */
+  of(node: Node, isRepeated = false): RowCounts {
+    const isCounted = !isRepeated && (isListed(node) || node.kind === 'runtimeFilter');
+    return (isCounted ? this.#counts.get(node.call) : undefined) ?? new RowCounts();
   }
 
-  ofStep(step: FusedStep): RowCounts {
-    return isCountedStep(step) ? this.of(step.node) : new RowCounts();
-  }
-
-  /** Opens a step between the counters of its input and its output. */
-  aroundStep(step: FusedStep, open: (push: Push) => Push, push: Push): Push {
-    if (!isCountedStep(step)) return open(push);
-    const { node } = step;
-    const counts = this.of(node);
-    // A runtime filter drops rows without a match before the shuffle of a join, and shares that join's counts. The
-    // shuffle counts the rows that pass, so the filter must add only those that it drops. It adds 1 to the join's input
-    // for each row, and subtracts 1 again if the row passes.
-    const toNext =
-      node.kind === 'runtimeFilter'
-        ? countingIn(counts, node, -1, push)
-        : countingOut(counts, push);
-    return countingIn(counts, node, 1, open(toNext));
+  /** Opens a step in front of `next`. */
+  aroundStep(
+    { node, isRepeated }: FusedStep,
+    open: (push: Push) => Push,
+    next: Consumer,
+  ): Consumer {
+    const counts = this.of(node, isRepeated);
+    const input = takesSecond(node) ? 'secondIn' : 'in';
+    // A step such as `map` emits as many rows as it takes, and so needs no call for each row.
+    const emitted = isOneToOne(node) ? null : { out: 0 };
+    return {
+      push: open(emitted === null ? next.push : countingOut(node, emitted, next.push)),
+      end(rowsIn) {
+        const rowsOut = emitted?.out ?? rowsIn;
+        counts[input] += rowsIn;
+        // The rows that pass a runtime filter go on to the shuffle of its join, which counts them as its input.
+        if (node.kind === 'runtimeFilter') counts[input] -= rowsOut;
+        else counts.out += rowsOut;
+        next.end(rowsOut);
+      },
+    };
   }
 
   /** Wraps the map side of a shuffle for its parent at index `at`. */
-  beforeShuffle(node: ShuffleNode, at: number, push: Push): Push {
-    if (!isCountedShuffle(node)) return push;
-    return at === 0
-      ? countingFirst(this.of(node), 1, push)
-      : countingSecond(this.of(node), 1, push);
-  }
-
-  afterShuffle(node: ShuffleNode, push: Push): Push {
-    return isCountedShuffle(node) ? countingOut(this.of(node), push) : push;
+  beforeShuffle(node: ShuffleNode, at: number, push: Push): Consumer {
+    const end = (rows: number): void => {
+      this.of(node)[at === 0 ? 'in' : 'secondIn'] += rows;
+    };
+    return { push, end };
   }
 
   /**
-   * Counts rows that the file reader has dropped on behalf of the `skipped` filters and joins. With one such step, they
-   * count as its input. With several, it is unknown how far a row would have come, so they count as `droppedEarly`.
+   * Accounts for rows that the file reader has dropped on behalf of the `skipped` steps, and returns how many of them count
+   * as input of the first step. If only one of the steps can drop rows, all do. With several, it is unknown how far a row
+   * would have come, so the rows count as `droppedEarly` instead.
    */
-  addDropped(skipped: readonly FusedStep[], rows: number): void {
-    for (const step of skipped) {
-      const counts = this.ofStep(step);
-      if (skipped.length > 1) counts.droppedEarly += rows;
-      else if (takesSecond(step.node)) counts.secondIn += rows;
-      else counts.in += rows;
-    }
+  addDropped(skipped: readonly FusedStep[], rows: number): number {
+    if (skipped.filter(({ node }) => !isOneToOne(node)).length <= 1) return rows;
+    for (const { node, isRepeated } of skipped) this.of(node, isRepeated).droppedEarly += rows;
+    return 0;
   }
 }
 
@@ -128,44 +122,19 @@ export function countingRejected(
   });
 }
 
-/** A step that several branches repeat is counted in only one of them. */
-export function isCountedStep({ node, isRepeated }: FusedStep): boolean {
-  return !isRepeated && COUNTED_STEPS.includes(node.kind);
-}
-
-export function isCountedShuffle(node: ShuffleNode): boolean {
-  return node.kind === 'join' || isGrouping(node);
-}
-
 /** Returns true if a step's input is the `b` of `a.join(b)`, as when `a` is broadcast and `b` is streamed past it. */
-export function takesSecond(node: StepNode): boolean {
+function takesSecond(node: StepNode): boolean {
   if (node.kind === 'broadcastJoin') return buildSideOf(node) === 'left';
   return node.kind === 'runtimeFilter' && node.side === 'other';
 }
 
-function countingIn(counts: RowCounts, node: StepNode, n: number, push: Push): Push {
-  return takesSecond(node) ? countingSecond(counts, n, push) : countingFirst(counts, n, push);
-}
+type Emitted = Pick<RowCounts, 'out'>;
 
-// Each count has a function of its own, since a computed property name would be slow.
-
-function countingFirst(counts: RowCounts, n: number, push: Push): Push {
-  return (row) => {
-    counts.in += n;
-    push(row);
-  };
-}
-
-function countingSecond(counts: RowCounts, n: number, push: Push): Push {
-  return (row) => {
-    counts.secondIn += n;
-    push(row);
-  };
-}
-
-function countingOut(counts: RowCounts, push: Push): Push {
-  return (row) => {
+/** Counts the rows that a node emits. Each node gets its own copy of the code, so that V8 can inline `push`. */
+export function countingOut({ kind, call }: Node, emitted: Emitted, push: Push): Push {
+  const wrap = specialize(kind + call.site, (counts: Emitted, next: Push): Push => (row) => {
     counts.out++;
-    push(row);
-  };
+    next(row);
+  });
+  return wrap(emitted, push);
 }

@@ -44,12 +44,14 @@ export interface CountedPass {
   readonly result: PassResult;
 }
 
-/** Returns the summaries of the operators. An operator is omitted if a pass that ran it has incomplete counters. */
+/** Returns `RunSummary.operators`. An operator is omitted if a pass that ran it has incomplete counters. */
 export function summarizeOperators(
   operators: readonly ProgramOperator[],
   passes: readonly CountedPass[],
 ): OperatorSummary[] {
-  return operators.flatMap((operator, index) => summarizeOperator(operator, index, passes) ?? []);
+  return operators.flatMap((operator, index) =>
+    operator.kind === 'other' ? [] : (summarizeOperator(operator, index, passes) ?? []),
+  );
 }
 
 /** Sums the rows of the operator at `index` over `passes`. Returns null if none has counted them, or one has lost its counts. */

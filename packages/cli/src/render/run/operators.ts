@@ -10,11 +10,10 @@ export function labelOf({ name, where }: Operator): string {
   return where === undefined ? name : `${basename(where.file)}:${where.line} ${name}`;
 }
 
-/** Returns the rows into and out of an operator, such as `5 → 4 rows`, as far as they are known. */
+/** Returns the rows into and out of an operator, such as `5 → 4 rows`. */
 export function describeFlow({ kind, rowsIn, rowsOut, failed, countingPass }: Operator): string {
   if (countingPass !== undefined) return `counted only in pass ${countingPass + 1}`;
-  if (rowsIn === null) return rowsOut === null ? 'not counted' : `${plural(rowsOut, 'row')} out`;
-  if (rowsOut === null) return `${plural(rowsIn, 'row')} in`;
+  if (rowsIn === null || rowsOut === null) return 'not counted';
   if (failed !== undefined) return `${formatCount(failed)} of ${plural(rowsIn, 'row')} failed`;
   if (kind === 'read' && rowsIn === rowsOut) return plural(rowsIn, 'row');
   return `${formatCount(rowsIn)} → ${plural(rowsOut, 'row')}`;
