@@ -128,6 +128,19 @@ describe('passes', () => {
     ]);
   });
 
+  test.each([
+    ['before', t.merge(u, 'k', 'k').expectCount({ min: 1 })],
+    ['after', t.expectCount({ min: 1 }).merge(u, 'k', 'k')],
+  ])('one pass of an update counts the rows of a join %s an expectation', (_, program) => {
+    const { passes } = outlineProgram(
+      compileProgram(program, { ...HOST_WITHOUT_FILES, searchedInput: 't' }),
+    );
+    const counted = passes
+      .flatMap(({ operators }) => operators?.chains.reduce ?? [])
+      .filter(({ isCounted }) => isCounted);
+    expect(counted.filter(({ name }) => name.startsWith('merge'))).toHaveLength(1);
+  });
+
   test('the sample of a sort has its own, narrower read', () => {
     const wide = read('t', jsonLines({ schema: { ...schema, c: 'int', d: 'int', e: 'int' } }));
     const [sample] = listPasses(planPasses(rewrite(wide.sortBy('k')))).flatMap(auxiliaryPassesOf);

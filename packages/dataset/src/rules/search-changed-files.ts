@@ -11,6 +11,7 @@
 // touch.
 import { assert } from '@lisping/core';
 import type { JoinNode, Node, Plan, SearchAction } from '../logical/nodes.ts';
+import { nodesOf } from '../logical/traverse.ts';
 import { findPath, type UpdatePath } from '../logical/update-path.ts';
 import type { RuleContext } from './context.ts';
 
@@ -28,8 +29,12 @@ function copyOntoChangedFiles(original: UpdatePath): UpdatePath {
   const read = { ...original.read, update: 'rewrite' } as const;
   const steps: Node[] = [];
   let originalParent: Node = original.read;
+  const tested = new Set(nodesOf(original.steps.filter(({ kind }) => kind === 'expect')));
   for (const step of original.steps) {
-    steps.push(copyStep(step, originalParent, steps.at(-1) ?? read));
+    const copy = copyStep(step, originalParent, steps.at(-1) ?? read);
+    // A join before an expectation also runs for the verdict. Rows are counted by call, so the copy gets another.
+    const runsTwice = step.kind === 'join' && tested.has(step);
+    steps.push(runsTwice ? { ...copy, call: { ...step.call } } : copy);
     originalParent = step;
   }
   return { read, steps };
