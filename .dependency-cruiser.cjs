@@ -1,4 +1,4 @@
-// The import rules between packages and between the layers of sim and cli. `npm run arch` checks them.
+// The import rules between packages and between the layers inside them. `npm run arch` checks them.
 const test = '\\.test(-d)?\\.ts$';
 
 /** Restricts packages/<name> to its own files and the `allowed` patterns. */
@@ -73,6 +73,30 @@ const datasetRules = Object.entries(datasetStages).map(([folder, allowed]) => ({
   },
 }));
 
+/** The layers of packages/io/src, from the lowest. All other files lie below the first. */
+const ioLayers = [
+  'load-rules/',
+  'table/',
+  'local/',
+  'commit/',
+  'read-ahead/',
+  'input/',
+  'output/',
+  '(memory|file-systems)\\.ts',
+  'thread/',
+  'index\\.ts',
+];
+const ioRules = ioLayers.map((layer, index) => ({
+  name: 'io-layers',
+  comment: `Within io, no lower layer may import ${layer}.`,
+  severity: 'error',
+  from: {
+    path: '^packages/io/src/',
+    pathNot: [`^packages/io/src/(${ioLayers.slice(index).join('|')})`, test],
+  },
+  to: { path: `^packages/io/src/${layer}` },
+}));
+
 module.exports = {
   forbidden: [
     {
@@ -141,6 +165,7 @@ module.exports = {
       npm('acorn', 'eslint-scope', 'estree'),
     ),
     only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),
+    ...ioRules,
     only(
       'hdfs',
       'HDFS is a file system, and knows nothing of jobs or engines.',

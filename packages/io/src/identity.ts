@@ -4,9 +4,9 @@
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, posix } from 'node:path';
 import { isUrl } from '@lisping/core';
-import { StoredNames } from './local/stored-names.ts';
 import { childOf, isS3, splitOrigin } from './location.ts';
 import { pathStyleOf, splitRoot, toAbsolute, toLocation } from './native-path.ts';
+import { StoredNames } from './stored-names.ts';
 
 /** The `realpath` of Linux keeps the caller's spelling, also on a disk that ignores case. */
 const REALPATH_KEEPS_SPELLING = !['darwin', 'win32'].includes(process.platform);

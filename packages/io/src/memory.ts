@@ -10,7 +10,7 @@ import type {
   RandomAccessFile,
   StagingArea,
 } from './file-system.ts';
-import { directoryStaging } from './output/directory-staging.ts';
+import { directoryStaging } from './table/directory-staging.ts';
 
 /** The origin of every location in memory. */
 export const MEMORY = 'lisping-memory://';

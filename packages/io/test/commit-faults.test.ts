@@ -11,7 +11,7 @@ import {
   type JobSetup,
 } from '../src/index.ts';
 import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
-import { INTENT, isInternal, LOCK, readRecord } from '../src/output/table.ts';
+import { INTENT, isInternal, LOCK, readRecord } from '../src/table/names.ts';
 import {
   commit,
   createTree,

@@ -1,9 +1,9 @@
 // Breaks the lock of a table in HDFS while its owner is only paused, at every step of the owner's work.
 import { errorCode, LispingError } from '@lisping/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { TableLock } from '../src/commit/lock.ts';
 import { repairTable, toLocation, type FileSystem } from '../src/index.ts';
 import { MemoryFileSystem } from '../src/memory.ts';
-import { TableLock } from '../src/output/lock.ts';
 import {
   commit,
   createTree,

@@ -16,7 +16,7 @@ import {
 } from '@lisping/io';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { startProxy, startSeaweedFs, type S3Server } from '@lisping/test-support/seaweedfs';
-import { INTENT } from '../../io/src/output/table.ts';
+import { INTENT } from '../../io/src/table/names.ts';
 import { testCommitter } from '../../io/test/support/committer-contract.ts';
 import {
   contentOf,

@@ -5,14 +5,10 @@ import { compareStrings } from '@lisping/core';
 import type { FileStatus, FileSystem } from '../file-system.ts';
 import { LocationResolver } from '../identity.ts';
 import { requestAll } from '../in-parallel.ts';
-import { StoredNames } from '../local/stored-names.ts';
-import { assertStoredSpelling } from '../output/partition-spelling.ts';
-import {
-  assertNoCommit,
-  assertNoTableFormat,
-  UnfinishedCommitError,
-} from '../output/table-checks.ts';
-import { INTENT } from '../output/table.ts';
+import { StoredNames } from '../stored-names.ts';
+import { assertNoCommit, assertNoTableFormat, UnfinishedCommitError } from '../table/checks.ts';
+import { INTENT } from '../table/names.ts';
+import { assertStoredSpelling } from '../table/partition-spelling.ts';
 
 /** What the walks in one file system have found out, by path. */
 export interface Findings {

@@ -23,7 +23,7 @@ import {
   type FileSystem,
   type RandomAccessFile,
 } from '../file-system.ts';
-import { findWorkspaceDirectories } from '../output/directory-staging.ts';
+import { findWorkspaceDirectories } from '../table/directory-staging.ts';
 import { syncDirectory, writeContent } from './file-writer.ts';
 import { temporaryName } from './owner.ts';
 import { removeQuietly, removeTree } from './remove.ts';

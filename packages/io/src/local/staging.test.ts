@@ -16,8 +16,8 @@ import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { contentOf } from '../file-system.ts';
 import { toLocation } from '../native-path.ts';
-import { workspaceTag } from '../output/directory-staging.ts';
 import { repairTable } from '../output/repair.ts';
+import { workspaceTag } from '../table/directory-staging.ts';
 import { localFileSystem } from './file-system.ts';
 import { isLocalDisk, listenAt } from './liveness-socket.ts';
 

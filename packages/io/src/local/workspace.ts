@@ -4,10 +4,10 @@ import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OwnerState } from '../file-system.ts';
 import { toLocation, type Location } from '../native-path.ts';
+import { namesIn } from '../stored-names.ts';
 import { listenIfLocal, probeIfLocal } from './liveness-socket.ts';
 import { isNamedAfterDeadProcess, temporaryName } from './owner.ts';
 import { removeTree } from './remove.ts';
-import { namesIn } from './stored-names.ts';
 
 const SOCKET = 'owner.socket';
 

@@ -19,11 +19,11 @@ import type { FileSystem } from '../file-system.ts';
 import { findFiles } from '../input/find-files.ts';
 import { MEMORY, MemoryFileSystem } from '../memory.ts';
 import { errorCode, LispingError } from '@lisping/core';
+import type { LockOptions } from '../commit/lock.ts';
+import { waitForCommit } from '../commit/recovery.ts';
 import { toLocation } from '../native-path.ts';
-import type { LockOptions } from './lock.ts';
 import { respell } from './naming.ts';
 import type { OutputLayout } from './partitions.ts';
-import { waitForCommit } from './recovery.ts';
 import { repairTable } from './repair.ts';
 
 const OUT = `${MEMORY}/lake/out`;

@@ -1,6 +1,14 @@
 // Commits the output of a run, on any file system and for any engine (ADR 55). A new directory appears
 // with one rename. Any other commit holds the table's lock, and goes through its journal.
 import { assert, LispingError, type Warning } from '@lisping/core';
+import { Journal, type Recovery } from '../commit/journal.ts';
+import { COMMIT_WAIT_MS, TableLock, type LockOptions } from '../commit/lock.ts';
+import {
+  describeRecovery,
+  recoverLocked,
+  recoverTable,
+  retryAfterCommits,
+} from '../commit/recovery.ts';
 import { asOutputErrors } from '../errors.ts';
 import { contentOf, type FileSystem, type OutputFile, type StagingArea } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
@@ -9,17 +17,21 @@ import { isLoad } from '../load-rules/modes.ts';
 import type { PartitionChanges } from '../load-rules/partition-changes.ts';
 import { childOf, isS3 } from '../location.ts';
 import type { Location } from '../native-path.ts';
+import { assertNoCommit, assertNoTableFormat } from '../table/checks.ts';
+import {
+  INTENT,
+  LOCK,
+  RECEIPT_PREFIX,
+  SUCCESS,
+  tableOf,
+  type TableOutput,
+} from '../table/names.ts';
+import { assertStoredSpelling, findPartitionSpelling } from '../table/partition-spelling.ts';
 import { findSummaryFiles, planChanges, summarizeCreation, type CommitRequest } from './changes.ts';
-import { Journal, type Recovery } from './journal.ts';
 import { Load, type JobSetup, type LoadOptions } from './load.ts';
-import { COMMIT_WAIT_MS, TableLock, type LockOptions } from './lock.ts';
 import type { PartNaming } from './naming.ts';
 import { assertWritable } from './overwrite.ts';
-import { assertStoredSpelling, findPartitionSpelling } from './partition-spelling.ts';
-import { describeRecovery, recoverLocked, recoverTable, retryAfterCommits } from './recovery.ts';
 import { assertStagedInNamed } from './staged-rows.ts';
-import { assertNoCommit, assertNoTableFormat } from './table-checks.ts';
-import { INTENT, LOCK, RECEIPT_PREFIX, SUCCESS, tableOf, type TableOutput } from './table.ts';
 import type { CommitRecord, CommitTracker } from './tracking.ts';
 
 export type CommitterOptions = LoadOptions & LockOptions & Pick<OverwriteOptions, 'allowShrink'>;

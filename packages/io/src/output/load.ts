@@ -19,6 +19,8 @@ import {
 import type { NamedPartitions } from '../load-rules/named-partitions.ts';
 import { childOf, isWithin } from '../location.ts';
 import type { Location } from '../native-path.ts';
+import { tableOf, type TableOutput } from '../table/names.ts';
+import { holdsData, type StoredFile } from '../table/tree.ts';
 import { findSpellings, namingAt, suffixesOf, type PartNaming } from './naming.ts';
 import { assertOutputExcludes, listReplaceable, type WriteOptions } from './overwrite.ts';
 import { OwnInput, type RunInput } from './own-input.ts';
@@ -33,9 +35,7 @@ import {
   type OutputLayout,
 } from './partitions.ts';
 import { TableFit, type FitOptions } from './table-fit.ts';
-import { tableOf, type TableOutput } from './table.ts';
 import type { CommitTracker } from './tracking.ts';
-import { holdsData, type StoredFile } from './tree.ts';
 
 /** What a run is about to write, and what it reads. */
 export interface JobSetup {

@@ -2,9 +2,9 @@
 // such as `*/*.csv`, and a metastore identifies each partition by its path.
 import { childOf, prefixesOf } from '../location.ts';
 import { pathStyleOf } from '../native-path.ts';
-import { escapeForWindows } from './partition-spelling.ts';
+import { nameOf } from '../table/names.ts';
+import { escapeForWindows } from '../table/partition-spelling.ts';
 import { partitionKey, type OutputLayout } from './partitions.ts';
-import { nameOf } from './table.ts';
 
 /** How to name the files of one output. The naming is plain data, since tasks on Hadoop name their own files. */
 export interface PartNaming {

@@ -1,13 +1,13 @@
 // Implements `lisping repair`: recovers an interrupted commit, deletes the workspaces of dead runs, and lists
 // the workspaces whose runs may be dead.
 import { compareStrings, LispingError } from '@lisping/core';
+import type { Recovery } from '../commit/journal.ts';
+import type { LockOptions } from '../commit/lock.ts';
+import { recoverTable } from '../commit/recovery.ts';
 import { asOutputErrors } from '../errors.ts';
 import type { FileSystem, FoundWorkspace } from '../file-system.ts';
 import type { Location } from '../native-path.ts';
-import type { Recovery } from './journal.ts';
-import type { LockOptions } from './lock.ts';
-import { recoverTable } from './recovery.ts';
-import { commandOn, tableOf } from './table.ts';
+import { commandOn, tableOf } from '../table/names.ts';
 
 /**
  * How long a repair waits for the lock. The timeout is short, because the user most likely needs the resulting

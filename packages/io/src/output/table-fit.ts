@@ -7,11 +7,11 @@ import { runRangeReader, type FileRef, type FileSystem } from '../file-system.ts
 import { requestAll } from '../in-parallel.ts';
 import { escapeName } from '../input/glob/name-pattern.ts';
 import { prefixesOf, splitOrigin } from '../location.ts';
+import { commandOn, nameOf, type RepairFlags, type TableOutput } from '../table/names.ts';
+import { holdsData, listFiles, readDirectory, type StoredFile } from '../table/tree.ts';
 import { suffixesOf } from './naming.ts';
 import { assertNotNested, isNamedLikeData } from './overwrite.ts';
 import { columnsInPath, partitionOfFile, type OutputLayout } from './partitions.ts';
-import { commandOn, nameOf, type RepairFlags, type TableOutput } from './table.ts';
-import { holdsData, listFiles, readDirectory, type StoredFile } from './tree.ts';
 
 /**
  * The maximum number of JSON property names to track. The limit bounds memory, since names may be data, such as

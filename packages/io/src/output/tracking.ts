@@ -3,12 +3,12 @@
 //
 // A tracked commit stores the id of its run atomically with its data. A lake table has the id in its history. A
 // directory gets an empty file with the id in its name, the receipt, which the run deletes as it cleans up.
+import type { LockOptions } from '../commit/lock.ts';
+import { describeRecovery, recoverTable } from '../commit/recovery.ts';
 import type { FileSystem } from '../file-system.ts';
 import { childOf } from '../location.ts';
 import type { Registration } from '../metastore.ts';
-import type { LockOptions } from './lock.ts';
-import { describeRecovery, recoverTable } from './recovery.ts';
-import { RECEIPT_PREFIX, tableOf } from './table.ts';
+import { RECEIPT_PREFIX, tableOf } from '../table/names.ts';
 
 export interface CommitTracker {
   readonly runId: string;

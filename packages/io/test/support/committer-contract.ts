@@ -1,6 +1,7 @@
 // What `OutputCommitter` promises, as tests for every file system.
 import { errorCode, LispingError } from '@lisping/core';
 import { expect, test } from 'vitest';
+import type { Processes } from '../../src/commit/lock.ts';
 import {
   findFiles,
   OutputCommitter,
@@ -15,7 +16,6 @@ import {
   type PartitionSkipper,
   type RunInput,
 } from '../../src/index.ts';
-import type { Processes } from '../../src/output/lock.ts';
 import { contentOf, failing, hasCode, treeOf, type WithFileSystem } from './contract.ts';
 
 /** The text of each file, by its path. */

@@ -3,6 +3,7 @@
 import { isLispingError } from '@lisping/core';
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import type { Processes } from '../../src/commit/lock.ts';
 import {
   findFiles,
   readAll,
@@ -12,7 +13,6 @@ import {
   type FileSystem,
 } from '../../src/index.ts';
 import { MEMORY, MemoryFileSystem } from '../../src/memory.ts';
-import type { Processes } from '../../src/output/lock.ts';
 import {
   commit,
   createTree,

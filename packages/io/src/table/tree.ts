@@ -2,9 +2,8 @@
 import { isDesktopFile } from '../desktop-files.ts';
 import { fileAt, type FileRef, type ListedFile, type Listing } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
-import { isHidden } from '../input/walk.ts';
 import { childOf } from '../location.ts';
-import { isInternal } from './table.ts';
+import { isHidden, isInternal } from './names.ts';
 
 /** The number of file operations in flight. */
 export const CONCURRENCY = 16;

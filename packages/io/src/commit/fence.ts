@@ -11,7 +11,7 @@
 import { isLispingError } from '@lisping/core';
 import { contentOf, type FileSystem, type StagingArea } from '../file-system.ts';
 import { childOf } from '../location.ts';
-import { COMMIT_PREFIX, FENCE_PREFIX } from './table.ts';
+import { COMMIT_PREFIX, FENCE_PREFIX } from '../table/names.ts';
 
 const HEARTBEAT_MS = 10_000;
 

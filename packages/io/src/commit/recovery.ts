@@ -3,9 +3,7 @@
 import { isLispingError, LispingError } from '@lisping/core';
 import type { FileSystem } from '../file-system.ts';
 import { childOf } from '../location.ts';
-import { Journal, type Recovery } from './journal.ts';
-import { COMMIT_WAIT_MS, LockWatcher, TableLock, type LockOptions } from './lock.ts';
-import { UnfinishedCommitError } from './table-checks.ts';
+import { UnfinishedCommitError } from '../table/checks.ts';
 import {
   COMMIT_PREFIX,
   INTENT,
@@ -13,7 +11,9 @@ import {
   readRecord,
   repairCommand,
   type TableOutput,
-} from './table.ts';
+} from '../table/names.ts';
+import { Journal, type Recovery } from './journal.ts';
+import { COMMIT_WAIT_MS, LockWatcher, TableLock, type LockOptions } from './lock.ts';
 
 /** The maximum number of consecutive commits that one action waits for. */
 const COMMITS_AWAITED_MAX = 100;

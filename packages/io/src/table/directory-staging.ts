@@ -5,7 +5,7 @@ import { isUrl } from '@lisping/core';
 import type { FileSystem, FoundWorkspace, OwnerState, StagingArea } from '../file-system.ts';
 import { ancestorsOf, LocationResolver } from '../identity.ts';
 import { childOf } from '../location.ts';
-import { isWorkspace } from './table.ts';
+import { isWorkspace } from './names.ts';
 import { listFiles } from './tree.ts';
 
 /** Stages the files for `output` in `directory`, which lies within `workspace`. */

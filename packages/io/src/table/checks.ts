@@ -5,7 +5,7 @@ import type { FileSystem, Listing } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
 import { inParallel } from '../in-parallel.ts';
 import { childOf, isWithin } from '../location.ts';
-import { nameOf, readRecord, repairCommand, type RepairFlags } from './table.ts';
+import { nameOf, readRecord, repairCommand, type RepairFlags } from './names.ts';
 
 export type Access = 'read' | 'write';
 

@@ -5,10 +5,10 @@
 import { LispingError, shellQuote } from '@lisping/core';
 import type { Listing } from '../file-system.ts';
 import { existsError } from '../load-rules/modes.ts';
-import { StoredNames } from '../local/stored-names.ts';
 import { childOf, prefixesOf } from '../location.ts';
 import { pathStyleOf } from '../native-path.ts';
-import { isPartition, nameOf } from './table.ts';
+import { StoredNames } from '../stored-names.ts';
+import { isPartition, nameOf } from './names.ts';
 
 /** Escapes what Windows forbids in a path, and Hive does not escape: `<`, `>`, `|`, and a dot or space that ends a name. */
 export function escapeForWindows(path: string): string {

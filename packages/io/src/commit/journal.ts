@@ -18,11 +18,9 @@ import { posix } from 'node:path';
 import { isLispingError, LispingError } from '@lisping/core';
 import { contentOf, type FileSystem, type StagingArea } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
-import { StoredNames } from '../local/stored-names.ts';
 import { childOf } from '../location.ts';
 import { toLocation } from '../native-path.ts';
-import { usesFences } from './fence.ts';
-import type { LockOptions, TableLock } from './lock.ts';
+import { StoredNames } from '../stored-names.ts';
 import {
   COMMIT_PREFIX,
   INTENT,
@@ -30,8 +28,10 @@ import {
   RECEIPT_PREFIX,
   repairCommand,
   SUCCESS,
-} from './table.ts';
-import { CONCURRENCY, listFiles } from './tree.ts';
+} from '../table/names.ts';
+import { CONCURRENCY, listFiles } from '../table/tree.ts';
+import { usesFences } from './fence.ts';
+import type { LockOptions, TableLock } from './lock.ts';
 
 /** The changes to an output directory. The paths are relative to that directory, and exclude its `_SUCCESS`. */
 export interface Changes {

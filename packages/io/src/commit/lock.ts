@@ -22,7 +22,6 @@ import {
 import { isAlive, pidNamespace } from '../local/owner.ts';
 import { removeQuietly } from '../local/remove.ts';
 import { childOf } from '../location.ts';
-import { editDirectly, Fence, readHeartbeat, usesFences, type TableEditor } from './fence.ts';
 import {
   LOCK,
   readRecord,
@@ -30,7 +29,8 @@ import {
   SOCKET_PREFIX,
   type RepairFlags,
   type TableOutput,
-} from './table.ts';
+} from '../table/names.ts';
+import { editDirectly, Fence, readHeartbeat, usesFences, type TableEditor } from './fence.ts';
 
 /** How long a run waits for another run's commit. */
 export const COMMIT_WAIT_MS = 120_000;

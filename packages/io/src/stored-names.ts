@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, posix } from 'node:path';
 import { isUrl } from '@lisping/core';
-import { childOf } from '../location.ts';
+import { childOf } from './location.ts';
 
 /** Lists each directory at most once, so an instance must not outlive the check for which it is created. */
 export class StoredNames {

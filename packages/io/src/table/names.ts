@@ -1,11 +1,11 @@
 // Finds the table to which an output belongs, and names the files that a commit keeps in it:
 //
-//   _lisping.lock         the process that may change the table (lock.ts)
+//   _lisping.lock         the process that may change the table (commit/lock.ts)
 //   _lisping.socket-ID    on a local disk, shows whether that process is alive
-//   _lisping.fence-ID/    in HDFS, the directory through which that process makes its changes (fence.ts)
-//   _lisping.intent       the changes of a commit that has not ended (journal.ts)
+//   _lisping.fence-ID/    in HDFS, the directory through which that process makes its changes (commit/fence.ts)
+//   _lisping.intent       the changes of a commit that has not ended (commit/journal.ts)
 //   _lisping.commit-ID/   that commit's progress markers, and the files that it replaces
-//   _lisping.receipt-ID   shows that a run of `lisping submit` has committed (tracking.ts)
+//   _lisping.receipt-ID   shows that a run of `lisping submit` has committed (output/tracking.ts)
 //
 // Hadoop, Hive and Spark skip these names. None of them outlasts the run.
 import { errorCode, isUrl, parseJson, shellQuote } from '@lisping/core';
@@ -50,6 +50,11 @@ export function isPartition(name: string): boolean {
 /** Returns the last component of a path. */
 export function nameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
+}
+
+/** Returns whether the last name of a path is one that input paths skip. */
+export function isHidden(path: string): boolean {
+  return /^\.|^_[^=]*$|\._COPYING_$/.test(nameOf(path));
 }
 
 /** Returns whether a name is that of a workspace or a temporary file. */
