@@ -6,7 +6,7 @@ import { escapeMarkdown } from './escape.mjs';
 /** The meaning of each exit code but 0. */
 export const EXIT_CODES = new Map([
   [1, 'The job failed, or an invariant was violated'],
-  [2, 'Invalid command line, job file, configuration or local path'],
+  [2, 'Invalid command line, job file, configuration or path'],
   [3, 'The simulated job did not converge'],
   [4, 'HDFS, YARN, disk or network failure'],
   [70, 'A bug in Lisping'],

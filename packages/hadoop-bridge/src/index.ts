@@ -1,5 +1,6 @@
 // The exports of @lisping/hadoop-bridge.
 export { Submission } from './submit/submission.ts';
+export { assertNoFileUrl, toClusterInput } from './submit/hdfs-location.ts';
 export { interruptedEarly } from './submit/interruption.ts';
 export type { LocalPasses, SubmitEvent } from './submit/options.ts';
 export type { SubmitResult, SubmittedPass } from './submit/result.ts';

@@ -247,8 +247,8 @@ describe('the preflight', () => {
   const STAGING_OF_USER = '/tmp/hadoop-yarn/staging/ann';
 
   test.each<[string, string, Options, ((cluster: StubCluster) => unknown)?]>([
-    ['LISPING_E_HDFS_EXISTS', '/in/1', { output: '/in/1', inputs: ['/in/2'] }],
-    ['LISPING_E_HDFS_MISSING', '/user/ann/nothing', { inputs: ['nothing'] }],
+    ['LISPING_E_OUTPUT_EXISTS', '/in/1', { output: '/in/1', inputs: ['/in/2'] }],
+    ['LISPING_E_INPUT_MISSING', '/user/ann/nothing', { inputs: ['nothing'] }],
     ['LISPING_E_CONFIG', 'is not on this cluster', { inputs: ['hdfs://other/in'] }],
     ['LISPING_E_CONFIG', 'is reserved', { properties: { 'mapreduce.job.maps': '1' } }],
     ['LISPING_E_YARN', 'Unknown queue', { queue: 'none' }],
@@ -363,7 +363,7 @@ describe('a job that fails', () => {
       return undefined;
     };
     await expect(cluster.submit(WORD_COUNT).result).rejects.toMatchObject({
-      code: 'LISPING_E_HDFS_EXISTS',
+      code: 'LISPING_E_OUTPUT_EXISTS',
     });
     expect(cluster.hdfs.list('/out')).toEqual(['theirs']);
   });
@@ -551,6 +551,7 @@ describe('a run of two passes', () => {
     ['LISPING_E_STRICT', []],
     ['LISPING_E_EXPECTATION', []],
     ['LISPING_E_INPUT_CHANGED', []],
+    ['LISPING_E_OUTPUT_DELETED', []],
   ] as const)('whose second pass fails with %s leaves %j', async (code, remains) => {
     const cluster = await StubCluster.start(INPUT);
     const submission = cluster.submit(TWO_PASSES, {

@@ -14,9 +14,10 @@ import {
   type StagingArea,
 } from './file-system.ts';
 import { localFileSystem } from './local/file-system.ts';
-import { isS3, splitOrigin, TABLE_SCHEME } from './location.ts';
+import { splitOrigin, TABLE_SCHEME } from './location.ts';
 import { MEMORY, MemoryFileSystem } from './memory.ts';
 import type { Metastore } from './metastore.ts';
+import { storeOf } from './stores.ts';
 
 /**
  * Connects to the remote file system at an origin such as `hdfs://prod`. `credentials` is a result of
@@ -34,10 +35,10 @@ export function credentialsFor(credentials: string | null, location: string): st
   return new Map(entriesOf(credentials)).get(splitOrigin(location)[0]) ?? null;
 }
 
-/** Removes the keys for S3 from a result of `delegate`. They cannot be revoked, so they must not be stored. */
-export function withoutS3Keys(credentials: string): string {
+/** Removes the credentials that cannot be revoked from a result of `delegate`, so that the rest may be stored. */
+export function withoutIrrevocableKeys(credentials: string): string {
   const entries = entriesOf(credentials);
-  const others = entries.filter(([origin]) => !isS3(origin));
+  const others = entries.filter(([origin]) => !storeOf(origin)?.hasIrrevocableKeys);
   return others.length === entries.length ? credentials : JSON.stringify(others);
 }
 

@@ -4,15 +4,13 @@
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, posix } from 'node:path';
 import { isUrl } from '@lisping/core';
-import { childOf, isS3, splitOrigin } from './location.ts';
+import { childOf, splitOrigin } from './location.ts';
 import { pathStyleOf, splitRoot, toAbsolute, toLocation } from './native-path.ts';
 import { StoredNames } from './stored-names.ts';
+import { storeOf } from './stores.ts';
 
 /** The `realpath` of Linux keeps the caller's spelling, also on a disk that ignores case. */
 const REALPATH_KEEPS_SPELLING = !['darwin', 'win32'].includes(process.platform);
-
-/** Replaces the scheme and host of an HDFS URL in a key, since one cluster has many URLs. */
-const ANY_HDFS = ':';
 
 export interface Ancestor {
   readonly directory: string;
@@ -43,7 +41,8 @@ export class LocationResolver {
   identify(location: string): string {
     if (!isUrl(location)) return this.#identifyLocal(this.resolve(location));
     const [origin, path] = splitOrigin(location);
-    return (isS3(origin) ? origin : ANY_HDFS) + posix.normalize(`${path}/`);
+    const store = storeOf(origin);
+    return (store?.originsMayCoincide ? `${store.name}:` : origin) + posix.normalize(`${path}/`);
   }
 
   /** Returns the resolved location, and then the directories that contain it, up to the root. */

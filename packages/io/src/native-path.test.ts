@@ -1,4 +1,4 @@
-// The rules for the paths of Windows, which these tests apply on every platform.
+// The rules for URLs, and for the paths of Windows, which these tests apply on every platform.
 import { expect, test } from 'vitest';
 import { normalizePath, splitRoot, toInputLocation, toLocation } from './native-path.ts';
 import { DEFAULT_NAMING, respell } from './output/naming.ts';
@@ -16,6 +16,18 @@ test.each([
 ])('%s is the location %s only on Windows', (path, location) => {
   expect(toLocation(path, 'windows')).toBe(location);
   expect(toLocation(path, 'posix')).toBe(path);
+});
+
+test.each([
+  ['S3A://b/Key', 's3://b/Key'],
+  ['WebHDFS://nn/a', 'webhdfs://nn/a'],
+  ['hdfs:/a', 'hdfs:///a'],
+  ['file:///a/b=%2F', '/a/b=%2F'],
+  ['sales=file:/a,FILE://localhost/b,s3n://c/d', 'sales=/a,/b,s3://c/d'],
+  ['file://host/a', 'file://host/a'],
+  ['notes:/a', 'notes:/a'],
+])('%s is the location %s', (url, location) => {
+  expect(toInputLocation(url, 'posix')).toBe(location);
 });
 
 test('a path that is relative to a drive becomes absolute', () => {

@@ -1,4 +1,4 @@
-// Converts the paths of this machine to locations (ADR 97). The two differ only on Windows:
+// Converts paths and URLs to locations (ADR 97). A path of this machine differs from its location only on Windows:
 //
 //   native path             location
 //   .\data\orders.csv       ./data/orders.csv
@@ -8,6 +8,7 @@
 // Windows accepts both forms, so a location is never converted back.
 import { resolve, win32 } from 'node:path';
 import { isUrl } from '@lisping/core';
+import { STORES } from './stores.ts';
 
 declare const IS_LOCATION: unique symbol;
 
@@ -27,8 +28,9 @@ export function pathStyleOf(location: string): PathStyle {
   return isUrl(location) ? 'posix' : NATIVE_STYLE;
 }
 
-/** Converts a path from the user or from Node. A URL stays as it is. */
-export function toLocation(path: string, style: PathStyle = NATIVE_STYLE): Location {
+/** Converts a path from the user or from Node. A URL gets the one spelling of its scheme, so that locations can be compared. */
+export function toLocation(given: string, style: PathStyle = NATIVE_STYLE): Location {
+  const path = normalizeScheme(given, style);
   if (style === 'posix' || isUrl(path)) return asLocation(path);
   // `D:data` is relative to the working directory of the drive D, for which a location has no syntax.
   const isDriveRelative = /^[a-z]:(?![\\/])/i.test(path);
@@ -37,6 +39,24 @@ export function toLocation(path: string, style: PathStyle = NATIVE_STYLE): Locat
   return asLocation(
     withSlashes.replace(/^\/\/\?\/UNC\//i, '//').replace(/^\/\/[?.]\/(?=[a-z]:)/i, ''),
   );
+}
+
+/** Converts `S3A://b/a` to `s3://b/a`, `hdfs:/a` to `hdfs:///a`, and `file:///a` to `/a`. Like Hadoop, it decodes no `%20`. */
+function normalizeScheme(url: string, style: PathStyle): string {
+  const [, written = '', rest = ''] = /^([a-z][a-z\d+.-]+):(\/.*)$/is.exec(url) ?? [];
+  const scheme = written.toLowerCase();
+  if (scheme === 'file') {
+    const path = rest.replace(/^\/\/(localhost)?(?=\/)/i, '');
+    // Programs on Windows put one, two or three slashes before a drive. Only there can a path name another host.
+    if (style === 'windows') return path.replace(/^\/+(?=[a-z]:)/i, '');
+    return path === rest && rest.startsWith('//') ? url : path;
+  }
+  const afterScheme = rest.startsWith('//') ? rest : `//${rest}`;
+  for (const { schemes, aliases } of Object.values(STORES)) {
+    if (schemes.includes(scheme)) return `${scheme}:${afterScheme}`;
+    if (aliases.includes(scheme)) return `${schemes[0]}:${afterScheme}`;
+  }
+  return url;
 }
 
 /** Matches one path in a comma-separated list. A comma in braces belongs to a glob. */

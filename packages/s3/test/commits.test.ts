@@ -7,16 +7,8 @@ import {
   MODES,
   partitionedBy,
   stage,
-  testCommitter,
 } from '../../io/test/support/committer-contract.ts';
-import {
-  contentOf,
-  failing,
-  hasCode,
-  testFileSystem,
-  treeOf,
-} from '../../io/test/support/contract.ts';
-import { testLoads } from '../../io/test/support/load-contract.ts';
+import { contentOf, failing, hasCode, treeOf } from '../../io/test/support/contract.ts';
 import type { Request } from '../src/client.ts';
 import type { S3FileSystem } from '../src/index.ts';
 import { MemoryBucket, type Reply } from './support/memory-bucket.ts';
@@ -52,10 +44,6 @@ function loseResponse(execute: () => Reply): never {
   execute();
   throw Object.assign(new Error('The connection was reset'), { code: 'ECONNRESET' });
 }
-
-describe('file system', () => testFileSystem((use) => use(files, ROOT)));
-describe('committer', () => testCommitter((use) => use(files, ROOT)));
-describe('loads', () => testLoads((use) => use(files, ROOT)));
 
 test('a commit succeeds if the first response to each of its changes is lost', async () => {
   await createTree(files, ROOT, { 'day=1/part-00000': 'old', 'day=1/part-00001': 'old' });

@@ -197,7 +197,7 @@ export function hdfsDescription(intro: string): string {
 
 ${HDFS_HELP}
 
-Exit codes: 0 success, 2 invalid usage or local path, 4 HDFS or network error, 130 interrupted.`;
+Exit codes: 0 success, 2 invalid usage or path, 4 HDFS or network error, 130 interrupted.`;
 }
 
 /** The threads and the memory of a run on this machine. */

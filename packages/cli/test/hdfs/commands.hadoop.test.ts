@@ -164,14 +164,14 @@ describe('on a real HDFS', () => {
       message: expect.stringMatching(/x.*; 1 more failed$/),
     };
     const listed = await hdfs('ls', ...paths, '--json');
-    expect(listed.code).toBe(4);
+    expect(listed.code).toBe(2);
     expect(parseJson(listed)).toMatchObject({
       files: [{ path: paths[0] }, { path: paths[3] }],
       error,
     });
     const removed = await hdfs('rm', ...paths);
     expect([removed.code, removed.stdout]).toEqual([
-      4,
+      2,
       `Deleted ${paths[0]}\nDeleted ${paths[3]}\n`,
     ]);
     expect(removed.stderr).toContain('1 more failed');
@@ -216,11 +216,11 @@ describe('on a real HDFS', () => {
   test('copying several files requires an existing target directory', async () => {
     const put = await hdfs('put', 'a', 'b c', `${dir}/new`, '--json');
     expect([put.code, parseJson(put)['error']]).toMatchObject([
-      4,
+      2,
       { code: 'LISPING_E_HDFS_MISSING', hint: `Create it with \`lisping hdfs mkdir ${dir}/new\`.` },
     ]);
-    expect((await hdfs('put', 'a', `${dir}/new/`)).code).toBe(4);
-    expect((await hdfs('ls', dir)).code).toBe(4);
+    expect((await hdfs('put', 'a', `${dir}/new/`)).code).toBe(2);
+    expect((await hdfs('ls', dir)).code).toBe(2);
     await hdfs('mkdir', `${dir}/new`);
     expect((await hdfs('put', 'a', 'b c', `${dir}/new`)).code).toBe(0);
     const got = await hdfs('get', `${dir}/new/a`, `${dir}/new/b c`, 'none', '--json');
@@ -232,8 +232,8 @@ describe('on a real HDFS', () => {
   });
 
   test.each([
-    [['ls', '/no/such'], 4, 'LISPING_E_HDFS_MISSING'],
-    [['rm', '/no/such'], 4, 'LISPING_E_HDFS_MISSING'],
+    [['ls', '/no/such'], 2, 'LISPING_E_HDFS_MISSING'],
+    [['rm', '/no/such'], 2, 'LISPING_E_HDFS_MISSING'],
     [['rm', '/', '--recursive'], 4, 'LISPING_E_HDFS'],
     [['put', 'none', '/x'], 2, 'LISPING_E_FILE'],
     [['put', 'a'], 2, 'LISPING_E_USAGE'],

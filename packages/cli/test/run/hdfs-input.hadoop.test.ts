@@ -169,8 +169,8 @@ describe('on a real HDFS', () => {
   });
 
   test.each([
-    ['a missing file', (at: string) => `${at}/nothing`, 'LISPING_E_HDFS_MISSING', 4],
-    ['a glob without matches', (at: string) => `${at}/lines/*.md`, 'LISPING_E_HDFS_MISSING', 4],
+    ['a missing file', (at: string) => `${at}/nothing`, 'LISPING_E_INPUT_MISSING', 2],
+    ['a glob without matches', (at: string) => `${at}/lines/*.md`, 'LISPING_E_INPUT_MISSING', 2],
     [
       'an unsupported compression format',
       (at: string) => `${at}/packed/a.lz4`,

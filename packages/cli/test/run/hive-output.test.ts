@@ -245,7 +245,7 @@ test('what only a lake table can do is refused', async () => {
   await expect(load([], { delta: true })).rejects.toMatchObject(failure('USAGE', /--delta/));
   await expect(load([], { output: `${NAME}@1` })).rejects.toMatchObject(failure('USAGE', /@/));
   await expect(load([], { output: `${NAME}2` })).rejects.toMatchObject(
-    failure('INPUT_MISSING', /sales2/),
+    failure('OUTPUT_MISSING', /sales2/),
   );
   await expect(
     execute(outputs({ a: DOUBLE }), { input: NAME, output: NAME }),

@@ -27,6 +27,18 @@ test('a rewrite does not turn columns into lines', async () => {
   );
 });
 
+test('a file:// URL and a path name the same table', async () => {
+  const path = sandbox.file('by-url');
+  const url = `file://${path}`;
+  const copy = read('rows', format).write(format);
+  await run(copy, { input: `file://${feed}`, output: url });
+  await run(copy, { input: url, output: path, update: true });
+  await run(copy, { input: path, output: url, update: true });
+  const { warnings } = await run(copy, { input: url, output: `${path}/inner` });
+  expect(warnings).toMatchObject([{ code: 'LISPING_W_OUTPUT_IN_INPUT' }]);
+  await expect(run(copy, { input: 'file://host/a' })).rejects.toThrow('Unsupported host');
+});
+
 test('a rewrite does not delete a file that it has not read', async () => {
   const input = { table: sandbox.file('two/day=1/a.csv'), feed };
   await expect(

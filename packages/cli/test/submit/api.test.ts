@@ -27,6 +27,15 @@ test.each([
   });
 });
 
+test.each([{ output: 'file:///out' }, { input: ['in,FILE:/in'] }, { input: { a: 'file:///in' } }])(
+  'does not take the URL in %j for a path in HDFS',
+  async (options) => {
+    await expect(submit(file, { ...valid, ...options })).rejects.toThrow(
+      'cannot use a file:// URL',
+    );
+  },
+);
+
 test('rejects a job object', async () => {
   const result = submit(job({ map() {} }) as never, valid);
   await expect(result).rejects.toMatchObject({ code: 'LISPING_E_JOB_SHAPE' });

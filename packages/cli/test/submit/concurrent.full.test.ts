@@ -33,10 +33,10 @@ describe('on a real cluster', () => {
           return sandbox.lispingWithEnv(environment, 'submit', `${name}.ts`, ...paths, ...site);
         }),
       );
-      expect(result.map(({ code }) => code).toSorted()).toEqual([0, 4]);
+      expect(result.map(({ code }) => code).toSorted()).toEqual([0, 2]);
       const first = result.findIndex(({ code }) => code === 0);
       const [done, refused] = [result[first]!, result[1 - first]!];
-      expect(parseJson(refused)).toMatchObject({ error: { code: 'LISPING_E_HDFS_EXISTS' } });
+      expect(parseJson(refused)).toMatchObject({ error: { code: 'LISPING_E_OUTPUT_EXISTS' } });
       expect(parseJson(done)).toMatchObject({ parts: [{ records: 1 }] });
       const files = (await hdfs.list(`${root}/out`)).map(({ path }) => path);
       expect(files).toEqual([`${root}/out/_SUCCESS`, `${root}/out/part-00000`]);

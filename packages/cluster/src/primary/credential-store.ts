@@ -4,7 +4,7 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JobSpec } from '@lisping/protocol';
-import { withoutS3Keys } from '@lisping/io';
+import { withoutIrrevocableKeys } from '@lisping/io';
 import { nullIfMissing, syncDirectory } from '../disk.ts';
 
 /** Stores one file per job. A job's id becomes the file name, so callers must validate it. */
@@ -18,7 +18,7 @@ export class CredentialStore {
 
   /** Stores a job's credentials. The write need not be atomic, since the client submits the job only afterward. */
   async put(job: string, credentials: string): Promise<void> {
-    const stored = withoutS3Keys(credentials);
+    const stored = withoutIrrevocableKeys(credentials);
     if (stored !== (await this.#read(job))) {
       await writeFile(join(this.#directory, job), stored, { mode: 0o600, flush: true });
       await syncDirectory(this.#directory);

@@ -5,7 +5,7 @@ import { assert, LispingError, type ByteRange } from '@lisping/core';
 import {
   credentialsFor,
   FileSystems,
-  isS3,
+  storeOf,
   type Connect,
   type FileSystemSettings,
 } from '@lisping/io';
@@ -71,8 +71,10 @@ export class JobFiles {
   ): Promise<string | null> {
     if (urls.length === 0) return null;
     const found = await this.#primary.getCredentials(job, signal);
-    if (urls.every((url) => !isS3(url) || credentialsFor(found, url) !== null)) return found;
-    const message = 'The primary has restarted, and no client has sent it the S3 credentials again';
+    const lacking = urls.filter((url) => credentialsFor(found, url) === null).map(storeOf);
+    const store = lacking.find((each) => each?.hasIrrevocableKeys);
+    if (store === undefined) return found;
+    const message = `The primary has restarted, and no client has sent it the ${store.name} credentials again`;
     throw new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message, {
       hint: 'Run the job again, and keep the client running. The primary never stores these credentials on disk.',
     });

@@ -2,9 +2,9 @@
 import { assert, type ByteRange, type FileRange } from '@lisping/core';
 import {
   assertUnchanged,
-  isS3,
   Prefetcher,
   requestAll,
+  storeOf,
   type FileRef,
   type FileSystems,
 } from '@lisping/io';
@@ -53,11 +53,12 @@ export class TaskInput {
     this.#prefetcher.prefetch(slices);
   }
 
-  /** Throws `LISPING_E_INPUT_CHANGED` if a file has changed. In S3, every read checks the version before its first byte. */
+  /** Throws `LISPING_E_INPUT_CHANGED` if a file has changed. */
   async verify(): Promise<void> {
     // Each file is checked on its own, or else every task would list the whole directory.
     await requestAll(this.#remoteFiles, async (file) => {
-      if (file !== null && !isS3(file.location)) await assertUnchanged(this.#fileSystems, [file]);
+      if (file !== null && !storeOf(file.location)?.checksVersionFirst)
+        await assertUnchanged(this.#fileSystems, [file]);
     });
   }
 

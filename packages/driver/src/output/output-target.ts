@@ -86,8 +86,6 @@ interface OpenOptions
   readonly compaction?: Compaction | undefined;
   /** The hash of the job file's code, if the program has a file. */
   readonly programHash?: string | undefined;
-  /** Called if a plain directory cannot be opened, so that the caller can throw its own error instead. */
-  readonly onDirectoryError?: ((error: unknown) => never) | undefined;
 }
 
 /**
@@ -239,9 +237,7 @@ async function openDirectory(context: OutputContext, options: OpenOptions): Prom
       },
     );
   }
-  const committer = await OutputCommitter.open(files, location, { ...options, mode }).catch(
-    options.onDirectoryError,
-  );
+  const committer = await OutputCommitter.open(files, location, { ...options, mode });
   return {
     kind: 'directory',
     newLakeTables: [],

@@ -3,7 +3,6 @@ import {
   asLocation,
   assertWritable,
   findFiles,
-  toInputLocation,
   type OnNotice,
   type WalkOptions,
 } from '@lisping/io';
@@ -15,8 +14,12 @@ import {
   type HdfsOptions,
 } from '@lisping/hdfs';
 import { CLUSTER } from '../submit/engine.ts';
-import { toClusterPath, toClusterPaths, type PathContext } from '../submit/hdfs-location.ts';
-import { rethrowAsHdfsExists } from '../submit/output/errors.ts';
+import {
+  toClusterInput,
+  toClusterPath,
+  toClusterPaths,
+  type PathContext,
+} from '../submit/hdfs-location.ts';
 import { checkOutput } from '../submit/preflight.ts';
 import { checkReadable, checkWritable } from './hdfs-checks.ts';
 
@@ -36,10 +39,7 @@ export async function checkInputPaths(
   paths: DoctorPaths,
   options: WalkOptions & { readonly onNotice: OnNotice },
 ): Promise<string> {
-  const urls = toClusterPaths(
-    inputs.map((input) => toInputLocation(input)),
-    paths,
-  ).map((path) => CLUSTER + path);
+  const urls = toClusterPaths(inputs.map(toClusterInput), paths).map((path) => CLUSTER + path);
   const files = await findFiles(hdfsFileSystem(hdfs), asLocation(urls.join()), options);
   await checkReadable(hdfs, files);
   const size = files.reduce((sum, file) => sum + file.size, 0);
@@ -59,7 +59,7 @@ export async function checkOutputPath(
     await assertWritable(hdfsFileSystem(hdfs), CLUSTER + path, {
       mode: { kind: 'create' },
       lacksFlags: true,
-    }).catch(rethrowAsHdfsExists);
+    });
     await checkOutput({ probe, output: path, staging, reduces: 1 });
     await checkWritable(hdfs, parentOf(path));
   } finally {

@@ -7,6 +7,7 @@
 import {
   compressionOf,
   isLispingError,
+  isUrl,
   LispingError,
   slicesOf,
   type InputFile,
@@ -15,6 +16,7 @@ import {
   DEFAULT_NAMING,
   escapeName,
   inParallel,
+  isHdfs,
   isS3,
   splitOrigin,
   type FileSystems,
@@ -234,7 +236,7 @@ export class HadoopEngine implements YarnRunner {
     const needsManifest =
       modeOf(plan) === 'manifest' ||
       hasAmbiguousPaths(files) ||
-      files.some(({ path, base }) => isS3(path) || base?.table !== undefined);
+      files.some(({ path, base }) => isUrl(path) || base?.table !== undefined);
     const direct = needsManifest ? null : await this.#tryDirectInput(input, plan.step);
     return direct ?? { ...input, manifest: await this.#writeManifest(plan) };
   }
@@ -244,7 +246,7 @@ export class HadoopEngine implements YarnRunner {
     const { patterns, settings } = this.#options;
     const files = plan.files.map((file) => ({
       ...file,
-      path: isS3(file.location) ? file.location : splitOrigin(file.location)[1],
+      path: isHdfs(file.location) ? splitOrigin(file.location)[1] : file.location,
     }));
     const paths = plan.inputs.flatMap(({ origin, isActive }, number) => {
       if (!isActive) return [];

@@ -9,7 +9,7 @@ import {
   resolveInHome,
   stripDefaultRpcPort,
 } from '@lisping/hdfs';
-import { assertNotViewFs } from '@lisping/io';
+import { assertNotViewFs, toInputLocation, type Location } from '@lisping/io';
 
 /** The user and the cluster that paths are resolved against. */
 export interface PathContext {
@@ -44,6 +44,20 @@ export function toClusterPath(given: string, home: PathContext): string {
     });
   }
   return normalizePath(path);
+}
+
+/** Refuses `file:///a`. Its location is `/a`, which a submission would take for a path in HDFS. */
+export function assertNoFileUrl(list: string): void {
+  if (!/(^|[,=])file:\//i.test(list)) return;
+  throw new LispingError('LISPING_E_CONFIG', "A cluster's tasks cannot use a file:// URL", {
+    hint: 'Upload an input with `lisping hdfs put LOCAL_PATH HDFS_PATH`. To download the output, pass `--fetch DIR`.',
+  });
+}
+
+/** Converts an input of a submission. @throws The errors of `assertNoFileUrl`. */
+export function toClusterInput(input: string): Location {
+  assertNoFileUrl(input);
+  return toInputLocation(input);
 }
 
 /** Resolves input paths, each of which may be a comma-separated list. */

@@ -1,6 +1,6 @@
 // The errors that tell the user what has become of an interrupted submission.
-import { describePass, LispingError, type PassRef } from '@lisping/core';
-import { isS3 } from '@lisping/io';
+import { describePass, isUrl, LispingError, type PassRef } from '@lisping/core';
+import { isHdfs } from '@lisping/io';
 
 const CLEANUP_FAILED = 'HDFS is not responding. Hidden files may remain next to the output.';
 
@@ -39,9 +39,11 @@ export function interruptionError(
       );
     }
     case 'succeeded': {
-      const hint = isS3(interruption.output)
-        ? `The complete output is in ${interruption.output}.`
-        : 'The complete output is in HDFS. Download it with `lisping hdfs get`.';
+      const { output } = interruption;
+      const hint =
+        isUrl(output) && !isHdfs(output)
+          ? `The complete output is in ${output}.`
+          : 'The complete output is in HDFS. Download it with `lisping hdfs get`.';
       const last = clientPass === null ? application : null;
       return interrupted(`after ${last ?? 'the job'} had succeeded`, hint);
     }

@@ -1,7 +1,7 @@
 // Prepares side files for Hadoop's distributed cache. A file in HDFS is referenced where it is, and
 // any other is uploaded with the job.
 import { sideFileSuffix } from '@lisping/core';
-import { isS3, readAll, splitOrigin, type FileRef, type FileSystem } from '@lisping/io';
+import { isHdfs, readAll, splitOrigin, type FileRef, type FileSystem } from '@lisping/io';
 import type { CacheEntry, ShippedFile } from './streaming-job.ts';
 
 interface SideFiles {
@@ -27,7 +27,7 @@ export async function prepareSideFiles(
   for (const [index, [given, file]] of Object.entries(sideFiles).entries()) {
     const name = (linkNames[given] = `lisping-file-${index}${sideFileSuffix(file.path)}`);
     const [origin, path] = splitOrigin(file.location);
-    if (origin !== '' && !isS3(origin) && SAFE_PATH.test(path)) links.push({ name, path });
+    if (isHdfs(origin) && SAFE_PATH.test(path)) links.push({ name, path });
     else files.push({ name, bytes: await readAll(fileSystem, file) });
   }
   return { linkNames, files, links };

@@ -19,14 +19,14 @@ import {
   type CommitResult,
   type RunRequest,
 } from '@lisping/driver';
-import { isS3, type TableCommits } from '@lisping/io';
+import type { TableCommits } from '@lisping/io';
 import { createContext, settingsOfOutput, type Caller, type Context } from './context.ts';
 import { createEngines, type Engines } from './create-engines.ts';
 import { interruptionError, type Interruption, type Position } from './interruption.ts';
 import { taskMemory } from './memory.ts';
 import { shipNode } from './node-archive.ts';
 import type { SubmitEvent, SubmitOptions } from './options.ts';
-import { ignoreFileErrors, rethrowAsHdfsExists } from './output/errors.ts';
+import { ignoreFileErrors } from './output/errors.ts';
 import { isCopyOf, openFetch, type Fetch } from './output/fetch.ts';
 import { setUpOutput, type JobOutput } from './output/job-output.ts';
 import { locateParts } from './output/locate-parts.ts';
@@ -79,7 +79,7 @@ interface Committed extends CommitResult<PlannedPart> {
 export class Submission {
   /**
    * The result of the run. If a preflight check fails, the promise rejects before anything is uploaded, with
-   * LISPING_E_HDFS_EXISTS, LISPING_E_HDFS_MISSING, LISPING_E_HDFS_QUOTA, LISPING_E_YARN or similar. If a task
+   * LISPING_E_OUTPUT_EXISTS, LISPING_E_INPUT_MISSING, LISPING_E_HDFS_QUOTA, LISPING_E_YARN or similar. If a task
    * fails, the promise rejects with the task's own error, such as LISPING_E_JOB_THREW with the source position
    * and the record. If the task has reported none, the error is derived from Hadoop's diagnostics, or is
    * LISPING_E_HADOOP_JOB.
@@ -215,7 +215,6 @@ export class Submission {
       ...settingsOfOutput(context),
       programHash: options.bundle.programHash,
       committedMembers: earlier.committedMembers,
-      onDirectoryError: isS3(output) ? undefined : rethrowAsHdfsExists,
     });
     const skip = (commits: TableCommits): Committed => {
       const summary = withPlaces(summarizeSkippedRun(options.outline), []);

@@ -11,6 +11,7 @@
 import { isLispingError } from '@lisping/core';
 import { contentOf, type FileSystem, type StagingArea } from '../file-system.ts';
 import { childOf } from '../location.ts';
+import { isHdfs } from '../stores.ts';
 import { COMMIT_PREFIX, FENCE_PREFIX } from '../table/names.ts';
 
 const HEARTBEAT_MS = 10_000;
@@ -27,7 +28,7 @@ export interface TableEditor {
 
 /** Returns true for a table in HDFS. S3 has no rename, and on a local disk a socket shows whether an owner has ended. */
 export function usesFences(table: string): boolean {
-  return /^(hdfs|s?webhdfs):\/\//i.test(table);
+  return isHdfs(table);
 }
 
 /** Returns an editor without a fence. */

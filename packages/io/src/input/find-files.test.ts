@@ -66,7 +66,7 @@ describe('input paths', () => {
     const isRoot = process.geteuid?.() === 0; // root ignores permissions
     if (isRoot) process.seteuid?.(65534);
     try {
-      await expect(resolved('*/x1')).rejects.toThrow(/Cannot read input .*a\/x1 \(EACCES\)/);
+      await expect(resolved('*/x1')).rejects.toThrow(/Cannot read .*a\/x1 \(EACCES\)/);
     } finally {
       if (isRoot) process.seteuid?.(0);
       chmodSync(join(root, 'a'), 0o755);

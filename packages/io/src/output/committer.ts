@@ -9,14 +9,14 @@ import {
   recoverTable,
   retryAfterCommits,
 } from '../commit/recovery.ts';
-import { asOutputErrors } from '../errors.ts';
 import { contentOf, type FileSystem, type OutputFile, type StagingArea } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
 import type { OverwriteOptions } from '../load-rules/flags.ts';
 import { isLoad } from '../load-rules/modes.ts';
 import type { PartitionChanges } from '../load-rules/partition-changes.ts';
-import { childOf, isS3 } from '../location.ts';
+import { childOf } from '../location.ts';
 import type { Location } from '../native-path.ts';
+import { storeOf } from '../stores.ts';
 import { assertNoCommit, assertNoTableFormat } from '../table/checks.ts';
 import {
   INTENT,
@@ -139,7 +139,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     location: Location,
     options: CommitterOptions,
   ): Promise<OutputCommitter<Area>> {
-    const stored = await asOutputErrors(location, () => findPartitionSpelling(files, location));
+    const stored = await findPartitionSpelling(files, location);
     const committer = new OutputCommitter(files, stored, options);
     await committer.#betweenCommits(() => committer.#prepare());
     return committer;
@@ -224,7 +224,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   async #prepare(): Promise<void> {
     const files = this.#files;
     const location = this.location;
-    if (isS3(location) && ancestorsOf(location).length === 1) {
+    if (storeOf(location)?.canRename === false && ancestorsOf(location).length === 1) {
       throw new LispingError('LISPING_E_USAGE', `The output ${location} is a whole bucket`, {
         hint: `Name a directory in it, such as ${childOf(location, 'out')}.`,
       });
@@ -346,9 +346,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
 
   /** Runs `action`. If another run's commit blocks the action, waits for or recovers that commit, and retries. */
   #betweenCommits<T>(action: () => Promise<T>): Promise<T> {
-    return asOutputErrors(this.location, () =>
-      retryAfterCommits(action, (table) => this.#recover({ table, output: '' })),
-    );
+    return retryAfterCommits(action, (table) => this.#recover({ table, output: '' }));
   }
 
   async #recover(target: TableOutput): Promise<void> {

@@ -4,7 +4,6 @@ import { compareStrings, LispingError } from '@lisping/core';
 import type { Recovery } from '../commit/journal.ts';
 import type { LockOptions } from '../commit/lock.ts';
 import { recoverTable } from '../commit/recovery.ts';
-import { asOutputErrors } from '../errors.ts';
 import type { FileSystem, FoundWorkspace } from '../file-system.ts';
 import type { Location } from '../native-path.ts';
 import { commandOn, tableOf } from '../table/names.ts';
@@ -42,32 +41,30 @@ interface LeftWorkspace {
  * Completes or undoes an interrupted commit to the table that `location` belongs to, unlocks the table, and
  * deletes the workspaces of dead runs.
  *
- * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_USAGE`, `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
+ * @throws `LISPING_E_OUTPUT_MISSING`, `LISPING_E_USAGE`, `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
  */
-export function repairTable(
+export async function repairTable(
   files: FileSystem,
   location: Location,
   options: RepairOptions = {},
 ): Promise<RepairResult> {
-  return asOutputErrors(location, async () => {
-    const target = tableOf(location);
-    const { table } = target;
-    const found = (await files.findWorkspaces?.(location)) ?? [];
-    // A run that dies before its first commit leaves only a workspace.
-    if (found.length === 0 && (await files.status(table))?.kind !== 'directory') {
-      const hint = 'Pass the output directory of the run that was interrupted.';
-      throw new LispingError('LISPING_E_INPUT_MISSING', `Table not found: ${table}`, { hint });
-    }
-    const declaredDead = (options.deleteWorkspaces ?? []).map((id) => findById(found, id, table));
-    const recovery = await recoverTable(files, target, options, REPAIR_WAIT_MS);
-    const dead = found.filter((each) => each.owner === 'ended' || declaredDead.includes(each));
-    for (const workspace of dead) await workspace.delete();
-    const workspaces = found
-      .filter((each) => each.owner === 'unknown' && !dead.includes(each))
-      .sort((a, b) => (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0) || compareStrings(a.id, b.id))
-      .map((each) => describeLeft(each, location, options));
-    return { table, recovery, deletedWorkspaces: dead.map((each) => each.location), workspaces };
-  });
+  const target = tableOf(location);
+  const { table } = target;
+  const found = (await files.findWorkspaces?.(location)) ?? [];
+  // A run that dies before its first commit leaves only a workspace.
+  if (found.length === 0 && (await files.status(table))?.kind !== 'directory') {
+    const hint = 'Pass the output directory of the run that was interrupted.';
+    throw new LispingError('LISPING_E_OUTPUT_MISSING', `Table not found: ${table}`, { hint });
+  }
+  const declaredDead = (options.deleteWorkspaces ?? []).map((id) => findById(found, id, table));
+  const recovery = await recoverTable(files, target, options, REPAIR_WAIT_MS);
+  const dead = found.filter((each) => each.owner === 'ended' || declaredDead.includes(each));
+  for (const workspace of dead) await workspace.delete();
+  const workspaces = found
+    .filter((each) => each.owner === 'unknown' && !dead.includes(each))
+    .sort((a, b) => (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0) || compareStrings(a.id, b.id))
+    .map((each) => describeLeft(each, location, options));
+  return { table, recovery, deletedWorkspaces: dead.map((each) => each.location), workspaces };
 }
 
 function findById(found: readonly FoundWorkspace[], id: string, table: string): FoundWorkspace {

@@ -23,7 +23,12 @@ export const ICEBERG_METADATA: RegExp =
 const HIVE_DIRECTORY = /^(?:base|(?:delete_)?delta(?=_\d+_\d))_(\d+)(?:_v?\d+)*$/;
 const HIVE_ID_DIGITS = 7;
 const HIVE_FILE = /^(bucket_\d+|\d{6}_\d+|_orc_acid_version|_metadata_acid)/;
-const DENIED = ['LISPING_E_INPUT_READ', 'LISPING_E_HDFS_DENIED', 'LISPING_E_S3_DENIED'];
+const DENIED = [
+  'LISPING_E_FILE',
+  'LISPING_E_INPUT_READ',
+  'LISPING_E_HDFS_DENIED',
+  'LISPING_E_S3_DENIED',
+];
 
 const HINTS: Readonly<Record<Access, string>> = {
   read: "Its files can hold deleted or uncommitted rows, and only the table's log says which. Export the table as plain Parquet, with the program that has written it, and read the export.",

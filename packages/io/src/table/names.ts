@@ -8,11 +8,11 @@
 //   _lisping.receipt-ID   shows that a run of `lisping submit` has committed (output/tracking.ts)
 //
 // Hadoop, Hive and Spark skip these names. None of them outlasts the run.
-import { errorCode, isUrl, parseJson, shellQuote } from '@lisping/core';
+import { errorCode, parseJson, shellQuote } from '@lisping/core';
 import { parsePartitionName } from '@lisping/formats/partitions';
 import { fileAt, readAll, type FileSystem } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
-import { isS3 } from '../location.ts';
+import { isHdfs } from '../stores.ts';
 
 export const SUCCESS = '_SUCCESS';
 export const LOCK = '_lisping.lock';
@@ -112,7 +112,6 @@ export function commandOn(
   words: readonly string[],
   nameNode: string | undefined,
 ): string {
-  const isHdfs = isUrl(location) && !isS3(location);
-  const flags = isHdfs && nameNode !== undefined ? ['--namenode', nameNode] : [];
+  const flags = isHdfs(location) && nameNode !== undefined ? ['--namenode', nameNode] : [];
   return ['lisping', ...words, ...flags].map(shellQuote).join(' ');
 }

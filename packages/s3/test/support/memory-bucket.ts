@@ -49,10 +49,17 @@ export class MemoryBucket {
   intercept = (_request: Request, execute: (changed?: Request) => Reply): Reply => execute();
   #started = 0;
 
-  /** Returns a file system in which this bucket has any name, until the test ends. */
-  async connect(): Promise<S3FileSystem> {
-    const open = vi.spyOn(Client.prototype, 'open').mockImplementation(async (request) => {
-      const reply = this.intercept(request, (changed = request) => this.#execute(changed));
+  /** Gives each name a new bucket, until the test ends. */
+  static serveByName(): void {
+    const buckets: Record<string, MemoryBucket> = {};
+    MemoryBucket.#serve((client) => (buckets[client.locationOf('')] ??= new MemoryBucket()));
+  }
+
+  static #serve(findBucket: (client: Client) => MemoryBucket): void {
+    const open = vi.spyOn(Client.prototype, 'open');
+    open.mockImplementation(async function (this: Client, request) {
+      const bucket = findBucket(this);
+      const reply = bucket.intercept(request, (changed = request) => bucket.#execute(changed));
       const { status, headers = {}, body = '' } = reply;
       if (status >= 300 && request.accept?.includes(status) !== true)
         throw new LispingError('LISPING_E_S3', `${request.method} ${request.key}: ${status}`);
@@ -60,6 +67,11 @@ export class MemoryBucket {
       return Object.assign(response, { statusCode: status, headers }) as IncomingMessage;
     });
     onTestFinished(() => open.mockRestore());
+  }
+
+  /** Returns a file system in which this bucket has any name, until the test ends. */
+  async connect(): Promise<S3FileSystem> {
+    MemoryBucket.#serve(() => this);
     const environment = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'key', AWS_REGION: 'r' };
     return await s3Connector({ environment, onWait() {} })('s3://lake', null);
   }

@@ -29,7 +29,7 @@ export const HDFS_FAILURES: readonly FailureCase[] = [
     },
     expected: {
       exit: 4,
-      error: { code: 'LISPING_E_HDFS_MISSING' },
+      error: { code: 'LISPING_E_INPUT_CHANGED' },
       message: /deleted.*File does not exist: \/lisping-.*\/in\/text/,
       hint: /submit again/,
     },
@@ -82,8 +82,8 @@ export const HDFS_FAILURES: readonly FailureCase[] = [
       await hdfs.create(`${output}/part-00001`, Buffer.from('mine\n'));
     },
     expected: {
-      exit: 4,
-      error: { code: 'LISPING_E_HDFS_EXISTS' },
+      exit: 2,
+      error: { code: 'LISPING_E_OUTPUT_EXISTS' },
       message: /another process/,
       hint: /another directory/,
     },

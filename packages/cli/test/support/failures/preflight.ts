@@ -32,8 +32,8 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
     name: 'the input is missing',
     before: async ({ directory }) => ({ input: `${directory}/no/such` }),
     expected: {
-      exit: 4,
-      error: { code: 'LISPING_E_HDFS_MISSING' },
+      exit: 2,
+      error: { code: 'LISPING_E_INPUT_MISSING' },
       message: /Input not found: \/lisping-.*\/no\/such in HDFS/,
       hint: /Check the path.*lisping hdfs put/,
       beforeSubmission: true,
@@ -47,8 +47,8 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
       return {};
     },
     expected: {
-      exit: 4,
-      error: { code: 'LISPING_E_HDFS_EXISTS' },
+      exit: 2,
+      error: { code: 'LISPING_E_OUTPUT_EXISTS' },
       message: /Output directory hdfs:\/\/\/lisping-.*\/out already exists/,
       hint: /pass `--overwrite`, which deletes/,
       beforeSubmission: true,
@@ -62,8 +62,8 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
       return {};
     },
     expected: {
-      exit: 4,
-      error: { code: 'LISPING_E_HDFS_EXISTS' },
+      exit: 2,
+      error: { code: 'LISPING_E_OUTPUT_EXISTS' },
       message: /Output directory hdfs:\/\/\/lisping-.*\/out already exists/,
       hint: /^It has no _SUCCESS, so a job may still be writing/,
       beforeSubmission: true,
@@ -89,7 +89,7 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
       return { output: `${directory}/file/out` };
     },
     expected: {
-      exit: 4,
+      exit: 2,
       error: { code: 'LISPING_E_HDFS_EXISTS' },
       message: /\/file \(is not a directory\)/,
       hint: /Choose another path/,

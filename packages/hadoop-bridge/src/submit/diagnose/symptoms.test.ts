@@ -34,6 +34,14 @@ const LOG_LINES: readonly [line: string, cause: RegExp][] = [
 ];
 
 describe('findSymptom', () => {
+  test('does not blame --output for a path that exists', () => {
+    const found = findSymptom(['java.nio.file.FileAlreadyExistsException: /data/nm/filecache/1']);
+    expect(found?.symptom).toMatchObject({
+      code: 'LISPING_E_OUTPUT_WRITE',
+      hint: expect.not.stringContaining('--output'),
+    });
+  });
+
   test.each(LOG_LINES)('%s', (line, cause) => {
     const found = findSymptom([
       'Error: java.lang.RuntimeException: Error in object',

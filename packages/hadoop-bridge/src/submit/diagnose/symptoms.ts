@@ -202,17 +202,18 @@ const ROWS: readonly Row[] = [
     },
   ],
   [
+    // Only the client commits, so the path is never the output itself.
     /FileAlreadyExistsException|ParentNotDirectoryException/,
     {
-      code: 'LISPING_E_HDFS_EXISTS',
-      cause: 'Another client created the output path after the job was submitted',
-      hint: 'It was left unchanged. Choose another --output, or find out what else writes there.',
+      code: 'LISPING_E_OUTPUT_WRITE',
+      cause: 'A file is in the way of a temporary path of the job',
+      hint: 'The output is unchanged. Submit again. If the error recurs, find out what creates the path that the message names.',
     },
   ],
   [
     /FileNotFoundException: (File|Path) does not exist/,
     {
-      code: 'LISPING_E_HDFS_MISSING',
+      code: 'LISPING_E_INPUT_CHANGED',
       cause: 'A file was deleted after the job was submitted',
       hint: 'Restore the file and submit again.',
     },

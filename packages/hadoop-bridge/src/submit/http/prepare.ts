@@ -1,7 +1,7 @@
 // Stages a job in HDFS over HTTP and builds its YARN submission. It needs no local Java or Hadoop.
-import { isLispingError, type ErrorCode, type InputFile } from '@lisping/core';
+import { isLispingError, isUrl, type ErrorCode, type InputFile } from '@lisping/core';
 import type { Hdfs } from '@lisping/hdfs';
-import { inParallel, isS3 } from '@lisping/io';
+import { inParallel } from '@lisping/io';
 import { credentialsOf, SECURE_JOB_PROPERTIES } from './application-token.ts';
 import { jobIdOf } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication } from '../../yarn/resource-manager.ts';
@@ -113,7 +113,7 @@ async function fileSplits({ job: { input }, hdfs, cluster }: HttpSubmission): Pr
   // A split with several files gets the locality hints of its first file.
   const firsts = new Set(splits.map(({ file }) => files[file]));
   const hosts = await inParallel(LOOKUPS, files, async (file) =>
-    firsts.has(file) && file.size > 0 && !isS3(file.path) ? await hostsOf(hdfs, file) : null,
+    firsts.has(file) && file.size > 0 && !isUrl(file.path) ? await hostsOf(hdfs, file) : null,
   );
   return splits.map(({ file, start, length }, task) => {
     // With a manifest, each task gets a one-byte split just before its line: Hadoop's line reader skips to the

@@ -9,7 +9,6 @@ import type { SubmitSummary } from '../result.ts';
 import type { PlannedRun, Run } from '../resume/open-run.ts';
 import type { PlannedCommit, PlannedPart, RunLog } from '../resume/run-log.ts';
 import { openInHdfs, openInS3, type Destination } from './destinations.ts';
-import { rethrowAsHdfsExists } from './errors.ts';
 import type { FoundParts } from './parts.ts';
 
 /** An output that is set up, so that passes can write to it. */
@@ -43,7 +42,6 @@ export async function setUpOutput(
     input: inputs.asRunInput,
     tracker,
   };
-  const rethrow = isS3(committer.location) ? undefined : rethrowAsHdfsExists;
   // There is one destination, under the name '', unless each member of `outputs()` is a table.
   const destinations = new Map<string, Destination>();
   for (const [name, member] of committer.members ?? new Map([['', committer]])) {
@@ -54,7 +52,7 @@ export async function setUpOutput(
       workspace: workspace.own,
       taskOutput: childOf(workspace.output, name),
     });
-    await member.setupJob(setup, keepWhileResumable(destination.staging, log)).catch(rethrow);
+    await member.setupJob(setup, keepWhileResumable(destination.staging, log));
     destinations.set(name, destination);
   }
   const planPart = (name: string, version?: string): PlannedPart => {
@@ -78,7 +76,7 @@ export async function setUpOutput(
         ...empty.map(({ name }) => planPart(name)),
       ];
       report = { summary, parts };
-      return await commitJob(committer, parts).catch(rethrow);
+      return await commitJob(committer, parts);
     },
     async abort() {
       for (const destination of destinations.values()) await destination.beforeAbort();

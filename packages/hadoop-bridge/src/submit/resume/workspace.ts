@@ -60,7 +60,7 @@ export class Workspace {
    * Moves a directory of the output, which a finished pass of an earlier client has written, into `output`. Each client
    * that reuses the pass does so, and the latest one that has the directory thus has the pass's files.
    *
-   * @throws `LISPING_E_HDFS_MISSING` if no client has the directory.
+   * @throws `LISPING_E_OUTPUT_DELETED` if no client has the directory.
    */
   async claimOutput(directory: string): Promise<void> {
     const { fileSystems: files, createDirectory } = this.#storage;
@@ -76,7 +76,7 @@ export class Workspace {
       return;
     }
     const message = `The staged output in ${splitOrigin(this.location)[1]} was deleted`;
-    throw new LispingError('LISPING_E_HDFS_MISSING', message, {
+    throw new LispingError('LISPING_E_OUTPUT_DELETED', message, {
       hint: 'Repeat the command, which then starts a new run.',
     });
   }

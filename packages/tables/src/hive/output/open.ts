@@ -15,7 +15,7 @@ export interface OpenTable {
 /** The types of time that are not stored as INT96, which `hive()` writes. */
 const OTHER_TIME = /(?<=^|[<,:])(timestamp_ntz|timestamp with local time zone)(?=$|[>,])/i;
 
-/** @throws `LISPING_E_INPUT_MISSING`, or `LISPING_E_TABLE_FORMAT` if Lisping cannot write the table. */
+/** @throws `LISPING_E_OUTPUT_MISSING`, or `LISPING_E_TABLE_FORMAT` if Lisping cannot write the table. */
 export async function openToLoad(
   files: FileSystem,
   metastore: Metastore,
@@ -23,7 +23,7 @@ export async function openToLoad(
 ): Promise<OpenTable> {
   const table = await lookUpTable(metastore, location, 'write');
   if (table === null) {
-    throw new LispingError('LISPING_E_INPUT_MISSING', `The metastore has no table ${location}`, {
+    throw new LispingError('LISPING_E_OUTPUT_MISSING', `The metastore has no table ${location}`, {
       hint: 'Correct the name, or create the table in Hive or Spark, with `CREATE EXTERNAL TABLE … STORED AS PARQUET`.',
     });
   }
