@@ -1,10 +1,8 @@
 // Tests that a sort fills its parts evenly, with enough rows for the sample to leave most of them out.
-import { createHash } from 'node:crypto';
-import { csv, lines, parquet } from '@lisping/formats';
-import { describe, expect, test, vi } from 'vitest';
+import { csv, lines } from '@lisping/formats';
+import { describe, expect, test } from 'vitest';
 import { read } from '../src/index.ts';
 import { linesOf, rowsOf } from './support/lines.ts';
-import { parquetFile } from './support/parquet-file.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const text = read('t', lines());
@@ -50,28 +48,4 @@ describe('a sort into 8 parts', () => {
     const { parts } = await runInMemory(sorted, inputs, { parts: 8 });
     expect(rowsOf(parts)).toEqual([50, 50, 50, 50, 50, 50, 50, 3650]);
   });
-});
-
-test('a sort samples the same few rows of wide and narrow Parquet files on any engine', async () => {
-  const fileOf = (first: number, textBytes: number) => {
-    const rows = Array.from({ length: 4000 }, (_, at) => ({
-      id: first + at,
-      text: createHash('shake128', { outputLength: textBytes }).update(`${at}`).digest('hex'),
-    }));
-    return parquetFile(
-      rows,
-      { id: 'int', text: 'string' },
-      { groupRows: 1000, pageBytes: 1e6, inDictionary: [] },
-    );
-  };
-  const inputs = { t: [fileOf(0, 1), fileOf(4000, 200)] };
-  const map = vi.fn((row: { id: number }) => row);
-  const program = read('t', parquet({ schema: { id: 'int' } }))
-    .map((row) => map(row))
-    .sortBy('id');
-  const { parts } = await runInMemory(program, inputs, { parts: 2 });
-  expect(map.mock.calls.length).toBeLessThan(10_000);
-  expect(Math.max(...rowsOf(parts))).toBeLessThan(4600);
-  const other = await runInMemory(program, inputs, { parts: 2, optimize: true, splitBytes: 9000 });
-  expect(other.parts).toEqual(parts);
 });

@@ -21,7 +21,6 @@ import type { ColumnCursor, Rows } from './column-cursor.ts';
 import { GroupAnnouncer, type ExpectedGroup } from './group-announcer.ts';
 import type { RowGroup } from './row-groups.ts';
 import { RowSelector, type Batch } from './row-selector.ts';
-import { thinRows } from './thinning.ts';
 
 /** Fetches some columns of one group, and returns a cursor for each. */
 type OpenColumns<Column> = (columns: readonly Column[]) => RangeReader<ColumnCursor[]>;
@@ -80,8 +79,8 @@ export class GroupReader<Column> {
     const selected: Group[] = [];
     for (const group of groups) {
       if (test.rejectsAll(this.#findRanges((column) => findBounds(group, column)))) {
-        const omitted = this.#maskOmitted(group, findDeleted?.(group) ?? null);
-        test.onSkipped(group.rows - (omitted?.reduce((sum, bit) => sum + bit, 0) ?? 0));
+        const deleted = findDeleted?.(group);
+        test.onSkipped(group.rows - (deleted?.reduce((sum, bit) => sum + bit, 0) ?? 0));
       } else {
         selected.push(group);
       }
@@ -101,12 +100,6 @@ export class GroupReader<Column> {
     return ranges;
   }
 
-  /** Returns a mask with 1 for each row that is no input, because it is deleted or not in the sample. */
-  #maskOmitted(group: RowGroup, deleted: Uint8Array | null): Uint8Array | null {
-    const { sampledShare } = this.#scan.context;
-    return sampledShare === undefined ? deleted : thinRows(group, sampledShare, deleted);
-  }
-
   /** Takes the groups that will be read, in order, so that the host can fetch their chunks early. */
   expect(groups: readonly ExpectedGroup<Column>[]): void {
     const { columns, context } = this.#scan;
@@ -120,8 +113,7 @@ export class GroupReader<Column> {
     deleted: Uint8Array | null = null,
   ): RangeReader<void> {
     const { columns } = this.#scan;
-    const skipped = this.#maskOmitted(group, deleted);
-    const tested = this.#selector.beginGroup(group.rows, skipped);
+    const tested = this.#selector.beginGroup(group.rows, deleted);
     this.#announcer?.beginGroup(group, tested);
     yield* this.#fetch(tested, open);
     for (let first = 0; first < group.rows;) {

@@ -7,7 +7,6 @@
  *   where a chunk ends, the outputs differ.
  */
 import {
-  instructionsIn,
   runParser,
   SOURCE_FILE,
   type AnyJob,
@@ -47,8 +46,7 @@ export interface TaskInput {
  *
  * @throws LISPING_E_RECORD if a file cannot be parsed.
  */
-export function readTasks({ job, inputs, splits, parameters }: OracleInput): TaskInput[] {
-  const context = { ...FORMAT_CONTEXT, sampleSize: instructionsIn(parameters).sampleSize };
+export function readTasks({ job, inputs, splits }: OracleInput): TaskInput[] {
   if (readsOnlySource(job)) return [drain(job.source!)];
   const rangesOfTasks = splits.map((split) =>
     [split, ...(split.rest ?? [])].map((range) => ({ range, records: [] as OracleRecord[] })),
@@ -66,7 +64,7 @@ export function readTasks({ job, inputs, splits, parameters }: OracleInput): Tas
     // were aligned above, start exactly at a record, so they own the records within their range.
     const belongs = format.splittable && format.planSplits === undefined ? owns : contains;
     runParser(input.path, () => {
-      for (const read of readFile(mapper, input, context))
+      for (const read of readFile(mapper, input))
         own.find(({ range }) => isWhole || belongs(range, read.offset))?.records.push(read);
     });
   });
@@ -135,16 +133,12 @@ function contains({ start, length }: Split, offset: number): boolean {
   return start <= offset && offset < start + length;
 }
 
-function readFile(
-  job: AnyJob,
-  { path, base, bytes }: InputBytes,
-  context = FORMAT_CONTEXT,
-): OracleRecord[] {
+function readFile(job: AnyJob, { path, base, bytes }: InputBytes): OracleRecord[] {
   const records: OracleRecord[] = [];
   const parser = inputFormatOf(job).open(
     { file: path, fileSize: bytes.length, start: 0, length: bytes.length },
     (record, offset) => records.push({ record, offset }),
-    { ...context, base },
+    { ...FORMAT_CONTEXT, base },
   );
   for (let range; (range = parser.nextRange?.());)
     parser.write(bytes.subarray(range.start, range.start + range.length));

@@ -125,13 +125,12 @@ export function beginMapTask(
     emitPart(bytes, start, end, value);
   };
   attachRangeEmitter(emit, emitRange);
-  const { rewrittenInputs = [], sampleSize } = instructionsIn(config.parameters);
+  const { rewrittenInputs = [] } = instructionsIn(config.parameters);
 
   return {
     config,
     formatContext: {
       decode,
-      sampleSize,
       isRewrite: rewrittenInputs.includes(job.selectedInput ?? 0),
       count: (counter, n) => counters.add(counter, n),
       warn: (kind, describe) => counters.warn(kind, describe),
