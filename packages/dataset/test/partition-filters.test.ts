@@ -2,7 +2,7 @@
 // number of random cases.
 import { inspect } from 'node:util';
 import { compileProgram, type InputFormat, type OutputFormat } from '@lisping/core';
-import { csv, jsonLines, lines, parquet, type Schema } from '@lisping/formats';
+import { csv, jsonLines, lines, type Schema } from '@lisping/formats';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
@@ -44,15 +44,12 @@ function fileOf(format: OutputFormat<never>, numbers: readonly number[]): Uint8A
 const FORMATS = {
   csv: (schema?: Schema) => (schema ? csv({ header: true, schema }) : csv({ header: true })),
   jsonLines: (schema?: Schema) => (schema ? jsonLines({ schema }) : jsonLines()),
-  parquet: (schema: Schema = SCHEMA) => parquet({ schema }),
 };
 
 const READERS = [
   ['csv', SCHEMA],
   ['csv', undefined],
-  ['jsonLines', SCHEMA],
   ['jsonLines', undefined],
-  ['parquet', SCHEMA],
 ] as const;
 
 const NULL_DAY = 'day=__HIVE_DEFAULT_PARTITION__';

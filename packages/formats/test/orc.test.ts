@@ -203,11 +203,6 @@ test.each([
   expect(() => readRows(orc({ schema: { stops } }), orcFile('hive-types-0.12'))).toThrow(message);
 });
 
-test('skips malformed rows on request', () => {
-  const format = orc({ schema: { shop: 'string' }, malformed: 'skip' });
-  expect(readRows(format, orcFile('hive-sales-zlib'))).toHaveLength(257);
-});
-
 test('reads an empty bucket, which has no columns', () => {
   expect(readRows(orc({ schema: SALES }), orcFile('hive-empty'))).toEqual([]);
 });

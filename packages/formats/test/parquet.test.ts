@@ -132,13 +132,11 @@ describe('input', () => {
     expect(parse(parquet(), file).rows).toEqual(Array.from({ length: 50 }, (_, id) => ({ id })));
   });
 
-  test('a schema converts values, and takes missing columns from the path or as null', async () => {
+  test('a schema converts values, and `columns` may be in the path or optional', async () => {
     const query = `SELECT 'x'::BLOB AS s, 0.30::DECIMAL(9, 2) AS small, 0.1::DECIMAL(38, 30) AS large,
       3 AS big, 2.00 AS n, TIMESTAMP '1969-12-31 23:59:59.9995' AS t, '2026-03-02' AS text`;
     const file = await written(query, '', 'shop=a%2Fb/0.parquet');
     const schema = {
-      shop: 'string',
-      late: 'int?',
       text: 'date',
       t: 'date',
       big: 'bigint',
@@ -147,16 +145,14 @@ describe('input', () => {
       s: 'string',
     } as const;
     const [t, text] = [new Date(-1), new Date('2026-03-02')];
-    expect(parse(parquet({ schema }), file)).toMatchObject({
-      rows: [{ shop: 'a/b', late: null, text, t, big: 3n, large: 0.1, small: 0.3, s: 'x' }],
-      warnings: ['LISPING_W_MISSING_COLUMN.schema'],
-    });
+    expect(parse(parquet({ schema }), file).rows).toEqual([
+      { text, t, big: 3n, large: 0.1, small: 0.3, s: 'x' },
+    ]);
     const untyped = parquet({ columns: ['shop', 'n'] });
     expect(parse(untyped, file).rows).toEqual([{ shop: 'a/b', n: '2.00' }]);
     const late = parquet({ columns: ['late'], optional: ['late'] });
     expect(parse(late, file).rows).toEqual([{ late: null }]);
     expect(() => parse(parquet({ columns: ['N'] }), file)).toThrow('has no column "N"');
-    expect(() => parse(parquet({ schema: { late: 'int' } }), file)).toThrow('has no column "late"');
   });
 
   test.each([

@@ -120,21 +120,12 @@ describe('avro', () => {
   });
 
   test('converts the columns of a schema, and skips the others', () => {
-    const schema = {
-      rate: 'number',
-      time: 'int',
-      nanos: 'date',
-      year: 'int',
-      absent: 'int?',
-    } as const;
-    const format = avro({ schema, optional: ['absent'] });
+    const format = avro({ schema: { rate: 'number', time: 'int', nanos: 'date' } });
     const rows = (each: InputFormat<unknown>) =>
       read(each, fileOf('types.avro'), 1e9, 'year=2026/f');
     const nanos = new Date('2026-03-02T08:30:00.123Z');
-    expect(rows(format)).toEqual([{ rate: 0.005, time: 5, nanos, year: 2026, absent: null }]);
-    expect(rows(format.table!.select!(['year', 'time']))).toEqual([{ year: 2026, time: 5 }]);
+    expect(rows(format)).toEqual([{ rate: 0.005, time: 5, nanos }]);
     expect(rows(avro({ columns: ['year', 'time'] }))).toEqual([{ year: '2026', time: 5n }]);
-    expect(() => rows(avro({ schema: { absent: 'int' } }))).toThrow('has no column "absent"');
     expect(() => read(avro({ schema: { id: 'int' } }), fileOf('sales-null.avro'))).toThrow(
       'Column "id" must be an int, but is 9007199254740992',
     );

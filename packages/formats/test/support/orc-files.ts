@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { InputFormat } from '@lisping/core';
 import { PbfWriter } from 'pbf';
-import { FOOTER, POSTSCRIPT, STREAM, STRIPE, STRIPE_FOOTER } from '../../src/orc/message.ts';
+import { FOOTER, POSTSCRIPT, STREAM, STRIPE, STRIPE_FOOTER, TYPE } from '../../src/orc/message.ts';
 import { allRecords, readSplits } from './read-splits.ts';
 
 export const orcFile = (name: string): Buffer =>
@@ -14,7 +14,7 @@ export function readRows<R>(format: InputFormat<R>, bytes: Uint8Array): R[] {
 
 /** A message of Protocol Buffers, by field number. */
 interface Fields {
-  readonly [field: number]: number | string | readonly Fields[];
+  readonly [field: number]: number | string | readonly (string | Fields)[];
 }
 
 function encode(fields: Fields): Uint8Array {
@@ -23,13 +23,15 @@ function encode(fields: Fields): Uint8Array {
     const value = fields[field]!;
     if (typeof value === 'number') writer.writeVarintField(field, value);
     else if (typeof value === 'string') writer.writeStringField(field, value);
-    else for (const message of value) writer.writeBytesField(field, encode(message));
+    else
+      for (const item of value)
+        writer.writeBytesField(field, typeof item === 'string' ? Buffer.from(item) : encode(item));
   }
   return writer.finish();
 }
 
-export const KIND = { int: 3, string: 7, timestamp: 9, list: 10, decimal: 14 };
-const STREAM_KIND = { data: 1, length: 2, secondary: 5 };
+export const KIND = { int: 3, string: 7, timestamp: 9, list: 10, struct: 12, decimal: 14 };
+const STREAM_KIND = { present: 0, data: 1, length: 2, secondary: 5 };
 
 export interface Forgery {
   readonly types: readonly Fields[];
@@ -57,14 +59,64 @@ export function forgeOrc({ types, rows = 1, streams = [], ...more }: Forgery): B
     [STRIPE.footerLength]: stripeFooter.length,
     [STRIPE.rows]: rows,
   };
-  const footer = encode({ [FOOTER.stripes]: [stripe], [FOOTER.types]: types, ...more.footer });
-  const postscript = encode({ [POSTSCRIPT.footerLength]: footer.length });
-  return Buffer.concat([
-    Buffer.from('ORC'),
-    data,
-    stripeFooter,
-    footer,
-    postscript,
-    Buffer.of(postscript.length),
-  ]);
+  const footer = { [FOOTER.stripes]: [stripe], [FOOTER.types]: types, ...more.footer };
+  return assembleFile([data, stripeFooter], encode(footer));
+}
+
+function assembleFile(stripes: readonly Uint8Array[], footer: Uint8Array): Buffer {
+  const postscript = encode({
+    [POSTSCRIPT.footerLength]: footer.length,
+    [POSTSCRIPT.magic]: 'ORC',
+  });
+  const tail = [footer, postscript, Buffer.of(postscript.length)];
+  return Buffer.concat([Buffer.from('ORC'), ...stripes, ...tail]);
+}
+
+/** Builds a file with a stripe for each row. Integers must be from 0 to 63, and strings shorter than 128 bytes. */
+export function writeOrc(
+  columns: Readonly<Record<string, 'int' | 'string'>>,
+  rows: readonly (readonly (string | number | null)[])[],
+): Buffer {
+  const names = Object.keys(columns);
+  const root = {
+    [TYPE.kind]: KIND.struct,
+    [TYPE.children]: String.fromCharCode(...names.map((_, at) => at + 1)), // packed integers
+    [TYPE.fieldNames]: names,
+  };
+  const types = [root, ...Object.values(columns).map((type) => ({ [TYPE.kind]: KIND[type] }))];
+  const written: Uint8Array[] = [];
+  const stripes = rows.map((row) => {
+    const streams = row.flatMap((value, at) =>
+      encodeValue(value).map(([kind, bytes]) => ({ kind, bytes, column: at + 1 })),
+    );
+    const data = Buffer.concat(streams.map(({ bytes }) => bytes));
+    const footer = encode({
+      [STRIPE_FOOTER.streams]: streams.map(({ kind, bytes, column }) => ({
+        [STREAM.kind]: kind,
+        [STREAM.column]: column,
+        [STREAM.length]: bytes.length,
+      })),
+      [STRIPE_FOOTER.encodings]: types.map(() => ({})),
+    });
+    const start = 'ORC'.length + Buffer.concat(written).length;
+    written.push(data, footer);
+    return {
+      [STRIPE.start]: start,
+      [STRIPE.dataLength]: data.length,
+      [STRIPE.footerLength]: footer.length,
+      [STRIPE.rows]: 1,
+    };
+  });
+  return assembleFile(written, encode({ [FOOTER.stripes]: stripes, [FOOTER.types]: types }));
+}
+
+/** Returns the streams of a column with one value. */
+function encodeValue(value: string | number | null): [kind: number, bytes: Buffer][] {
+  const runOfOne = (byte: number): Buffer => Buffer.of(0xff, byte);
+  if (value === null) return [[STREAM_KIND.present, runOfOne(0)]];
+  if (typeof value === 'number') return [[STREAM_KIND.data, runOfOne(2 * value)]];
+  return [
+    [STREAM_KIND.data, Buffer.from(value)],
+    [STREAM_KIND.length, runOfOne(Buffer.byteLength(value))],
+  ];
 }
