@@ -8,6 +8,7 @@ import { caseCount } from '@lisping/test-support/cases';
 import { utf8Csv } from '../src/csv/csv.ts';
 import { checkCsvOptions, type CsvOptions } from '../src/csv/options.ts';
 import { createDecoder, csv, jsonLines, type Schema } from '../src/index.ts';
+import { createColumnMatcher } from '../src/schema/column-matcher.ts';
 import { textFormat } from '../src/text/text-format.ts';
 import { readSplits } from './support/read-splits.ts';
 
@@ -246,10 +247,11 @@ describe('CSV', () => {
           const { columns: _, ...syntax } = dialect;
           const checked = checkCsvOptions({ ...syntax, ...extra, schema: table.schema });
           const { all } = checked.table!;
-          const selected = { all, read: all.filter(({ name }) => table.selected.includes(name)) };
+          const selected = all.filter(({ name }) => table.selected.includes(name));
+          const matcher = createColumnMatcher(selected, checked.skipsMalformed);
           const formatOf = (isScannable: boolean) =>
             textFormat(
-              utf8Csv({ ...checked, table: selected, isScannable }),
+              utf8Csv({ ...checked, table: { all, matcher }, isScannable }),
               { encoding },
               checked.quotedNewlines,
             );

@@ -5,18 +5,16 @@ import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { jsonLines, type Schema } from '../src/index.ts';
 import { createJsonRowReader } from '../src/json/rows.ts';
+import { createColumnMatcher } from '../src/schema/column-matcher.ts';
 import { columnsOf } from '../src/schema/schema.ts';
-import { withoutRounding } from '../src/types/exact.ts';
 import { nestedTables, recordingContext } from './support/nested-rows.ts';
 
 const numRuns = caseCount(600, { quick: 25 });
 const timeout = 300_000 + 20 * numRuns;
 
 function readerOf(schema: Schema, { rejects = false, isRewrite = false } = {}) {
-  const declared = columnsOf('jsonLines', { schema }) ?? [];
-  const columns = isRewrite ? declared.map((column) => withoutRounding(column, 'f')) : declared;
   return createJsonRowReader(
-    columns,
+    createColumnMatcher(columnsOf('jsonLines', { schema }) ?? [], false),
     'f',
     { ...recordingContext([], rejects), isRewrite },
     () => {},

@@ -11,7 +11,6 @@ import { afterHeader, csvHeaderLength } from './header.ts';
 import { readCsvLines, type CsvLineReader } from './line-reader.ts';
 import { openCsvLines } from './line-split.ts';
 import {
-  asCsvColumn,
   checkCsvOptions,
   type CheckedCsvOptions,
   type CsvDialect,
@@ -102,7 +101,7 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
     return tableOf(
       'csv',
       table.all,
-      (read) => csvInput({ ...checked, table: { ...table, read: read.map(asCsvColumn) } }, options),
+      (matcher) => csvInput({ ...checked, table: { ...table, matcher } }, options),
       (written) => ({
         builtIn: 'csv',
         delimiter: checked.delimiter,

@@ -1,7 +1,9 @@
 // The options of `csv()`, which are validated when the job file is evaluated.
 import { type MalformedOption, skipsMalformed } from '../malformed.ts';
 import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
-import { asScalar, columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
+import { createColumnMatcher, type ColumnMatcher } from '../schema/column-matcher.ts';
+import type { Column } from '../schema/column.ts';
+import { asScalar, columnsOf, type SchemaOptions } from '../schema/schema.ts';
 import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
@@ -91,10 +93,10 @@ export interface CheckedCsvOptions {
   readonly nulls: readonly string[];
   /** The columns that a header may lack. */
   readonly optional: readonly string[];
-  /** The columns of the schema, and those among them that the job reads. */
+  /** The columns of the schema, and the matcher of those that the job reads. */
   readonly table: {
     readonly all: readonly CsvColumn[];
-    readonly read: readonly CsvColumn[];
+    readonly matcher: ColumnMatcher;
   } | null;
 }
 
@@ -206,7 +208,7 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     maxRecordBytes,
     nulls,
     optional,
-    table: all && { all, read: all },
+    table: all && { all, matcher: createColumnMatcher(all, skipsMalformed('csv', options)) },
     delimiter,
     quote,
     escape,

@@ -1,11 +1,10 @@
 // Converts the fields of a CSV row to the values of a schema.
-import type { FormatContext } from '@lisping/core';
 import { compile, createToObject, objectLiteral } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
-import { locateColumn, mismatchOf } from '../schema/read-row.ts';
-import { copyOfConstant } from '../schema/vectors.ts';
+import { mismatchOf } from '../schema/read-row.ts';
+import { copyOfConstant, type ColumnSource } from '../schema/vectors.ts';
 import { suggestFix } from './field-hints.ts';
-import type { CheckedCsvOptions, CsvColumn } from './options.ts';
+import { asCsvColumn, type CheckedCsvOptions, type CsvColumn } from './options.ts';
 import { textOfRow } from './parser.ts';
 import type { CsvFields } from './rows.ts';
 import type { ScannedRecord } from './scanner.ts';
@@ -20,24 +19,16 @@ export interface TypedRecords {
 }
 
 /** Reads one column. Both functions return undefined for a field that they do not accept. */
-interface FieldReader {
+interface FieldReader extends ColumnSource {
   readonly column: CsvColumn;
-  /** The position of the field, or -1 if the file lacks the column, which then has the value `constant`. */
-  readonly index: number;
-  readonly constant: unknown;
   readonly parse: (text: string, row: Omit<CsvFields, 'fields'>) => unknown;
   readonly shortcut: Shortcut | null;
 }
 
-/** `names` are the columns of the file, and `columns` those to read. */
 export function createTypedRecords(
   options: CheckedCsvOptions,
-  {
-    columns,
-    names,
-    input,
-  }: { columns: readonly CsvColumn[]; names: readonly string[]; input: string },
-  context: FormatContext,
+  sources: readonly ColumnSource[],
+  input: string,
   onMalformed: OnMalformed,
 ): TypedRecords {
   const { nulls, escape } = options;
@@ -48,8 +39,9 @@ export function createTypedRecords(
     escape !== false &&
     spelling.includes(escape) &&
     nulls.includes(spelling);
-  const readers = columns.map((column): FieldReader => {
-    const { index, constant } = locateColumn(column, { input, names }, context);
+  const readers = sources.map((source): FieldReader => {
+    const { index, constant } = source;
+    const column = asCsvColumn(source.column);
     const { fromText, isText = false } = column.type;
     const parse = (text: string, row: Omit<CsvFields, 'fields'>): unknown => {
       if (!column.isNullable)
@@ -60,8 +52,8 @@ export function createTypedRecords(
     };
     return { column, index, constant, parse, shortcut: shortcutOf(column, nulls) };
   });
-  const toObject = createToObject<unknown>(columns.map(({ name }) => name));
-  const values: unknown[] = columns.map(() => null);
+  const toObject = createToObject<unknown>(sources.map(({ column }) => column.name));
+  const values: unknown[] = sources.map(() => null);
   return {
     fromFields(row, offset) {
       const { fields } = row;

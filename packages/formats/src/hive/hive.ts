@@ -1,12 +1,12 @@
 // The format of Hive's tables.
 import type { InputFormat, OutputFormat } from '@lisping/core';
 import { findTimeZone } from '../legacy-time/time-zone.ts';
-import { skipsMalformed, type MalformedOption } from '../malformed.ts';
+import type { MalformedOption } from '../malformed.ts';
 import { assertFormatOptions, optionError } from '../options.ts';
+import type { Column } from '../schema/column.ts';
 import {
   columnsOf,
   inputOf,
-  type Column,
   type DiagnosedSchema,
   type Schema,
   type SchemaOptions,
@@ -15,6 +15,7 @@ import {
 import { childrenOf, type Field } from '../types/column-type.ts';
 import { hiveInput } from './input.ts';
 import { hiveOutput } from './output.ts';
+import { withStringLengths } from './string-lengths.ts';
 
 /** The options of `hive()`. */
 interface HiveOptions<S extends Schema = Schema> extends SchemaOptions<S>, MalformedOption {
@@ -59,9 +60,9 @@ export function hive(
   const { timeZone } = options;
   assertTimeZone(timeZone);
   const schema = parseSchema(options);
-  const read = { schema, timeZone, skipsMalformed: skipsMalformed('hive', options) };
+  const readOptions = { ...options, adaptColumn: withStringLengths };
   return {
-    ...inputOf('hive', schema, (columns) => hiveInput({ ...read, columns }), options),
+    ...inputOf('hive', schema, (matcher) => hiveInput({ schema, matcher, timeZone }), readOptions),
     ...hiveOutput(schema, timeZone),
   };
 }

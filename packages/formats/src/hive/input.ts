@@ -3,7 +3,6 @@ import {
   compressionOf,
   planSplits,
   type ByteRange,
-  type FileBase,
   type FormatContext,
   type InputFormat,
   type RangeReader,
@@ -15,23 +14,18 @@ import { projectSchema } from '../binary/table-input.ts';
 import { COMPRESSION_RATIO } from '../columnar/row-groups.ts';
 import { orcInput } from '../orc/reader.ts';
 import { parquetInput } from '../parquet/reader.ts';
-import type { Column, ColumnsInput } from '../schema/schema.ts';
 import { sequenceFile } from '../sequence-file/sequence-file.ts';
 import { declareColumns } from '../types/declaration.ts';
 import type { HiveRead } from './hive-read.ts';
 import { createOrcDialect } from './orc-columns.ts';
 import { detectFileFormat, type FileFormat } from './file-format.ts';
-import { withStringLengths } from './string-lengths.ts';
 import { openSequenceFile, openTextStream, readTextSplit, type SplitRead } from './text/files.ts';
 import { createTimeRule } from './times.ts';
 
-export function hiveInput(read: HiveRead): ColumnsInput {
-  const columnsAt = (base: FileBase | undefined): Column[] =>
-    read.columns.map((column) => withStringLengths(column, base));
+export function hiveInput(read: HiveRead): InputFormat<unknown> {
   return {
     name: 'hive',
     splittable: true,
-    columnsAt,
     hiveColumns: declareColumns(read.schema),
     // As for Parquet and ORC. Text is less dense, but too high an estimate only gives smaller tasks.
     compressionRatio: COMPRESSION_RATIO,
@@ -46,8 +40,7 @@ export function hiveInput(read: HiveRead): ColumnsInput {
       // Hive compresses only text as a whole, and a stream cannot be read by ranges.
       const isStream = compressionOf(split.file) !== null || split.fileSize === Infinity;
       const task = { split, emit, context: withEncodingHint(context) };
-      const ofFile = { ...read, columns: columnsAt(context.base) };
-      return isStream ? openTextStream(ofFile, task) : createRangeParser(readSplit(ofFile, task));
+      return isStream ? openTextStream(read, task) : createRangeParser(readSplit(read, task));
     },
   };
 }
@@ -82,7 +75,7 @@ function createBinaryInput(
   fileFormat: Exclude<FileFormat, 'text'>,
   read: HiveRead,
 ): InputFormat<unknown> {
-  const project = projectSchema(read.columns, read.skipsMalformed);
+  const project = projectSchema(read.matcher);
   const dialect = { ignoresCase: true, timeRule: createTimeRule(read.timeZone) };
   switch (fileFormat) {
     case 'parquet':

@@ -18,16 +18,16 @@ import {
 } from './stored-columns.ts';
 import { assertNotString, isInstant, localTimeError, missingZoneError } from './times.ts';
 
-export function createOrcDialect({ schema, columns, timeZone }: HiveRead): OrcDialect {
+export function createOrcDialect({ schema, matcher, timeZone }: HiveRead): OrcDialect {
   return {
     renameColumns(root, file, { base }) {
       const stored = listStoredColumns(schema, file, base);
       const hasNames = !areUnnamed(root.fields.map(({ name }) => name));
       const fields = hasNames ? root.fields : nameByPosition(root, stored, file);
       if (stored.source === 'metastore') {
-        for (const column of columns) assertNotRenamed(column, fields, stored, file);
+        for (const column of matcher.selected) assertNotRenamed(column, fields, stored, file);
       }
-      return { ...root, fields: respellFields(fields, columns, file) };
+      return { ...root, fields: respellFields(fields, matcher.selected, file) };
     },
     defaultZone(file) {
       if (timeZone === undefined) throw missingZoneError(file, 'its times');

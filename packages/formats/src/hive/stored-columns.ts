@@ -4,7 +4,7 @@ import type { FileBase, TableColumn } from '@lisping/core';
 import { assertOrderIsKnown } from '../schema/column-order.ts';
 import { lookUpName, type ColumnName } from '../schema/names.ts';
 import { partitionsOf } from '../schema/partitions.ts';
-import type { Column } from '../schema/schema.ts';
+import type { Column } from '../schema/column.ts';
 import { childrenOf, type Field } from '../types/column-type.ts';
 
 export interface StoredColumns {

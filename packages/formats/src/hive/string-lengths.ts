@@ -2,7 +2,7 @@
 // CHAR(4), ORC stores `ab` with two spaces, and Parquet without. Hive and Spark show both with the spaces.
 import type { FileBase } from '@lisping/core';
 import { findTableField } from '../schema/read-row.ts';
-import type { Column } from '../schema/schema.ts';
+import type { Column } from '../schema/column.ts';
 import { mapLeaves } from '../types/column-type.ts';
 import { STRING } from '../types/strings.ts';
 

@@ -1,7 +1,7 @@
 // Finds the columns and nested fields of a schema that no record of a file has. Their names may be misspelled.
 import type { FormatContext } from '@lisping/core';
 import { reportMissing } from '../schema/read-row.ts';
-import type { Column } from '../schema/schema.ts';
+import type { Column } from '../schema/column.ts';
 import { childrenOf, type Field } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 

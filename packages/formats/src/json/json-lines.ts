@@ -19,7 +19,7 @@ import {
   type Framing,
   type JsonLinesOptions,
   type RecordSource,
-  type RecordType,
+  type RowType,
 } from './record-reader.ts';
 
 const LINES: Framing = { readsWholeFile: false, currentLine: () => undefined, parse: parseLine };
@@ -57,23 +57,23 @@ export function jsonLines<const S extends DiagnosedSchema<S>>(
 export function jsonLines(
   options: JsonLinesOptions & Partial<SchemaOptions> = {},
 ): InputFormat<unknown> & OutputFormat<never> {
-  const type = checkJsonOptions('jsonLines', options);
-  if (type.kind === 'untyped')
+  const schema = checkJsonOptions('jsonLines', options);
+  if (schema === null)
     return {
-      ...createInput(options, type),
+      ...createInput(options, null),
       ...untypedJson('jsonLines', options),
       ...jsonOutput(null),
     };
   return tableOf(
     'jsonLines',
-    type.columns,
-    (columns) => createInput(options, { ...type, columns }),
+    schema.columns,
+    (matcher) => createInput(options, { matcher, policy: schema.policy }),
     jsonOutput,
     options,
   );
 }
 
-function createInput(options: JsonLinesOptions, type: RecordType): InputFormat<unknown> {
+function createInput(options: JsonLinesOptions, type: RowType | null): InputFormat<unknown> {
   const openReader = prepareJsonReader('jsonLines', options, type);
   return textFormat(
     lineFormat('jsonLines', (file, emit, context) => openReader(file, emit, context, LINES)),

@@ -24,7 +24,7 @@ import {
   type Framing,
   type JsonLinesOptions,
   type OpenReader,
-  type RecordType,
+  type RowType,
 } from './record-reader.ts';
 import { JsonSplitter, RECORD_MIB_MAX } from './splitter.ts';
 import { endingWith, type LineReader } from '../lines/line-format.ts';
@@ -72,18 +72,17 @@ export function json<const S extends DiagnosedSchema<S>>(
 ): never;
 export function json(options?: JsonLinesOptions & Partial<SchemaOptions>): InputFormat<unknown> {
   if (options === undefined) return { ...json({}), ...jsonCodec() };
-  const type = checkJsonOptions('json', options);
-  if (type.kind === 'untyped')
-    return { ...createInput(options, type), ...untypedJson('json', options) };
+  const schema = checkJsonOptions('json', options);
+  if (schema === null) return { ...createInput(options, null), ...untypedJson('json', options) };
   return inputOf(
     'json',
-    type.columns,
-    (columns) => createInput(options, { ...type, columns }),
+    schema.columns,
+    (matcher) => createInput(options, { matcher, policy: schema.policy }),
     options,
   );
 }
 
-function createInput(options: JsonLinesOptions, type: RecordType): InputFormat<unknown> {
+function createInput(options: JsonLinesOptions, type: RowType | null): InputFormat<unknown> {
   return createFormat(options, prepareJsonReader('json', options, type));
 }
 

@@ -18,9 +18,11 @@ import {
   type OnMalformed,
   skipsMalformed,
 } from '../malformed.ts';
+import type { ColumnMatcher } from '../schema/column-matcher.ts';
 import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
 import { assertChoice, assertFormatOptions } from '../options.ts';
-import { columnsOf, type Column, type SchemaOptions } from '../schema/schema.ts';
+import type { Column } from '../schema/column.ts';
+import { columnsOf, type SchemaOptions } from '../schema/schema.ts';
 import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { roundingError } from '../types/exact.ts';
@@ -72,13 +74,11 @@ export interface RecordSource {
   readonly framing: Framing;
 }
 
-interface RowType {
-  readonly kind: 'row';
-  readonly columns: readonly Column[];
+/** How the records of a format with a schema become rows. */
+export interface RowType {
+  readonly matcher: ColumnMatcher;
   readonly policy: UnknownPolicy;
 }
-
-export type RecordType = RowType | { readonly kind: 'untyped' };
 
 /** Creates the reader of one split. */
 export type OpenReader<R> = (
@@ -88,20 +88,16 @@ export type OpenReader<R> = (
   framing: Framing,
 ) => LineReader;
 
-/** Returns the type of the records. @throws `LISPING_E_FORMAT` for an unknown option or an invalid schema. */
+/** Returns null without a schema. @throws `LISPING_E_FORMAT` for an unknown option or an invalid schema. */
 export function checkJsonOptions(
   format: string,
   options: JsonLinesOptions & Partial<SchemaOptions>,
-): RecordType {
+): { columns: Column[]; policy: UnknownPolicy } | null {
   assertFormatOptions(format, options, JSON_OPTIONS);
   const columns = columnsOf(format, options);
   const refuses = refusesUnknown(format, options);
-  if (columns === null) return { kind: 'untyped' };
-  return {
-    kind: 'row',
-    columns,
-    policy: refuses ? { kind: 'fail', schema: columns } : { kind: 'ignore' },
-  };
+  if (columns === null) return null;
+  return { columns, policy: refuses ? { kind: 'fail', schema: columns } : { kind: 'ignore' } };
 }
 
 /** Returns what a dataset must know of a JSON format without a schema. */
@@ -116,7 +112,7 @@ export function untypedJson(
 export function prepareJsonReader(
   format: string,
   options: JsonLinesOptions,
-  type: RecordType,
+  type: RowType | null,
 ): OpenReader<unknown> {
   const skips = skipsMalformed(format, options);
   const { bigints = 'fail' } = options;
@@ -124,7 +120,7 @@ export function prepareJsonReader(
   return (input, emit, context, framing) => {
     const onMalformed = withLine(createMalformedHandler(skips, context), framing);
     const source = { input, emit, context, onMalformed, skips, framing };
-    return type.kind === 'row' ? readTyped(source, type) : readUntyped(source, bigints);
+    return type === null ? readUntyped(source, bigints) : readTyped(source, type);
   };
 }
 
@@ -132,9 +128,9 @@ function withLine(handle: OnMalformed, framing: Framing): OnMalformed {
   return (malformed) => handle({ ...malformed, line: framing.currentLine() });
 }
 
-function readTyped(source: RecordSource, { columns, policy }: RowType): LineReader {
+function readTyped(source: RecordSource, { matcher, policy }: RowType): LineReader {
   const { input, emit, context, onMalformed, framing } = source;
-  const rows = createJsonRowReader(columns, input, context, onMalformed, policy);
+  const rows = createJsonRowReader(matcher, input, context, onMalformed, policy);
   const parseRow = (text: string, offset: number): unknown => {
     const value = framing.parse(text, offset, source);
     return value === undefined ? undefined : rows.read(value, text, offset);

@@ -2,11 +2,9 @@
 import { digitsOf, mayHaveBigInteger, parseDecimal, type FormatContext } from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
-import { isOverridden } from '../schema/partitions.ts';
-import { MismatchError, mismatchOf, partitionValue, refuseRead } from '../schema/read-row.ts';
-import type { Column } from '../schema/schema.ts';
+import type { ColumnMatcher } from '../schema/column-matcher.ts';
+import { MismatchError, mismatchOf, refuseRead } from '../schema/read-row.ts';
 import { describeUnknown } from '../schema/unknown-fields.ts';
-import { copyOfConstant } from '../schema/vectors.ts';
 import { childrenOf, type Field, type ScalarType } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
 import { BOOLEAN, numericValueOf } from '../types/numbers.ts';
@@ -111,13 +109,14 @@ export interface JsonRowReader {
  * Creates the reader for one file. A property that a line lacks is null, unless the file's path gives it a value.
  */
 export function createJsonRowReader(
-  columns: readonly Column[],
+  matcher: ColumnMatcher,
   input: string,
   context: FormatContext,
   onMalformed: OnMalformed,
   policy: UnknownPolicy,
 ): JsonRowReader {
-  const members = columns.map((column) => memberOf(column, input, context));
+  const members = matcher.matchRecords(input, context);
+  const columns = members.map(({ field }) => field);
   const missing = new MissingFields(
     columns,
     members.filter(({ isInPath }) => isInPath).map(({ field }) => field),
@@ -179,22 +178,5 @@ export function createJsonRowReader(
       }
     },
     reportMissing: (searched) => missing.report(searched, context),
-  };
-}
-
-function memberOf(
-  column: Column,
-  input: string,
-  { base }: FormatContext,
-): Member & { isInPath: boolean } {
-  const constant = partitionValue(column, input, base);
-  return {
-    field: column,
-    isInPath: constant !== undefined,
-    isRead: !isOverridden(column, input, base),
-    whenAbsent() {
-      if (constant !== undefined) return copyOfConstant(column, constant);
-      return column.isNullable ? null : undefined;
-    },
   };
 }

@@ -11,8 +11,8 @@ import type { MalformedRecord } from '../malformed.ts';
 import { type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
 import { areUnnamed, findName, lookUpName } from './names.ts';
-import { isOverridden, parsePartitionValue, partitionsOf } from './partitions.ts';
-import type { Column } from './schema.ts';
+import { parsePartitionValue, partitionsOf } from './partitions.ts';
+import type { Column } from './column.ts';
 
 /**
  * Returns the value that the directories of a file give to a column, or undefined if they give none.
@@ -27,28 +27,6 @@ export function partitionValue(column: Column, file: string, base: FileBase | un
   const { problem, hint } = describeMismatch(column, text);
   const where = base?.table ? `in all rows of ${file}` : `in the path ${file}`;
   throw new LispingError('LISPING_E_RECORD', `${problem} ${where}`, { hint });
-}
-
-/**
- * Returns the index of a column in `names`, or -1 if it is not read from the file. Every row then has
- * the `constant` from the file's path, or null.
- */
-export function locateColumn(
-  column: Column,
-  { input, names, all = names }: FileColumns,
-  context: FormatContext,
-): { index: number; constant: unknown } {
-  const index = isOverridden(column, input, context.base) ? -1 : names.indexOf(column.name);
-  const constant = index < 0 ? partitionValue(column, input, context.base) : null;
-  if (constant === undefined) reportMissing(column, input, all, context);
-  return { index, constant: constant ?? null };
-}
-
-/** `names` are the columns that are decoded from the file `input`, and `all` those that it has. */
-export interface FileColumns {
-  readonly input: string;
-  readonly names: readonly string[];
-  readonly all?: readonly string[];
 }
 
 /**

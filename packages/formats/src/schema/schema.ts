@@ -5,7 +5,6 @@ import {
   WHOLE,
   withOverrides,
   type ColumnsOfSchema,
-  type FileBase,
   type FormatContext,
   type InputFormat,
   type OnRecord,
@@ -15,18 +14,12 @@ import {
 } from '@lisping/core';
 import { skipsMalformed, type MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
-import {
-  childrenOf,
-  isScalar,
-  type ColumnType,
-  type Field,
-  type ScalarType,
-} from '../types/column-type.ts';
+import { childrenOf, isScalar, type Field, type ScalarType } from '../types/column-type.ts';
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
-import { withoutRounding } from '../types/exact.ts';
 import { createRowChecker } from './check-row.ts';
-import type { ColumnName } from './names.ts';
+import { createColumnMatcher, type AdaptColumn, type ColumnMatcher } from './column-matcher.ts';
+import type { Column } from './column.ts';
 import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
 import { pruneFields } from './prune-fields.ts';
 import { openIfSkipped } from './skipped-files.ts';
@@ -78,11 +71,6 @@ export interface SchemaOptions<S extends Schema = Schema> {
   readonly optional?: readonly ((keyof S & string) | `${keyof S & string}${'.' | '[]'}${string}`)[];
 }
 
-export interface Column<T extends ColumnType = ColumnType> extends Field<T>, ColumnName {
-  /** The paths that a file may lack without a warning. */
-  readonly optional: readonly string[];
-}
-
 const TYPES_HINT = `Write it as in \`schema: { id: 'int', name: 'string?' }\`. The types are ${SCALAR_NAMES.join(', ')}, and decimal(15,2) with up to ${PRECISION_MAX} digits. ? allows null. Nested types are ['int'], { lat: 'number' }, mapOf(key, value) and nullable(type).`;
 
 /** Returns null if the options have no schema. @throws `LISPING_E_FORMAT` if it is invalid. */
@@ -117,27 +105,26 @@ function nullablePaths(field: Field): string[] {
 export function tableOf(
   format: string,
   columns: readonly Column[],
-  reader: (columns: readonly Column[]) => ColumnsInput,
+  reader: (matcher: ColumnMatcher) => InputFormat<unknown>,
   writer: (output: OutputColumns) => OutputFormat,
   options: MalformedOption & UnknownOption,
 ): InputFormat<unknown> & OutputFormat {
   return { ...inputOf(format, columns, reader, options), ...outputOf(format, columns, writer) };
 }
 
-/** A format that reads some columns of a schema. */
-export interface ColumnsInput extends InputFormat<unknown> {
-  /** Returns the columns as they are read from one file, if that depends on its table. */
-  readonly columnsAt?: (base: FileBase | undefined) => readonly Column[];
-}
-
-/** The input half of `tableOf`. `schema` has the columns before any `select`. */
+/**
+ * The input half of `tableOf`. It promises the optimizer that rows have exactly the selected columns, with the values of
+ * their partition, so `reader` must build them as its matcher says. `schema` has the columns before any `select`.
+ */
 export function inputOf(
   format: string,
   columns: readonly Column[],
-  reader: (columns: readonly Column[]) => ColumnsInput,
-  options: MalformedOption & UnknownOption,
+  reader: (matcher: ColumnMatcher) => InputFormat<unknown>,
+  options: MalformedOption & UnknownOption & { readonly adaptColumn?: AdaptColumn },
   schema: readonly Column[] = columns,
 ): InputFormat<unknown> {
+  const { adaptColumn } = options;
+  const skips = skipsMalformed(format, options);
   const find = (name: string): Column => {
     const column = columns.find((each) => each.name === name);
     if (column !== undefined) return column;
@@ -154,46 +141,42 @@ export function inputOf(
     },
     // With `malformed: 'skip'`, a bad value in any column that is read removes its record. Reading fewer columns could
     // then change the rows, so none may be pruned.
-    prunable: skipsMalformed(format, options) ? undefined : columns.map(({ name }) => name),
+    prunable: skips ? undefined : columns.map(({ name }) => name),
     typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
-    constantsBelow: (directory) =>
-      typedConstantsBelow(own.columnsAt?.(directory.base) ?? columns, directory),
+    constantsBelow(directory) {
+      const adapted = columns.map((column) => adaptColumn?.(column, directory.base) ?? column);
+      return typedConstantsBelow(adapted, directory);
+    },
     rangesBelow: (directory) => typedRangesBelow(columns, directory),
     createRowChecker: () => createRowChecker(schema, columns, options),
   };
-  const own: ColumnsInput = {
-    ...createInput(columns, reader, skipsMalformed(format, options)),
-    skipsMalformed: skipsMalformed(format, options),
+  const usual = reader(createColumnMatcher(columns, skips, adaptColumn));
+  const own: InputFormat<unknown> = {
+    // No file may be skipped if its malformed records must be counted.
+    ...(skips ? usual : skippingFiles(usual, () => reader(createColumnMatcher([], skips)))),
+    skipsMalformed: skips,
     table,
   };
   return own;
 }
 
-/**
- * Returns the format that reads these columns. In a file that the run replaces, it refuses to round a value. It skips
- * a file that the task rejects, unless it has to count the malformed records.
- */
-function createInput(
-  columns: readonly Column[],
-  reader: (columns: readonly Column[]) => ColumnsInput,
-  countsMalformed: boolean,
-): ColumnsInput {
-  const usual = reader(columns);
-  const formatFor = (file: string, { isRewrite }: FormatContext): InputFormat<unknown> =>
-    isRewrite === true ? reader(columns.map((column) => withoutRounding(column, file))) : usual;
-  const trySkipping: typeof openIfSkipped = countsMalformed ? () => null : openIfSkipped;
-  const format: ColumnsInput = {
+/** Returns a format that only counts the rows of a file that the task rejects. */
+function skippingFiles(
+  usual: InputFormat<unknown>,
+  withoutColumns: () => InputFormat<unknown>,
+): InputFormat<unknown> {
+  const format: InputFormat<unknown> = {
     ...usual,
     open: (split, emit, context) =>
-      trySkipping((...rest) => reader([]).open(split, ...rest), emit, context) ??
-      formatFor(split.file, context).open(split, emit, context),
+      openIfSkipped((...rest) => withoutColumns().open(split, ...rest), emit, context) ??
+      usual.open(split, emit, context),
   };
   if (usual.openNumbered === undefined) return format;
   return {
     ...format,
     openNumbered: (file, emit, context) =>
-      trySkipping((...rest) => openNumbered(reader([]), file, ...rest), emit, context) ??
-      openNumbered(formatFor(file, context), file, emit, context),
+      openIfSkipped((...rest) => openNumbered(withoutColumns(), file, ...rest), emit, context) ??
+      openNumbered(usual, file, emit, context),
   };
 }
 

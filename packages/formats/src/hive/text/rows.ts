@@ -1,5 +1,6 @@
 // Makes rows of the lines of a text file or a SequenceFile, as Hive's LazySimpleSerDe does.
 import {
+  assert,
   LispingError,
   plural,
   shorten,
@@ -7,16 +8,13 @@ import {
   type FormatContext,
   type TextLayout,
 } from '@lisping/core';
-import { createFromGetters } from '../../compile.ts';
 import { createMalformedHandler, type OnMalformed } from '../../malformed.ts';
-import { locateColumn, mayBeAbsent, MismatchError, mismatchOf } from '../../schema/read-row.ts';
-import type { Column } from '../../schema/schema.ts';
-import { copyOfConstant } from '../../schema/vectors.ts';
+import { mayBeAbsent } from '../../schema/read-row.ts';
+import type { Column } from '../../schema/column.ts';
 import { isScalar, type Field } from '../../types/column-type.ts';
 import type { HiveRead } from '../hive-read.ts';
 import {
   assertReadableByPosition,
-  indexOfName,
   LIST_ALL_COLUMNS_HINT,
   listStoredColumns,
   type StoredColumns,
@@ -38,25 +36,26 @@ export class RowParser implements FieldSource {
   readonly #stored: StoredColumns;
   readonly #onMalformed: OnMalformed;
   readonly #findEnd: FindEnd;
-  readonly #toRow: (line: string) => object;
+  readonly #toRow: (line: string, offset: number) => object | undefined;
   /** Field `i` of the current line starts at `#starts[i]`, and ends just before `#starts[i + 1]`. */
   readonly #starts: number[] = [0];
   #fieldCount = 0;
   #offset = 0;
 
-  constructor({ schema, columns, skipsMalformed }: HiveRead, file: string, context: FormatContext) {
+  constructor({ schema, matcher }: HiveRead, file: string, context: FormatContext) {
     this.file = file;
     this.layout = findTextLayout(context.base);
     this.#context = context;
     this.#stored = listStoredColumns(schema, file, context.base);
     assertReadableByPosition(this.#stored, file);
     this.allowsSurplus = this.#stored.source === 'metastore';
-    this.#onMalformed = createMalformedHandler(skipsMalformed, context);
+    this.#onMalformed = createMalformedHandler(matcher.skipsMalformed, context);
     this.#findEnd = createFindEnd(this.layout, 0);
-    this.#toRow = createFromGetters(
-      columns.map(({ name }) => name),
-      columns.map((column) => this.#createGetter(column)),
-    );
+    const names = this.#stored.columns.map(({ name }) => name);
+    this.#toRow = matcher.matchFile(file, names, context).createRowBuilder<string>({
+      createGetter: ({ column, index }) => this.#createGetter(column, index),
+      toText: (line) => line,
+    });
   }
 
   /** Returns undefined for a line that is skipped or rejected as malformed. */
@@ -64,14 +63,11 @@ export class RowParser implements FieldSource {
     this.#offset = offset;
     try {
       this.#findFields(line);
-      return this.#toRow(line);
+      return this.#toRow(line, offset);
     } catch (error) {
+      if (!(error instanceof SurplusFieldsError)) throw error;
       const record = { input: this.file, offset, text: line };
-      if (error instanceof MismatchError)
-        this.#onMalformed(mismatchOf(error.field, error.value, record));
-      else if (error instanceof SurplusFieldsError)
-        this.#onMalformed({ problem: error.message, hint: LIST_ALL_COLUMNS_HINT, record });
-      else throw error;
+      this.#onMalformed({ problem: error.message, hint: LIST_ALL_COLUMNS_HINT, record });
       return undefined;
     }
   }
@@ -95,14 +91,9 @@ export class RowParser implements FieldSource {
     if (count > known && !this.allowsSurplus) throw new SurplusFieldsError('A line', count, known);
   }
 
-  #createGetter(column: Column): (line: string) => unknown {
-    const position = indexOfName(this.#stored.columns, column);
+  #createGetter(column: Column, position: number): (line: string) => unknown {
     const stored = this.#stored.columns[position];
-    if (stored === undefined) {
-      const names = this.#stored.columns.map(({ name }) => name);
-      const { constant } = locateColumn(column, { input: this.file, names }, this.#context);
-      return () => copyOfConstant(column, constant);
-    }
+    assert(stored !== undefined, 'only a stored column is parsed');
     const parse = createFieldParser(stored, column, 1, this);
     const shortcut = isScalar(column)
       ? chooseShortcut(stored.type, column.type, this.layout)

@@ -1,0 +1,137 @@
+// Decides where each column of a schema comes from in one file, so that a format only has to parse.
+//
+// A program reads `day`, `id` and `note` from `day=7/a.csv`, whose header is `shop,id`. The format is asked to parse
+// only field 1. In every row, `day` is 7, and `note` is null, with a warning.
+import type { FileBase, FormatContext } from '@lisping/core';
+import { createFromGetters } from '../compile.ts';
+import { createMalformedHandler } from '../malformed.ts';
+import type { Field } from '../types/column-type.ts';
+import { withoutRounding } from '../types/exact.ts';
+import type { Column } from './column.ts';
+import { findName } from './names.ts';
+import { isOverridden } from './partitions.ts';
+import { MismatchError, mismatchOf, partitionValue, reportMissing } from './read-row.ts';
+import { copyOfConstant, type ColumnSource } from './vectors.ts';
+
+/** Returns a column as it is read from one file, if that depends on the file's table. */
+export type AdaptColumn = (column: Column, base: FileBase | undefined) => Column;
+
+/** How a format gets values from its records, such as lines. */
+interface RecordFields<R> {
+  /**
+   * Is called once for each column that is read from the file. Its result parses that column in a record, and calls
+   * `refuseRead` if the value does not fit, as null does in a column without `?`.
+   */
+  createGetter(source: ColumnSource): (record: R) => unknown;
+  /** Returns the text of a malformed record. */
+  toText(record: R): string;
+}
+
+/** The columns that a program reads, matched with those of one file. */
+export interface MatchedFile {
+  /** The columns of a row, in order. Each `index` refers to the file's names. */
+  readonly sources: readonly ColumnSource[];
+  /** Returns a function that gives the whole row of a record, or undefined if it is skipped or rejected as malformed. */
+  createRowBuilder<R>(fields: RecordFields<R>): (record: R, offset: number) => object | undefined;
+}
+
+/** A column of a file in which each record has its own names. */
+interface RecordColumn {
+  readonly field: Column;
+  /** True if the file's path gives the column a value. */
+  readonly isInPath: boolean;
+  /** False if that value replaces the one in a record. */
+  readonly isRead: boolean;
+  /** Returns the value if none is read from a record, or undefined if such a record is malformed. */
+  readonly whenAbsent: () => unknown;
+}
+
+/** What `inputOf` gives to a format in place of the schema. */
+export interface ColumnMatcher {
+  /** The columns that the program reads, for checks of a file's header. Rows cannot be built from these alone. */
+  readonly selected: readonly Field[];
+  /** True with `malformed: 'skip'`. */
+  readonly skipsMalformed: boolean;
+  /**
+   * Takes the `names` of the columns that the file `input` has.
+   *
+   * @throws `LISPING_E_RECORD` if a required column is neither in the file nor in its path.
+   */
+  matchFile(input: string, names: readonly string[], context: FormatContext): MatchedFile;
+  /** For a format such as JSON. It must call `reportMissing` for a column that no record has, unless `isInPath`. */
+  matchRecords(input: string, context: FormatContext): RecordColumn[];
+}
+
+export function createColumnMatcher(
+  selected: readonly Column[],
+  skipsMalformed: boolean,
+  adapt: AdaptColumn = (column) => column,
+): ColumnMatcher {
+  const columnsIn = (input: string, { base, isRewrite }: FormatContext): Column[] =>
+    selected.map((each) => adapt(isRewrite === true ? withoutRounding(each, input) : each, base));
+  return {
+    selected,
+    skipsMalformed,
+    matchFile(input, names, context) {
+      const sources = columnsIn(input, context).map((each) => locate(each, input, names, context));
+      const onMalformed = createMalformedHandler(skipsMalformed, context);
+      return {
+        sources,
+        createRowBuilder(fields) {
+          const toRow = joinGetters(sources, fields);
+          return (record, offset) => {
+            try {
+              return toRow(record);
+            } catch (error) {
+              if (!(error instanceof MismatchError)) throw error;
+              const text = fields.toText(record);
+              onMalformed(mismatchOf(error.field, error.value, { input, offset, text }));
+              return undefined;
+            }
+          };
+        },
+      };
+    },
+    matchRecords: (input, context) =>
+      columnsIn(input, context).map((column) => locateInRecords(column, input, context.base)),
+  };
+}
+
+function locate(
+  column: Column,
+  input: string,
+  names: readonly string[],
+  context: FormatContext,
+): ColumnSource {
+  const name = findName(names, column);
+  if (name !== undefined && !isOverridden(column, input, context.base))
+    return { column, index: names.indexOf(name), constant: null };
+  const constant = partitionValue(column, input, context.base);
+  if (constant === undefined) reportMissing(column, input, names, context);
+  return { column, index: -1, constant: constant ?? null };
+}
+
+function locateInRecords(column: Column, input: string, base: FileBase | undefined): RecordColumn {
+  const constant = partitionValue(column, input, base);
+  return {
+    field: column,
+    isInPath: constant !== undefined,
+    isRead: !isOverridden(column, input, base),
+    whenAbsent() {
+      if (constant !== undefined) return copyOfConstant(column, constant);
+      return column.isNullable ? null : undefined;
+    },
+  };
+}
+
+function joinGetters<R>(
+  sources: readonly ColumnSource[],
+  fields: RecordFields<R>,
+): (record: R) => object {
+  const names = sources.map(({ column }) => column.name);
+  const getters = sources.map((source) => {
+    const { column, index, constant } = source;
+    return index < 0 ? () => copyOfConstant(column, constant) : fields.createGetter(source);
+  });
+  return createFromGetters(names, getters);
+}
