@@ -5,12 +5,13 @@ export {
   type IdentifyingSettings,
   environmentOf,
   identityOfSettings,
-  ReevaluationRequest,
   resolveSettings,
+  restartWith,
   type RunSettings,
   type SettingFlag,
   type SettingOptions,
   settingsAsFlags,
+  withRestarts,
   withSettings,
   type WithSettings,
 } from './settings.ts';
@@ -27,7 +28,7 @@ export {
   type SplitRequest,
 } from './program.ts';
 export { ReadCache } from './planning/read-cache.ts';
-export type { InputArgument, InputRequest } from './inputs/input-request.ts';
+export type { InputArgument, InputRequest, OutputKind } from './inputs/input-request.ts';
 export { validateInputs } from './inputs/bind-inputs.ts';
 export {
   allFilesOf,
@@ -56,7 +57,7 @@ export {
   type TaskPart,
 } from './engine.ts';
 export { type PassOutput, runPasses, type RunRequest } from './running/run-passes.ts';
-export type { PassSummary, RunSummary } from './summary/summary.ts';
+export { type PassSummary, type RunSummary, summarizeSkippedRun } from './summary/summary.ts';
 export { asOutputFile, emptyFileOf, type EmptyFile } from './output/empty-file.ts';
 export { commitJob, type CommitResult, commitPart, type TemporaryParts } from './output/commit.ts';
 export { commitOutputs, PartStager } from './output/part-stager.ts';
@@ -77,7 +78,6 @@ export {
 export { DISCARDED, isDiscardable, tentativeInputsOf } from './planning/tentative.ts';
 export type { InputProgram } from './inputs/inputs.ts';
 export { hasSkipped } from './inputs/inputs.ts';
-export { summarizeSkippedRun } from './summary/summary.ts';
 export {
   summarizeScan,
   versionsOf,
@@ -85,7 +85,7 @@ export {
   type TableSummary,
   type TableVersions,
 } from './inputs/table-inputs.ts';
-export { openOutput, type OutputPlan, type OutputTarget } from './output/output-target.ts';
+export { type OutputPlan, prepareRun } from './output/output-target.ts';
 export type { PassOperator } from './summary/pass-operators.ts';
 export type { OperatorSummary } from './summary/operator-rows.ts';
 export type { Compaction } from '@lisping/tables';

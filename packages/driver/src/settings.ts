@@ -146,17 +146,29 @@ function assertWarningCode(code: string): void {
   });
 }
 
-/**
- * Thrown before the first pass if the job file must be evaluated again with other settings. The caller applies
- * `changes`, and starts the run again.
- */
-export class ReevaluationRequest extends Error {
+class Restart extends Error {
   readonly changes: Partial<RunSettings>;
 
   constructor(changes: Partial<RunSettings>) {
     super('The program must be evaluated with other settings');
     this.changes = changes;
   }
+}
+
+/** Abandons a run before its first pass, because the job file must be evaluated again with other settings. */
+export function restartWith(changes: Partial<RunSettings>): never {
+  throw new Restart(changes);
+}
+
+/** Calls `start`, which evaluates a program and runs it, and calls it again after each `restartWith`. */
+export async function withRestarts<Options extends { readonly settings: RunSettings }, T>(
+  options: Options,
+  start: (options: Options) => Promise<T>,
+): Promise<T> {
+  return await start(options).catch((error: unknown) => {
+    if (!(error instanceof Restart)) throw error;
+    return withRestarts({ ...options, settings: { ...options.settings, ...error.changes } }, start);
+  });
 }
 
 /** Returns the environment of a run's tasks. `local` has the variables of the user's machine. */

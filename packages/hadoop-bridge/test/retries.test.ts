@@ -289,6 +289,17 @@ describe('an unfinished run', () => {
     expect(cluster.remains()).toEqual(['out']);
   });
 
+  test('is not replaced by a client that is interrupted during its preflight checks', async () => {
+    const cluster = await loseSecondPass();
+    const submission = cluster.submit(TWO_PASSES, { resume: false });
+    cluster.intercept = ({ target }) => {
+      if (target.includes('op=CHECKACCESS')) void submission.kill();
+      return undefined;
+    };
+    await expect(submission.result).rejects.toMatchObject({ code: 'LISPING_E_INTERRUPTED' });
+    expect(isResumed(await cluster.run(TWO_PASSES))).toBe(true);
+  });
+
   test('neither blocks another command, nor is disturbed by it', async () => {
     const mode = { kind: 'replace-unpartitioned' } as const;
     const cluster = await loseSecondPass({ mode });

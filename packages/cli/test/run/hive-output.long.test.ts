@@ -1,6 +1,6 @@
 // A job file that is run again recognizes its own unregistered commit to a Hive table.
 import { readdirSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createTable, days, failure, NAME, SCHEMA, UPDATE } from '../support/hive-table.ts';
 
 test('the same command completes a first load and an update', async () => {
@@ -22,7 +22,18 @@ test('the same command completes a first load and an update', async () => {
     await expect(execute(jobFile, { ...options, env: { A: 'b' } })).rejects.toMatchObject(
       failure('TABLE_INCOMPLETE', /earlier/),
     );
-    expect(await execute(jobFile, options)).toMatchObject({ metastore: { isOfEarlierRun: true } });
+    // With `--attach`, the session has connected by now, and would keep the process alive.
+    const cluster = {
+      evaluationConditions: () => expect.unreachable(),
+      tableVersions: async () => ({}),
+      connect: () => expect.unreachable(),
+      release: vi.fn(async () => undefined),
+      abandon: async (error: unknown) => error,
+    };
+    expect(await execute(jobFile, options, cluster)).toMatchObject({
+      metastore: { isOfEarlierRun: true },
+    });
+    expect(cluster.release).toHaveBeenCalledOnce();
   }
   expect(await query()).toEqual(days({ a22: 4 }));
   expect(readdirSync(root)).toEqual(['_SUCCESS', 'dt=a22']);

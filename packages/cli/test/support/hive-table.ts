@@ -7,7 +7,7 @@ import { read } from '@lisping/dataset';
 import { withSettings } from '@lisping/driver';
 import { hive, jsonLines, type Schema } from '@lisping/formats';
 import { localFileSystem, parseWriteMode, toLocation } from '@lisping/io';
-import { run, type RunOptions } from '@lisping/runtime';
+import { run, type ClusterSession, type RunOptions } from '@lisping/runtime';
 import { expect, onTestFinished, vi } from 'vitest';
 import {
   MemoryMetastore,
@@ -38,11 +38,11 @@ export function createTable(
   const root = toLocation(join(warehouse, 'sales'));
   const metastore = new MemoryMetastore(root, definition);
   const files = { ...localFileSystem, openMetastore: async () => metastore };
-  const execute = async (program: object | string, options: RunOptions) =>
+  const execute = async (program: object | string, options: RunOptions, cluster?: ClusterSession) =>
     await run(
       program,
       { ...withSettings(options), mode: parseWriteMode(options, options.output ?? '-') },
-      { running: RUNNING_COPY, connector: () => async () => files },
+      { running: RUNNING_COPY, connector: () => async () => files, cluster },
     );
   const put = (path: string, text: string): string => {
     mkdirSync(dirname(join(root, path)), { recursive: true });

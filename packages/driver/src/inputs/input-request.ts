@@ -1,12 +1,6 @@
 // The inputs of a run as the user gives them.
 import { LispingError, type ErrorReport } from '@lisping/core';
-import {
-  asLocation,
-  type FileRef,
-  type Location,
-  type LockOptions,
-  type WriteMode,
-} from '@lisping/io';
+import { asLocation, type FileRef, type Location, type LockOptions } from '@lisping/io';
 import type { RunSettings } from '../settings.ts';
 import type { TableVersions } from './table-inputs.ts';
 
@@ -54,10 +48,10 @@ export function chooseReading(
 
 /** What the search for the inputs must know about the output. */
 export interface OutputKind {
-  readonly kind: 'directory' | 'lake table' | 'Hive table';
+  /** True if the run loads into a plain directory, which it may read before the directory exists. */
+  readonly loadsDirectory?: boolean;
   /** The locations of the lake tables that the run will create. */
-  readonly newLakeTables: readonly string[];
-  readonly mode: WriteMode;
+  readonly newLakeTables?: readonly string[];
 }
 
 export interface InputRequest extends LockOptions {

@@ -6,7 +6,6 @@ import {
   asLocation,
   childOf,
   createRelativizer,
-  isLoad,
   isPattern,
   isSameLocation,
   splitOrigin,
@@ -39,8 +38,7 @@ export class NewTables {
     this.#finder = finder;
     this.#locate = locate;
     this.#newLakeTables = outputTarget?.newLakeTables ?? [];
-    const loadsDirectory = outputTarget?.kind === 'directory' && isLoad(outputTarget.mode);
-    if (!loadsDirectory || outputLocation === undefined) return;
+    if (outputTarget?.loadsDirectory !== true || outputLocation === undefined) return;
     const members = outputLayouts(passes).map(({ directory }) =>
       childOf(outputLocation, directory),
     );

@@ -1,6 +1,6 @@
-// Opens the output of a run, for every host. An output is a plain directory, a Hive table, a lake table (Delta Lake or
-// Iceberg), or a lake table for each member of `outputs()`. They commit differently, and this is the only place that
-// tells them apart.
+// Starts a run on its output, for `run`, `run --on` and `submit`. An output is a plain directory, a Hive table, a lake
+// table (Delta Lake or Iceberg), or a lake table for each member of `outputs()`. They commit differently, and this is
+// the only place that tells them apart.
 import {
   LispingError,
   shellQuote,
@@ -42,14 +42,10 @@ import { isLakeScan } from '../inputs/table-inputs.ts';
 import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } from './update.ts';
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
-export interface OutputTarget extends OutputKind {
+interface OutputTarget extends OutputKind {
   /** The result of the run, if all its lake tables already have its append. The run then need not start. */
-  readonly duplicate: TableCommits | null;
-  /**
-   * Plans how the program writes this output, once the inputs are known.
-   *
-   * @throws `ReevaluationRequest`, or an error if the program does not fit the output.
-   */
+  readonly duplicate?: TableCommits | null;
+  /** Plans how the program writes this output, once the inputs are known. Throws if the program does not fit it. */
   plan(inputs: ResolvedInputs): Promise<OutputPlan>;
 }
 
@@ -77,29 +73,58 @@ export interface OutputPlan {
   createCommitter(runId?: string): Committer;
 }
 
-interface OpenOptions
+interface PrepareOptions
   extends
     Pick<OverwriteOptions, 'delta'>,
     Omit<CommitterOptions, 'mode'>,
     Pick<TableOutputOptions, 'mode' | 'addColumns' | 'committedMembers' | 'environment'> {
   readonly settings: RunSettings;
+  /** Resolves the inputs, and runs the engine's preflight checks. */
+  readonly findInputs: (outputTarget: OutputKind) => Promise<ResolvedInputs>;
+  /** Throws if the engine cannot write a table in the directory `root`. */
+  readonly checkTableRoot?: (root: string) => void;
   readonly compaction?: Compaction | undefined;
   /** The hash of the job file's code, if the program has a file. */
   readonly programHash?: string | undefined;
 }
 
+type PreparedRun =
+  /** The output already has the rows of this run, so no pass may run. */
+  | { readonly kind: 'finished'; readonly commits: TableCommits }
+  | { readonly kind: 'planned'; readonly plan: OutputPlan; readonly inputs: ResolvedInputs };
+
 /**
- * Opens an output. Call this before resolving the inputs, since the run may also read its output. Opening a directory
- * may repair an interrupted commit, which changes its files. Opening a lake table fixes the version after which the
- * commits of other writers are checked for conflicts.
+ * Opens the output, resolves the inputs, and plans the output. The order matters, since the run may also read its
+ * output. Opening a directory may repair an interrupted commit, which changes its files. Opening a lake table fixes the
+ * version after which the commits of other writers are checked for conflicts. Call this within `withRestarts`.
  *
  * @throws The errors of `OutputCommitter.open` and `TableOutput.open`, or `LISPING_E_USAGE`.
  */
-export async function openOutput(
+export async function prepareRun(
+  files: FileSystem,
+  output: Location,
+  program: ProgramOutline,
+  options: PrepareOptions,
+): Promise<PreparedRun> {
+  const target = await openOutput(files, output, program, options);
+  // A repeated append succeeds even if its input is gone.
+  if (target.duplicate) return { kind: 'finished', commits: target.duplicate };
+  const inputs = await options.findInputs(target);
+  // An interrupted run must stop here, since planning creates a new Iceberg table in its catalog.
+  options.signal?.throwIfAborted();
+  const plan = await target.plan(inputs);
+  options.signal?.throwIfAborted();
+  for (const root of plan.tableRoots ?? []) options.checkTableRoot?.(root);
+  if (plan.completeEarlierRun)
+    return { kind: 'finished', commits: await plan.completeEarlierRun() };
+  return { kind: 'planned', plan, inputs };
+}
+
+async function openOutput(
   files: FileSystem,
   location: Location,
   program: ProgramOutline,
-  options: OpenOptions,
+  options: PrepareOptions,
 ): Promise<OutputTarget> {
   const { mode, compaction } = options;
   if (compaction !== undefined) return openCompaction(compaction);
@@ -131,10 +156,6 @@ interface PlanContext extends OutputContext {
 /** A compaction is planned before its run, since the program is generated from the table's schema. */
 function openCompaction({ root, target, groups, committer }: Compaction): OutputTarget {
   return {
-    kind: 'lake table',
-    newLakeTables: [],
-    mode: { kind: 'update' },
-    duplicate: null,
     plan: async (inputs) => ({
       root,
       targets: { '': target },
@@ -164,15 +185,13 @@ async function hasMemberTables(
 }
 
 async function openMemberTables(
-  { files, location, mode, program }: OutputContext,
+  { files, location, program }: OutputContext,
   options: TableOutputOptions,
 ): Promise<OutputTarget> {
   const { MemberTables } = await import('@lisping/tables');
   const members = await MemberTables.open(files, location, outputLayouts(program.passes), options);
   return {
-    kind: 'lake table',
     newLakeTables: members.newTables,
-    mode,
     duplicate: members.duplicates && { commits: members.duplicates },
     async plan({ tables = [], newTables = [] }) {
       const plan = await members.plan(
@@ -187,17 +206,13 @@ async function openMemberTables(
 async function openHiveTable(
   context: OutputContext,
   metastore: Metastore,
-  options: OpenOptions,
+  options: PrepareOptions,
 ): Promise<OutputTarget> {
-  const { files, location, mode, program } = context;
+  const { files, location, program } = context;
   const { HiveOutput } = await import('@lisping/tables');
   const layouts = outputLayouts(program.passes);
   const table = await HiveOutput.open(files, location, { ...options, metastore, layouts });
   return {
-    kind: 'Hive table',
-    newLakeTables: [],
-    mode,
-    duplicate: null,
     async plan(inputs) {
       const run = { ...context, inputs, programHash: options.programHash };
       const { committer, layout, target, completeEarlierRun } = await table.plan({
@@ -214,19 +229,20 @@ async function openLakeTable(
   context: OutputContext,
   options: TableOutputOptions,
 ): Promise<OutputTarget> {
-  const { files, location, mode } = context;
+  const { files, location } = context;
   const { TableOutput } = await import('@lisping/tables');
   const table = await TableOutput.open(files, location, options);
   return {
-    kind: 'lake table',
     newLakeTables: table.isNew ? [location] : [],
-    mode,
     duplicate: table.duplicate && { commit: table.duplicate },
     plan: (inputs) => planLakeTable(table, { ...context, inputs }),
   };
 }
 
-async function openDirectory(context: OutputContext, options: OpenOptions): Promise<OutputTarget> {
+async function openDirectory(
+  context: OutputContext,
+  options: PrepareOptions,
+): Promise<OutputTarget> {
   const { files, location, mode, program } = context;
   if (mode.kind === 'append') {
     throw new LispingError(
@@ -239,10 +255,7 @@ async function openDirectory(context: OutputContext, options: OpenOptions): Prom
   }
   const committer = await OutputCommitter.open(files, location, { ...options, mode });
   return {
-    kind: 'directory',
-    newLakeTables: [],
-    mode,
-    duplicate: null,
+    loadsDirectory: isLoad(mode),
     plan: async (inputs) =>
       planDirectory(committer, outputLayouts(program.passes), { ...context, inputs }),
   };

@@ -17,7 +17,7 @@ import { readAll, type FileRef, type FileSystem } from '@lisping/io';
 import type { TablePlan } from '@lisping/tables';
 import type { TaskPart } from '../engine.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import { ReevaluationRequest, type RunSettings } from '../settings.ts';
+import { restartWith, type RunSettings } from '../settings.ts';
 import type { LakeScan } from '../inputs/table-inputs.ts';
 
 /** How a run with `update` has treated the files of its table. */
@@ -38,9 +38,8 @@ export function updateOfMembersError(): LispingError {
  * Chooses the input whose files are searched for changes. If the result has an `obstacle`, no search is possible, and
  * all files must be rewritten.
  *
- * @throws `ReevaluationRequest` if the program must be compiled again, with the search. The first compilation cannot
- * include it: which input is the lake table is known only once paths are bound to inputs, and that needs a compiled
- * program.
+ * Restarts the run if the program must be compiled again, with the search. The first compilation cannot include it:
+ * which input is the lake table is known only once paths are bound to inputs, and that needs a compiled program.
  */
 export function chooseSearch(
   { facts }: ProgramOutline,
@@ -60,7 +59,7 @@ export function chooseSearch(
   const searchedInput = chosen.obstacle === null ? chosen.input : undefined;
   if (searchedInput === compiledFor) return chosen;
   if (compiledFor === undefined)
-    throw new ReevaluationRequest({ parameters: withInstructions(parameters, { searchedInput }) });
+    restartWith({ parameters: withInstructions(parameters, { searchedInput }) });
   throw new LispingError(
     'LISPING_E_INPUT_CHANGED',
     `The input "${compiledFor}" changed while the run was planned`,

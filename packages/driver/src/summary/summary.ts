@@ -130,7 +130,7 @@ export function summarize(
   };
 }
 
-/** Returns the summary of a run that was skipped, because its lake table has already received the same append. */
+/** Returns the summary of a run that was skipped, because its output already has its rows. */
 export function summarizeSkippedRun({ facts }: ProgramOutline): RunSummary {
   const nothing = {
     inputFiles: 0,

@@ -13,13 +13,12 @@ import {
 } from '@lisping/core';
 import {
   environmentOf,
-  openOutput,
+  prepareRun,
   runPasses,
   summarizeSkippedRun,
   type CommitResult,
   type RunRequest,
 } from '@lisping/driver';
-import type { TableCommits } from '@lisping/io';
 import { createContext, settingsOfOutput, type Caller, type Context } from './context.ts';
 import { createEngines, type Engines } from './create-engines.ts';
 import { interruptionError, type Interruption, type Position } from './interruption.ts';
@@ -135,7 +134,7 @@ export class Submission {
    * @throws If YARN does not accept the request.
    */
   async kill(): Promise<void> {
-    this.#stop.abort();
+    this.#stop.abort(new LispingError('LISPING_E_INTERRUPTED', 'Interrupted'));
     if (this.#state.kind === 'running') await this.#state.yarn.running?.kill();
   }
 
@@ -210,25 +209,21 @@ export class Submission {
     if (fetch.kind === 'existing') throw fetch.error;
     // This check precedes the new run, which would erase the earlier one from the log.
     if (options.settings.strict) rejectWarnings(earlier.warnings, options.settings.allow);
-    const target = await openOutput(fileSystems, output, program, {
+    const memory = taskMemory(route.configuration, context.launcher.memoryMax);
+    const start = await prepareRun(fileSystems, output, program, {
       ...options,
       ...settingsOfOutput(context),
       programHash: options.bundle.programHash,
       committedMembers: earlier.committedMembers,
+      findInputs: (outputTarget) => checkCluster(context, outputTarget),
+      checkTableRoot: (root) => assertReachable(context, root),
     });
-    const skip = (commits: TableCommits): Committed => {
-      const summary = withPlaces(summarizeSkippedRun(options.outline), []);
-      return { ...commits, summary, parts: [], warnings: [], isOfEarlierRun: false, log };
-    };
-    // A table that already has an append of this name must not get it twice, so the result is that earlier commit.
-    if (target.duplicate) return skip(target.duplicate);
-    const memory = taskMemory(route.configuration, context.launcher.memoryMax);
-    const inputs = await checkCluster(context, target);
-    const plan = await target.plan(inputs);
-    for (const root of plan.tableRoots ?? []) assertReachable(context, root);
-    if (plan.completeEarlierRun) return skip(await plan.completeEarlierRun());
-    for (const { message } of inputs.warnings ?? []) onNote(message);
-    const planned = { plan, inputs, memory, warnings: earlier.warnings };
+    if (start.kind === 'finished') {
+      const summary = withPlaces(summarizeSkippedRun(program), []);
+      return { ...start.commits, summary, parts: [], warnings: [], isOfEarlierRun: false, log };
+    }
+    for (const { message } of start.inputs.warnings ?? []) onNote(message);
+    const planned = { ...start, memory, warnings: earlier.warnings };
     const run = await openRun(context, planned, log);
     const { summary, parts, ...outcome } = await this.#runAndCommit(context, planned, run);
     await afterCommit(run.log, run.log.recordCommitted(outcome));

@@ -3,8 +3,8 @@
 import { outlineProgram, errorMessage } from '@lisping/core';
 import {
   programOf,
-  ReevaluationRequest,
   resolveSettings,
+  withRestarts,
   type RunSettings,
   type SettingOptions,
 } from '@lisping/driver';
@@ -133,15 +133,10 @@ export class StubCluster {
 
   /** Like `submit`, but evaluates the program again when the submission asks for that, as the command does. */
   async run(exported: unknown, options: StubSubmitOptions = {}): Promise<SubmitResult> {
-    const settings = resolveSettings(options.settings);
-    const attempt = (changes: Partial<RunSettings>): Promise<SubmitResult> =>
-      this.#submit(exported, options, { ...settings, ...changes }).result.catch(
-        (error: unknown) => {
-          if (!(error instanceof ReevaluationRequest)) throw error;
-          return attempt({ ...changes, ...error.changes });
-        },
-      );
-    return await attempt({});
+    return await withRestarts(
+      { settings: resolveSettings(options.settings) },
+      ({ settings }) => this.#submit(exported, options, settings).result,
+    );
   }
 
   /** Returns what submissions have left: the names beside /in and /tmp, and in the staging directories. */

@@ -48,8 +48,8 @@ export interface ClusterSession {
   ): Promise<TableVersions | undefined>;
   /** Connects to the cluster. Returns a function that creates the engine, to be called once the input can be read. */
   connect(context: EngineContext): Promise<(run: ClusterRun) => Engine>;
-  /** Deletes the cluster's copy of the output, which has been delivered. Returns the job id. */
-  release(): Promise<string>;
+  /** Deletes the cluster's copy of the output, which has been delivered. Returns the job id, if a pass has run. */
+  release(): Promise<string | undefined>;
   /** Cleans up after the run has failed with `error`, and returns the error to report. */
   abandon(error: unknown): Promise<unknown>;
 }

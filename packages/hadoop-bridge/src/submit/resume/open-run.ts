@@ -2,7 +2,7 @@
 // run (ADR 70). It never refuses, so that a scheduler can always repeat the command.
 import { randomUUID } from 'node:crypto';
 import { plural, type Warning } from '@lisping/core';
-import { ReevaluationRequest, type OutputPlan, type ResolvedInputs } from '@lisping/driver';
+import { restartWith, type OutputPlan, type ResolvedInputs } from '@lisping/driver';
 import { newEvaluationConditions } from '@lisping/host';
 import { childOf, splitOrigin } from '@lisping/io';
 import { runsNear, type Context } from '../context.ts';
@@ -31,22 +31,21 @@ export interface PlannedRun {
 /**
  * Returns the log that an earlier client of the same command has left, or null. It changes nothing.
  *
- * @throws `ReevaluationRequest` if `--resume` continues a program that has read the clock or drawn a random number.
+ * Restarts the run if `--resume` continues a program that has read the clock or drawn a random number.
  * The job file must then be evaluated with the earlier time and seed.
  */
 export async function readEarlierLog(context: Context): Promise<RunLog | null> {
   const { resume, settings } = context.options;
   const log = await RunLog.read(context.fileSystems, locateLog(context));
   const loading = log?.state === 'running' && resume === true ? log.start.loading : undefined;
-  if (loading !== undefined && loading.seed !== settings.loading.seed)
-    throw new ReevaluationRequest({ loading });
+  if (loading !== undefined && loading.seed !== settings.loading.seed) restartWith({ loading });
   return log;
 }
 
 /**
  * Resumes the run in the `earlier` log if it equals this one, and otherwise starts a new run.
  *
- * @throws `LISPING_E_OUTPUT_TAKEN` if another client is faster, or a `ReevaluationRequest`.
+ * @throws `LISPING_E_OUTPUT_TAKEN` if another client is faster.
  */
 export async function openRun(
   context: Context,
@@ -97,7 +96,7 @@ async function replaceRun(context: Context, log: RunLog, start: RunStart): Promi
   await endRun(context, log);
   // A new run must not use the earlier run's time, with which `--resume` has evaluated the job file.
   if (start.loading !== undefined && start.loading.seed === log.start.loading?.seed)
-    throw new ReevaluationRequest({ loading: newEvaluationConditions() });
+    restartWith({ loading: newEvaluationConditions() });
   await log.recordStarted({ ...start, earlierRunIds: listUndecidedRuns(context, log, start) });
   return { log, workspace: await Workspace.create(context, log) };
 }
