@@ -237,7 +237,7 @@ describe('after a death that follows the commit', () => {
     const stage = await prepare(['Hive', 'replace a day']);
     await runUntil(stage.cluster, stage.loadDay('c'), /destination=\/out\/_SUCCESS/);
     const { metastore } = await runToEnd(stage.cluster, stage.loadDay('c'));
-    expect(metastore).toEqual({ registered: 1, dropped: 0, isOfEarlierRun: true });
+    expect(metastore).toEqual({ registered: 1, updated: 0, dropped: 0, isOfEarlierRun: true });
     await stage.expectRows(['a1', 'b2', 'c5']);
   });
 });

@@ -71,9 +71,9 @@ export interface MetastoreReader {
 export interface Metastore extends MetastoreReader {
   /**
    * Adds partitions with the table's columns and format. One that exists gets those too, and its new location. It loses
-   * its statistics, and keeps its other properties.
+   * its statistics, and keeps its other properties. Returns how many of the partitions existed.
    */
-  registerPartitions(name: TableName, partitions: readonly LoadedPartition[]): Promise<void>;
+  registerPartitions(name: TableName, partitions: readonly LoadedPartition[]): Promise<number>;
   /** Drops those of the named partitions that exist, never with their data. */
   dropPartitions(name: TableName, partitionNames: readonly string[]): Promise<void>;
   /** Removes the statistics of the table itself, from which Hive would answer `count(*)`, and keeps its other properties. */

@@ -56,10 +56,16 @@ export class MetastoreClient implements Metastore {
     return partitions;
   }
 
-  async registerPartitions(name: TableName, partitions: readonly LoadedPartition[]): Promise<void> {
-    if (partitions.length === 0) return;
+  async registerPartitions(
+    name: TableName,
+    partitions: readonly LoadedPartition[],
+  ): Promise<number> {
+    if (partitions.length === 0) return 0;
     const table = await this.#requireTable(name);
-    for (const batch of splitIntoBatches(partitions)) await this.#registerBatch(name, table, batch);
+    let updated = 0;
+    for (const batch of splitIntoBatches(partitions))
+      updated += await this.#registerBatch(name, table, batch);
+    return updated;
   }
 
   async dropPartitions(name: TableName, partitionNames: readonly string[]): Promise<void> {
@@ -81,7 +87,7 @@ export class MetastoreClient implements Metastore {
     name: TableName,
     table: Fetched<MetastoreTable>,
     batch: readonly LoadedPartition[],
-  ): Promise<void> {
+  ): Promise<number> {
     const loaded = new Map(
       batch.map((each) => [formatPartitionName(table.value, each.values), each]),
     );
@@ -98,6 +104,7 @@ export class MetastoreClient implements Metastore {
     }
     if (altered.length > 0) await this.#rpc.call(methods.alterPartitions(name, altered));
     if (added.length > 0) await this.#rpc.call(methods.addPartitions(name, added));
+    return altered.length;
   }
 
   async #requireTable(name: TableName): Promise<Fetched<MetastoreTable>> {

@@ -176,10 +176,11 @@ describe('registerPartitions', () => {
       add_partitions_req: done,
       [method]: done,
     });
-    await client.registerPartitions(SALES, [
+    const updated = await client.registerPartitions(SALES, [
       { values: ['2', 'c'], location: '/new' },
       { values: ['1', 'A/b: é%'], location: '/moved' },
     ]);
+    expect(updated).toBe(1);
     const names = textList(['dt=2/shop=c', 'dt=1/shop=A%2Fb%3A é%25']);
     expect(sent('get_partitions_by_names')).toEqual([{ ...NAME, 3: names }]);
     const added = structList([partition(['2', 'c'], '/new')]);
@@ -203,10 +204,11 @@ describe('registerPartitions', () => {
       add_partitions_req: done,
     });
     const days = Array.from({ length: 301 }, (_, day) => String(day));
-    await client.registerPartitions(
+    const updated = await client.registerPartitions(
       SALES,
       days.map((day) => ({ values: [day, 'a'], location: '' })),
     );
+    expect(updated).toBe(0);
     const batches = sent('add_partitions_req').map((fields) =>
       readList(readStruct(fields[1])[3]).map((each) => readText(readList(readStruct(each)[1])[0])),
     );

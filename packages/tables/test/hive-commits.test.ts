@@ -152,7 +152,8 @@ describe('the record of an unregistered commit', () => {
   test('lets the same command register and drop the partitions, and is then deleted', async () => {
     const warehouse = await interrupt();
     expect(await warehouse.load(UPDATE)).toEqual({
-      registered: 2,
+      registered: 1,
+      updated: 1,
       dropped: 1,
       isOfEarlierRun: true,
     });
@@ -201,7 +202,7 @@ test('a load drops the second name of a directory, which would repeat its rows',
   const { metastore } = warehouse;
   metastore.partitions.set('dt=%61', metastore.partitions.get('dt=a') ?? expect.unreachable());
   const load = { mode: ALL, readsTable: false, days: ['a'] };
-  expect(await warehouse.load(load)).toMatchObject({ registered: 1, dropped: 1 });
+  expect(await warehouse.load(load)).toMatchObject({ updated: 1, dropped: 1 });
 });
 
 test.each([

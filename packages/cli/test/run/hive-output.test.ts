@@ -55,7 +55,11 @@ test('a load replaces a partition of text, and registers no directory that it ha
   for (const day of ['a', 'b']) metastore.addPartition([day], STORED_AS.text);
   await load(days({ b: 2, c: 3 }), WRITTEN);
   expect(await query()).toEqual(days({ a: 1, b: 2, c: 3 }));
-  expect((await load(days({ c: 4 }), ALL)).metastore).toMatchObject({ registered: 1, dropped: 2 });
+  expect((await load(days({ c: 4 }), ALL)).metastore).toMatchObject({
+    registered: 0,
+    updated: 1,
+    dropped: 2,
+  });
   expect(await query()).toEqual(days({ c: 4 }));
 });
 

@@ -54,8 +54,10 @@ export interface TableCommit {
 
 /** What a run has changed in a Hive metastore. */
 export interface MetastoreChanges {
-  /** The number of partitions that the run has written, and added to the metastore or updated there. */
+  /** The number of partitions that the run has written, and added to the metastore. */
   readonly registered: number;
+  /** The number of partitions that the run has written, and that the metastore already had. */
+  readonly updated: number;
   /** The number of replaced partitions that have got no rows, and so were dropped. */
   readonly dropped: number;
   /** True if the same command had already committed the files, so that this run has only registered them. */

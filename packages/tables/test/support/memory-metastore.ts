@@ -111,9 +111,11 @@ export class MemoryMetastore implements Metastore {
     return names.flatMap((name) => this.partitions.get(name) ?? []);
   }
 
-  async registerPartitions(_: TableName, loaded: readonly LoadedPartition[]): Promise<void> {
+  async registerPartitions(_: TableName, loaded: readonly LoadedPartition[]): Promise<number> {
     this.calls.push('registerPartitions');
+    const before = this.partitions.size;
     for (const { values, location } of loaded) this.addPartition(values, { location });
+    return loaded.length - (this.partitions.size - before);
   }
 
   async dropPartitions(_: TableName, names: readonly string[]): Promise<void> {

@@ -120,10 +120,12 @@ function commitRows(commits: readonly [string, TableCommit][], output: Output): 
   return rows;
 }
 
-function metastoreRows({ registered, dropped }: MetastoreChanges, output: Output): string[] {
-  if (registered + dropped === 0) return [];
+function metastoreRows(changes: MetastoreChanges, output: Output): string[] {
+  const { registered, updated, dropped } = changes;
+  if (registered + updated + dropped === 0) return [];
   const counts = [
     `${plural(registered, 'partition')} registered`,
+    `${formatCount(updated)} updated`,
     `${formatCount(dropped)} dropped`,
   ];
   return [row('Metastore', counts, output)];

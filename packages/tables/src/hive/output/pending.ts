@@ -43,17 +43,17 @@ export async function completePending(
   open: OpenTable,
   digests: readonly string[],
 ): Promise<MetastoreChanges> {
-  let registered = 0;
-  let dropped = 0;
+  const total = { registered: 0, updated: 0, dropped: 0, isOfEarlierRun: true };
   for (const digest of digests) {
     const registration = await readRegistration(open, digest);
     if (registration === null) continue;
     const changes = await registerEarlier(open, registration);
     await deletePendingRecord(open, digest);
-    registered += changes.registered;
-    dropped += changes.dropped;
+    total.registered += changes.registered;
+    total.updated += changes.updated;
+    total.dropped += changes.dropped;
   }
-  return { registered, dropped, isOfEarlierRun: true };
+  return total;
 }
 
 /** The error for a run that depends on the table's rows, while the metastore does not show all of them. */

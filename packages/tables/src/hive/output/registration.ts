@@ -49,7 +49,7 @@ async function changeMetastore(
     values: parsePartitionValues(name),
     location: childOf(findLocation(table.definition), directory),
   }));
-  if (loaded.length > 0) await metastore.registerPartitions(table.name, loaded);
+  const updated = loaded.length > 0 ? await metastore.registerPartitions(table.name, loaded) : 0;
 
   // Another run may have filled a directory again. But two names for one written directory would repeat its rows.
   const directories = new Set(written.map(({ directory }) => directory));
@@ -61,7 +61,8 @@ async function changeMetastore(
   // Spark and Impala also keep totals for a table with partitions.
   const hasTotals = Object.keys(properties).some((key) => STATISTIC.test(key));
   if (table.partitionColumns.length === 0 || hasTotals) await metastore.clearStatistics(table.name);
-  return { registered: loaded.length, dropped: dropped.length, isOfEarlierRun: false };
+  const registered = loaded.length - updated;
+  return { registered, updated, dropped: dropped.length, isOfEarlierRun: false };
 }
 
 /** Returns the partitions whose directories exist. */
