@@ -67,6 +67,20 @@ test('a program in `node --input-type=module --eval` can run a job file', () => 
   expect(execFileSync(process.execPath, args, options)).toBe('a 1\nb 2\n');
 });
 
+test.each([['--import', 'tsx'], ['--import=tsx'], ['-r', 'tsx/cjs']])(
+  'a program that preloads a package with %s can run a job file in a directory without that package',
+  (...flags) => {
+    const program = `const [file, input] = process.argv.slice(1);
+      import('lisping').then(async ({ run }) => {
+        process.chdir(input);
+        for await (const pair of await run(file, { input })) console.log(pair.join(' '));
+      });`;
+    const args = [...flags, '--max-old-space-size=512', '--eval', program, wordCountFile, input];
+    const options = { cwd: import.meta.dirname, encoding: 'utf8' } as const;
+    expect(execFileSync(process.execPath, args, options)).toBe('a 1\nb 2\n');
+  },
+);
+
 test('several runs at once each report their own progress', async () => {
   const runs = [wordCountFile, wordCount, wordCountFile, wordCount].map(async (given, index) => {
     const output = sandbox.file(`out-${index}`);

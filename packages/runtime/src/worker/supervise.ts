@@ -41,6 +41,13 @@ export interface SupervisorOptions<Progress> {
   readonly describePlace?: () => string;
 }
 
+/**
+ * The flags with which a worker may fail to start. `--import tsx` is resolved again, perhaps after a `chdir`, and
+ * `--input-type` forbids a file as the main module. The worker then inherits no flags, since Node rejects an explicit
+ * list that has a flag of the whole process, such as `--max-old-space-size`. Such flags apply anyway.
+ */
+const MAIN_PROGRAM_FLAG = /^(-r|--(import|require|(experimental-)?loader|input-type))(=|$)/;
+
 /** Starts the module `entry`, which must call `workerMain`, in a worker thread. */
 export function supervise<Progress, Result>(
   entry: URL,
@@ -55,7 +62,8 @@ export function supervise<Progress, Result>(
   }: SupervisorOptions<Progress>,
 ): Supervised<Result> & Pick<Worker, 'ref' | 'unref'> {
   const { client, server } = createFileChannel();
-  const worker = new Worker(toMainModule(entry), {
+  const worker = new Worker(entry, {
+    execArgv: process.execArgv.some((flag) => MAIN_PROGRAM_FLAG.test(flag)) ? [] : undefined,
     workerData: { task, fileChannel: client },
     resourceLimits,
     transferList: [...transferred, ...portsOf(client)],
@@ -96,16 +104,6 @@ export function supervise<Progress, Result>(
       await worker.terminate();
     },
   };
-}
-
-/**
- * Returns the main module of a worker that runs `entry`. A worker inherits the flags of its process, and under
- * `node --input-type=module --eval …`, Node refuses a file as the main module. It accepts a data URL that imports the file.
- */
-function toMainModule(entry: URL): URL {
-  if (!process.execArgv.some((flag) => flag.startsWith('--input-type'))) return entry;
-  const source = `import ${JSON.stringify(entry.href)};`;
-  return new URL(`data:text/javascript,${encodeURIComponent(source)}`);
 }
 
 /** The job goes on if its output has been closed, as by `| head`. */
