@@ -97,6 +97,16 @@ test.each<Place>([
   expect(warningsOf(program(f as AnyFunction))).toEqual(['LISPING_W_DECIMAL_EQUALITY']);
 });
 
+test('a time is followed through an aggregate or a window that picks it', () => {
+  const f = (({ at }: Row) => at <= '2026-03-02') as AnyFunction;
+  const programs = [
+    t.aggregate((a) => ({ at: a.max('at') })).filter(f),
+    groups.window((w) => ({ at: w.lag('at') })).filter(f),
+    t.aggregate((a) => ({ at: a.countDistinct('at') })).filter(f),
+  ];
+  expect(programs.map((program) => warningsOf(program).length)).toEqual([1, 1, 0]);
+});
+
 test('the functions of a fold are called on their object', async () => {
   const fold = {
     step: 2n,

@@ -1,7 +1,7 @@
 // What each operator of a program does with the rows of its parents. `--update` and the warnings rely on this table.
 //
 // For example, `sales.filter(f)` may drop a row of `sales`, leaves all columns as they are, and gives each row to `f`.
-import type { Aggregation, Expectation, Order, RowFunction } from './expressions.ts';
+import type { Aggregation, Expectation, Order, RowFunction, WindowColumn } from './expressions.ts';
 import type { AttachNode, FlatMapGroupsNode, JoinNode, Node } from './nodes.ts';
 import { isGlobalAggregate, isOneToOne, isStep, streamedParent } from './properties.ts';
 
@@ -58,7 +58,7 @@ export const PARENT_USES: { readonly [K in Node['kind']]: (node: NodeByKind[K]) 
   cache: ({ parent }) => [use(parent, 'keeps', ALL_COLUMNS)],
   distinct: ({ parent }) => [use(parent, 'drops', ALL_COLUMNS)],
   aggregate: ({ parent, key, columns }) => {
-    const trace = typeof key?.by === 'object' ? only(key.by) : NO_COLUMNS;
+    const trace = computing(columns, typeof key?.by === 'object' ? only(key.by) : NO_COLUMNS);
     return [use(parent, 'drops', trace, key?.by, Object.values(columns).map(inAggregation))];
   },
   flatMapGroups: (node) => [useOfGroups(node)],
@@ -110,6 +110,16 @@ function allExcept(columns: readonly string[]): Trace {
   return (path) => (columns.some((name) => name === path[0]) ? null : path);
 }
 
+/** Traces new columns, of which some, such as `a.max('at')`, hold a value of the parent as it is. */
+function computing(columns: Record<string, Aggregation | WindowColumn>, others: Trace): Trace {
+  return ([name = '', ...rest]) => {
+    const column = columns[name];
+    if (column === undefined) return others([name, ...rest]);
+    const picksValue = 'value' in column && ['min', 'max', 'lag', 'lead'].includes(column.kind);
+    return picksValue && typeof column.value === 'string' ? [column.value, ...rest] : null;
+  };
+}
+
 /** The rows of a join are pairs, so a path starts with '0' for the left row or '1' for the other. */
 function sideOfPair(side: '0' | '1'): Trace {
   return ([first, ...rest]) => (first === side ? rest : null);
@@ -150,7 +160,7 @@ function useOfGroups({ parent, key, groupOrders, body }: FlatMapGroupsNode): Par
       return use(parent, 'drops', ALL_COLUMNS, keys);
     case 'window': {
       const values = Object.values(body.columns).map(({ value }) => value);
-      return use(parent, 'keeps', allExcept(Object.keys(body.columns)), keys, values);
+      return use(parent, 'keeps', computing(body.columns, ALL_COLUMNS), keys, values);
     }
   }
 }
