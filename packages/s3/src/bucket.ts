@@ -341,7 +341,7 @@ function parseTimeMs(text: string): number | null {
 }
 
 export function pathError(message: string): LispingError {
-  return new LispingError('LISPING_E_S3', message, {
+  return new LispingError('LISPING_E_FILE', message, {
     hint: 'Lisping treats keys as the paths of files. Name the objects as in a file system.',
   });
 }

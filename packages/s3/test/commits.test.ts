@@ -192,3 +192,12 @@ test("a repair lists the uploads of its table's parts, and aborts only those tha
 test('a whole bucket cannot be an output', async () => {
   await expect(stage(files, 's3://lake', {}, BY_DAY)).rejects.toThrow('is a whole bucket');
 });
+
+test('an output cannot lie below an object', async () => {
+  await createTree(files, ROOT, { a: 'rows' });
+  await expect(stage(files, `${ROOT}/a/b`, {}, BY_DAY)).rejects.toThrow(`below the file ${ROOT}/a`);
+});
+
+test('a key that is no path is a usage error, which no retry cures', async () => {
+  await expect(files.status(`${ROOT}/../a`)).rejects.toEqual(hasCode('LISPING_E_FILE'));
+});

@@ -17,7 +17,7 @@ import { COMMIT_WAIT_MS, LockWatcher, TableLock, type LockOptions } from './lock
 
 /** The maximum number of consecutive commits that one action waits for. */
 const COMMITS_AWAITED_MAX = 100;
-const NOT_WRITABLE = ['LISPING_E_OUTPUT_WRITE', 'LISPING_E_HDFS_DENIED'];
+const NOT_WRITABLE = ['LISPING_E_FILE', 'LISPING_E_OUTPUT_WRITE', 'LISPING_E_HDFS_DENIED'];
 
 /** Runs `action`. If an unfinished commit blocks the action, calls `settle` with that commit's table, and retries. */
 export async function retryAfterCommits<T>(

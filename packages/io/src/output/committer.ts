@@ -17,7 +17,7 @@ import type { PartitionChanges } from '../load-rules/partition-changes.ts';
 import { childOf } from '../location.ts';
 import type { Location } from '../native-path.ts';
 import { storeOf } from '../stores.ts';
-import { assertNoCommit, assertNoTableFormat } from '../table/checks.ts';
+import { assertNoCommit, assertNoTableFormat, unlessDenied } from '../table/checks.ts';
 import {
   INTENT,
   LOCK,
@@ -238,8 +238,19 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
         assertNoTableFormat(files, directory, 'write'),
       ),
       this.#assertNoOuterCommit(),
+      ...ancestorsOf(location)
+        .slice(1)
+        .map(({ directory }) => this.#assertNoObject(directory)),
     ]);
     await assertWritable(files, location, this.#options);
+  }
+
+  /** An object store accepts the key `a/b` beside the object `a`, but some then no longer list that object. */
+  async #assertNoObject(ancestor: string): Promise<void> {
+    if (storeOf(ancestor)?.canRename !== false) return;
+    const status = await unlessDenied(this.#files.status(ancestor));
+    if (status !== null && status.size > 0)
+      throw new LispingError('LISPING_E_FILE', `Cannot write below the file ${ancestor}`);
   }
 
   /**

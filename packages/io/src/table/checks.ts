@@ -139,7 +139,7 @@ export class UnfinishedCommitError extends LispingError {
  * Returns the result of `operation`, or null if permission is denied. A user may have access to a directory,
  * but not to its ancestors.
  */
-async function unlessDenied<T>(operation: Promise<T>): Promise<T | null> {
+export async function unlessDenied<T>(operation: Promise<T>): Promise<T | null> {
   try {
     return await operation;
   } catch (error) {
