@@ -5,29 +5,8 @@ import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';
 import type { Expectation } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
-import { groupsOf, isShuffle, isStep } from './properties.ts';
+import { groupsOf, isListed, isShuffle, isStep } from './properties.ts';
 import { nodesOf } from './traverse.ts';
-
-/** The nodes that are only a part of an operator, or that the planner adds. A summary does not list them. */
-const UNLISTED: ReadonlySet<Node['kind']> = new Set([
-  'attach',
-  'byteOrder',
-  'copy',
-  'exactTrial',
-  'expect',
-  'findings',
-  'joinKeys',
-  'outcome',
-  'runtimeFilter',
-  'sample',
-  'search',
-  'trial',
-  'verdict',
-]);
-
-export function isListed({ kind }: Node): boolean {
-  return !UNLISTED.has(kind);
-}
 
 /**
  * Returns the operators of a plan as the API has built it, each after its parents. Those of the kind `other` come last,

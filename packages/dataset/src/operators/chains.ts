@@ -4,7 +4,8 @@ import type { ChainStep, PassChains } from '@lisping/core';
 import type { MethodCall } from '../logical/call.ts';
 import { nameOfPass } from '../logical/describe.ts';
 import type { Node } from '../logical/nodes.ts';
-import { isListed, toleratesFailures } from '../logical/program-operators.ts';
+import { toleratesFailures } from '../logical/program-operators.ts';
+import { isListed } from '../logical/properties.ts';
 import { branchesOf, type FusedStep, type Pass, type Source } from '../planner/pass.ts';
 
 export interface CountingOptions {

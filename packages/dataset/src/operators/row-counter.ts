@@ -14,9 +14,8 @@ import {
 } from '@lisping/core';
 import { specialize } from '@lisping/formats';
 import type { MethodCall } from '../logical/call.ts';
-import { isListed } from '../logical/program-operators.ts';
 import type { Node, ShuffleNode, StepNode } from '../logical/nodes.ts';
-import { isOneToOne } from '../logical/properties.ts';
+import { isListed, isOneToOne } from '../logical/properties.ts';
 import type { FusedStep } from '../planner/pass.ts';
 import { buildSideOf } from './joins/matching.ts';
 import type { Push } from './operator.ts';
