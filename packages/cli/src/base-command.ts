@@ -1,10 +1,9 @@
 // The base class of every command. It adds the global flags, turns oclif's parse errors into usage
 // errors, and runs the command under the output and signal handling of lifecycle.ts.
-import { LispingError } from '@lisping/core';
+import { LispingError, usageError } from '@lisping/core';
 import { Command, Flags } from '@oclif/core';
 import { GLOBAL } from './flags/groups.ts';
 import { toUsageError, type CommandSyntax } from './flags/parse-errors.ts';
-import { usageError } from './usage-error.ts';
 import { beforeDoubleDash, runToExit, type CommandIO } from './lifecycle.ts';
 import type { Outcome } from './outcome.ts';
 

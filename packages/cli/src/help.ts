@@ -1,10 +1,10 @@
 // Groups the commands in oclif's generated help, and connects that help to --json, NO_COLOR and our exit codes.
 import { stripVTControlCharacters } from 'node:util';
+import { usageError } from '@lisping/core';
 import { Help, type Command, type Hook, type Interfaces } from '@oclif/core';
 import { normalizeArgv } from '@oclif/core/help';
 import { sortByGroup } from './flags/groups.ts';
 import { unknownCommandError } from './flags/parse-errors.ts';
-import { usageError } from './usage-error.ts';
 import { hasFlag, runToExit } from './lifecycle.ts';
 import { success } from './outcome.ts';
 

@@ -1,4 +1,5 @@
 // `lisping replica`: runs a worker of a live cluster.
+import { usageError } from '@lisping/core';
 import { MAX_SLOTS } from '@lisping/protocol/limits';
 import { BaseCommand } from '../base-command.ts';
 import {
@@ -10,7 +11,6 @@ import {
   secretFileFlag,
 } from '../flags/cluster.ts';
 import { integerFlag, memoryFlag } from '../flags/types.ts';
-import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 import { lispingBuild } from '../version.ts';

@@ -1,9 +1,9 @@
 // `lisping sim`: runs a job on a simulated cluster with injected faults.
+import { usageError } from '@lisping/core';
 import { BaseCommand } from '../base-command.ts';
 import { PROGRAM_DESCRIPTION } from '../flags/common.ts';
 import { simFlags, type SimFlags } from '../flags/sim.ts';
 import { stringArg } from '../flags/types.ts';
-import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import type { Outcome } from '../outcome.ts';
 

@@ -1,8 +1,8 @@
 // The flags and arguments of the commands that run or use a live cluster.
+import { usageError } from '@lisping/core';
 import { Args, Flags } from '@oclif/core';
 import { GLOBAL } from './groups.ts';
 import { nonEmptyFlag, parser } from './types.ts';
-import { usageError } from '../usage-error.ts';
 
 function parseAddress(input: string): string | undefined {
   const port = /^(?:\[[\w:.%]+\]|[\w.-]+):(\d{1,5})$/.exec(input)?.[1];

@@ -1,8 +1,8 @@
 // Flags, arguments and help text that several commands share.
+import { usageError } from '@lisping/core';
 import type { OverwriteOptions } from '@lisping/io';
 import { Flags, type Interfaces } from '@oclif/core';
 import type { ClusterOptions } from '../api/submit/options.ts';
-import { usageError } from '../usage-error.ts';
 import { CLUSTER, DEBUGGING, INPUT, OUTPUT, TABLE, TUNING } from './groups.ts';
 import {
   integerFlag,

@@ -1,7 +1,6 @@
 // Rewords oclif's parse errors as usage errors.
-import { type LispingError, nearestName } from '@lisping/core';
+import { nearestName, usageError, type LispingError } from '@lisping/core';
 import type { Errors } from '@oclif/core';
-import { usageError } from '../usage-error.ts';
 
 /** The parts of a command that a usage error refers to. */
 export interface CommandSyntax {

@@ -1,9 +1,9 @@
 // Typed oclif flags and arguments. A parser's error names the flag, the value and what is allowed.
+import { usageError } from '@lisping/core';
 import { Args, Flags } from '@oclif/core';
 import { parseServerUrls } from '../api/options/server-url.ts';
 import { parseSize } from './size.ts';
 import { InvalidFlagValue } from './parse-errors.ts';
-import { usageError } from '../usage-error.ts';
 
 /** Adapts a parser that returns undefined for invalid input to oclif's `parse` option. */
 export function parser<T>(expected: string, parse: (input: string) => T | undefined) {

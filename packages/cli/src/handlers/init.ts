@@ -12,9 +12,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, delimiter, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { LispingError, shellQuote } from '@lisping/core';
+import { LispingError, shellQuote, usageError } from '@lisping/core';
 import { isDesktopFile, toLocation, withWriteErrors, writeError } from '@lisping/io';
-import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { packTarball } from '../package/tarball.ts';

@@ -1,9 +1,8 @@
 // Implements `lisping run` over the public `run()`, adding progress, Ctrl-C and the summary.
-import { isLispingError } from '@lisping/core';
+import { isLispingError, usageError } from '@lisping/core';
 import type { RunProgress } from '@lisping/driver';
 import { keepNoThreads, type RunOptions } from '@lisping/runtime';
 import { run } from '../api/run.ts';
-import { usageError } from '../usage-error.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, failure, success, type Outcome } from '../outcome.ts';
 import { warningLines } from '../render/diagnostics/warnings.ts';

@@ -1,10 +1,9 @@
 // Validates the targets of --trace and --report. They may replace the trace or report of an earlier
 // run, but never another file, such as a job or an input that was named by mistake.
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
-import { LispingError } from '@lisping/core';
+import { LispingError, usageError } from '@lisping/core';
 import { isSameLocation, toLocation } from '@lisping/io';
 import { REPORT_SIGNATURE } from '@lisping/report';
-import { usageError } from '../usage-error.ts';
 
 /** The first bytes of each kind of file. A trace is either JSON Lines or in Perfetto's format. */
 const SIGNATURES = { trace: ['{"at":', '{"traceEvents":['], report: [REPORT_SIGNATURE] };

@@ -203,3 +203,8 @@ function truncateRecord(record: RecordRef): RecordRef {
   if (record.text.length <= TEXT_LENGTH_MAX) return record;
   return { ...record, text: shorten(record.text, TEXT_LENGTH_MAX) };
 }
+
+/** Returns the error for an invalid flag or option. */
+export function usageError(message: string, hint: string): LispingError {
+  return new LispingError('LISPING_E_USAGE', message, { hint });
+}

@@ -2,7 +2,13 @@
 //
 // For example, a program reads `sales` and `shops`, and gets `--input sales=2026.csv --input data`. The first argument
 // binds `sales` by name. `shops` is still unbound, so it is looked up as `data/shops` or `data/shops.*`.
-import { LispingError, withSite, type PassOutline, type ProgramOutline } from '@lisping/core';
+import {
+  usageError,
+  withSite,
+  type LispingError,
+  type PassOutline,
+  type ProgramOutline,
+} from '@lisping/core';
 import { asLocation, escapeName, unescapeName, type Location } from '@lisping/io';
 import { chooseReading, splitName, type InputRequest, type InputSource } from './input-request.ts';
 
@@ -161,8 +167,4 @@ function bindingError(
       ) ?? [],
   );
   return read === undefined ? error : withSite(error, read.site);
-}
-
-function usageError(message: string, hint: string): LispingError {
-  return new LispingError('LISPING_E_USAGE', message, { hint });
 }

@@ -6,8 +6,8 @@
 //
 // A third rule depends on the rows, so the commit applies it (`io/src/load-rules/shrink.ts`).
 import {
-  LispingError,
   shellQuote,
+  usageError,
   withSite,
   type CarriedInput,
   type DroppingOperator,
@@ -153,8 +153,4 @@ function assertAllKept(own: readonly OwnPath[], keptInputs: readonly string[], r
     `Cannot use --update: only the input "${lost.input}" has ${childOf(root, lost.path)}, and the program may drop its rows, which would be deleted`,
     `Read the whole table, with \`--input ${shellQuote(`${keptInputs[0]}=${root}`)}\`.`,
   );
-}
-
-function usageError(message: string, hint: string): LispingError {
-  return new LispingError('LISPING_E_USAGE', message, { hint });
 }

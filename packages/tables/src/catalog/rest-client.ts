@@ -3,7 +3,7 @@ import { text as readText } from 'node:stream/consumers';
 import { errorCode, errorMessage, isLispingError, LispingError, shorten } from '@lisping/core';
 import { Backoff, Transport } from '@lisping/s3';
 import * as v from 'valibot';
-import { parseExactJson, stringifyExactJson, type Schema } from '../metadata/json.ts';
+import { stringifyExactJson, tryParseExactJson, type Schema } from '../metadata/json.ts';
 import {
   authorizationFor,
   type Authorization,
@@ -97,7 +97,7 @@ export class RestClient {
   /** Returns the content of a successful reply. @throws the result of `errorOf` for any other. */
   parse<T>(schema: Schema<T>, reply: Reply): T {
     if (!reply.isOk) throw this.errorOf(reply);
-    const result = v.safeParse(schema, jsonOf(reply));
+    const result = v.safeParse(schema, tryParseExactJson(reply.text));
     if (result.success) return result.output;
     throw this.#error(
       'did not answer as an Iceberg REST catalog does',
@@ -107,7 +107,7 @@ export class RestClient {
 
   /** Converts an unsuccessful reply to an error, with secrets removed from the catalog's message. */
   errorOf(reply: Reply): LispingError {
-    const json = jsonOf(reply);
+    const json = tryParseExactJson(reply.text);
     const message = shorten(
       this.#withoutSecrets(v.is(ErrorReply, json) ? json.error.message : reply.text),
       MESSAGE_LENGTH_MAX,
@@ -208,12 +208,4 @@ function parseUrl(environment: Variables, variable: string, furtherHint = ''): U
   throw new LispingError('LISPING_E_CONFIG', message, {
     hint: `Set ${variable} to a URL such as https://HOST:PORT/PATH, without a user or a password. ${furtherHint}`.trim(),
   });
-}
-
-function jsonOf({ text }: Reply): unknown {
-  try {
-    return parseExactJson(text);
-  } catch {
-    return undefined;
-  }
 }

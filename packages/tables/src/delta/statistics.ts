@@ -4,7 +4,7 @@
 //
 // Rows hold times to the microsecond, but statistics only to the millisecond, so the maximum of a time needs care.
 import type { ColumnRange, TableColumn } from '@lisping/core';
-import { parseExactJson, stringifyExactJson } from '../metadata/json.ts';
+import { stringifyExactJson, tryParseExactJson } from '../metadata/json.ts';
 import { canonicalText, hasRanges, integerText, isTime } from '../metadata/values.ts';
 import type { NewFile } from '../lake-table.ts';
 
@@ -16,7 +16,7 @@ export function parseRanges(
   json: string,
   columns: readonly TableColumn[],
 ): Map<string, ColumnRange> {
-  const statistics = parseOrNull(json);
+  const statistics = tryParseExactJson(json);
   const ranges = new Map<string, ColumnRange>();
   for (const { name, type, storedNames: [stored = name] = [] } of columns) {
     if (!hasRanges(type)) continue;
@@ -36,16 +36,8 @@ export function parseRanges(
 
 /** Returns the number of rows in a file, including the deleted ones, or null if its statistics lack that. */
 export function parseRowCount(json: string): number | null {
-  const count = memberOf(parseOrNull(json), 'numRecords');
+  const count = memberOf(tryParseExactJson(json), 'numRecords');
   return typeof count === 'number' ? count : null;
-}
-
-function parseOrNull(json: string): unknown {
-  try {
-    return parseExactJson(json);
-  } catch {
-    return null;
-  }
 }
 
 function memberOf(object: unknown, name: string): unknown {

@@ -62,6 +62,15 @@ export function parseJsonAs<T>(schema: Schema<T>, text: string, file: string): T
   return validate(schema, value, file);
 }
 
+/** Returns undefined if the text is not JSON. */
+export function tryParseExactJson(text: string): unknown {
+  try {
+    return parseExactJson(text);
+  } catch {
+    return undefined;
+  }
+}
+
 /** Like `JSON.parse`, but an integer that a number cannot hold becomes a string. */
 export function parseExactJson(text: string): unknown {
   if (!MAY_HAVE_UNSAFE_INTEGER.test(text)) return JSON.parse(text);

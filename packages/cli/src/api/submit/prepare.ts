@@ -1,7 +1,7 @@
 // The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
 // preparing the job, and translating a submission's events.
 import type { PortableBundle } from '@lisping/bundle';
-import { describePass, LispingError, type Warning } from '@lisping/core';
+import { describePass, LispingError, usageError, type Warning } from '@lisping/core';
 import { reducesOf, type RunSettings, type WithSettings } from '@lisping/driver';
 import { bundleForHadoop, type LocalPasses, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
@@ -13,7 +13,6 @@ import {
   type JobEvaluatorOptions,
 } from '@lisping/runtime';
 import { parseServerUrls } from '../options/server-url.ts';
-import { usageError } from '../../usage-error.ts';
 import { RUNNING_COPY, UNBUNDLED_JOB_API } from '../../running-copy.ts';
 import type { ClusterOptions, SubmitOptions } from './options.ts';
 

@@ -1,4 +1,5 @@
 // Implements the functions of `tables.ts`: it checks their arguments, and connects to the table's file system.
+import { usageError } from '@lisping/core';
 import { FileSystems, toLocation, type Location } from '@lisping/io';
 import {
   compact,
@@ -11,7 +12,6 @@ import {
   type TableVersion,
   type VacuumResult,
 } from '@lisping/tables';
-import { usageError } from '../../usage-error.ts';
 import { connector, fileSystemSettings, inSession } from '../file-systems.ts';
 import { COMPACT, RESTORE, TABLE, VACUUM } from '../options/schema.ts';
 import { validateOptions } from '../options/validate.ts';

@@ -1,6 +1,6 @@
 // Implements the `lisping hdfs` subcommands on the WebHDFS client.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LispingError } from '@lisping/core';
+import { usageError, type LispingError } from '@lisping/core';
 import {
   download,
   createHdfsResolver,
@@ -10,7 +10,6 @@ import {
   selectClient,
   type Hdfs,
 } from '@lisping/hdfs';
-import { usageError } from '../../usage-error.ts';
 import type { CommandIO } from '../../lifecycle.ts';
 import { failure, interrupted, success, type Outcome } from '../../outcome.ts';
 import { formatListing, formatPaths, formatTransfers } from '../../render/hdfs.ts';

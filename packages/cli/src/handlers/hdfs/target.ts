@@ -1,10 +1,9 @@
 // Validates the target of `lisping hdfs put` and `get`, so that no copy overwrites another.
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { LispingError } from '@lisping/core';
+import { LispingError, usageError } from '@lisping/core';
 import { statusOrNull, type Hdfs } from '@lisping/hdfs';
 import { toLocation } from '@lisping/io';
-import { usageError } from '../../usage-error.ts';
 
 const PASS_A_DIRECTORY = 'Pass an existing directory as the target.';
 

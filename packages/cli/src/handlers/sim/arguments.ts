@@ -1,5 +1,5 @@
 // Converts the command lines of `lisping sim` and `lisping replay` to the options of a simulation.
-import { LispingError, shellQuote } from '@lisping/core';
+import { LispingError, shellQuote, usageError } from '@lisping/core';
 import {
   resolveSettings,
   settingsAsFlags,
@@ -18,7 +18,6 @@ import { defaultSeed } from '../../api/test-options.ts';
 import { checkFlags } from '../../flags/check.ts';
 import { toSettingOptions } from '../../flags/settings.ts';
 import type { ReplayFlags, SimFlags } from '../../flags/sim.ts';
-import { usageError } from '../../usage-error.ts';
 import type { Invocation } from '../../render/sim/invocation.ts';
 import { validateTraceFiles } from '../../report/trace-files.ts';
 
