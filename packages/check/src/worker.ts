@@ -1,5 +1,5 @@
 // The worker thread of `lisping check`. It evaluates the job file in a task's environment and checks it.
-import { jobEnvironment } from '@lisping/host';
+import { jobEnvironment, watchPendingWork } from '@lisping/host';
 import { testWorkerMain, watchForAsyncWork } from '@lisping/runtime';
 import type { CheckRequest } from './check-in-worker.ts';
 import { checkProgram } from './check-program.ts';
@@ -19,6 +19,7 @@ await testWorkerMain<CheckRequest, CheckProgress, CheckResult>(async (request, p
   const sharedState = evaluated.isIsolated ? [] : sharedStateWarnings(request.job, compiled);
   const warnings = [...(request.warnings ?? []), ...evaluated.warnings, ...sharedState];
   const late = watchForAsyncWork();
+  const pendingWork = watchPendingWork();
   const result = await checkProgram(
     compiled,
     { ...request, warnings },
@@ -32,7 +33,7 @@ await testWorkerMain<CheckRequest, CheckProgress, CheckResult>(async (request, p
     },
   );
   // A failed property, such as an open socket, explains more than the work that it left behind.
-  if (result.verdict === 'passed') await late.check(() => side.settled());
+  if (result.verdict === 'passed') await late.check(() => side.settled(), pendingWork());
   else await side.settled().catch(() => undefined);
   return result;
 });

@@ -118,7 +118,7 @@ async function runSimulation(
   recorder.finishTrace();
   if (asTest === undefined) assertSameTrace(request, run);
   // Detect timers and promises left behind by the job before writing any output.
-  await late.check(settled);
+  await late.check(settled, run.pendingWork);
 
   let reply: SimReply = { ...replyOf(request, prepared, faults, run), simulationMilliseconds };
   // `check` would stop at the same error of the job.

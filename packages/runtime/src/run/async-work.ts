@@ -1,7 +1,7 @@
 // Detects asynchronous work that a job started. Job functions must be synchronous, because anything
 // that a timer or promise emits later is lost. The check runs before the output is committed.
 import { describeThrown, isLispingError, LispingError } from '@lisping/core';
-import { waitUntilIdle, watchPendingWork } from '@lisping/host';
+import { waitUntilIdle } from '@lisping/host';
 
 /** Catches uncaught exceptions and unhandled rejections, which would otherwise end the thread. */
 export interface AsyncErrorListener {
@@ -23,12 +23,12 @@ export function listenForAsyncErrors(): AsyncErrorListener {
   };
 }
 
-/** Detects late calls and pending timers or callbacks. */
+/** Collects the evidence that a job has deferred work. */
 export interface AsyncWorkWatcher {
   /** Pass this as `onLate` in each task's configuration. */
   readonly onLate: (error: LispingError) => void;
-  /** Call after the job. Awaits `settled`, then throws `LISPING_E_ASYNC` if it detected anything. */
-  check(settled: () => Promise<void>): Promise<void>;
+  /** Awaits `settled`, then throws the error of a late call, or else `pending`, the result of `watchPendingWork`. */
+  check(settled: () => Promise<void>, pending: LispingError | null): Promise<void>;
 }
 
 /**
@@ -37,15 +37,13 @@ export interface AsyncWorkWatcher {
  * @example
  * const watcher = watchForAsyncWork();
  * runTasks({ onLate: watcher.onLate });
- * await watcher.check(settled);
+ * await watcher.check(settled, pendingWork());
  */
 export function watchForAsyncWork(): AsyncWorkWatcher {
   let late: LispingError | null = null;
-  const pendingWork = watchPendingWork();
   return {
     onLate: (error) => void (late ??= error),
-    async check(settled) {
-      const pending = pendingWork();
+    async check(settled, pending) {
       // An error thrown by a timer is more useful than the fact that a timer was pending.
       await settled();
       const first = late ?? pending;
