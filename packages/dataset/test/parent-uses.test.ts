@@ -101,7 +101,7 @@ test('a time is followed through an aggregate or a window that picks it', () => 
   const f = (({ at }: Row) => at <= '2026-03-02') as AnyFunction;
   const programs = [
     t.aggregate((a) => ({ at: a.max('at') })).filter(f),
-    groups.window((w) => ({ at: w.lag('at') })).filter(f),
+    groups.window((w) => ({ before: w.lag('at') })).filter(({ before }) => before === '2026-03-02'),
     t.aggregate((a) => ({ at: a.countDistinct('at') })).filter(f),
   ];
   expect(programs.map((program) => warningsOf(program).length)).toEqual([1, 1, 0]);

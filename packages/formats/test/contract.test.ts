@@ -1,5 +1,5 @@
 // What the optimizer and the engines expect of every format that takes a schema.
-import { job, type FileBase, type InputFormat } from '@lisping/core';
+import { errorCode, job, type FileBase, type InputFormat } from '@lisping/core';
 import { assert, describe, expect, test } from 'vitest';
 import * as publicApi from '../../cli/src/job.ts';
 import { read, tryRead, type Dataset } from '../../dataset/src/index.ts';
@@ -73,6 +73,22 @@ function parse(
 
 describe.each(Object.entries(SCHEMA_FORMATS))('%s', (_, { create, write, isPositional }) => {
   const createFormat = (options: Options) => create(options, Object.keys(SALES.columns));
+
+  // If only the reader refused the type, a program would fail or not depending on whether the column is pruned.
+  test('either refuses a nested type when it is created, or opens a file with it', () => {
+    const codeOf = (action: () => unknown): unknown => {
+      try {
+        action();
+        return null;
+      } catch (error) {
+        return errorCode(error);
+      }
+    };
+    const nested = () =>
+      createFormat({ schema: { id: 'int', shop: ['string'] } }) as InputFormat<Row>;
+    const onRead = codeOf(() => parse(nested(), Buffer.from(write(SALES))));
+    expect(codeOf(nested)).toBe(onRead === 'LISPING_E_FORMAT' ? onRead : null);
+  });
   const input = (options: Options) => createFormat(options) as InputFormat<Row>;
   const file = (content = SALES): Buffer => Buffer.from(write(content));
 

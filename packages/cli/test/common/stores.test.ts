@@ -1,6 +1,5 @@
 // What every remote store must do, and whether its row in `STORES` is true. The tests connect as a command does.
 import { fileAt, FileSystems, isSameLocation, STORES, type StoreId } from '@lisping/io';
-import { csv, fromRows, read, run } from 'lisping';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { StubCluster } from '../../../hadoop-bridge/test/support/stub-cluster.ts';
 import { testCommitter } from '../../../io/test/support/committer-contract.ts';
@@ -8,6 +7,8 @@ import { contentOf, hasCode, testFileSystem } from '../../../io/test/support/con
 import { testLoads } from '../../../io/test/support/load-contract.ts';
 import { MemoryBucket } from '../../../s3/test/support/memory-bucket.ts';
 import { connector, fileSystemSettings } from '../../src/api/file-systems.ts';
+// `lisping` may be the bundle, whose copy of a client would not see the stubs of `SETUPS`.
+import { csv, fromRows, read, run } from '../../src/index.ts';
 
 /**
  * Each function sets up an empty store for one test, and returns two of its origins. If two origins can have the same
@@ -23,6 +24,7 @@ const SETUPS: Record<StoreId, () => Promise<[string, string]>> = {
     MemoryBucket.serveByName();
     for (const name of ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_REGION'])
       vi.stubEnv(name, 'test');
+    vi.stubEnv('AWS_ENDPOINT_URL', 'http://127.0.0.1:1'); // a request that misses the stub stays on this machine
     return ['s3://lake', 's3://pond'];
   },
 };
@@ -63,6 +65,18 @@ describe.each(Object.keys(STORES) as StoreId[])('%s', (id) => {
     expect(other).not.toBe(root);
     expect(isSameLocation(root, other)).toBe((await files.status(other)) !== null);
   });
+
+  if (!store.originsMayCoincide) {
+    // A run would take such a URL for another table, and could overwrite its own input.
+    test('no URL of another origin leads to its files', async () => {
+      await files.create(root, contentOf('a'));
+      const [scheme, nameAndPath] = root.split('://');
+      for (const detour of [`${origins[1]}/..`, `${scheme}://`, `${scheme}://.`]) {
+        const url = `${detour}/${nameAndPath}`;
+        expect(await files.status(url).catch(() => null), url).toBeNull();
+      }
+    });
+  }
 
   test('`hasIrrevocableKeys` says whether it has `delegate` without `revoke`', async () => {
     const connection = await connect()(origins[0], null);
