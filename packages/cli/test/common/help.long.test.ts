@@ -12,7 +12,7 @@ test.each([[[]], [['help']], [['-h']]])('%j lists the commands', async (args) =>
   const result = await sandbox.lisping(...args);
   expect(result).toMatchObject({ code: 0, stderr: '' });
   expect(result.stdout).toMatch(
-    /\n {2}run +Run [^]*\n {2}table history [^]*\n {2}sim [^]*\n {2}hdfs +Manage [^]*\n {2}version /,
+    /\n {2}run +Run [^]*\n {2}sim [^]*\n {2}hdfs +Manage [^]*\n {2}table history [^]*\n {2}version /,
   );
 });
 
