@@ -58,7 +58,10 @@ export const PARENT_USES: { readonly [K in Node['kind']]: (node: NodeByKind[K]) 
   cache: ({ parent }) => [use(parent, 'keeps', ALL_COLUMNS)],
   distinct: ({ parent }) => [use(parent, 'drops', ALL_COLUMNS)],
   aggregate: ({ parent, key, columns }) => {
-    const trace = computing(columns, typeof key?.by === 'object' ? only(key.by) : NO_COLUMNS);
+    const trace = withComputedColumns(
+      columns,
+      typeof key?.by === 'object' ? only(key.by) : NO_COLUMNS,
+    );
     return [use(parent, 'drops', trace, key?.by, Object.values(columns).map(inAggregation))];
   },
   flatMapGroups: (node) => [useOfGroups(node)],
@@ -111,7 +114,10 @@ function allExcept(columns: readonly string[]): Trace {
 }
 
 /** Traces new columns, of which some, such as `a.max('at')`, hold a value of the parent as it is. */
-function computing(columns: Record<string, Aggregation | WindowColumn>, others: Trace): Trace {
+function withComputedColumns(
+  columns: Record<string, Aggregation | WindowColumn>,
+  others: Trace,
+): Trace {
   return ([name = '', ...rest]) => {
     const column = columns[name];
     if (column === undefined) return others([name, ...rest]);
@@ -160,7 +166,7 @@ function useOfGroups({ parent, key, groupOrders, body }: FlatMapGroupsNode): Par
       return use(parent, 'drops', ALL_COLUMNS, keys);
     case 'window': {
       const values = Object.values(body.columns).map(({ value }) => value);
-      return use(parent, 'keeps', computing(body.columns, ALL_COLUMNS), keys, values);
+      return use(parent, 'keeps', withComputedColumns(body.columns, ALL_COLUMNS), keys, values);
     }
   }
 }

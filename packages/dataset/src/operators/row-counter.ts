@@ -58,7 +58,7 @@ export class RowCounter {
    * Returns the counts of a node's operator. Nothing reports them if the node is not listed, or if it repeats a step that
    * another branch counts. A runtime filter shares the counts of its join.
    */
-  of(node: Node, isRepeated = false): RowCounts {
+  countsOf(node: Node, isRepeated = false): RowCounts {
     const isCounted = !isRepeated && (isListed(node) || node.kind === 'runtimeFilter');
     return (isCounted ? this.#counts.get(node.call) : undefined) ?? new RowCounts();
   }
@@ -69,7 +69,7 @@ export class RowCounter {
     open: (push: Push) => Push,
     next: Consumer,
   ): Consumer {
-    const counts = this.of(node, isRepeated);
+    const counts = this.countsOf(node, isRepeated);
     const input = takesSecond(node) ? 'secondIn' : 'in';
     // A step such as `map` emits as many rows as it takes, and so needs no call for each row.
     const emitted = isOneToOne(node) ? null : { out: 0 };
@@ -89,7 +89,7 @@ export class RowCounter {
   /** Wraps the map side of a shuffle for its parent at index `at`. */
   beforeShuffle(node: ShuffleNode, at: number, push: Push): Consumer {
     const end = (rows: number): void => {
-      this.of(node)[at === 0 ? 'in' : 'secondIn'] += rows;
+      this.countsOf(node)[at === 0 ? 'in' : 'secondIn'] += rows;
     };
     return { push, end };
   }
@@ -101,7 +101,8 @@ export class RowCounter {
    */
   addDropped(skipped: readonly FusedStep[], rows: number): number {
     if (skipped.filter(({ node }) => !isOneToOne(node)).length <= 1) return rows;
-    for (const { node, isRepeated } of skipped) this.of(node, isRepeated).droppedEarly += rows;
+    for (const { node, isRepeated } of skipped)
+      this.countsOf(node, isRepeated).droppedEarly += rows;
     return 0;
   }
 }
