@@ -163,7 +163,9 @@ function candidatesAt(node: Node): Candidate[] {
 }
 
 /** Tracks the variables that hold a part of the row. After `const { at } = row.order`, `at` holds `['order', 'at']`. */
-class RowParts {
+export class RowParts {
+  /** The parts that went to a variable that is not tracked. */
+  readonly untracked: Path[] = [];
   readonly #script: Script;
   readonly #paths = new Map<Variable | undefined, Path>();
 
@@ -176,7 +178,8 @@ class RowParts {
     if (pattern.type === 'Identifier') {
       const variable = this.#script.variables.get(pattern);
       const isFixed = variable?.references.every((each) => !each.isWrite() || each.init === true);
-      if (isFixed === true) this.#paths.set(variable, path);
+      if (isFixed === true && variable?.defs.length === 1) this.#paths.set(variable, path);
+      else this.untracked.push(path);
     } else if (pattern.type === 'ArrayPattern') {
       for (const [at, item] of pattern.elements.entries())
         if (item !== null) this.bind(item, [...path, String(at)]);
@@ -186,6 +189,8 @@ class RowParts {
         const name = nameOf(property);
         if (name !== undefined) this.bind(property.value, [...path, name]);
       }
+    } else {
+      this.untracked.push(path);
     }
   }
 

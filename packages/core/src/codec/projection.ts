@@ -78,8 +78,18 @@ export interface ComparedColumn {
   readonly isInArithmetic: boolean;
 }
 
+/** How a function uses its row. Each path has the names and indexes that lead from the row to a part. */
+export interface RowReads {
+  /** The parts that the function reads by name. */
+  readonly paths: readonly (readonly string[])[];
+  /** The parts to which the function may add a property, or whose properties it may test before it reads them. */
+  readonly uncertain: readonly (readonly string[])[];
+}
+
 /** An analyzer that has the source of the functions, and not only recorded answers. */
 export interface SourceAnalyzer extends FunctionAnalyzer {
+  /** Returns what the text of `f` reads of its argument at index `at`. */
+  readsIn(f: object, at: number): RowReads;
   /** Returns the comparisons that `f` certainly makes of the `wanted` parts of its argument at index `at`. */
   comparisonsIn(
     f: object,

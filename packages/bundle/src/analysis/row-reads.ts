@@ -1,0 +1,90 @@
+// Finds the parts of its row that a user's function reads, so that Lisping can warn of a column that the row lacks.
+//
+// For example, `([sale, shop]) => isOpen(shop) && sale.price > 0` reads ['0', 'price']. The part ['1'] is uncertain,
+// because `isOpen` may add a column to the shop, or test whether the shop has one.
+import type { RowReads } from '@lisping/core';
+import type { Node } from 'estree';
+import { isOpaque } from './bindings.ts';
+import { RowParts } from './comparisons.ts';
+import { childrenOf, parseFunction, type Script, type SourceFunction } from './script.ts';
+
+/** The answer for a function that may do anything with its row. */
+export const UNKNOWN_READS: RowReads = { paths: [], uncertain: [[]] };
+
+/** The answers for each function, by the index of the row. A property test compiles a program hundreds of times. */
+const answers = new WeakMap<SourceFunction, RowReads[]>();
+
+/** Implements `SourceAnalyzer.readsIn`. */
+export function readsIn(f: object, at: number): RowReads {
+  const parsed = parseFunction(f);
+  if (parsed === undefined) return UNKNOWN_READS;
+  const known = answers.get(parsed) ?? [];
+  answers.set(parsed, known);
+  known[at] ??= isOpaque(parsed) ? UNKNOWN_READS : findReads(parsed, at);
+  return known[at];
+}
+
+function findReads({ node: { params, body }, script }: SourceFunction, at: number): RowReads {
+  const parts = new RowParts(script);
+  const paths: (readonly string[])[] = [];
+  const uncertain: (readonly string[])[] = [];
+  const visit = (node: Node, isHandedOn: boolean): void => {
+    if (node.type === 'VariableDeclarator' && node.init) {
+      const initial = parts.pathOf(node.init);
+      if (initial !== undefined) parts.bind(node.id, initial);
+      visit(node.init, initial === undefined);
+      return;
+    }
+    const path = parts.pathOf(node);
+    if (path !== undefined) paths.push(path);
+    if (path !== undefined && isHandedOn) uncertain.push(path);
+    for (const target of changedOrProbedBy(node)) {
+      const owner = parts.pathOf(target)?.slice(0, -1);
+      if (owner !== undefined) uncertain.push(owner);
+    }
+    if (branchesOnSetting(node, script)) uncertain.push([]);
+    for (const child of childrenOf(node)) visit(child, handsOn(node, child) ?? isHandedOn);
+  };
+  const row = params[at];
+  if (row !== undefined) parts.bind(row, []);
+  visit(body, false);
+  return { paths, uncertain: [...uncertain, ...parts.untracked] };
+}
+
+/** Returns whether the value of `child` goes where the search cannot follow, or undefined if it goes where `node` does. */
+function handsOn(node: Node, child: Node): boolean | undefined {
+  if (node.type === 'BinaryExpression') return node.operator === 'in';
+  if (node.type === 'MemberExpression' || ('test' in node && node.test === child)) return false;
+  // The nodes with these properties are calls, assignments, defaults, loops over a value, and tagged templates.
+  const isReceiver = 'callee' in node || 'right' in node || 'tag' in node;
+  return isReceiver && node.type !== 'LogicalExpression' ? true : undefined;
+}
+
+/** Returns the operands that a node assigns, deletes, calls as a method, or tests for being undefined. */
+function changedOrProbedBy(node: Node): Node[] {
+  if (node.type === 'CallExpression') return [node.callee];
+  if (node.type === 'UpdateExpression' || node.type === 'RestElement') return [node.argument];
+  if (node.type === 'UnaryExpression')
+    return ['delete', 'typeof'].includes(node.operator) ? [node.argument] : [];
+  if (node.type === 'BinaryExpression')
+    return childrenOf(node).some(isUndefined) ? childrenOf(node) : [];
+  if (node.type === 'ArrayPattern') return childrenOf(node);
+  if (node.type === 'ObjectPattern') return node.properties.flatMap(childrenOf);
+  return 'left' in node && node.type !== 'LogicalExpression' ? [node.left] : [];
+}
+
+/** Returns true for `undefined`, and for `void 0`, which a bundler writes in its place. */
+function isUndefined(node: Node): boolean {
+  if (node.type === 'UnaryExpression') return node.operator === 'void';
+  return node.type === 'Identifier' && node.name === 'undefined';
+}
+
+/** Returns true for a branch such as `hasTax ? row.tax : 0`. The same outer variable may have chosen the schema. */
+function branchesOnSetting(node: Node, script: Script): boolean {
+  const isOuter = (each: Node): boolean =>
+    !script.variables.has(each) && childrenOf(each).every(isOuter);
+  if (node.type === 'LogicalExpression')
+    return isOuter(node.left) || (node.operator === '&&' && isOuter(node.right));
+  if (node.type === 'SwitchStatement') return isOuter(node.discriminant);
+  return 'alternate' in node && isOuter(node.test);
+}
