@@ -65,7 +65,7 @@ export async function explainJob(
     loops: passes.flatMap(({ index: last, loops = [] }) =>
       loops.map(({ site, ...loop }) => ({ ...loop, last, where: locator.find(errorAt(site)) })),
     ),
-    warnings,
+    warnings: [...warnings, ...outline.facts.warnings],
   };
   return success(explanation, formatExplanation(explanation, io.stdout));
 }
