@@ -1,5 +1,5 @@
-// Imports the analyzer, which reads the source of the user's functions for the optimizer. Only the planning of a run
-// needs it, so it must not ship with a job.
+// Imports the analyzer, which reads the source of the user's functions for the optimizer and for warnings. Only the
+// planning of a run needs it, so it must not ship with a job.
 import {
   isJob,
   isPipeline,
@@ -16,11 +16,8 @@ export interface PlanningOptions {
 }
 
 /** Returns undefined if `exported`, the default export of a job file, has no use for an analyzer. */
-export async function loadAnalyzer(
-  exported: unknown,
-  { optimize }: PlanningOptions,
-): Promise<SourceAnalyzer | undefined> {
-  if (!optimize || isJob(exported) || isPipeline(exported)) return undefined;
+export async function loadAnalyzer(exported: unknown): Promise<SourceAnalyzer | undefined> {
+  if (isJob(exported) || isPipeline(exported)) return undefined;
   return (await import('./analysis/index.ts')).createAnalyzer();
 }
 
@@ -33,8 +30,11 @@ export async function compileInThread(
   program: unknown,
   options: PlanningOptions,
 ): Promise<CompiledProgram> {
-  const analyzer = await loadAnalyzer(program, options);
-  const compiled = compileExport(program, options.parameters, { analyzer });
+  const analyzer = await loadAnalyzer(program);
+  const compiled = compileExport(program, options.parameters, {
+    analyzer,
+    optimize: options.optimize,
+  });
   if (compiled !== null) return compiled;
   throw notAJobError('The function did not return a dataset');
 }

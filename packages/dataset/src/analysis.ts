@@ -50,7 +50,9 @@ interface Recording {
  */
 export function analysisOf(plan: Plan, host: ProgramHost): Analysis | null {
   if (host.analysis !== undefined) return replay(plan, host.analysis, host);
-  return host.analyzer === undefined ? null : record(plan, host.analyzer);
+  return host.analyzer === undefined || host.optimize === false
+    ? null
+    : record(plan, host.analyzer);
 }
 
 function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {

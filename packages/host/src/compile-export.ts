@@ -26,7 +26,7 @@ import { createSpillFile, readBlocks } from './task-files.ts';
  * What the optimizer knows of the user's functions: an `analyzer` of their source, or the `analysis` that an earlier
  * compilation has made. Without either, the optimizer is off.
  */
-export type Optimizer = Pick<ProgramHost, 'analyzer' | 'analysis' | 'isRebundled'>;
+export type Optimizer = Pick<ProgramHost, 'analyzer' | 'analysis' | 'isRebundled' | 'optimize'>;
 
 /**
  * Compiles a job, a pipeline, a dataset or a function that returns one of these. Returns null for
@@ -35,7 +35,7 @@ export type Optimizer = Pick<ProgramHost, 'analyzer' | 'analysis' | 'isRebundled
 export function compileExport(
   exported: unknown,
   parameters: Readonly<Record<string, string>> = {},
-  optimizer: Optimizer & Pick<ProgramHost, 'member' | 'isPreview'> = {},
+  optimizer: Optimizer & Pick<ProgramHost, 'member' | 'isPreview' | 'locate'> = {},
   name?: string,
 ): CompiledProgram | null {
   const parametersRead: string[] = [];

@@ -53,7 +53,7 @@ export function createJobEvaluator(
   return async (options) => {
     const { optimizer, ...factory } = evaluateProgram(module, {
       ...options,
-      loadAnalyzer: (exported) => loadAnalyzer(exported, options),
+      loadAnalyzer,
     });
     const { file, hash, warnings, running } = module;
     const evaluated = { ...factory, hash, warnings, compiled: await factory.instantiate() };

@@ -47,6 +47,8 @@ export interface EvaluationOptions {
    * planned.
    */
   readonly loadAnalyzer?: (exported: unknown) => Promise<SourceAnalyzer | undefined>;
+  /** As in `ProgramHost`. */
+  readonly optimize?: boolean;
 }
 
 /** Creates instances of a program, and explains their errors. */
@@ -69,7 +71,7 @@ type Evaluate = () => Promise<unknown>;
 /** Makes this thread or process the host of a compiled job file. Call it once, unless you pass `watchers`. */
 export function evaluateProgram(
   module: JobModule | PortableModule,
-  { parameters, host, loadAnalyzer, watchers: prepared }: EvaluationOptions,
+  { parameters, host, loadAnalyzer, optimize, watchers: prepared }: EvaluationOptions,
 ): JobFactory & { readonly optimizer: () => Optimizer } {
   const { file, url } = module;
   const isPortable = 'api' in module;
@@ -81,7 +83,7 @@ export function evaluateProgram(
   const options = { file, locator, watchers, running: isPortable ? undefined : module.running };
   let imported: Evaluate | undefined;
   let removeNewGlobals: (() => void) | undefined;
-  let optimizer: Optimizer = { isRebundled: isPortable };
+  let optimizer: Optimizer = { isRebundled: isPortable, optimize };
   return {
     locator,
     watchers,

@@ -106,7 +106,8 @@ export function compileDefaultExport(
   optimizer: Parameters<typeof compileExport>[2],
 ): CompiledProgram {
   try {
-    const program = compileExport(exported, parameters, optimizer, basename(options.file));
+    const settings = { ...optimizer, locate: (error: Error) => options.locator.find(error) };
+    const program = compileExport(exported, parameters, settings, basename(options.file));
     if (program !== null) return program;
   } catch (error) {
     throw evaluationError(error, options);

@@ -1,5 +1,6 @@
 // What the host of a job file provides to a dataset program.
 import type { SourceAnalyzer } from '../codec/projection.ts';
+import type { SourceRef } from '../errors/lisping-error.ts';
 import type { Context } from '../job/context.ts';
 
 /** What a pure function must not read. */
@@ -21,8 +22,12 @@ export interface ProgramHost {
   readonly readBytes: (path: string) => Uint8Array;
   /** The memory budget of a task, if its engine sets none. */
   readonly memoryBytes: number;
-  /** Finds the columns that the user's functions read. Absent in a task, and if the optimizer is off. */
+  /** Finds the columns that the user's functions read. Absent in a task. */
   readonly analyzer?: SourceAnalyzer | undefined;
+  /** If false, `analyzer` serves only the warnings, and not the optimizer. [default: true] */
+  readonly optimize?: boolean | undefined;
+  /** Returns the position in the user's source at which an error was created. */
+  readonly locate?: ((error: Error) => SourceRef | undefined) | undefined;
   /** In a task: the serialized analysis of the user's functions, which was computed when the run was planned. */
   readonly analysis?: string | undefined;
   /** True if the job file was bundled again after the analysis, which changes the source text of its functions. */

@@ -142,6 +142,7 @@ export function inputOf(
     // With `malformed: 'skip'`, a bad value in any column that is read removes its record. Reading fewer columns could
     // then change the rows, so none may be pruned.
     prunable: skips ? undefined : columns.map(({ name }) => name),
+    columnNames: columns.map(({ name }) => name),
     typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
     constantsBelow(directory) {
       const adapted = columns.map((column) => adaptColumn?.(column, directory.base) ?? column);

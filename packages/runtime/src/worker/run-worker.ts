@@ -71,7 +71,8 @@ async function serveRun(
     parameters: settings.parameters,
     host: { environment },
     watchers,
-    loadAnalyzer: (exported) => loadAnalyzer(exported, settings),
+    loadAnalyzer,
+    optimize: settings.optimize,
   });
   const files = context.fileSystems;
   const host = new TaskHost(factory, files.open, createRecordWriter(data.sharedRecord));
