@@ -8,6 +8,7 @@ import {
   type SourceAnalyzer,
 } from '@lisping/core';
 import { compileExport } from '@lisping/host';
+import { CALLER_LOCATOR } from './evaluate/source-locator.ts';
 
 /** The settings of a run that determine the passes of its program. */
 export interface PlanningOptions {
@@ -34,6 +35,7 @@ export async function compileInThread(
   const compiled = compileExport(program, options.parameters, {
     analyzer,
     optimize: options.optimize,
+    locate: (error) => CALLER_LOCATOR.find(error),
   });
   if (compiled !== null) return compiled;
   throw notAJobError('The function did not return a dataset');

@@ -43,6 +43,14 @@ export class Meter {
     return this.countsRows ? this.#rows : this.#readAt - this.#began;
   }
 
+  /** Returns a function that forgets the rows from now on, so that a restarted task does not count them twice. */
+  checkpoint(): () => void {
+    const rows = this.#rows;
+    return () => {
+      this.#rows = rows;
+    };
+  }
+
   read(): number {
     this.#readAt = realNow();
     return this.spent;

@@ -12,17 +12,21 @@ import {
   type ResolvedInputs,
   type TableVersions,
 } from '@lisping/driver';
-import { jobEnvironment, NO_WATCHERS, printSynchronously } from '@lisping/host';
+import {
+  interceptSideEffects,
+  jobEnvironment,
+  NO_WATCHERS,
+  printSynchronously,
+} from '@lisping/host';
 import { FileSystems, localFileSystem } from '@lisping/io';
 import { auditDataset } from './audit/audit.ts';
 import { Budget, Meter } from './budget.ts';
+import { guardPartitionFilters, interceptExit } from './guard.ts';
 import type { Check, CheckHost, CheckSettings } from './request.ts';
 import type { CheckResult } from './result.ts';
 import { checkSamples } from './sample/engine.ts';
 
-/**
- * Type checking and evaluating the job file count toward the time limit, but leave at least this share for the tests.
- */
+/** Evaluating the job file counts toward the time limit, but leaves at least this share for the tests. */
 const SHARE_MIN = 1 / 4;
 
 /**
@@ -43,7 +47,7 @@ export async function checkProgram(
     ...given,
     fileSystems: given.fileSystems ?? new FileSystems(localFileSystem),
   };
-  const restorePrinting = printSynchronously();
+  const patches = [printSynchronously(), interceptSideEffects(), interceptExit()];
   try {
     return await withJobDirectory(async (directory) => {
       const check = await prepare(compiled, settings, host, directory);
@@ -52,7 +56,7 @@ export async function checkProgram(
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: host.locate(error) }) : error;
   } finally {
-    restorePrinting();
+    for (const release of patches.toReversed()) release();
   }
 }
 
@@ -63,7 +67,10 @@ async function prepare(
   directory: () => string,
 ): Promise<Check> {
   const { startedAt = Date.now(), run, warnings = [] } = settings;
-  const program = programOf(compiled, host.fileSystems);
+  const program = programOf(
+    guardPartitionFilters(compiled, settings.taskTimeoutMs),
+    host.fileSystems,
+  );
   const copies = new LocalCopies(host.fileSystems, directory);
   const find = async (
     planner: InputProgram,

@@ -2,10 +2,20 @@
 // when it merges the top three of each reduce task, is no bug.
 import { isLispingError, partName } from '@lisping/core';
 import { MemoryFileSystem } from '@lisping/io';
+import { compare, type Difference } from './difference.ts';
 import { createSubject, type Outcome, type Subject } from './harness.ts';
 import { readRecords } from './sample/read.ts';
 
 const UNLIMITED = { files: Infinity, records: Infinity, bytes: Infinity };
+
+/** Returns true if two runs of the job under test give the whole pipeline other lines, and not just another order. */
+export function changesFinalLines(
+  subject: Subject,
+  { outcomes: [one, other] }: Difference,
+): boolean {
+  const kind = compare(finalOutcome(subject, one), finalOutcome(subject, other));
+  return kind !== null && kind !== 'order';
+}
 
 /**
  * Passes the output of the job under test through the later jobs of its pipeline, and returns the last job's outcome.

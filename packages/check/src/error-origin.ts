@@ -1,5 +1,14 @@
 // Tells which of the user's functions caused an error.
-import type { JobFunction, LispingError } from '@lisping/core';
+import {
+  errorAt,
+  passAt,
+  type CompiledPass,
+  type JobFunction,
+  type LispingError,
+  type SourceRef,
+} from '@lisping/core';
+import type { Check } from './request.ts';
+import type { PropertyResult } from './result.ts';
 
 const IN_REDUCE: readonly JobFunction[] = ['reduceSetup', 'reduce', 'reduceCleanup'];
 
@@ -14,4 +23,24 @@ export function isFromReduce(error: LispingError | null): boolean {
   const { functionName, record } = error;
   // The operators of a dataset name no function, and have a key only in a reduce task.
   return functionName === undefined ? record?.kind === 'key' : IN_REDUCE.includes(functionName);
+}
+
+/**
+ * Returns the place of a pass in the user's source: its call of `job()`, or the operator that it is named after. A failure
+ * that no single call causes, such as a difference between two runs, is reported there.
+ */
+export function locatePass(
+  pass: CompiledPass,
+  locate: (error: unknown) => SourceRef | undefined,
+): SourceRef | undefined {
+  const { operators } = pass.links;
+  const { site } = operators?.reduce[0] ?? operators?.inputs[0]?.at(-1) ?? pass;
+  return site === undefined ? undefined : locate(errorAt(site));
+}
+
+/** Gives a failure or a warning the place of its pass, unless it has a more exact one. */
+export function withPlace(result: PropertyResult, { compiled, locate }: Check): PropertyResult {
+  if (result.status === 'passed' || result.status === 'skipped') return result;
+  const where = result.where ?? locatePass(passAt(compiled, result.pass), locate);
+  return { ...result, ...(where && { where }) };
 }

@@ -1,8 +1,19 @@
 // Runs a job's code so that neither an infinite loop nor `process.exit()` ends the check.
 // The job runs many times, so what it prints is discarded.
-import { LispingError, type RecordRef } from '@lisping/core';
-import { intercept, syncImports } from '@lisping/host';
-import { runWithWatchdog, WatchdogTimeout, type Step } from '@lisping/host/instruments';
+import {
+  LispingError,
+  type CompiledProgram,
+  type InputDirectory,
+  type PartitionVerdict,
+  type RecordRef,
+} from '@lisping/core';
+import { intercept, sharePatch } from '@lisping/host';
+import {
+  runWithWatchdog,
+  suppressSideEffects,
+  WatchdogTimeout,
+  type Step,
+} from '@lisping/host/instruments';
 import { processExitError } from '@lisping/runtime';
 
 /** How long the job may spend on one record, key or value. */
@@ -19,6 +30,11 @@ export interface Tracker {
 /** Handles `process.exit()` for the innermost running call of `guarded`. */
 let onExit: ((code: number) => never) | null = null;
 
+/** Patches `process.exit`. A check holds the patch throughout, so that its many tasks need not install it. */
+export const interceptExit: () => () => void = sharePatch(() => [
+  intercept(process, 'exit', ([code]) => onExit?.(Number(code ?? 0))),
+]);
+
 /**
  * Runs `action`. If it is slow but makes progress, it is started again with more time. An
  * `expectedMs` for the whole action avoids that.
@@ -27,8 +43,7 @@ let onExit: ((code: number) => never) | null = null;
  * calls `process.exit()`, even if it catches the resulting exception.
  */
 export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number, expectedMs = 0): T {
-  const restoreExit = intercept(process, 'exit', ([code]) => onExit?.(Number(code ?? 0)));
-  syncImports(); // for `import { exit } from 'node:process'`
+  const restoreExit = interceptExit();
   const outer = onExit;
   const exits: LispingError[] = [];
   let tracker: Tracker | undefined;
@@ -53,9 +68,26 @@ export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number, e
   } finally {
     onExit = outer;
     restoreExit();
-    syncImports();
     for (const restore of unmute) restore();
   }
+}
+
+/** Guards the filters that the driver calls outside any task, to decide whether it can skip a partition. */
+export function guardPartitionFilters(
+  program: CompiledProgram,
+  timeoutMs: number = CALL_TIMEOUT_MS,
+): CompiledProgram {
+  const filters = Array.from(program.partitionFilters, ([input, filter]) => {
+    const judge = (directory: InputDirectory): PartitionVerdict =>
+      suppressSideEffects(() =>
+        guarded((tracker) => {
+          tracker.where = () => ({ kind: 'record', input: directory.path, offset: 0, text: '' });
+          return filter.judge(directory);
+        }, timeoutMs),
+      );
+    return [input, { ...filter, judge }] as const;
+  });
+  return { ...program, partitionFilters: new Map(filters) };
 }
 
 function mute(stream: NodeJS.WriteStream): () => void {

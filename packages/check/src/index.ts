@@ -2,6 +2,8 @@
 export { SIM_ROW_LIMIT } from './budget.ts';
 export { checkInWorker } from './check-in-worker.ts';
 export { checkProgram } from './check-program.ts';
+export { guardPartitionFilters } from './guard.ts';
+export { locatePass } from './error-origin.ts';
 export type {
   CheckProgress,
   CheckResult,

@@ -28,8 +28,8 @@ export interface CheckSettings {
   readonly sample?: 'all' | undefined;
   /** The properties to test, besides `runs`. [default: all] */
   readonly only?: readonly PropertyName[] | undefined;
-  /** Lets the job write files and open sockets, as it may in a simulation. */
-  readonly allowsSideEffects?: boolean | undefined;
+  /** How long the job may spend on one record, key or value. [default: 5,000] */
+  readonly taskTimeoutMs?: number | undefined;
   /** The warnings from before the check, such as those about the job file. */
   readonly warnings?: readonly Warning[] | undefined;
 }

@@ -136,7 +136,8 @@ export interface CheckResult {
   readonly seed: string;
   /**
    * `failed` if any property failed. Otherwise `inconclusive` if the check has read only a part of the input, and
-   * has stopped at an error that this may have caused, or has left a function or a property untested.
+   * has stopped at an error that this may have caused, or has left a function or a property untested. Also
+   * `inconclusive` if the compiler is installed and cannot finish.
    */
   readonly verdict: 'passed' | 'failed' | 'inconclusive';
   /** The part of the input that was tested. `inputBytes` is the size of the input files. */

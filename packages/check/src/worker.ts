@@ -1,9 +1,8 @@
 // The worker thread of `lisping check`. It evaluates the job file in a task's environment and checks it.
-import { jobEnvironment, watchPendingWork } from '@lisping/host';
+import { interceptSideEffects, jobEnvironment, watchPendingWork } from '@lisping/host';
 import { testWorkerMain, watchForAsyncWork } from '@lisping/runtime';
 import type { CheckRequest } from './check-in-worker.ts';
 import { checkProgram } from './check-program.ts';
-import { interceptSideEffects } from './instrument/side-effects.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
 import { sharedStateWarnings } from './shared-state.ts';
 

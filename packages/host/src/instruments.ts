@@ -2,6 +2,7 @@
 export { replaceClock } from './clock.ts';
 export { replaceDefaultLocale } from './default-locale.ts';
 export { Draws, hashText, mixKey, unboxed } from './random.ts';
+export { blockSideEffects, type SideEffect, suppressSideEffects } from './side-effects.ts';
 export {
   runWithWatchdog,
   type Step,

@@ -1,4 +1,5 @@
 // Observes the calls of a built-in function.
+import { syncImports } from './sync-imports.ts';
 
 /**
  * Calls `before` ahead of each call of `owner[name]`, whose arguments it may change. Returns a function
@@ -29,5 +30,25 @@ export function replaceCalls(owner: object, name: string, apply: Apply): () => v
   return () => {
     if (isOwn) Reflect.set(owner, name, original);
     else Reflect.deleteProperty(owner, name);
+  };
+}
+
+/**
+ * Shares a patch of Node's modules among callers that nest or overlap. Each call of the result returns a function that
+ * releases the patch. The first call installs the patch, and the last release undoes it.
+ */
+export function sharePatch(install: () => readonly (() => void)[]): () => () => void {
+  let users = 0;
+  let restores: readonly (() => void)[] = [];
+  return () => {
+    if (users++ === 0) {
+      restores = install();
+      syncImports();
+    }
+    return () => {
+      if (--users > 0) return;
+      for (const restore of restores) restore();
+      syncImports();
+    };
   };
 }

@@ -2,35 +2,23 @@
 // pending work.
 import fs from 'node:fs';
 import { errorCode } from '@lisping/core';
-import { replaceCalls } from './intercept.ts';
-import { syncImports } from './sync-imports.ts';
+import { replaceCalls, sharePatch } from './intercept.ts';
 
 const FULL_PIPE_WAIT_MS = 1;
 
-let users = 0;
-let restore = (): void => {};
-
 /** Patches `fs.write`, and returns a function that undoes this. Runs in one thread may overlap, so they share the patch. */
-export function printSynchronously(): () => void {
-  if (users++ === 0) {
-    restore = replaceCalls(fs, 'write', (write, self, args): void => {
-      const done = args.at(-1);
-      if ((args[0] !== 1 && args[0] !== 2) || typeof done !== 'function')
-        return void Reflect.apply(write, self, args);
-      try {
-        process.nextTick(done, null, writeBlocking(args.slice(0, -1)), args[1]);
-      } catch (error) {
-        process.nextTick(done, error);
-      }
-    });
-    syncImports();
-  }
-  return () => {
-    if (--users > 0) return;
-    restore();
-    syncImports();
-  };
-}
+export const printSynchronously: () => () => void = sharePatch(() => [
+  replaceCalls(fs, 'write', (write, self, args): void => {
+    const done = args.at(-1);
+    if ((args[0] !== 1 && args[0] !== 2) || typeof done !== 'function')
+      return void Reflect.apply(write, self, args);
+    try {
+      process.nextTick(done, null, writeBlocking(args.slice(0, -1)), args[1]);
+    } catch (error) {
+      process.nextTick(done, error);
+    }
+  }),
+]);
 
 /** Calls `fs.writeSync`, and waits while the pipe is full. A logger would retry with a timer, which is pending work too. */
 function writeBlocking(args: readonly unknown[]): unknown {

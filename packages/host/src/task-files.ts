@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { assert, type Context, type SpillFile } from '@lisping/core';
 import { withTemporaryErrors, withWriteErrors } from '@lisping/io/errors';
+import { allowSideEffects } from './side-effects.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 const BLOCK_BYTES = 1024 * 1024;
@@ -39,11 +40,12 @@ export function* readBlocks(path: string): Generator<Uint8Array> {
 export function createSpillFile({ scratchDirectory }: Context): SpillFile {
   const path = join(scratchDirectory ?? tmpdir(), `lisping-spill-${randomUUID()}`);
   const withErrors = scratchDirectory === undefined ? withTemporaryErrors : withWriteErrors;
-  const fd = withErrors(path, () => openSync(path, 'wx+', 0o600));
-  unlinkSync(path);
+  const access = <T>(call: () => T): T => allowSideEffects(() => withErrors(path, call));
+  const fd = access(() => openSync(path, 'wx+', 0o600));
+  access(() => unlinkSync(path));
   let pending = '';
   const flush = (): void => {
-    withErrors(path, () => writeFileSync(fd, pending));
+    access(() => writeFileSync(fd, pending));
     pending = '';
   };
   return {

@@ -10,6 +10,7 @@
 import { performance } from 'node:perf_hooks'; // fake timers stop the global one
 import vm from 'node:vm';
 import { errorCode, type AnyJob } from '@lisping/core';
+import { isDebugging } from './debugger.ts';
 import { noteTermination } from './leftovers.ts';
 
 export class WatchdogTimeout extends Error {
@@ -38,7 +39,7 @@ const PROGRESS_FACTOR = 3;
 
 /**
  * Runs an action synchronously. V8 cannot extend a deadline, so an action that is still making
- * progress at its deadline is started again with a later one.
+ * progress at its deadline is started again with a later one. Under a debugger, there is no deadline.
  *
  * @param prepare Returns the action. It is called before each start, without a deadline.
  * @param expectedMs How long the action is expected to take. A good estimate avoids a restart.
@@ -50,7 +51,7 @@ export function runWithWatchdog<T>(
   expectedMs = 0,
 ): T {
   // Node starts a thread for each timeout, which costs more than running a small task.
-  if (timeoutMs === Infinity) return prepare(() => {})();
+  if (timeoutMs === Infinity || isDebugging()) return prepare(() => {})();
   let steppedAt = 0;
   for (let progressMs = expectedMs; ;) {
     const action = prepare(() => void (steppedAt = now()));

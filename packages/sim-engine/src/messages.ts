@@ -14,6 +14,7 @@ import type {
   PassOutline,
   PassRef,
   ProgramKind,
+  SourceRef,
   Warning,
 } from '@lisping/core';
 import type { Fault, Knobs, SimulationResult, TimelineLine, TaskProgress } from '@lisping/sim';
@@ -143,6 +144,8 @@ export interface SimReply extends Omit<
   readonly shrunk: ShrunkReply | null;
   /** A few lines that show where two executions of the schedule diverge. */
   readonly divergence?: readonly string[];
+  /** The place of the failed pass in the user's source, for an error that has no place of its own. */
+  readonly failedPassAt?: SourceRef | undefined;
   /** The error's stack trace, shown with LISPING_DEBUG. */
   readonly stack: string;
   /** The full replay id. See `printableReplayId`. */

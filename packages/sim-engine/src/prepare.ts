@@ -1,8 +1,8 @@
 // Evaluates the job and reads the inputs to simulate. For a replay, it also verifies that they match the
 // hashes in the replay id.
 import { evaluateJob, type EvaluatedJob } from '@lisping/bundle';
-import type { SourceLocator } from '@lisping/bundle/evaluate';
-import { sharedStateWarnings } from '@lisping/check';
+import { CALLER_LOCATOR, type SourceLocator } from '@lisping/bundle/evaluate';
+import { guardPartitionFilters, sharedStateWarnings } from '@lisping/check';
 import {
   compileJobs,
   LispingError,
@@ -16,7 +16,7 @@ import {
   type Program,
   type RunSettings,
 } from '@lisping/driver';
-import { NO_WATCHERS, type Watchers } from '@lisping/host';
+import { interceptSideEffects, NO_WATCHERS, type Watchers } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import type { EvaluateJobFile } from '@lisping/runtime';
 import { referenceWorkload } from '@lisping/sim';
@@ -76,7 +76,7 @@ export function fromJobObjects(request: SimRequest, whole: CompiledProgram): Eva
   return {
     compiled,
     jobHash: null,
-    locator: null,
+    locator: CALLER_LOCATOR,
     fingerprint: protocolFingerprint(),
     watchers: NO_WATCHERS,
   };
@@ -91,7 +91,10 @@ export async function withInputs(
 ): Promise<PreparedSimulation> {
   const replay = replayOf(request.subject);
   if (replay !== undefined && !replay.anyway) assertSameProgram(replay, evaluated);
-  const whole = outline(evaluated.compiled, fileSystems);
+  const whole = outline(
+    guardPartitionFilters(evaluated.compiled, request.taskTimeoutMs),
+    fileSystems,
+  );
   const program =
     request.pass === undefined ? whole : { ...whole, ...alone(passAt(evaluated.compiled, 0)) };
   const reference = evaluated.isBuiltIn === true ? referenceWorkload() : undefined;
@@ -151,6 +154,7 @@ async function evaluateUserJob(
     host: {
       environment: environmentOf(request.settings, process.env),
       unexported: recordedVariables(replayOf(request.subject)),
+      patch: interceptSideEffects,
     },
   });
   const { compiled, hash, locator, watchers, isIsolated } = evaluated;

@@ -8,24 +8,49 @@ import {
   type PropertyName,
 } from '@lisping/check';
 import { errorCode, mainPassesOf, passAt, type CompiledProgram } from '@lisping/core';
-import type { Check } from '@lisping/sim';
+import { DEFAULT_TASK_TIMEOUT_MS, type Check } from '@lisping/sim';
 import type { PreparedSimulation } from './prepare.ts';
 import type { SimReply, SimRequest } from './messages.ts';
 import { combineChecks } from './totals.ts';
 
-const PROPERTIES: readonly PropertyName[] = [
-  'combiner-types',
-  'combiner',
-  'fold',
-  'splits',
-  'value-order',
-  'purity',
-  'retry',
-  'state',
-];
+/** For each property of `check`, why `sim` leaves it out, or null if `sim` tests it. The guide shows this table. */
+export const OMISSIONS: Readonly<Record<PropertyName, string | null>> = {
+  runs: null,
+  purity: null,
+  retry: null,
+  state: null,
+  'side-effects': null,
+  fold: null,
+  combiner: null,
+  'combiner-types': null,
+  splits: null,
+  partition: null,
+  'value-order': null,
+  types: 'It starts the compiler, and does not depend on the input or the faults.',
+  environment: 'No fault changes a variable. For a job file, `sim` warns as `run` does.',
+  optimizer: 'It tests Lisping, and not the program.',
+  'unusual-records': 'It tests records that the input does not have.',
+  'key-equality': 'It is a heuristic, and only warns.',
+  'string-order': 'It is a heuristic, and only warns.',
+  'group-memory': 'It is a heuristic, and only warns.',
+};
+
+const PROPERTIES = (Object.keys(OMISSIONS) as PropertyName[]) // the type of the table's keys
+  .filter((name) => OMISSIONS[name] === null);
+
+/** The task timeout for a program that is already known to hang, so that a test waits for the full timeout only once. */
+const KNOWN_HANG_TIMEOUT_MS = 500;
+
+/** The check of a simulation's properties. */
+interface PropertyCheck {
+  /** The task timeout for the schedules. */
+  readonly taskTimeoutMs: number | undefined;
+  /** Call after the schedules. Returns null if the check adds nothing to their reply, and throws the check's error. */
+  readonly finish: (reply: SimReply) => Promise<CheckResult | null>;
+}
 
 /**
- * Call before the schedules. Returns a function that gives the result of the check, or throws its error.
+ * Call before the schedules.
  *
  * A program object is checked at once, because it cannot be evaluated again, and the schedules would hide its state. For
  * example, a filter that remembers the keys it has seen rejects every row after one run, and then seems pure.
@@ -34,12 +59,35 @@ export async function preparePropertyCheck(
   request: SimRequest,
   prepared: PreparedSimulation,
   onProgress: () => void,
-): Promise<() => Promise<CheckResult | null>> {
+): Promise<PropertyCheck> {
   const check = (): Promise<CheckResult | null> => checkProperties(request, prepared, onProgress);
-  if (prepared.evaluateInstance !== undefined) return check;
-  const result = check();
-  await Promise.allSettled([result]);
-  return () => result;
+  const started = prepared.evaluateInstance === undefined ? check() : undefined;
+  const early = await started?.catch(() => null);
+  if (early?.error?.code === 'LISPING_E_TASK_STUCK')
+    return { taskTimeoutMs: KNOWN_HANG_TIMEOUT_MS, finish: async () => early };
+  return {
+    taskTimeoutMs: request.taskTimeoutMs,
+    async finish({ verdict, error }) {
+      // `check` would stop at the same error of the job.
+      const hasJobFailed = verdict !== 'passed' && error !== null;
+      return hasJobFailed ? null : await (started ?? check());
+    },
+  };
+}
+
+/** Adds the place of the function to the failure of a dataset that hangs. Only the audit knows which function is running. */
+export async function locateHang(
+  reply: SimReply,
+  request: SimRequest,
+  prepared: PreparedSimulation,
+): Promise<SimReply> {
+  const { error } = reply;
+  if (error?.code !== 'LISPING_E_TASK_STUCK' || error.where || prepared.compiled.kind !== 'dataset')
+    return reply;
+  const hurried = { ...request, taskTimeoutMs: KNOWN_HANG_TIMEOUT_MS };
+  const audited = (await checkProperties(hurried, prepared, () => {}))?.error;
+  if (audited?.code !== error.code || audited.where === undefined) return reply;
+  return { ...reply, error: { ...error, where: audited.where } };
 }
 
 /** Returns null if there is nothing to check: for a replay, one pass cut out of its program, a built-in job or an empty input. */
@@ -53,9 +101,9 @@ async function checkProperties(
   // A hand-written pass with several inputs exists only in Lisping's own tests, and `check` does not support it.
   if (compiled.passes.some(({ mappers, kind }) => mappers !== undefined && kind === 'job'))
     return null;
-  const { seed, sample, settings } = request;
+  const { seed, sample, settings, taskTimeoutMs = DEFAULT_TASK_TIMEOUT_MS } = request;
   onProgress();
-  const scope = { limit: { rows: SIM_ROW_LIMIT }, only: PROPERTIES, allowsSideEffects: true };
+  const scope = { limit: { rows: SIM_ROW_LIMIT }, only: PROPERTIES, taskTimeoutMs };
   try {
     // Without `instantiate`, the schedules have changed the program's module-level variables, so evaluate it again.
     const needsReevaluation = compiled.instantiate === undefined && evaluateInstance !== undefined;

@@ -1,5 +1,6 @@
 // Builds the header and the reply of a simulation.
 import { createHash } from 'node:crypto';
+import { locatePass } from '@lisping/check';
 import { passAt, type ErrorReport, type LispingError } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
@@ -87,6 +88,11 @@ export function replyOf(
       (path) => path !== undefined,
     ),
     error: isInconclusive ? inconclusiveError(report).toJSON() : report,
+    ...(figures.verdict === 'failed' && {
+      failedPassAt: locatePass(passAt(prepared.compiled, last.plan.index), (site) =>
+        prepared.locator?.find(site),
+      ),
+    }),
     stack: named?.stack ?? '',
     shrunk: null,
     replay: encodeReplayId(recordOf(request, prepared, faults, run)),

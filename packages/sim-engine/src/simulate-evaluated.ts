@@ -13,7 +13,7 @@ import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { findDivergence } from './nondeterminism.ts';
 import { simulatePasses, type EngineOptions, type PassesResult } from './engine.ts';
 import { inconclusiveError } from './partial-input.ts';
-import { preparePropertyCheck, withProperties } from './properties.ts';
+import { locateHang, preparePropertyCheck, withProperties } from './properties.ts';
 import { poolOf } from './pool/pool.ts';
 import { progressReporters } from './progress.ts';
 import { assertSameTrace, recordOf } from './replay/record-run.ts';
@@ -76,12 +76,13 @@ async function runSimulation(
   { ports, progress, settled }: Thread,
   directory: () => string,
 ): Promise<SimReply> {
-  const { replicas, seed, schedules, keepGoing, memo, taskTimeoutMs } = request;
+  const { replicas, seed, schedules, keepGoing, memo } = request;
   const asTest = replayOf(request.subject)?.asTest;
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
   const { onSchedule, onTasks, onProperties } = progressReporters(progress);
-  const getProperties = await preparePropertyCheck(request, prepared, onProperties);
+  const propertyCheck = await preparePropertyCheck(request, prepared, onProperties);
+  const { taskTimeoutMs } = propertyCheck;
   const began = performance.now();
   const options: EngineOptions = {
     dividesSmallInput: dividesSmallInput(prepared),
@@ -121,10 +122,9 @@ async function runSimulation(
   await late.check(settled, run.pendingWork);
 
   let reply: SimReply = { ...replyOf(request, prepared, faults, run), simulationMilliseconds };
-  // `check` would stop at the same error of the job.
-  const hasJobFailed = reply.verdict !== 'passed' && reply.error !== null;
-  const checked = hasJobFailed ? null : await getProperties();
+  const checked = await propertyCheck.finish(reply);
   if (checked !== null) reply = withProperties(reply, checked, prepared.compiled);
+  reply = await locateHang(reply, request, prepared);
   // A failed property has already repeated its own runs.
   if (checked?.verdict !== 'failed') reply = await withDeterminism(reply, request, run, progress);
   const hasOutput = reply.verdict === 'passed' && run.outputs !== null;

@@ -1,6 +1,6 @@
 // Simulates job objects, which cannot be sent to a worker.
 import type { CompiledProgram } from '@lisping/core';
-import { printSynchronously } from '@lisping/host';
+import { interceptSideEffects, printSynchronously } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import { fromJobObjects } from './prepare.ts';
 import type { SimProgress, SimReply, SimRequest } from './messages.ts';
@@ -13,7 +13,7 @@ export async function simulateInThread(
   fileSystems: FileSystems,
   onProgress: (progress: SimProgress) => void,
 ): Promise<SimReply> {
-  const restorePrinting = printSynchronously();
+  const patches = [printSynchronously(), interceptSideEffects()];
   try {
     return await simulateEvaluated(request, fromJobObjects(request, compiled), {
       fileSystems,
@@ -25,6 +25,6 @@ export async function simulateInThread(
       onExit: () => undefined,
     });
   } finally {
-    restorePrinting();
+    for (const release of patches.toReversed()) release();
   }
 }

@@ -1,7 +1,7 @@
 // Compiles and evaluates a job file on one thread, for `sim` and `check`. They start their tasks
 // synchronously, so they cannot wait for `JobFactory.instantiate`.
 import { passAt, type CompiledProgram } from '@lisping/core';
-import { Evaluation, unwrapTranspiled, withOwnDeclarations } from '@lisping/host';
+import { allowSideEffects, Evaluation, unwrapTranspiled, withOwnDeclarations } from '@lisping/host';
 import { loadAnalyzer, type PlanningOptions } from '../load-analyzer.ts';
 import type { RunningCopy } from './bundle.ts';
 import { importDefault, compileDefaultExport, evaluationError } from './evaluate.ts';
@@ -83,7 +83,7 @@ export function createJobEvaluator(
     return {
       ...evaluated,
       isIsolated: true,
-      compiled: withInstances(instantiate),
+      compiled: withInstances(() => allowSideEffects(instantiate)),
       // Top-level code has run in the first instance too, so that is where it first read something.
       locator: { find: (error) => locator.find(error) ?? factory.locator.find(error) },
     };

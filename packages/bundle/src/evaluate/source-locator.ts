@@ -1,6 +1,7 @@
 // Finds the position in the user's source at which a job threw an error.
-import { dirname, resolve } from 'node:path';
-import type { SourceRef } from '@lisping/core';
+import { dirname, isAbsolute, relative, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { causesOf, type SourceRef } from '@lisping/core';
 import { decodeSourceName, findSourceLocation } from '@lisping/host';
 import type { Bundle } from './bundle.ts';
 import { displayPath } from './display-path.ts';
@@ -23,4 +24,33 @@ export function createSourceLocator(
       displayPath(resolve(dirname(bundle.file), decodeSourceName(source))),
   };
   return { find: (error) => findSourceLocation(error, mapped) };
+}
+
+/** Matches `at f (FILE:1:2)` and `at FILE:1:2`. An `async` frame only awaits the run, so it is not the error's origin. */
+const STACK_FRAME = /^ +at (?!async )(?:.*? \((.+):(\d+):(\d+)\)|(.+):(\d+):(\d+))$/gm;
+
+/**
+ * Locates the errors of a program that the caller has imported, at the first frame outside Lisping and other packages.
+ * A test runner or loader has already applied its source maps to the stack.
+ */
+export const CALLER_LOCATOR: SourceLocator = {
+  find(error) {
+    const stacks = causesOf(error)
+      .reverse()
+      .map(({ stack }) => stack);
+    for (const frame of stacks.join('\n').matchAll(STACK_FRAME)) {
+      const [source = '', line, column] = frame.slice(1).filter(Boolean);
+      const path = source.startsWith('file:') ? fileURLToPath(source) : source;
+      if (isUserFile(path))
+        return { file: displayPath(path), line: Number(line), column: Number(column) };
+    }
+    return undefined;
+  },
+};
+
+function isUserFile(path: string): boolean {
+  // A linked checkout of Lisping is not in `node_modules`. Its code is in `src` or `dist` of each package.
+  const packages = resolve(fileURLToPath(import.meta.url), '../../../..');
+  const isOwn = /^[\w-]+[\\/](src|dist)[\\/]/.test(relative(packages, path));
+  return isAbsolute(path) && !isOwn && !/[\\/]node_modules[\\/]/.test(path);
 }

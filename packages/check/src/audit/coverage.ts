@@ -4,12 +4,14 @@ import {
   compareStrings,
   doesMainWork,
   errorAt,
+  passAt,
   recordsWritten,
   shorten,
   statisticsOf,
   type UserFunction,
 } from '@lisping/core';
 import type { PassSummary, RunSummary } from '@lisping/driver';
+import { locatePass } from '../error-origin.ts';
 import { totalBytes, type Check } from '../request.ts';
 import type { CheckedFunction, CheckedPass, CheckResult } from '../result.ts';
 import type { Coverage } from './tasks.ts';
@@ -110,19 +112,18 @@ export function checkedFunctions(
  * `cutShort` has the indexes of the passes that have skipped rows or keys to stay within the budget.
  */
 export function checkedPasses(
-  { program, locate }: Check,
+  { compiled, program, locate }: Check,
   { passes: steps, joins }: Pick<RunSummary, 'passes' | 'joins'>,
   cutShort: ReadonlySet<number>,
 ): CheckedPass[] {
   const main = steps.filter(doesMainWork);
-  return program.passes.flatMap(({ index, name, operators }): CheckedPass[] => {
+  return program.passes.flatMap(({ index, name }): CheckedPass[] => {
     const rounds = main.filter((step) => step.index === index).map(recordsOf);
     const records = rounds.find(({ recordsIn }) => recordsIn > 0) ?? rounds[0];
     const join = joins.find(({ pass, loaded }) => pass === index && loaded !== undefined);
     const table = join?.loaded;
     if (records === undefined && table === undefined) return [];
-    const operator = operators?.reduce[0] ?? operators?.inputs[0]?.at(-1);
-    const where = operator && locate(errorAt(operator.site));
+    const where = locatePass(passAt(compiled, index), locate);
     return [
       {
         index,

@@ -1,8 +1,9 @@
 // Collects the results of `lisping check` for a dataset program. A property is a claim under test, such as `purity`,
 // and a finding is the outcome of one test of it. Each property is reported once, however often it was tested.
-import type { LispingError, PassRef } from '@lisping/core';
+import { type LispingError, type PassRef } from '@lisping/core';
+import { withPlace } from '../error-origin.ts';
 import { passed, skipped, type Finding } from '../properties/invariance.ts';
-import { isWanted, type CheckSettings } from '../request.ts';
+import { isWanted, type Check } from '../request.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
 import { inconclusiveError, propertyError } from '../verdict.ts';
 
@@ -27,13 +28,13 @@ export class Findings {
    * row came first. A later step may sort the list, so this is a failure only if reversing the rows changes an output.
    */
   unorderedFold: Finding | undefined;
-  readonly #settings: CheckSettings;
+  readonly #check: Check;
   readonly #results = new Map<PropertyName, PropertyResult>();
   #error: LispingError | undefined;
   #hasFailed = false;
 
-  constructor(settings: CheckSettings) {
-    this.#settings = settings;
+  constructor(check: Check) {
+    this.#check = check;
   }
 
   get hasFailed(): boolean {
@@ -53,7 +54,7 @@ export class Findings {
     const known = this.#results.get(name);
     const rise = SEVERITY.indexOf(finding.status) - SEVERITY.indexOf(known?.status ?? 'skipped');
     if (known !== undefined && (rise < 0 || (rise === 0 && finding.status !== 'passed'))) return;
-    const result = { ...finding, name, pass: pass?.index ?? 0 };
+    const result = withPlace({ ...finding, name, pass: pass?.index ?? 0 }, this.#check);
     this.#results.set(name, result);
     if (this.#hasFailed) return;
     this.#hasFailed = finding.status === 'failed';
@@ -65,7 +66,9 @@ export class Findings {
 
   /** Returns the result of every requested property. Use it only after a run that has completed. */
   all({ hasCalls }: { readonly hasCalls: boolean }): PropertyResult[] {
-    const wanted = DEFAULTS.filter(([name]) => name === 'runs' || isWanted(this.#settings, name));
+    const wanted = DEFAULTS.filter(
+      ([name]) => name === 'runs' || isWanted(this.#check.settings, name),
+    );
     return wanted.map(([name, usual]) => {
       const isVacuous = !hasCalls && usual.status === 'passed' && name !== 'runs';
       const finding = isVacuous ? skipped('No function was called') : usual;

@@ -21,10 +21,16 @@ export class Instances {
   readonly #monitor: Monitor;
   /** The instances that were evaluated ahead of time and are still unused, by the JSON of their `Change`. */
   readonly #spares = new Map<string, CompiledProgram[]>();
+  #monitored: AuditedProgram | undefined;
 
   constructor(check: Check, monitor: Monitor) {
     this.#check = check;
     this.#monitor = monitor;
+  }
+
+  /** The original program, with its calls monitored. It is compiled once. */
+  get monitored(): AuditedProgram {
+    return (this.#monitored ??= recompile(this.#check.compiled, { auditor: this.#monitor }));
   }
 
   /** False for a program that was passed as an object, of which there is only one instance. */
@@ -55,6 +61,7 @@ export class Instances {
   take(options: RecompileOptions, change: Change = {}): AuditedProgram {
     const { compiled } = this.#check;
     const monitor = this.#monitor;
+    if (!this.areFresh && options.auditor === monitor && !options.isPlain) return this.monitored;
     const instance =
       monitor.runAs(monitor.usesOfEvaluation, () => compiled.instantiate?.()) ??
       this.#sparesOf(change).pop() ??

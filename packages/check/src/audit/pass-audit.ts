@@ -143,7 +143,7 @@ export class PassAudit implements PassObserver {
     const { links } = this.#job;
     const options = {
       seed: settings.seed,
-      allowsSideEffects: settings.allowsSideEffects,
+      taskTimeoutMs: settings.taskTimeoutMs,
       env: settings.run.env,
       job: { ...instances.take({ auditor: monitor }).groupingOf(plan.index), links },
       later: mainPassesOf(compiled).slice(pass + 1),

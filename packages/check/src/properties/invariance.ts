@@ -68,6 +68,8 @@ export function report(
   wording: Wording,
 ): Finding {
   if (difference === 'unstable') return skipped('The output differs even between identical runs');
+  const hang = reportHang(difference);
+  if (hang !== null) return hang;
   const { cause, message = `Output depends on ${cause}`, hint } = wording;
   const counterexample = counterexampleOf(difference);
   if (difference.kind === 'order') {
@@ -89,4 +91,14 @@ export function report(
   }
   const where = difference.outcomes.find(({ error }) => error !== null)?.error?.where;
   return { ...failure, message, hint, ...(where && { where }) };
+}
+
+/** Returns a failure if one of the two runs has not ended. */
+export function reportHang(difference: Difference): Finding | null {
+  const error = difference.outcomes.find(
+    (run) => run.error?.code === 'LISPING_E_TASK_STUCK',
+  )?.error;
+  if (!error) return null;
+  const { code, message, hint } = error;
+  return { status: 'failed', code, message, hint, counterexample: counterexampleOf(difference) };
 }

@@ -1,13 +1,20 @@
 // A partition function returns a reduce task that exists, and always the same one for a key.
 // The output lines should also be those of a single reduce task.
 import { quoteRecord, recordText, type AnyJob } from '@lisping/core';
+import { changesFinalLines } from '../downstream.ts';
 import { isFromPartition } from '../error-origin.ts';
-import { compare, counterexampleOf, findDifference, shrinkable } from '../difference.ts';
-import { finalOutcome } from '../downstream.ts';
+import { counterexampleOf, findDifference, shrinkable } from '../difference.ts';
 import { encodedText, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import { shrink } from '../shrink.ts';
-import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
+import {
+  passed,
+  property,
+  reportHang,
+  skipped,
+  type Finding,
+  type Property,
+} from './invariance.ts';
 
 const REDUCE_COUNTS = [1, 2, 3, 7, 16];
 
@@ -38,7 +45,6 @@ export const partition: Property = property('partition', (subject) => {
 /** Warns if several reduce tasks give other lines than one, as when each task emits its own maximum. */
 function againstOneReduce(subject: Subject, counts: readonly number[]): Finding | null {
   const adapt = (job: AnyJob): AnyJob => ({ ...job, partition: null });
-  const isSerious = (kind: string | null): boolean => kind === 'content' || kind === 'error';
   const difference = findDifference(
     subject,
     (records) => {
@@ -50,18 +56,17 @@ function againstOneReduce(subject: Subject, counts: readonly number[]): Finding 
           { label: `with ${reduces} reduce tasks`, splits: [records], reduces },
         ]);
     },
-    ({ kind, outcomes: [one, several] }) =>
-      isSerious(kind) &&
-      (!subject.later?.length ||
-        isSerious(compare(finalOutcome(subject, one), finalOutcome(subject, several)))),
+    (each) => each.kind !== 'order' && changesFinalLines(subject, each),
   );
   if (difference === null || difference === 'unstable') return null;
-  return {
-    status: 'warning',
-    message: 'Output depends on the number of reduce tasks',
-    hint: 'Each reduce task sees only its own keys. For a result over all keys, such as a maximum, set `reduces: 1`, or merge the results of the tasks in a second pass.',
-    counterexample: counterexampleOf(difference),
-  };
+  return (
+    reportHang(difference) ?? {
+      status: 'warning',
+      message: 'Output depends on the number of reduce tasks',
+      hint: 'Each reduce task sees only its own keys. For a result over all keys, such as a maximum, set `reduces: 1`, or merge the results of the tasks in a second pass.',
+      counterexample: counterexampleOf(difference),
+    }
+  );
 }
 
 /** Maps the records in both directions, and calls `partition` twice for each pair. */

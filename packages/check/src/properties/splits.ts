@@ -2,7 +2,15 @@
 // that it is not blamed here.
 //
 // For example, a `map` that numbers its records with a counter gives 1, 2 in one split, but 1, 1 in two splits.
-import { cut, findDifference, randomCuts, type Difference, type Variant } from '../difference.ts';
+import {
+  cut,
+  findDifference,
+  randomCuts,
+  type Comparisons,
+  type Difference,
+  type Variant,
+} from '../difference.ts';
+import { changesFinalLines } from '../downstream.ts';
 import type { Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
 import { dependOnPredecessors } from './carried-state.ts';
@@ -22,13 +30,17 @@ const FOLD_HINT =
 export const splits: Property = property('splits', test, [combinerTypes, combiner, fold]);
 
 function test(subject: Subject): Finding {
-  const difference = findDifference(subject, (records) => {
+  const comparisons: Comparisons = (records) => {
     const whole: Variant = { label: 'as one split', splits: [records], combine: 'never' };
     return splittings(subject, records).map((splits) => [
       whole,
       { ...whole, label: labelOf(splits), splits },
     ]);
-  });
+  };
+  // A job that keeps state for each task may emit partial results, which a later job of its pipeline merges.
+  const isMergedLater = (each: Difference): boolean =>
+    usesTaskContext(each) && Boolean(subject.later?.length) && !changesFinalLines(subject, each);
+  const difference = findDifference(subject, comparisons, (each) => !isMergedLater(each));
   if (difference === null) return passed('Output does not depend on split boundaries');
   const hasFold = subject.job.combine.kind === 'fold';
   const finding = report(difference, CODE, {
@@ -37,17 +49,21 @@ function test(subject: Subject): Finding {
       ? `${FOLD_HINT} Also keep no variables between calls of map().`
       : 'Each map task sees only its own split, and starts with fresh variables. Keep no variables between calls of map(): emit the data under a key, and aggregate, number or deduplicate it in reduce(). To skip a header, use `csv({ header: true })` or test `context.input.offset === 0`.',
   });
-  if (difference === 'unstable' || !difference.outcomes.some((run) => run.usesTaskContext))
-    return finding;
+  const isStuck = finding.code === 'LISPING_E_TASK_STUCK';
+  if (difference === 'unstable' || isStuck || !usesTaskContext(difference)) return finding;
   const ofFold = hasFold ? foldDifference(subject) : null;
   if (ofFold !== null && ofFold !== 'unstable')
     return report(ofFold, CODE, { cause: CAUSE, hint: FOLD_HINT });
-  const { code: _, isLineOrder: __, ...warning } = finding;
+  const { code: _, ...warning } = finding;
   return {
     ...warning,
     status: 'warning',
     hint: 'This can be intended in a job that uses context.random(), context.task, or setup or cleanup functions. To get the same output for any split size, derive random choices and ids from the record, and merge the results of map tasks in reduce().',
   };
+}
+
+function usesTaskContext({ outcomes }: Difference): boolean {
+  return outcomes.some((run) => run.usesTaskContext);
 }
 
 /**

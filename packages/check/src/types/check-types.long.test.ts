@@ -30,12 +30,12 @@ test.each([
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), text);
   };
-  const statusWithin = async (timeoutMs: number): Promise<string | undefined> =>
+  const statusWithin = async (timeoutMs = 300_000): Promise<string | undefined> =>
     (await checkTypes(join(directory, 'job.ts'), { running, timeoutMs }))?.status;
   for (const [name, text] of Object.entries(PROJECT)) write(name, text);
-  expect(await statusWithin(Infinity)).toBe('passed');
+  expect(await statusWithin()).toBe('passed');
   write('output/part-00000', '');
   expect(await statusWithin(1)).toBe('passed'); // too short for the compiler
   write(changed, contents);
-  expect(await statusWithin(Infinity)).toBe('failed');
+  expect(await statusWithin()).toBe('failed');
 });

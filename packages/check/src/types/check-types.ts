@@ -21,7 +21,8 @@ import { listDeclarations, snapshotSources } from './sources.ts';
 
 interface TypesOptions {
   readonly running: RunningCopy;
-  readonly timeoutMs: number;
+  /** Ends a compiler that hangs. [default: 10 minutes] */
+  readonly timeoutMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -51,10 +52,15 @@ const findings = new Map<
 >();
 const FINDINGS_MAX = 32;
 
+const TIMEOUT_MS = 600_000;
 const ERRORS_LISTED_MAX = 5;
 const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
 
-/** Returns null if the job file is not TypeScript. @throws `LISPING_E_NO_JOB` or `LISPING_E_JOB_COMPILE`. */
+/**
+ * Returns null if the job file is not TypeScript, and a warning if the compiler is installed but cannot finish.
+ *
+ * @throws `LISPING_E_NO_JOB` or `LISPING_E_JOB_COMPILE`.
+ */
 export async function checkTypes(
   path: string,
   options: TypesOptions,
@@ -120,11 +126,10 @@ async function compile(
   { script }: Compiler,
   config: CompilerConfig,
   directory: string,
-  { timeoutMs, signal }: TypesOptions,
+  { timeoutMs: timeout = TIMEOUT_MS, signal }: TypesOptions,
 ): Promise<Compilation> {
   const project = writeConfig(config, directory);
   const args = [script, '--project', project, '--pretty', 'false', '--listFiles'];
-  const timeout = timeoutMs === Infinity ? 0 : Math.ceil(timeoutMs);
   const { error, printed } = await new Promise<{ error: Error | null; printed: string }>(
     (resolve) => {
       const settings = { cwd: directory, timeout, signal, maxBuffer: OUTPUT_BYTES_MAX };
@@ -141,13 +146,13 @@ async function compile(
 }
 
 function toFinding({ error, diagnostics }: Compilation, { version }: Compiler): Finding {
-  if (error !== null && 'killed' in error && error.killed === true)
-    return notChecked(
-      'the compiler did not finish within half of the time limit',
-      'Raise `--time-limit`',
-    );
   const [first, ...others] = userErrors(diagnostics);
   if (first !== undefined) return failure(first, others);
+  if (error !== null && 'signal' in error && typeof error.signal === 'string')
+    return notChecked(
+      `the compiler did not finish, and was ended with ${error.signal}`,
+      'Run `npx tsc --noEmit` to see whether it hangs or lacks memory',
+    );
   const rejected = diagnostics.find(stopsCompiler);
   if (rejected !== undefined)
     return notChecked(
@@ -164,7 +169,12 @@ function toFinding({ error, diagnostics }: Compilation, { version }: Compiler): 
 
 function notChecked(reason: string, remedy: string): Finding {
   const message = `The types were not checked, since ${reason}`;
-  return { status: 'warning', message, hint: `${remedy}, or pass \`--no-types\`.` };
+  return {
+    status: 'warning',
+    code: 'LISPING_E_INCONCLUSIVE',
+    message,
+    hint: `${remedy}, or pass \`--no-types\`.`,
+  };
 }
 
 function failure({ at, code, message }: Diagnostic, others: readonly Diagnostic[]): Finding {

@@ -7,6 +7,14 @@ ${imports}
 export default read('orders', csv({ header: true, schema: { status: 'string' } }))
   .filter((order) => ${test});`;
 
+/** Returns the files of a project with a right program, whose compiler runs `script`. */
+const withCompiler = (project: string, script: string) => ({
+  [`${project}/job.ts`]: program('', 'true'),
+  [`${project}/node_modules/typescript/package.json`]:
+    '{ "version": "6.0.0", "bin": { "tsc": "tsc.cjs" } }',
+  [`${project}/node_modules/typescript/tsc.cjs`]: script,
+});
+
 const sandbox = useSandbox({
   'orders.csv': 'status\npaid\n',
   'misspelled.ts': program('', "order.staus !== 'void'"),
@@ -26,6 +34,8 @@ const sandbox = useSandbox({
     include: ['src'],
   }),
   'project/node_modules/untyped/index.js': 'exports.some = (list, f) => list.some(f);',
+  ...withCompiler('slow', 'setTimeout(() => {}, 2500);'),
+  ...withCompiler('killed', "process.kill(process.pid, 'SIGKILL');"),
   'project/src/globals.d.ts': 'type Status = string;',
   'project/src/unrelated.ts': "export const n: number = 'not imported';",
   'project/src/paid.ts': "export const PAID: Status = 'paid';",
@@ -74,5 +84,28 @@ test("runs the project's compiler if it is an alias of @typescript/typescript6",
 test('a syntax error is reported as by any other command', async () => {
   expect(parseJson(await check('broken.ts'))).toMatchObject({
     error: { code: 'LISPING_E_JOB_COMPILE' },
+  });
+});
+
+test('the compiler is outside the time limit', async () => {
+  const result = await sandbox.lisping(
+    'check',
+    'slow/job.ts',
+    '--input=orders.csv',
+    '--time-limit=2',
+    '--json',
+  );
+  expect(parseJson(result)['properties']).toContainEqual(
+    expect.objectContaining({ name: 'types', status: 'passed' }),
+  );
+});
+
+test('a compiler that cannot finish makes the check inconclusive', async () => {
+  expect(parseJson(await check('killed/job.ts'))).toMatchObject({
+    verdict: 'inconclusive',
+    error: {
+      code: 'LISPING_E_INCONCLUSIVE',
+      hint: expect.stringContaining('--no-types') as unknown,
+    },
   });
 });

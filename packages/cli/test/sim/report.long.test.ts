@@ -269,7 +269,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
       'Output depends on the order of values',
       'LISPING_E_VALUE_ORDER',
     ]);
-    expect(await texts('.evidence dd')).toEqual(['first.ts', '2 of 2: first']);
+    expect(await texts('.evidence dd')).toEqual(['2 of 2: first', 'first.ts:9:5']);
     const position = expect.stringMatching(/^pass-1\/part-0000\d:\d$/);
     expect(await texts('.input th')).toEqual([position, position]);
     expect(await texts('.outputs th')).toEqual(['values in input order', 'values reversed']);

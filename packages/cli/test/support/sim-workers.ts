@@ -11,14 +11,16 @@ const PIPELINE = `
   const { RUN, WAIT, FAIL, EXIT } = process.env;
   const threads = () => readdirSync('.').filter((name) => name.startsWith(RUN + '-')).length;
   globalThis.isFirst ??= threads() === 0;
+  // Only the top level may write a file. It runs again before each task.
+  if (globalThis.hasMapped) writeFileSync(RUN + '-' + threadId, '');
   const count = job({
     map: (line, emit) => emit(line, 1),
     reduce: (line, counts, emit) => emit(line, sum(counts)),
   });
   const total = job({
     map(record, emit, context) {
-      writeFileSync(RUN + '-' + threadId, '');
-      if (EXIT && !isFirst) process.exit(3);
+      if (EXIT && !isFirst && globalThis.hasMapped) process.exit(3);
+      globalThis.hasMapped = true;
       if (WAIT && threads() < 2) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
       emit('lines', FAIL && context.attempt === 1 ? 0 : 1);
     },

@@ -117,6 +117,7 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
     name,
     map: valid.map?.bind(definition) ?? rejectRecord,
     missingMap,
+    site: new Error().stack,
     mapSetup: valid.mapSetup?.bind(definition) ?? null,
     mapCleanup: valid.mapCleanup?.bind(definition) ?? null,
     combine: combineOf(valid, definition),

@@ -50,7 +50,11 @@ export function columnWarningsOf(plan: Plan, { analyzer, locate }: ProgramHost):
     const where = locate?.(errorAt(call.site));
     const place = where === undefined ? '' : ` at ${where.file}:${where.line}`;
     const message = `${call.method}()${place} reads the column "${name}", which its rows lack. ${suggestName(name, owner.names)}`;
-    return { ...createWarning('LISPING_W_MISSING_COLUMN.row', message), count: missing.length };
+    return {
+      ...createWarning('LISPING_W_MISSING_COLUMN.row', message),
+      count: missing.length,
+      isCertain: true,
+    };
   });
 }
 

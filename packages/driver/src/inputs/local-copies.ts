@@ -1,7 +1,7 @@
 // Local copies of remote input files and side files.
 import { join } from 'node:path';
 import { isUrl, sideFileSuffix } from '@lisping/core';
-import { localFile, type FileRef, type FileSystems } from '@lisping/io';
+import { createFileWriter, localFile, type FileRef, type FileSystems } from '@lisping/io';
 import type { ResolvedInputs } from './inputs.ts';
 
 /**
@@ -61,12 +61,17 @@ export class LocalCopies {
       this.#directory(),
       `copy-${this.#copies.size}${sideFileSuffix(file.path)}`,
     );
-    await fileSystems.create(location, async function* () {
+    // Unlike `fileSystems.create`, the writer does not sync the file, which is only temporary.
+    const writer = createFileWriter(location, location);
+    try {
       for await (const chunk of fileSystems.read(file, { start: 0, length: file.size })) {
         signal?.throwIfAborted();
-        yield chunk;
+        writer.write(chunk);
       }
-    });
+      writer.finish();
+    } finally {
+      writer.close();
+    }
     this.#copies.set(file.location, { ...file, ...localFile(location, file.path) });
     return this.#copies.get(file.location)!;
   }

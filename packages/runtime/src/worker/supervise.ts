@@ -10,6 +10,7 @@ import {
   type ErrorReport,
   type RecordRef,
 } from '@lisping/core';
+import { shareDebuggingState } from '@lisping/host';
 import { createFileChannel, portsOf, serveFiles, type FileSystem } from '@lisping/io';
 
 /** A worker sends any number of `progress` and `print` messages, then one `done` or `failed`. */
@@ -62,6 +63,7 @@ export function supervise<Progress, Result>(
   }: SupervisorOptions<Progress>,
 ): Supervised<Result> & Pick<Worker, 'ref' | 'unref'> {
   const { client, server } = createFileChannel();
+  shareDebuggingState();
   const worker = new Worker(entry, {
     execArgv: process.execArgv.some((flag) => MAIN_PROGRAM_FLAG.test(flag)) ? [] : undefined,
     workerData: { task, fileChannel: client },

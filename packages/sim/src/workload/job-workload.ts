@@ -33,7 +33,14 @@ import {
 } from '@lisping/core';
 import type { JobPlan, JobSpec, PlannedSplit, TaskCounters } from '@lisping/protocol';
 import { inputFormatOf, layoutOf } from '@lisping/formats';
-import { TaskWatchdog, WatchdogTimeout, withGroupSteps } from '@lisping/host/instruments';
+import {
+  blockSideEffects,
+  TaskWatchdog,
+  WatchdogTimeout,
+  withGroupSteps,
+  type SideEffect,
+  type Step,
+} from '@lisping/host/instruments';
 import { reverseValues, withoutCombiner } from './nondeterministic-map.ts';
 import type { MapResult, PartContent, ReduceResult } from '../cluster/task-result.ts';
 
@@ -198,17 +205,20 @@ export class JobWorkload {
     );
     let where: (() => RecordRef) | undefined;
     try {
-      const output = this.watchdog.run((step) => {
-        const config = this.taskConfig(task, probe, input?.input);
-        const job = withGroupSteps(varies ? withoutCombiner(config.job) : config.job, step);
-        const mapTask = createMapTask({ file, ...config, job });
-        where = () => mapTask.where();
-        let steps = RECORD_STEPS_MAX + RECORD_STEPS_PER_BYTE * fileBytes;
-        const onRecord = (): void => {
-          if (steps-- > 0) step();
-        };
-        return () => runMapTask(mapTask, this.inputOf(job, split), onRecord);
-      }, this.taskTimeoutMs);
+      const output = this.runGuarded(
+        () => where?.(),
+        (step) => {
+          const config = this.taskConfig(task, probe, input?.input);
+          const job = withGroupSteps(varies ? withoutCombiner(config.job) : config.job, step);
+          const mapTask = createMapTask({ file, ...config, job });
+          where = () => mapTask.where();
+          let steps = RECORD_STEPS_MAX + RECORD_STEPS_PER_BYTE * fileBytes;
+          const onRecord = (): void => {
+            if (steps-- > 0) step();
+          };
+          return () => runMapTask(mapTask, this.inputOf(job, split), onRecord);
+        },
+      );
       const { counters, records } = output;
       const segments = varies ? output.segments.map(reverseValues) : output.segments;
       const part = output.part === null || reduces > 0 ? null : partOf([output.part], records);
@@ -216,9 +226,9 @@ export class JobWorkload {
       const sizes = segments.map((segment) => segment.bytes.length);
       return { segments, sizes, checksums, part, counters, error: null, attempt: probe.attempt };
     } catch (error) {
-      const taskError = this.errorOf(error, () => where?.());
+      if (!isLispingError(error)) throw error;
       const noOutput = { segments: [], sizes: [], checksums: [], part: null };
-      return { counters: NO_COUNTERS, error: taskError, attempt: probe.attempt, ...noOutput };
+      return { counters: NO_COUNTERS, error, attempt: probe.attempt, ...noOutput };
     }
   }
 
@@ -237,23 +247,32 @@ export class JobWorkload {
   reduce(partition: number, attempt: number, segments: readonly Segment[]): ReduceResult {
     let chunks: Uint8Array[] = [];
     const probe = new AttemptProbe(attempt);
+    let where: (() => RecordRef | undefined) | undefined;
+    const trackPosition = (current: typeof where): void => {
+      where = current;
+    };
     try {
-      const output = this.watchdog.run((step) => {
-        chunks = [];
-        const config = this.taskConfig(partition, probe);
-        const job = withGroupSteps(config.job, step);
-        return () =>
-          executeReduce({ ...config, job }, segments.map(segmentSource), (chunk) =>
-            chunks.push(chunk.slice()),
-          );
-      }, this.taskTimeoutMs);
+      const output = this.runGuarded(
+        () => where?.(),
+        (step) => {
+          chunks = [];
+          const config = this.taskConfig(partition, probe);
+          const job = withGroupSteps(config.job, step);
+          return () =>
+            executeReduce(
+              { ...config, job },
+              segments.map(segmentSource),
+              (chunk) => chunks.push(chunk.slice()),
+              { trackPosition },
+            );
+        },
+      );
       const { counters, records } = output;
       const part = partOf(chunks, records);
       return { part, counters, error: null, attempt: probe.attempt };
     } catch (error) {
-      const record: RecordRef = { kind: 'key', input: `reduce-${partition}`, offset: 0, text: '' };
-      const taskError = this.errorOf(error, () => record);
-      return { part: null, counters: NO_COUNTERS, error: taskError, attempt: probe.attempt };
+      if (!isLispingError(error)) throw error;
+      return { part: null, counters: NO_COUNTERS, error, attempt: probe.attempt };
     }
   }
 
@@ -266,19 +285,32 @@ export class JobWorkload {
     return Math.min(taskTimeoutMs, Math.max(MIN_TIMEOUT_MS, taskTimeoutMs / 2 ** this.timeouts));
   }
 
-  /** Returns the task's error. Rethrows anything else, since that is a bug in Lisping. */
-  private errorOf(error: unknown, where: () => LispingError['record']): LispingError {
-    if (error instanceof WatchdogTimeout) {
+  /**
+   * Runs an attempt under the watchdog, and blocks its side effects. `where` returns its current record or key.
+   *
+   * @throws `LISPING_E_TASK_STUCK`, and `LISPING_E_SIDE_EFFECT` even if the job has caught the blocked call.
+   */
+  private runGuarded<T>(where: () => RecordRef | undefined, prepare: (step: Step) => () => T): T {
+    let blocked: LispingError | undefined;
+    const onBlocked = (effect: SideEffect): void => {
+      blocked ??= effect.toError().with({ record: where() });
+    };
+    try {
+      const output = blockSideEffects({ onBlocked }, () =>
+        this.watchdog.run(prepare, this.taskTimeoutMs),
+      );
+      if (blocked !== undefined) throw blocked;
+      return output;
+    } catch (error) {
+      if (!(error instanceof WatchdogTimeout)) throw blocked ?? error;
       const stuck = new LispingError('LISPING_E_TASK_STUCK', error.message, {
         record: where(),
         cause: error,
       });
       this.firstTimeout ??= stuck;
       this.timeouts++;
-      return stuck;
+      throw stuck;
     }
-    if (isLispingError(error)) return error;
-    throw error;
   }
 
   private taskConfig(task: number, { number: attempt, onAttempt }: AttemptProbe, input?: number) {

@@ -46,6 +46,12 @@ export class RecordingWorkload implements WorkloadPort {
     return executed;
   }
 
+  /** Returns the error of an attempt whose side effect was blocked, even if a retry has succeeded. */
+  findSideEffect(): LispingError | null {
+    const errors = [...this.maps, ...this.reduces].map(({ result }) => result.error);
+    return errors.find((error) => error?.code === 'LISPING_E_SIDE_EFFECT') ?? null;
+  }
+
   plan(spec: JobSpec): JobPlan {
     return this.work.plan(spec);
   }

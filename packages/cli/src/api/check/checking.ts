@@ -1,12 +1,12 @@
 // Implements `check()`, and through it `lisping check`.
 import { basename } from 'node:path';
+import { CALLER_LOCATOR } from '@lisping/bundle/evaluate';
 import { compileInThread } from '@lisping/bundle/load-analyzer';
 import {
   checkInWorker,
   checkProgram,
   checkTypes,
   propertyError,
-  propertyWarnings,
   type CheckProgress,
   type CheckResult,
   type PropertyResult,
@@ -21,37 +21,38 @@ import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { CheckOptions } from './options.ts';
 
 const TIME_LIMIT_DEFAULT = 30;
-/** The compiler may take this share of the time limit. */
-const TYPES_SHARE = 1 / 2;
 
 export async function checkJob(
   given: Program | string | URL,
   unresolved: CheckOptions,
 ): Promise<CheckResult> {
-  const startedAt = Date.now();
   const job = toJobPath(given);
   validateCheck(job, unresolved);
   const options = withSettings(unresolved);
   const seed = String(options.seed ?? defaultSeed());
   const { timeLimit = TIME_LIMIT_DEFAULT } = options;
-  const types = await typesOf(job, { ...options, timeLimit });
+  const types = await typesOf(job, options);
   if (types?.status === 'failed' && typeof job === 'string') return typesFailure(job, seed, types);
   const ofTypes = types === null ? [] : [types];
   const settings = {
     run: options.settings,
     sample: options.sample,
     seed,
-    startedAt,
+    startedAt: Date.now(), // after the compiler, which is outside the time limit
     inputs: testInputsOf(options.input),
     limit: { seconds: timeLimit },
-    warnings: [...processWarnings(job, options.settings), ...propertyWarnings(ofTypes)],
+    warnings: processWarnings(job, options.settings),
   };
   const isInThread = typeof job !== 'string';
   const result = await withFileSystems(options, (fileSystems) =>
     untilStopped<CheckProgress, CheckResult>(options, isInThread, (progress) =>
       isInThread
         ? compileInThread(job, options.settings).then((compiled) =>
-            checkProgram(compiled, settings, { progress, fileSystems }),
+            checkProgram(compiled, settings, {
+              progress,
+              fileSystems,
+              locate: (error) => CALLER_LOCATOR.find(error),
+            }),
           )
         : checkInWorker(
             { ...settings, job, running: RUNNING_COPY },
@@ -63,25 +64,27 @@ export async function checkJob(
           ),
     ),
   );
+  const properties = [...ofTypes, ...result.properties];
+  if (types?.status === 'warning' && result.verdict === 'passed')
+    return { ...result, properties, verdict: 'inconclusive', error: propertyError(types).toJSON() };
   if (options.settings.strict && result.verdict === 'passed')
     rejectWarnings(result.warnings, options.settings.allow);
-  return { ...result, properties: [...ofTypes, ...result.properties] };
+  return { ...result, properties };
 }
 
 /** Returns null if there is no TypeScript file to check. */
 async function typesOf(
   job: Program | string,
-  options: WithSettings<CheckOptions> & { readonly timeLimit: number },
+  options: WithSettings<CheckOptions>,
 ): Promise<PropertyResult | null> {
-  const { types = true, sample, timeLimit, signal } = options;
+  const { types = true, signal } = options;
   if (!types || typeof job !== 'string') return null;
-  const timeoutMs = sample === 'all' ? Infinity : TYPES_SHARE * timeLimit * 1000;
   return await untilStopped<CheckProgress, PropertyResult | null>(
     options,
     true,
     async (progress) => {
       progress({ kind: 'testing', pass: 0, name: 'types' });
-      return await checkTypes(job, { running: RUNNING_COPY, timeoutMs, signal });
+      return await checkTypes(job, { running: RUNNING_COPY, signal });
     },
   );
 }

@@ -10,11 +10,13 @@ const ERROR_CODE_BY_CHECK: ReadonlyMap<string, ErrorCode> = new Map([
 ]);
 
 /** Returns the job's error, or one that describes the first violated check. */
-export function simError({ verdict, error, checks, shrunk }: SimReply): ErrorReport | null {
+export function simError(reply: SimReply): ErrorReport | null {
+  const { verdict, error, checks, shrunk, failedPassAt } = reply;
   if (error !== null && isSimulatedIoError(error)) {
     return { ...error, hint: 'An injected fault caused this error in the simulated cluster.' };
   }
-  if (verdict === 'passed' || error !== null) return error;
+  if (error !== null) return LispingError.from(error).with({ where: failedPassAt }).toJSON();
+  if (verdict === 'passed') return null;
   // Describe the minimized failure if there is one, because the summary shows its input.
   const violated = shrunk?.check ?? checks.find((check) => !check.ok);
   const code =
@@ -22,7 +24,8 @@ export function simError({ verdict, error, checks, shrunk }: SimReply): ErrorRep
       ? (ERROR_CODE_BY_CHECK.get(violated?.name ?? '') ?? 'LISPING_E_INVARIANT')
       : 'LISPING_E_NO_CONVERGENCE';
   const message = violated === undefined ? 'The simulation did not pass' : describeCheck(violated);
-  return new LispingError(code, message).toJSON();
+  const where = code === 'LISPING_E_OUTPUT_DIFFERS' ? failedPassAt : undefined;
+  return new LispingError(code, message, { where }).toJSON();
 }
 
 /**

@@ -186,12 +186,14 @@ function rowCounts(pass: CheckedPass, { style }: Output): string {
 /** The properties to which an error of the job is attributed. */
 const ENDS_CHECK: ReadonlySet<string> = new Set(['runs', 'partition', 'combiner-types']);
 
-/** Returns the warning at which an inconclusive check has stopped, if an error was the cause. */
-function stoppedAt({ verdict, properties }: CheckResult): PropertyResult | undefined {
+/** Returns the warning that has made a check inconclusive, if an error of the job or of the compiler was the cause. */
+function stoppedAt({ verdict, properties, error }: CheckResult): PropertyResult | undefined {
+  if (verdict !== 'inconclusive') return undefined;
+  const ofCompiler = properties.find(
+    ({ name, message }) => name === 'types' && message === error?.message,
+  );
   const last = properties.at(-1);
-  return verdict === 'inconclusive' && last?.status === 'warning' && ENDS_CHECK.has(last.name)
-    ? last
-    : undefined;
+  return ofCompiler ?? (last?.status === 'warning' && ENDS_CHECK.has(last.name) ? last : undefined);
 }
 
 /** Explains a check that is inconclusive because it has left something untested. */

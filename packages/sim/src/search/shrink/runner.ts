@@ -1,5 +1,6 @@
 /** Runs the candidates for shrinking a failure of a MapReduce job, and charges their cost to the budget. */
 import { isLispingError } from '@lisping/core';
+import { suppressSideEffects } from '@lisping/host/instruments';
 import { type KeyGroup, recordsByKey } from '../../oracle/oracle.ts';
 import { splitsOf } from '../../workload/job-workload.ts';
 import { Simulation, type CheckedSchedule } from '../../run/simulate.ts';
@@ -75,7 +76,9 @@ export class ShrinkRunner extends BudgetedRunner<ShrinkCase> {
     const { job, parameters, files } = this.config.options;
     const { inputs, reduces, splitBytes } = this.best;
     const splits = splitsOf(job, inputs, splitBytes);
-    return recordsByKey({ job, inputs, splits, reduces, parameters, files });
+    return suppressSideEffects(() =>
+      recordsByKey({ job, inputs, splits, reduces, parameters, files }),
+    );
   }
 
   /** Reuses the previous simulation if possible: consecutive cases mostly differ only in faults. */
