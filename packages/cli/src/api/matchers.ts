@@ -1,10 +1,13 @@
 // The vitest matchers. A failure reads as it does in the command's output, without color.
 import type { Matchers as _ } from 'vitest';
 import { formatCheckFailures } from '../render/check/summary.ts';
+import { formatFailure } from '../render/diagnostics/failure.ts';
+import { warningLines } from '../render/diagnostics/warnings.ts';
 import { formatSimFailure } from '../render/sim/failure.ts';
 import { escapeControls } from '../render/terminal/escape.ts';
 import { PLAIN, type Output } from '../render/terminal/output.ts';
 import { check, type CheckOptions } from './check/check.ts';
+import { findProvenFaults, takeNewWarnings, type Findings } from './matcher-warnings.ts';
 import type { SimulateOptions, SimulateResult } from './simulate/options.ts';
 import { simulateJob } from './simulate/simulation.ts';
 
@@ -15,12 +18,16 @@ declare module 'vitest' {
      * `faults` or `failRate`, it runs 20 schedules of the swarm on 5 replicas. The first makes a task run again,
      * so `schedules: 1` is enough in a property that generates the `seed`.
      *
+     * It also fails on a warning that proves a fault, such as rows that depend on the splits, unless
+     * `allow` has its code. It prints other warnings once.
+     *
      * @example
      * await expect('word-count.ts').toSurviveFaults({ input: { lines: ['a b', 'b'] } });
      */
     toSurviveFaults(options?: SimulateOptions): Promise<void>;
     /**
-     * Asserts that `check()` passes for a job file, a job, a pipeline or a dataset.
+     * Asserts that `check()` passes for a job file, a job, a pipeline or a dataset. It treats warnings as
+     * `toSurviveFaults` does.
      *
      * @example
      * await expect('word-count.ts').toPassCheck({ input: 'books' });
@@ -55,8 +62,8 @@ async function toSurviveFaults(
     { reportedOutput: 'none' },
   );
   return matcherResult(
+    { program: job, claim: 'survive faults', allowed: options.allow ?? [] },
     result,
-    'survive faults',
     () => formatSimFailure(reply, result.error ?? null, MESSAGE_FORMAT) + formatReplayId(result),
   );
 }
@@ -72,17 +79,44 @@ async function toPassCheck(
   options?: CheckOptions,
 ): Promise<MatcherResult> {
   const result = await check(job, options);
-  return matcherResult(result, 'pass the check', () => formatCheckFailures(result, MESSAGE_FORMAT));
+  return matcherResult(
+    { program: job, claim: 'pass the check', allowed: options?.allow ?? [] },
+    result,
+    () => formatCheckFailures(result, MESSAGE_FORMAT),
+  );
 }
 
+/** What a test has asked a matcher. */
+interface Assertion {
+  readonly program: unknown;
+  /** Completes "Expected the job to". */
+  readonly claim: string;
+  /** The codes of the warnings that the test accepts. */
+  readonly allowed: readonly string[];
+}
+
+/** Decides a test, and prints its new warnings. `formatVerdict` explains a verdict other than `passed`. */
 function matcherResult(
-  { job, seed, verdict }: { job: string; seed: string; verdict: string },
-  claim: string,
-  failure: () => string,
+  { program, claim, allowed }: Assertion,
+  result: Findings & Pick<SimulateResult, 'job' | 'seed' | 'verdict'>,
+  formatVerdict: () => string,
 ): MatcherResult {
-  const pass = verdict === 'passed';
+  const { job, seed, verdict, warnings } = result;
+  const faults = findProvenFaults(result, allowed);
+  const pass = verdict === 'passed' && faults.length === 0;
+  const identity = program instanceof URL ? program.href : program;
+  const printed = pass ? takeNewWarnings(identity, warnings, allowed) : [];
+  if (printed.length > 0) console.warn(warningLines(printed, MESSAGE_FORMAT).join('\n'));
+
   const expected = `Expected ${job} ${pass ? 'not to' : 'to'} ${claim} (seed: '${escapeControls(seed)}')`;
-  return { pass, message: () => (pass ? expected : `${expected}\n\n${failure()}\n`) };
+  const formatFailures = (): string[] => [
+    ...(verdict === 'passed' ? [] : [formatVerdict()]),
+    ...faults.map((fault) => formatFailure(fault, MESSAGE_FORMAT)),
+  ];
+  return {
+    pass,
+    message: () => (pass ? expected : `${expected}\n\n${formatFailures().join('\n\n')}\n`),
+  };
 }
 
 /** For `expect.extend(matchers)`, which is what `import 'lisping/vitest'` does. */

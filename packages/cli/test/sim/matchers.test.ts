@@ -1,0 +1,165 @@
+// A matcher passes only if Lisping knows of no fault, and a failure names its place.
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { csv, job, pipeline, read, simulate, sum, type Emit, type SimulateOptions } from 'lisping';
+import { matchers } from 'lisping/testing';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { useSandbox } from '../support/lisping.ts';
+
+const sandbox = useSandbox({});
+const orders = read('orders', csv({ header: true, schema: { customer: 'string', cents: 'int' } }));
+const rows = ['ada', 'bob', 'ada'].map((customer, cents) => ({ customer, cents }));
+const onRows = { input: { orders: rows }, seed: 1 };
+const onLines = { input: { lines: ['b', 'a', 'b', 'c'] }, seed: 1 };
+const countLine = (line: string, emit: Emit<string, number>): void => emit(line, 1);
+const addUp = (key: string, counts: Iterable<number>, emit: Emit<string, number>): void =>
+  emit(key, sum(counts));
+
+/** Returns the place of the first line of this file that has `code`. */
+function placeOf(code: string): string {
+  const lines = readFileSync(import.meta.filename, 'utf8').split('\n');
+  return `matchers.test.ts:${lines.findIndex((line) => line.includes(code)) + 1}`;
+}
+
+function spyOnWarnings() {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  return warn;
+}
+
+let count = 0;
+const reset = (): void => {
+  count = 0;
+};
+const countsPerMap = job({
+  mapSetup: reset,
+  map() {
+    count++;
+  },
+  mapCleanup: (emit: Emit<string, number>) => emit('lines', count),
+});
+const numbersPerReduce = job({
+  map: countLine,
+  reduceSetup: reset,
+  reduce: (line, _ones, emit) => emit(line, count++),
+});
+const withoutCents = orders.select('customer') as typeof orders;
+const readsRemoved = withoutCents.filter((order) => order.cents !== 0);
+
+type Program = Parameters<typeof matchers.toPassCheck>[0];
+const toSurviveOnce = (program: Program, options: SimulateOptions) =>
+  matchers.toSurviveFaults(program, { ...options, schedules: 1 });
+
+describe.each([
+  ['toSurviveFaults', toSurviveOnce],
+  ['toPassCheck', matchers.toPassCheck],
+])('%s', (name, match) => {
+  test.each([
+    ['countsPerMap', countsPerMap, onLines, 'LISPING_W_PROPERTY'],
+    ['numbersPerReduce', numbersPerReduce, onLines, 'LISPING_W_PROPERTY'],
+    ['readsRemoved', readsRemoved, onRows, 'LISPING_W_MISSING_COLUMN'],
+  ] as const)(
+    'fails on the warning of %s, unless it is allowed',
+    async (id, program, options, code) => {
+      const warn = spyOnWarnings();
+      const result = await match(program, options);
+      expect(result.pass).toBe(false);
+      expect(result.message()).toContain(`allow: ['${code}']`);
+      expect(result.message()).toContain(placeOf(`const ${id}`));
+      expect((await match(program, { ...options, allow: [code] })).pass).toBe(true);
+      expect(warn).not.toHaveBeenCalled();
+    },
+  );
+
+  test('passes partial results that a later job merges', async () => {
+    const merged = pipeline([countsPerMap, job({ reduce: addUp })]);
+    expect((await match(merged, onLines)).pass).toBe(true);
+  });
+
+  test('is silent about an empty input', async () => {
+    const warn = spyOnWarnings();
+    const program = orders.filter((order, context) => order.customer === context.parameter('who'));
+    expect((await match(program, { input: { orders: [] }, parameters: { who: name } })).pass).toBe(
+      true,
+    );
+    expect(warn).not.toHaveBeenCalled();
+  });
+});
+
+test('another order of the same lines passes, and is printed once', async () => {
+  const warn = spyOnWarnings();
+  const held: string[] = [];
+  const sortsEachSplit = job({
+    map(line: string) {
+      held.push(line);
+    },
+    mapCleanup(emit: Emit<string, number>) {
+      for (const line of held.splice(0).sort()) emit(line, 1);
+    },
+  });
+  for (const seed of [1, 2])
+    expect((await toSurviveOnce(sortsEachSplit, { ...onLines, seed })).pass).toBe(true);
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('order of output lines'));
+});
+
+test('a simulation tests the partition function', async () => {
+  const roundRobin = job({ map: countLine, partition: (_, n) => count++ % n, reduce: addUp });
+  expect((await toSurviveOnce(roundRobin, onLines)).message()).toContain('LISPING_E_PARTITION');
+});
+
+test.each([0, 1])(
+  'a side effect of attempt %i is blocked and fails, though the job catches it',
+  async (attempt) => {
+    const log = join(sandbox.path, 'billed.log');
+    const bills = job({
+      map: countLine,
+      reduce(line, ones, emit, context) {
+        try {
+          if (context.attempt === attempt) appendFileSync(log, line);
+        } catch {
+          context.counter('unbilled');
+        }
+        addUp(line, ones, emit);
+      },
+    });
+    const result = await simulate(bills, {
+      ...onLines,
+      faults: 'swarm',
+      schedules: 20,
+      replicas: 3,
+      shrink: false,
+    });
+    expect(result).toMatchObject({ error: { code: 'LISPING_E_SIDE_EFFECT' }, failing: {} });
+    expect(`${result.error?.where?.file}:${result.error?.where?.line}`).toContain(
+      placeOf('appendFileSync(log'),
+    );
+    expect(existsSync(log)).toBe(false);
+  },
+);
+
+function hang(): never {
+  for (;;);
+}
+const hangsInMap = orders.map((order) => (order.customer === 'ada' ? hang() : order));
+const hangsInMerge = orders.aggregate((a) => ({
+  last: a.fold({
+    start: () => 0,
+    add: (total, order) => total + order.cents,
+    merge: (): number => hang(),
+  }),
+}));
+
+test.each([
+  ['hangsInMap', hangsInMap],
+  ['hangsInMerge', hangsInMerge],
+])('%s fails with its row and its place', async (id, program) => {
+  const result = await toSurviveOnce(program, { ...onRows, taskTimeoutMs: 1000 });
+  expect(result.message()).toMatch(/LISPING_E_TASK_STUCK[^]*ada/);
+  expect(result.message()).toContain(placeOf(`const ${id}`));
+});
+
+test('an order of rows that depends on the host fails', async () => {
+  const { pid } = process;
+  const here = orders.flatMap((order) => (process.pid === pid ? [order, null] : [null, order]));
+  expect((await toSurviveOnce(here, onRows)).message()).toContain('host');
+});
