@@ -82,7 +82,7 @@ async function toPassCheck(
   return matcherResult(
     { program: job, claim: 'pass the check', allowed: options?.allow ?? [] },
     result,
-    () => formatCheckFailures(result, MESSAGE_FORMAT),
+    () => `${formatCheckFailures(result, MESSAGE_FORMAT)}\n\nError code: ${result.error?.code}`,
   );
 }
 

@@ -43,7 +43,9 @@ const numbersPerReduce = job({
   reduceSetup: reset,
   reduce: (line, _ones, emit) => emit(line, count++),
 });
-const withoutCents = orders.select('customer') as typeof orders;
+const withoutCents = orders
+  .filter((order) => order.cents !== 0)
+  .select('customer') as typeof orders;
 const readsRemoved = withoutCents.filter((order) => order.cents !== 0);
 
 type Program = Parameters<typeof matchers.toPassCheck>[0];

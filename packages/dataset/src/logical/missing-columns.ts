@@ -1,6 +1,13 @@
 // Finds the places where a function reads a column that its row certainly lacks. The value is then undefined, so
 // `(order) => order.staus !== 'canceled'` keeps every row. The warning fails a test, so any doubtful case is omitted.
-import { createWarning, errorAt, suggestName, type ProgramHost, type Warning } from '@lisping/core';
+import {
+  createWarning,
+  errorAt,
+  suggestName,
+  type ProgramHost,
+  type SourceAnalyzer,
+  type Warning,
+} from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import type { Node, Plan } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
@@ -14,48 +21,66 @@ type Shape =
 
 const UNKNOWN: Shape = { kind: 'unknown' };
 
+/** A column that a function reads. `owner` is the shape of the row, or of the side of a pair, that should have it. */
+interface ColumnRead {
+  readonly f: object;
+  readonly call: MethodCall;
+  readonly path: readonly string[];
+  readonly name: string;
+  readonly owner: Shape;
+}
+
 /** Returns at most one warning, for a plan as the API has built it. */
 export function columnWarningsOf(plan: Plan, { analyzer, locate }: ProgramHost): Warning[] {
   if (analyzer === undefined) return [];
+  const reads = listReads(plan, analyzer);
+  const placeOf = ({ call }: ColumnRead) => locate?.(errorAt(call.site));
+  const codeOf = (read: ColumnRead): string =>
+    JSON.stringify([Function.prototype.toString.call(read.f), placeOf(read)]);
+  // Code that several datasets share may read the columns of any of them.
+  const isValidElsewhere = (read: ColumnRead): boolean =>
+    reads
+      .filter((other) => !isMissing(other) && other.path.join() === read.path.join())
+      .some((other) => other.f === read.f || codeOf(other) === codeOf(read));
+  const missing = reads.filter((read) => isMissing(read) && !isValidElsewhere(read));
+  const [first] = missing;
+  if (first?.owner.kind !== 'columns') return [];
+  const where = placeOf(first);
+  const place = where === undefined ? '' : ` at ${where.file}:${where.line}`;
+  const message = `${first.call.method}()${place} reads the column "${first.name}", which its rows lack. ${suggestName(first.name, first.owner.names)}`;
+  const count = new Set(missing.map(({ name }) => name)).size;
+  return [{ ...createWarning('LISPING_W_MISSING_COLUMN.row', message), count, isCertain: true }];
+}
+
+function isMissing({ owner, name }: ColumnRead): boolean {
+  return owner.kind === 'columns' && !owner.names.includes(name) && !(name in Object.prototype);
+}
+
+/** Derives the shape of each node from those of its parents, and returns the reads of all functions on the way. */
+function listReads(plan: Plan, analyzer: SourceAnalyzer): ColumnRead[] {
   const shapes = new Map<Node, Shape>();
-  // The key is a function's text and a path. A function that several datasets share may read the columns of any.
-  const reads = new Map<string, { call: MethodCall; name: string; owner: Shape }>();
+  const reads: ColumnRead[] = [];
   for (const node of nodesOf(plan)) {
-    const parents = usesOf(node).map(({ parent, functions }) => {
+    const ofParents: Shape[] = [];
+    for (const { parent, functions } of usesOf(node)) {
       const found = functions.flatMap(({ f, rowAt }) =>
-        rowAt === undefined ? [] : { f, rowAt, ...analyzer.readsIn(f, rowAt) },
+        rowAt === undefined ? [] : { f, ...analyzer.readsIn(f, rowAt) },
       );
       const shape = found
         .flatMap(({ uncertain }) => uncertain)
         .reduce(forgetPart, shapes.get(parent) ?? UNKNOWN);
-      for (const { f, rowAt, paths } of found) {
+      ofParents.push(shape);
+      for (const { f, paths } of found) {
         for (const path of paths) {
           const name = path.at(-1);
-          if (name === undefined || name in Object.prototype) continue;
-          const key = [Function.prototype.toString.call(f), rowAt, ...path].join();
-          const here = path.slice(0, -1).reduce(sideOf, shape);
-          const other = reads.get(key);
-          const owner = other === undefined ? here : eitherOf(other.owner, here);
-          reads.set(key, { call: other?.call ?? callOf(node, f), name, owner });
+          const owner = path.slice(0, -1).reduce(sideOf, shape);
+          if (name !== undefined) reads.push({ f, call: callOf(node, f), path, name, owner });
         }
       }
-      return shape;
-    });
-    shapes.set(node, shapeOf(node, parents));
+    }
+    shapes.set(node, shapeOf(node, ofParents));
   }
-  const missing = [...reads.values()].flatMap(({ call, name, owner }) =>
-    owner.kind === 'columns' && !owner.names.includes(name) ? { call, name, owner } : [],
-  );
-  return missing.slice(0, 1).map(({ call, name, owner }) => {
-    const where = locate?.(errorAt(call.site));
-    const place = where === undefined ? '' : ` at ${where.file}:${where.line}`;
-    const message = `${call.method}()${place} reads the column "${name}", which its rows lack. ${suggestName(name, owner.names)}`;
-    return {
-      ...createWarning('LISPING_W_MISSING_COLUMN.row', message),
-      count: missing.length,
-      isCertain: true,
-    };
-  });
+  return reads;
 }
 
 /** Returns the call that got `f`. A `groupBy` and the `sortBy` of its groups have no nodes of their own. */
