@@ -34,7 +34,7 @@ export function findProvenFaults(
     .map((fault) => ({
       ...fault,
       verdict: 'FAILED',
-      hint: `${fault.hint} If this is intended, pass \`allow: ['${fault.code}']\`.`,
+      hint: `${fault.hint}\nIf this is intended, pass \`allow: ['${fault.code}']\`.`,
     }));
 }
 
