@@ -117,7 +117,7 @@ describe('with the host limit', () => {
     ['is half of the opposite side', semi, { a: 2000, b: 1000 }, other({ tableMib: 1600 }), 'full other 1600 → filter second'],
     ['is more than half', semi, { a: 2000 - BYTE, b: 1000 }, {}, '→ shuffle'],
     ['has a filter, and equals the opposite side', a.semiJoin(filtered, 'k', 'k'), { a: 2000, b: 2000 }, {}, 'full other 1600 → shuffle'],
-    ['has a filter, and exceeds the opposite side', a.semiJoin(filtered, 'k', 'k'), { a: 2000 - BYTE, b: 2000 }, {}, 'full other 50 → shuffle'],
+    ['has a filter, and exceeds the opposite side', a.semiJoin(filtered, 'k', 'k'), { a: 2000 - BYTE, b: 2000 }, {}, '→ shuffle'],
     ['has 32 times the limit', semi, { a: HUGE, b: 1600 }, {}, 'full other 1600 → shuffle'],
     ['has more', semi, { a: HUGE, b: 1600 + BYTE }, {}, '→ shuffle'],
     ['would need a filter of over 16 MiB', semi, small, { taskMemoryBytes: 1000 * MIB }, 'full other 4096 → shuffle'],
