@@ -4,6 +4,7 @@ import type {
   CountedBroadcast,
   Counters,
   InputOutline,
+  LispingError,
   PassOutline,
   PassRef,
   Split,
@@ -135,8 +136,8 @@ export interface Engine {
   /** True if the next pass may get only a part of the rows of a real run, as in a test on a sample. */
   readonly lacksRows?: boolean | undefined;
   /**
-   * True if the engine can run a pass that `isTentative`. For an error that `isDiscardable`, the engine must then
-   * return `DISCARDED` instead of throwing.
+   * True if the engine can run a pass that `isTentative`. For an error that `isDiscardable`, and for which
+   * `mayBlameCut` is true, the engine must then return `DISCARDED` instead of throwing.
    */
   readonly runsTentativePasses?: boolean | undefined;
   /**
@@ -150,5 +151,8 @@ export interface Engine {
    *
    * @throws The error of the first task that fails permanently.
    */
-  runPass(plan: PassPlan, onProgress: OnProgress): Promise<PassResult>;
+  runPass(plan: PassPlan, onProgress: OnProgress, mayBlameCut?: MayBlameCut): Promise<PassResult>;
 }
+
+/** Returns true if a tentative pass may have failed because it has cut a CSV file within a quoted field. It calls the program. */
+export type MayBlameCut = (error: LispingError) => Promise<boolean>;

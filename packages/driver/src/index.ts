@@ -48,6 +48,7 @@ export { bytesOf } from './planning/splits.ts';
 export { assertPartsApply, OutputSizer } from './planning/sizes.ts';
 export {
   type Engine,
+  type MayBlameCut,
   type OnProgress,
   type PassPlan,
   type PassResult,

@@ -7,6 +7,7 @@ import type { Hdfs } from '@lisping/hdfs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { diagnoseFailure } from '../../../hadoop-bridge/src/submit/diagnose/diagnose.ts';
 import { createLauncher } from '../../../hadoop-bridge/src/submit/launcher.ts';
+import { taskMemory } from '../../../hadoop-bridge/src/submit/memory.ts';
 import type { HttpRoute } from '../../../hadoop-bridge/src/submit/route.ts';
 import { createResourceManager } from '../../../hadoop-bridge/src/yarn/resource-manager.ts';
 import { FAILURE_CASES, RECORDED_CASES } from '../support/failures/catalog.ts';
@@ -69,5 +70,12 @@ async function followApplication(url: string): Promise<LispingError> {
   if (!isLispingError(original)) expect.unreachable(`Expected an error, got ${String(original)}`);
   if (original.code !== 'LISPING_E_HADOOP_JOB') return original;
   const { historyServer } = launcher;
-  return await diagnoseFailure({ application, historyServer, resourceManager, original });
+  const { containers } = taskMemory(null, Infinity);
+  return await diagnoseFailure({
+    application,
+    containers,
+    historyServer,
+    resourceManager,
+    original,
+  });
 }

@@ -5,6 +5,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256Of } from '@lisping/bundle';
 import { isUrl, LispingError, partName, plural } from '@lisping/core';
+import { resultsPath } from '@lisping/host';
 import { partsDigest, type JobId, type JobStatus } from '@lisping/protocol';
 import { PROGRESS_INTERVAL_MS, type OnProgress } from '@lisping/driver';
 import {
@@ -14,7 +15,7 @@ import {
   withWriteErrors,
   type FileRef,
 } from '@lisping/io';
-import { resultsPath, type EngineContext } from '@lisping/runtime';
+import { type EngineContext } from '@lisping/runtime';
 import { identityOf } from '../part-identity.ts';
 import type { FileSource } from '../manifest.ts';
 import { type Digest, type StoredFile, type StoredPart } from '../transport/primary-api.ts';

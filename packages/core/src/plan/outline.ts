@@ -64,6 +64,8 @@ export interface InputOutline {
   readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
   /** The reasons why a CSV file cannot be split at an arbitrary offset. Present only for `csv()`. */
   readonly csvObstacles?: readonly SplitObstacle[] | undefined;
+  /** The options on which the scan of a CSV file depends. */
+  readonly csvDialect?: string | undefined;
   /** The estimated ratio of shuffled bytes to file bytes. See `InputFormat.compressionRatio`. */
   readonly compressionRatio?: number | undefined;
   /** True if `column=value` subdirectories are read too. */
@@ -136,6 +138,7 @@ export function outlinePass(
       alternative,
       splitting: splittingOf(input),
       csvObstacles: input?.csv?.splitObstacles,
+      csvDialect: input?.csv?.dialect,
       compressionRatio: input?.compressionRatio,
       hasPartitions: kind === 'dataset' || Boolean(input?.table?.select),
       partitionFilter: filter && { comparedColumns: filter.comparedColumns },

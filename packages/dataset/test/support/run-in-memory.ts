@@ -23,6 +23,7 @@ import {
   programOf,
   resolveSettings,
   runPasses,
+  type MayBlameCut,
   type PassPlan,
   type PassResult,
 } from '@lisping/driver';
@@ -202,9 +203,9 @@ export async function runInMemory(
   };
 
   let discarded = 0;
-  const tryPass = (plan: PassPlan): Promise<PassResult> =>
-    runPass(plan).catch((error: unknown) => {
-      if (!isDiscardable(plan, error)) throw error;
+  const tryPass = (plan: PassPlan, _: unknown, mayBlameCut?: MayBlameCut): Promise<PassResult> =>
+    runPass(plan).catch(async (error: unknown) => {
+      if (!isDiscardable(plan, error) || !(await mayBlameCut?.(error))) throw error;
       discarded++;
       return DISCARDED;
     });

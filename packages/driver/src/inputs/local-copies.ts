@@ -25,7 +25,7 @@ export class LocalCopies {
   async ofSideFiles(files: Readonly<Record<string, FileRef>>): Promise<Record<string, FileRef>> {
     const local: Record<string, FileRef> = {};
     for (const [name, file] of Object.entries(files))
-      local[name] = isUrl(file.location) ? await this.#copy(file) : file;
+      local[name] = isUrl(file.location) ? await this.copy(file) : file;
     return local;
   }
 
@@ -46,13 +46,14 @@ export class LocalCopies {
     const files = new Map<string, FileRef[]>();
     for (const [name, list] of inputs.files) {
       const local: FileRef[] = [];
-      for (const file of list) local.push(needsCopy(file) ? await this.#copy(file) : file);
+      for (const file of list) local.push(needsCopy(file) ? await this.copy(file) : file);
       files.set(name, local);
     }
     return { ...inputs, files };
   }
 
-  async #copy(file: FileRef): Promise<FileRef> {
+  /** Returns a local copy of one file. */
+  async copy(file: FileRef): Promise<FileRef> {
     const known = this.#copies.get(file.location);
     if (known !== undefined) return known;
     const fileSystems = this.#fileSystems;

@@ -1,7 +1,13 @@
 // Tentative passes (ADR 84). A remote CSV file whose fields may contain line breaks is slow to scan for the ends of its
 // records. The driver first divides it without a scan, and each task starts at the next line. If that line starts
-// within quotes, the preceding task fails. The driver then discards the pass, scans the file, and repeats the pass.
-import { isLispingError, isUrl, type ErrorCode, type PassOutline } from '@lisping/core';
+// within quotes, the preceding task fails. The driver then scans the file, and repeats the pass if a cut was wrong.
+import {
+  isLispingError,
+  isUrl,
+  type ErrorCode,
+  type LispingError,
+  type PassOutline,
+} from '@lisping/core';
 import { MEMORY, type FileRef } from '@lisping/io';
 import type { PassPlan, PassResult } from '../engine.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
@@ -14,8 +20,8 @@ const NOT_OF_A_TASK: readonly ErrorCode[] = ['LISPING_E_CANCELLED', 'LISPING_E_O
 /** The result of a tentative pass in which a task has failed. */
 export const DISCARDED: PassResult = { parts: [], counters: {}, isDiscarded: true };
 
-/** Returns true if an engine must answer this error of a pass with `DISCARDED`. */
-export function isDiscardable({ isTentative }: PassPlan, error: unknown): boolean {
+/** Returns true if this is the error of a task in a tentative pass. */
+export function isDiscardable({ isTentative }: PassPlan, error: unknown): error is LispingError {
   return (
     isTentative === true &&
     isLispingError(error) &&

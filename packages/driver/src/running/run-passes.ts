@@ -16,10 +16,19 @@ import {
   type Warning,
 } from '@lisping/core';
 import { emptyFileOf, type EmptyFile } from '../output/empty-file.ts';
-import type { Engine, PassPlan, PassResult, RunProgress, TaskPart } from '../engine.ts';
+import type {
+  Engine,
+  MayBlameCut,
+  OnProgress,
+  PassPlan,
+  PassResult,
+  RunProgress,
+  TaskPart,
+} from '../engine.ts';
 import { sampleHeaders } from '../inputs/headers.ts';
 import { withDesktopFileHint } from '../inputs/input-warnings.ts';
 import { skippedInputWarnings } from '../inputs/inputs.ts';
+import { CsvScans } from '../planning/csv-scans.ts';
 import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
 import type { Quota } from '../planning/joins/trials.ts';
 import { planPass, type PlanRequest } from '../planning/plan.ts';
@@ -114,6 +123,7 @@ class Run {
   readonly #cursor: PassCursor;
   readonly #chooser: JoinChooser;
   readonly #sizer: OutputSizer;
+  readonly #scans: CsvScans;
   /**
    * The inputs whose remote CSV files are divided at arbitrary offsets, which may fall within a quoted field. If a task
    * then fails, its pass is discarded and repeated, and the input moves to `#discardedInputs`. See `tentative.ts`.
@@ -129,6 +139,7 @@ class Run {
     this.#engine = engine;
     this.#cursor = new PassCursor(program.passes);
     this.#sizer = new OutputSizer(request);
+    this.#scans = new CsvScans(program);
     this.#tentativeInputs = tentativeInputsOf(
       engine.runsTentativePasses === true ? program.passes : [],
       request.inputs,
@@ -245,7 +256,7 @@ class Run {
     const began = performance.now();
     try {
       const planned = await planPass(
-        program,
+        this.#scans.programFor(outline),
         outline,
         {
           cursor,
@@ -266,7 +277,13 @@ class Run {
         start: Math.max(this.#fraction, cursor.fractionOfRun(0)),
         end: cursor.fractionOfRun(fractionAfter(plan)),
       };
-      const result = await this.#engine.runPass(plan, (progress) => {
+      let haveMapsSucceeded = false;
+      const mayBlameCut: MayBlameCut = async (error) =>
+        (error.record !== undefined || !haveMapsSucceeded) &&
+        (await this.#scans.mayBlameCut(plan, error));
+      const onProgress: OnProgress = (progress) => {
+        // The `hadoop` command reports no tasks, and shows the maps of a failed job as done.
+        haveMapsSucceeded ||= progress.phase === 'reduce' && progress.tasks.total > 0;
         const ofRun = relateToRun(plan, progress, span);
         this.#fraction = Math.max(this.#fraction, ofRun.fraction);
         request.onProgress?.({
@@ -276,7 +293,8 @@ class Run {
           ...ofRun,
           fraction: this.#fraction,
         });
-      });
+      };
+      const result = await this.#engine.runPass(plan, onProgress, mayBlameCut);
       cursor.step++;
       if (result.isDiscarded === true) {
         this.#switchToScans(plan);

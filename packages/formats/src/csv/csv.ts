@@ -160,6 +160,12 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
         ...(text.encoding?.startsWith('UTF-16') ? (['encoding'] as const) : []),
         ...(checked.quotedNewlines ? (['quotedNewlines'] as const) : []),
       ],
+      dialect: JSON.stringify([
+        checked.quote,
+        checked.delimiter,
+        checked.skipLines,
+        checked.header,
+      ]),
       scanSplits: scansSplits
         ? ({ size }, splitBytes) => scanSplits(checked, size, splitBytes)
         : null,

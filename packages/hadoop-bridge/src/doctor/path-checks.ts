@@ -46,13 +46,13 @@ export async function checkInputPaths(
   return `${files.length} ${files.length === 1 ? 'file' : 'files'}, ${size} bytes`;
 }
 
-/** Checks that the output does not exist, can be created, and is within quota. */
+/** Checks that the output does not exist, and can be created. */
 export async function checkOutputPath(
   hdfs: Hdfs,
   output: string,
   paths: DoctorPaths,
 ): Promise<string> {
-  const { nameNodes, user, staging } = paths;
+  const { nameNodes, user } = paths;
   const path = toClusterPath(output, paths);
   const probe = createWriteProbe({ ...paths.hdfs, nameNodes, user });
   try {
@@ -60,7 +60,7 @@ export async function checkOutputPath(
       mode: { kind: 'create' },
       lacksFlags: true,
     });
-    await checkOutput({ probe, output: path, staging, reduces: 1 });
+    await checkOutput(probe, path);
     await checkWritable(hdfs, parentOf(path));
   } finally {
     probe.close();

@@ -36,6 +36,20 @@ export function taskEnvironment(
   };
 }
 
+/**
+ * Returns the directory of an attempt below the job's `output`. Only its end comes from the JVM, which replaces the
+ * characters of a variable that its encoding lacks.
+ */
+export function attemptDirectory(
+  { outputDirectory }: TaskEnvironment,
+  output: string | undefined,
+): string {
+  const [ofAttempt] = /\/_temporary\/\d+\/_temporary\/\w+$/.exec(outputDirectory) ?? [];
+  return output === undefined || ofAttempt === undefined
+    ? outputDirectory
+    : `hdfs://${output}${ofAttempt}`;
+}
+
 function numberOf(text: string | undefined): number | undefined {
   return text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined;
 }

@@ -18,6 +18,7 @@ import {
   connectToThread,
   createFileChannel,
   credentialsFor,
+  DEFAULT_NAMING,
   FileSystems,
   isS3,
   localFile,
@@ -26,11 +27,12 @@ import {
   splitFiles,
   splitOrigin,
   type FileChannel,
-  type SplitFilesOptions,
   type PartNaming,
+  type SplitFilesOptions,
 } from '@lisping/io';
 import type { S3FileSystem } from '@lisping/s3';
-import { S3_SECRET_NAME, type HdfsSettings } from './plan.ts';
+import { THREAD_LIMITS } from './heartbeat.ts';
+import { RESULTS_DIRECTORY, S3_SECRET_NAME, type HdfsSettings } from './plan.ts';
 import { storePart } from './store-part.ts';
 
 /** Returns the input of a map task, as `splitFiles` does. */
@@ -75,7 +77,12 @@ async function openS3({ tokenFile }: AccessOptions, location: string): Promise<S
 export async function startReader(options: AccessOptions, self: URL): Promise<ReadSplit> {
   const { client, server } = createFileChannel();
   const data: ThreadData = { options, channel: server };
-  const thread = new Worker(self, { workerData: data, transferList: portsOf(server), env: {} });
+  const thread = new Worker(self, {
+    workerData: data,
+    transferList: portsOf(server),
+    env: {},
+    resourceLimits: THREAD_LIMITS,
+  });
   await once(thread, 'message');
   thread.unref();
   const open = connectToThread(client).open!;
@@ -112,6 +119,21 @@ export async function uploadPart(options: AccessOptions, upload: Upload): Promis
       await hdfs.create(target, content, { inPlace: true });
       onProgress();
     },
+  });
+}
+
+/** Uploads the pairs that a task has captured for `final`. Hadoop commits them together with the attempt's part. */
+export function uploadResults(
+  options: AccessOptions,
+  upload: Pick<Upload, 'path' | 'task' | 'directory'>,
+): Promise<void> {
+  return uploadPart(options, {
+    ...upload,
+    directory: `${upload.directory}/${RESULTS_DIRECTORY}`,
+    writesArchives: false,
+    naming: DEFAULT_NAMING,
+    s3Output: undefined,
+    onProgress() {},
   });
 }
 

@@ -60,6 +60,7 @@ export function startHeartbeat({ timeoutMs, stuckAfterMs }: HeartbeatOptions): H
     eval: true,
     workerData,
     env: SHARE_ENV,
+    resourceLimits: THREAD_LIMITS,
   });
   worker.unref();
   worker.on('error', () => {}); // the task can still finish without a heartbeat
@@ -117,3 +118,6 @@ function beat(describe: typeof describeSharedRecord): void {
     if (!isStuck) writeLine(`${reporterPrefix}status:${status}`);
   }, everyMs);
 }
+
+/** The limits of a task's helper threads. Each would reserve 512 MiB for code, which YARN counts as virtual memory. */
+export const THREAD_LIMITS = { codeRangeSizeMb: 32 } as const;

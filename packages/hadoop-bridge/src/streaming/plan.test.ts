@@ -18,7 +18,6 @@ test('overrides every default of a cluster that would change the output', () => 
     'mapreduce.job.output.key.class': text,
     'mapreduce.job.output.value.class': text,
     'mapreduce.job.ubertask.enable': 'false',
-    'mapreduce.map.env.LC_ALL': 'C.UTF-8',
     'mapreduce.output.fileoutputformat.compress': 'false',
     'mapreduce.input.linerecordreader.line.maxlength': String(2 ** 31 - 1),
     'mapreduce.map.failures.maxpercent': '0',

@@ -7,6 +7,7 @@ import {
   SOURCE_FILE,
   withInput,
   type AnyJob,
+  type InputFile,
   type PartFormatter,
   type RecordRef,
   type TaskConfig,
@@ -25,7 +26,8 @@ import { ByteOutput } from './standard-output.ts';
 export type TaskKind = 'map' | 'reduce';
 
 /** The arguments of {@link runTask}. */
-export interface Task extends Pick<MapChild, 'direct' | 'currentRecord'> {
+export interface Task
+  extends Pick<MapChild, 'direct' | 'currentRecord'>, Pick<TaskConfig, 'onResult'> {
   readonly kind: TaskKind;
   readonly job: AnyJob;
   readonly settings: ChildSettings;
@@ -45,8 +47,7 @@ export interface Task extends Pick<MapChild, 'direct' | 'currentRecord'> {
 export function runTask(options: Task): ChildResult {
   const { kind, settings, environment, direct, input, output, onProgress, trackPosition } = options;
   const { task, attempt, inputFile } = environment;
-  const file = direct?.slices[0].file ??
-    settings.aliases[inputFile] ?? { path: inputFile, input: 0 };
+  const file = direct?.slices[0].file ?? findInputFile(options);
   const job = withInput(options.job, file.input);
   const config: TaskConfig = {
     job: settings.writesFiles ? job : rejectingCarriageReturns(job),
@@ -61,6 +62,7 @@ export function runTask(options: Task): ChildResult {
     ...NATIVE_TEXT,
     onStatus: options.onStatus,
     onLate: options.onLate,
+    ...(options.onResult && { onResult: options.onResult }),
   };
   const common = {
     settings,
@@ -88,9 +90,26 @@ export function runTask(options: Task): ChildResult {
   }
 }
 
+/** Describes the file that Hadoop has given to a task. An unknown path is an error, since its rows may belong to any input. */
+function findInputFile({
+  kind,
+  settings: { aliases },
+  environment: { inputFile },
+}: Task): Pick<InputFile, 'path' | 'base' | 'input'> {
+  const alias = kind === 'reduce' || aliases === undefined ? {} : aliases[inputFile];
+  if (alias !== undefined) return { path: inputFile, ...alias };
+  throw new LispingError(
+    'LISPING_E_INPUT_CHANGED',
+    `Hadoop gave a task the file ${inputFile}, which is not in the plan of the run`,
+    {
+      hint: 'If the file was added during the submission, repeat the command. Otherwise, please report this as a bug in Lisping.',
+    },
+  );
+}
+
 /**
  * Returns a job that throws if its output format writes a carriage return. Hadoop Streaming would turn a CR in the
- * output into an LF. Codecs escape it, but formats do not.
+ * output into an LF. Codecs escape it, and tasks upload CSV themselves, so this concerns a job's own format.
  */
 function rejectingCarriageReturns(job: AnyJob): AnyJob {
   const { output } = job;
@@ -117,7 +136,7 @@ function withCarriageReturnCheck(part: PartFormatter): PartFormatter {
 }
 
 /** A task that a stub child, started by Hadoop, delegates to this process. */
-export interface DelegatedTask {
+export interface DelegatedTask extends Pick<Task, 'onResult'> {
   readonly kind: TaskKind;
   readonly job: AnyJob;
   /** `StreamingPlan.settings`. */
@@ -138,13 +157,12 @@ export interface DelegatedTask {
  * runDelegatedTask({ kind: 'map', job, settings: plan.settings, env, read, streams: [stdin, stdout, stderr] });
  */
 export function runDelegatedTask(delegated: DelegatedTask): void {
-  const { kind, job, env, read } = delegated;
+  const { kind, env, read } = delegated;
   const [input, output, log] = delegated.streams;
   const settings = JSON.parse(delegated.settings) as ChildSettings; // written by planStreaming
   const hasManifest = kind === 'map' && settings.input === 'manifest';
   const { counters, recordsRead } = runTask({
-    kind,
-    job,
+    ...delegated,
     settings,
     direct: hasManifest ? { ...readManifestLine(readStream(input)), read } : undefined,
     environment: taskEnvironment(env),

@@ -4,17 +4,13 @@ import { assert, isLispingError, LispingError, withMemoryRemedy } from '@lisping
 import { CallerWatch, type Engine, type PassPlan } from '@lisping/driver';
 import { childOf, DEFAULT_NAMING, inParallel, type FileSystem } from '@lisping/io';
 import { storePart, type PartDestination } from '../streaming/store-part.ts';
-import { MORE_MEMORY } from './diagnose/symptoms.ts';
+import { flagForMoreMemory } from './diagnose/memory-hints.ts';
+import type { TaskMemory } from './memory.ts';
 import type { ClientRunner, PartPlacement, PassOutcome, PassRequest } from './pass-runner.ts';
 
 const CONCURRENCY = 4;
-/**
- * The remedy when a pass on the client runs out of memory. It names both kinds of container, because the
- * client's memory budget is that of the smaller kind.
- */
-const MEMORY_REMEDY = `request larger containers, as in ${['map', 'reduce'].map((kind) => MORE_MEMORY.replace('KIND', kind)).join(' ')}`;
 
-interface ClientOptions extends PartPlacement {
+interface ClientOptions extends PartPlacement, Pick<TaskMemory, 'containers'> {
   /** The local engine, whose parts are local files. */
   readonly engine: Engine;
   readonly files: Pick<FileSystem, 'create'>;
@@ -46,7 +42,9 @@ export class ClientPasses implements ClientRunner {
   }
 
   async runPass({ plan, target, onProgress }: PassRequest): Promise<PassOutcome> {
-    const { engine, createDirectory, stop } = this.#options;
+    const { engine, createDirectory, containers, stop } = this.#options;
+    // The remedy names both kinds of container, because the client's memory budget is that of the smaller kind.
+    const remedy = `request larger containers, as in ${flagForMoreMemory(containers.map)} ${flagForMoreMemory(containers.reduce)}`;
     const watch = new CallerWatch(
       stop,
       () => new LispingError('LISPING_E_INTERRUPTED', 'Interrupted during a pass on the client'),
@@ -56,7 +54,7 @@ export class ClientPasses implements ClientRunner {
     const { parts, counters, discard } = await watch
       .race(engine.runPass(plan, onProgress))
       .catch((error: unknown) => {
-        throw isLispingError(error) ? withMemoryRemedy(error, MEMORY_REMEDY) : error;
+        throw isLispingError(error) ? withMemoryRemedy(error, remedy) : error;
       })
       .finally(() => watch.close());
     assert(parts !== null, 'the local engine returns its parts');

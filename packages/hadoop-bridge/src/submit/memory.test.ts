@@ -1,9 +1,13 @@
 // A container holds both a JVM and Node. Extra memory must go to Node, where the job runs.
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { flagsForMoreAddresses } from './diagnose/memory-hints.ts';
 import { dataBytesOfTask, fitsClient, taskMemory } from './memory.ts';
 import { assertNotReserved } from './reserved-properties.ts';
 
 const MAP = 'mapreduce.map.memory.mb';
+const UNCHECKED = { 'yarn.nodemanager.vmem-check-enabled': 'false' };
+const ENFORCED = 'yarn.nodemanager.resource.memory.enforced';
+const ELASTIC = 'yarn.nodemanager.elastic-memory-control.enabled';
 const NONE = { map: 256, reduce: 256 };
 
 test.each([
@@ -33,7 +37,7 @@ test.each([
     undefined,
   ],
 ])('%s', (_when, properties, nodeHeapMb, container) => {
-  const memory = taskMemory(new Map(Object.entries(properties)), 8192);
+  const memory = taskMemory(new Map(Object.entries({ ...UNCHECKED, ...properties })), 8192);
   expect(memory.nodeHeapMb).toEqual(nodeHeapMb);
   expect(memory.properties[MAP]).toBe(container?.toString());
 });
@@ -48,7 +52,10 @@ test.each([
   [`-Xmx${2 ** 29}`, 8192, 362, undefined],
 ])('with %s and containers of at most %i MB, Node gets %i MB', (options, max, heap, container) => {
   const site = { 'mapred.child.java.opts': '-Xmx1m', 'mapreduce.map.java.opts': options };
-  const { nodeHeapMb, properties } = taskMemory(new Map(Object.entries(site)), max);
+  const { nodeHeapMb, properties } = taskMemory(
+    new Map(Object.entries({ ...UNCHECKED, ...site })),
+    max,
+  );
   expect(nodeHeapMb.map).toBe(heap);
   expect(properties).toEqual({ [MAP]: container });
 });
@@ -60,7 +67,7 @@ test("takes Hadoop's -1 for the default size, and rejects a size with a unit", (
 
 test("a task's data must fit the smaller heap", () => {
   const bytesOf = (map: number, reduce: number): number =>
-    dataBytesOfTask({ nodeHeapMb: { map, reduce }, properties: {} });
+    dataBytesOfTask({ nodeHeapMb: { map, reduce } });
   expect([bytesOf(256, 4096), bytesOf(4096, 256)]).toEqual([bytesOf(256, 256), bytesOf(256, 256)]);
 });
 
@@ -83,5 +90,37 @@ test('a client in a container has room for default tasks, but not for large ones
   const limit = vi.spyOn(process, 'constrainedMemory').mockReturnValue(512 * 2 ** 20);
   onTestFinished(() => limit.mockRestore());
   expect(fitsClient(taskMemory(null, 8192))).toBe(true);
-  expect(fitsClient({ nodeHeapMb: { map: 2048, reduce: 2048 }, properties: {} })).toBe(false);
+  expect(fitsClient({ nodeHeapMb: { map: 2048, reduce: 2048 } })).toBe(false);
+});
+
+test.each([
+  ['an unknown configuration', {}, true, 2503],
+  ['the defaults of Hadoop 3.1', { [ENFORCED]: 'true' }, true, 2503],
+  ['the defaults of Hadoop 3.3', { [ENFORCED]: 'true', [ELASTIC]: 'false' }, false, 1226],
+  ['polling', { [ENFORCED]: 'false', [ELASTIC]: 'false' }, true, 2503],
+  ['a high ratio', { 'yarn.nodemanager.vmem-pmem-ratio': '5' }, true, 1226],
+  ['no check', UNCHECKED, false, 1226],
+])('fits virtual memory to %s', (_, site, isLimited, sizeMb) => {
+  const { nodeFlags, nodeHeapMb, properties } = taskMemory(new Map(Object.entries(site)), 8192);
+  expect([properties[MAP], nodeHeapMb]).toEqual([String(sizeMb), NONE]);
+  expect(nodeFlags.map.includes('--disable-wasm-trap-handler')).toBe(isLimited);
+  expect('yarn.app.mapreduce.am.admin-command-opts' in properties).toBe(isLimited);
+});
+
+test('extends a list of variables without expanding it', () => {
+  const name = 'mapreduce.map.env';
+  const { properties } = taskMemory(new Map([[name, 'A=secret']]), 8192, { [name]: 'A=${env.A}' });
+  expect(properties[name]).toMatch(/^A=\$\{env\.A\},GLIBC_TUNABLES=/);
+});
+
+test.each([
+  ['was expected', {}, 7 * 1024],
+  ['was not expected', UNCHECKED, 5256],
+])('the hint for a limit on virtual memory that %s gives enough of it', (_, site, neededMb) => {
+  const configuration = new Map(Object.entries(site));
+  const report = '335.1 MB of 3 GB physical memory used; 7 GB of 6.3 GB virtual memory used';
+  const flags = flagsForMoreAddresses(taskMemory(configuration, 8192).containers.map, report);
+  for (const [, name = '', value = ''] of flags.matchAll(/(\S+)=(\S+)/g))
+    configuration.set(name, value);
+  expect(2.1 * taskMemory(configuration, 8192).containers.map.sizeMb).toBeGreaterThan(neededMb);
 });

@@ -3,7 +3,7 @@ import type { PortableBundle } from '@lisping/bundle';
 import type { PassRef, ProgramOutline } from '@lisping/core';
 import type { Engine, InputArgument, Program, RunProgress, RunSettings } from '@lisping/driver';
 import type { HdfsOptions } from '@lisping/hdfs';
-import type { FileSystems, Location, OverwriteOptions, WriteMode } from '@lisping/io';
+import type { FileRef, FileSystems, Location, OverwriteOptions, WriteMode } from '@lisping/io';
 import type { RouteOptions, Via } from './route.ts';
 import type { PassPlace } from './pass-runner.ts';
 
@@ -15,6 +15,8 @@ export interface SubmitOptions
   readonly outline: ProgramOutline;
   /** Returns the program of `outline`, which reads from `files`. */
   readonly connect: (files: FileSystems) => Program;
+  /** Calls the `final` of a pass with the files of its tasks' pairs. It is required if a pass has a `final`. */
+  readonly callFinal?: ((pass: number, results: readonly FileRef[]) => Promise<void>) | undefined;
   /** How to run small passes on the client. If absent, every pass runs on YARN. */
   readonly local?: LocalPasses | undefined;
   /** True resumes even a program that has read the clock, and false resumes no run. */

@@ -28,6 +28,7 @@ import { readClusterConfig, type ClusterConfig } from './cluster-config.ts';
 import { findHadoopCommand } from './cli/hadoop-command.ts';
 import type { Properties } from './http/job-xml.ts';
 import { resolveJobConfiguration, type JobConfiguration } from './job-configuration.ts';
+import { masterMemory } from './memory.ts';
 import { assertCommandKeepsRecords } from './reserved-properties.ts';
 
 /** `http`: WebHDFS and YARN's REST API. `cli`: the `hadoop` command. */
@@ -237,11 +238,12 @@ async function routeBase(
   const hasKerberos =
     configuration.get('hadoop.security.authentication')?.toLowerCase() === 'kerberos' ||
     parseCommaList(url ?? '').some((each) => principalAt(each) !== null);
+  const ofMaster = Object.entries(masterMemory(configuration).properties);
   return {
     ...ofJob,
     reason,
     user: hasKerberos ? await resolveUser({ ...hdfs, nameNodes, user }) : user,
-    cluster: readClusterConfig(configuration, url ?? nameNodes[0]!),
+    cluster: readClusterConfig(new Map([...configuration, ...ofMaster]), url ?? nameNodes[0]!),
     nameNodes,
   };
 }

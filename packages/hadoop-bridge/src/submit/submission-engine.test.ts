@@ -23,6 +23,7 @@ import {
 import { DEFAULT_NAMING, FileSystems, localFile, toLocation } from '@lisping/io';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ClientPasses } from './client-passes.ts';
+import { taskMemory } from './memory.ts';
 import type { YarnRunner } from './pass-runner.ts';
 import { RunLog } from './resume/run-log.ts';
 import { Workspace } from './resume/workspace.ts';
@@ -151,6 +152,7 @@ async function submit(submission: Submission = {}) {
     },
   };
   const runner = new ClientPasses({
+    containers: taskMemory(null, Infinity).containers,
     engine: submission.localEngine ?? localEngine,
     files,
     createDirectory,

@@ -31,8 +31,6 @@ export class StubHdfs {
   blockSize = 128 * 2 ** 20;
   /** The directories in which the user can create nothing. */
   readonly readOnly = new Set<string>();
-  /** What is left of the quotas of some directories. */
-  readonly quotas = new Map<string, { readonly names?: number; readonly bytes?: number }>();
   /** The delegation tokens that were issued and not canceled. */
   readonly tokens = new Set<string>();
   readonly #inodes = new Map<string, Inode>();
@@ -160,24 +158,19 @@ export class StubHdfs {
       case 'SETTIMES':
         inode.modificationTime = numberAt('modificationtime');
         return [200];
-      case 'GETFILEBLOCKLOCATIONS': {
+      case 'GET_BLOCK_LOCATIONS': {
         const length = Math.ceil(this.read(path).length / this.blockSize);
-        const BlockLocation = Array.from({ length }, (_, block) => ({
-          offset: block * this.blockSize,
-          length: this.blockSize,
-          hosts: [`dn${block}`],
+        const locatedBlocks = Array.from({ length }, (_, block) => ({
+          startOffset: block * this.blockSize,
+          block: { numBytes: this.blockSize },
+          locations: [{ hostName: `dn${block}` }],
         }));
-        return [200, { BlockLocations: { BlockLocation } }];
+        return [200, { LocatedBlocks: { locatedBlocks } }];
       }
       case 'CHECKACCESS':
         return this.readOnly.has(path)
           ? remoteException(403, 'AccessControlException', 'Permission denied')
           : [200];
-      case 'GETQUOTAUSAGE': {
-        const { names = -1, bytes = -1 } = this.quotas.get(path) ?? {};
-        const used = { fileAndDirectoryCount: 0, spaceConsumed: 0 };
-        return [200, { QuotaUsage: { quota: names, spaceQuota: bytes, ...used } }];
-      }
       default:
         return remoteException(400, 'IllegalArgumentException', 'Invalid op');
     }

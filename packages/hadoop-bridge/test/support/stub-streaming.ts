@@ -4,10 +4,10 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { instructionsIn, isOutputFormat, partName } from '@lisping/core';
-import { compileExport } from '@lisping/host';
-import { splitFiles, splitOrigin, type FileRef } from '@lisping/io';
+import { captureResults, compileExport } from '@lisping/host';
+import { createFileWriter, splitFiles, splitOrigin, type FileRef } from '@lisping/io';
 import { assert } from 'vitest';
-import { uploadPart } from '../../src/streaming/hdfs-access.ts';
+import { uploadPart, uploadResults } from '../../src/streaming/hdfs-access.ts';
 import { readSettings } from '../../src/streaming/program.ts';
 import { runDelegatedTask, type DelegatedTask } from '../../src/streaming/task.ts';
 import type { HadoopCounter } from '../../src/submit/output/counters.ts';
@@ -141,12 +141,23 @@ export class StubStreaming {
     };
     const env = {
       mapreduce_task_partition: String(task),
-      mapreduce_map_input_file: FILE_SYSTEM + inputPath,
+      // A JVM without a locale encodes its variables as ASCII.
+      mapreduce_map_input_file: FILE_SYSTEM + inputPath.replaceAll(/[^ -~]/g, '?'),
     };
+    const results = join(this.#directory, 'results');
+    const capture = job.final && captureResults(createFileWriter(results, results));
     const { out, log } = this.#runWithInput(
-      { kind: side, job, settings: JSON.stringify(settings), env, read },
+      {
+        kind: side,
+        job,
+        settings: JSON.stringify(settings),
+        env,
+        read,
+        ...(capture && { onResult: capture.add }),
+      },
       lines.join(''),
     );
+    capture?.finish();
     const name = `${side.toUpperCase()}_INPUT_RECORDS`;
     this.#count({ group: TASK_COUNTERS, name, total: lines.length });
     const prefix = properties['stream.stderr.reporter.prefix'] ?? 'reporter:';
@@ -162,6 +173,13 @@ export class StubStreaming {
       await uploadPart(
         { hdfs, tokenFile: undefined },
         { ...upload, directory: FILE_SYSTEM + this.#output },
+      );
+    }
+    if (capture !== null) {
+      assert(hasHdfs, 'a task that captures its pairs can reach HDFS');
+      await uploadResults(
+        { hdfs, tokenFile: undefined },
+        { path: results, task, directory: FILE_SYSTEM + this.#output },
       );
     }
     this.#writePart(side, task, settings.writesFiles ? '' : out.toString('latin1'));

@@ -2,9 +2,8 @@
 import { join } from 'node:path';
 import { passName, type TableTarget } from '@lisping/core';
 import type { Engine, PassPlan, ResolvedInputs, TableVersions } from '@lisping/driver';
-import type { EvaluationConditions } from '@lisping/host';
+import { resultsPath, type EvaluationConditions } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
-import { resultsPath } from '../task/result-capture.ts';
 import type { RunObserver } from './observer.ts';
 
 export interface EngineContext {

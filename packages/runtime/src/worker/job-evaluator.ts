@@ -9,8 +9,8 @@ import {
   type SourceLocator,
 } from '@lisping/bundle/evaluate';
 import { assert, type ProgramOutline } from '@lisping/core';
-import type { Engine, Program, RunSettings } from '@lisping/driver';
-import { FileSystems, removeQuietly, type FileSystem } from '@lisping/io';
+import { LocalCopies, type Engine, type Program, type RunSettings } from '@lisping/driver';
+import { FileSystems, removeQuietly, type FileRef, type FileSystem } from '@lisping/io';
 import { clientEngine, type ClientEngineOptions } from '../run/client-engine.ts';
 import type { OnTaskEvent, WorkerRequest } from '../task/messages.ts';
 import { Pool, type TaskWorker } from './pool.ts';
@@ -30,6 +30,8 @@ export interface EvaluatedJob extends Pick<JobModule, 'file' | 'warnings'> {
   readonly connect: (files: FileSystem) => Program;
   /** Returns an engine that runs tasks in the evaluator's worker. Call `connect` first. */
   readonly localEngine: (options: ClientEngineOptions) => Engine;
+  /** Calls the `final` of a pass with the pairs that its tasks have captured in remote files. Call `connect` first. */
+  readonly callFinal: (index: number, results: readonly FileRef[]) => Promise<void>;
 }
 
 /** Owns the worker thread of one job file. Always close it. */
@@ -82,6 +84,12 @@ export class JobEvaluator {
             fileSystems: files,
             workspace: () => (this.#workspace ??= makeJobDirectory()),
           }),
+        callFinal: async (index, remote) => {
+          const copies = new LocalCopies(files, () => (this.#workspace ??= makeJobDirectory()));
+          const results: string[] = [];
+          for (const file of remote) results.push((await copies.copy(file)).location);
+          await queued.call({ kind: 'final', index, results });
+        },
       };
     });
   }

@@ -1,7 +1,7 @@
 // The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
 // preparing the job, and translating a submission's events.
 import type { PortableBundle } from '@lisping/bundle';
-import { describePass, LispingError, usageError, type Warning } from '@lisping/core';
+import { describePass, LispingError, type Warning } from '@lisping/core';
 import { reducesOf, type RunSettings, type WithSettings } from '@lisping/driver';
 import { bundleForHadoop, type LocalPasses, type SubmitEvent } from '@lisping/hadoop-bridge';
 import { hdfsEnvironment } from '@lisping/hdfs';
@@ -52,7 +52,7 @@ interface PreparedJob extends EvaluatedJob {
 /**
  * Evaluates and bundles a job without contacting the cluster.
  *
- * @throws LISPING_E_USAGE if the job has a `final` function, and the errors of `JobEvaluator.evaluate`.
+ * @throws The errors of `JobEvaluator.evaluate`.
  */
 export async function prepareJob(
   evaluator: JobEvaluator,
@@ -65,13 +65,6 @@ export async function prepareJob(
     outline: { passes },
   } = evaluated;
   reducesOf(passes, options.settings.reduces); // throws if the flag does not fit the job
-  const withFinal = passes.find(({ hasFinal }) => hasFinal);
-  if (withFinal !== undefined) {
-    throw usageError(
-      `Job "${withFinal.name}" has a final() function, which cannot run on Hadoop`,
-      'Remove final(), or run the job locally with `lisping run`.',
-    );
-  }
   const bundle = await bundleForHadoop({ file, jobApi: UNBUNDLED_JOB_API });
   const warnings = [...bundle.warnings, ...timeZoneWarnings(options.settings)];
   return { ...evaluated, bundle: { ...bundle, warnings } };

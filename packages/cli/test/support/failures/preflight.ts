@@ -126,35 +126,6 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
     },
   },
   {
-    name: 'the name quota is exhausted',
-    before: async ({ admin, directory }) => {
-      await admin(DFS_ADMIN, '-setQuota', '4', directory); // Three names are already in use.
-      return {};
-    },
-    expected: {
-      exit: 4,
-      error: { code: 'LISPING_E_HDFS_QUOTA' },
-      message:
-        /quota of \/lisping-\S+ exceeded: the job needs 4 files and directories, with 1 left/,
-      hint: /raise the directory's quota/,
-      beforeSubmission: true,
-    },
-  },
-  {
-    name: 'the space quota is exhausted',
-    before: async ({ admin, directory }) => {
-      await admin(DFS_ADMIN, '-setSpaceQuota', '12', directory); // The input takes 12 bytes.
-      return {};
-    },
-    expected: {
-      exit: 4,
-      error: { code: 'LISPING_E_HDFS_QUOTA' },
-      message: /quota of \/lisping-\S+ exceeded: no space is left/,
-      hint: /raise the directory's quota/,
-      beforeSubmission: true,
-    },
-  },
-  {
     name: 'the queue does not exist',
     flags: ['--queue', 'nowhere'],
     expected: {

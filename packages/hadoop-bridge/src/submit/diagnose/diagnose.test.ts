@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { LispingError } from '@lisping/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { historyServerAt } from '../../yarn/mapreduce-job.ts';
+import { taskMemory } from '../memory.ts';
 import { diagnoseFailure } from './diagnose.ts';
 
 /** Diagnoses a job on a stub cluster whose only reduce task has reported `error`. */
@@ -35,13 +36,14 @@ async function diagnoseExit(code: number, stderr: readonly string[]): Promise<Li
     application: 'application_1_1',
     historyServer: historyServerAt(url, 'me'),
     resourceManager: null,
+    containers: taskMemory(new Map([['mapreduce.reduce.memory.mb', '4096']]), 4096).containers,
     original: new LispingError('LISPING_E_HADOOP_JOB', 'failed'),
   });
 }
 
 test('a join that lacks memory names the property for its kind of task, and no other flag', async () => {
   const { hint } = await diagnose(new LispingError('LISPING_E_JOIN_MEMORY', 'Too large'));
-  expect(hint.match(/--.*/g)).toEqual(['--property mapreduce.reduce.memory.mb=2048.']);
+  expect(hint.match(/--.*/g)).toEqual(['--property mapreduce.reduce.memory.mb=8192.']);
 });
 
 test('another error keeps its hint', async () => {

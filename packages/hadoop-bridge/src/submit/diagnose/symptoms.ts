@@ -6,16 +6,18 @@ interface Symptom {
   readonly code: ErrorCode;
   /** The cause, in plain words. */
   readonly cause: string;
-  /** The fix. `KIND` is replaced by `map` or `reduce`. Defaults to the hint of the error code. */
+  /**
+   * The fix. `KIND` is replaced by `map` or `reduce`, and `MORE_MEMORY` and `MORE_ADDRESSES` by flags for the failed
+   * container. Defaults to the hint of the error code.
+   */
   readonly hint?: string;
 }
 
 type Row = readonly [RegExp, Symptom];
 
 const SHIP_NODE = 'Pass --ship-node from a Linux machine, or install Node on every cluster node.';
-/** The flag that requests a larger container. Callers replace `KIND` with `map` or `reduce`. */
-export const MORE_MEMORY = '--property mapreduce.KIND.memory.mb=2048';
-const USE_LESS_MEMORY = `Use less memory: smaller splits (--split-bytes), a fold as the combiner, and no array of all values. Or request more: ${MORE_MEMORY}.`;
+const USE_LESS_MEMORY =
+  'Use less memory: smaller splits (--split-bytes), a fold as the combiner, and no array of all values. Or request more: MORE_MEMORY.';
 
 const ROWS: readonly Row[] = [
   [
@@ -90,7 +92,15 @@ const ROWS: readonly Row[] = [
     },
   ],
   [
-    /beyond the '?(PHYSICAL|VIRTUAL)'? memory limit|running beyond (physical|virtual) memory limits/,
+    /beyond the '?VIRTUAL'? memory limit|running beyond virtual memory limits/,
+    {
+      code: 'LISPING_E_TASK_DIED',
+      cause: 'YARN killed the container for exceeding its limit on virtual memory',
+      hint: 'Have Lisping size the containers for this limit: MORE_ADDRESSES.',
+    },
+  ],
+  [
+    /beyond the '?PHYSICAL'? memory limit|running beyond physical memory limits/,
     {
       code: 'LISPING_E_TASK_DIED',
       cause: 'YARN killed the container for exceeding its memory limit',
@@ -110,7 +120,7 @@ const ROWS: readonly Row[] = [
     {
       code: 'LISPING_E_HADOOP_JOB',
       cause: 'The application master was killed on every attempt',
-      hint: 'The machine probably ran out of memory. Submit again, or request more: --property yarn.app.mapreduce.am.resource.mb=2048.',
+      hint: 'The machine probably ran out of memory. Submit again, or request more: MORE_MEMORY.',
     },
   ],
   [

@@ -1,0 +1,33 @@
+// Derives the flags that give a failed container more memory from what it had.
+import type { Container } from '../memory.ts';
+import { flagsForRatio } from '../virtual-memory.ts';
+
+/** Matches YARN's report, such as `335.1 MB of 3 GB physical memory used; 16.8 GB of 15 GB virtual memory used`. */
+const USAGE =
+  /of ([\d.]+ \w+) physical memory used; ([\d.]+ \w+) of ([\d.]+ \w+) virtual memory used/;
+/** YARN kills a container as soon as it exceeds the limit, so the container may need more than it had then. */
+const HEADROOM = 1.5;
+
+/** Returns the flag that doubles a container. */
+export function flagForMoreMemory({ property, sizeMb }: Container): string {
+  return `--property ${property}=${2 * sizeMb}`;
+}
+
+/**
+ * Returns the flags for a container that has exceeded its virtual memory. They state a ratio, and not a size, since Node's
+ * heap, and with it its addresses, would grow with a size that the user requests.
+ */
+export function flagsForMoreAddresses(container: Container, diagnostics: string): string {
+  const [size, used, limit] = USAGE.exec(diagnostics)?.slice(1).map(parseMegabytes) ?? [];
+  if (size === undefined || used === undefined || limit === undefined) return flagsForRatio(1);
+  const ratio = limit / size;
+  const { addressesMb } = container;
+  // If no limit was expected, `used` has the addresses that the flags will save.
+  return flagsForRatio(
+    addressesMb === null ? ratio : ratio * Math.min(1, addressesMb / (HEADROOM * used)),
+  );
+}
+
+function parseMegabytes(size: string): number {
+  return Number.parseFloat(size) * 1024 ** (['KB', 'MB', 'GB', 'TB'].indexOf(size.slice(-2)) - 1);
+}
