@@ -14,6 +14,7 @@ const JOB_WITHIN_MS = 600_000;
 export interface Printed {
   readonly counters?: object;
   readonly warnings?: readonly object[];
+  readonly parts?: readonly object[];
   readonly passes?: readonly object[];
   readonly applications?: readonly string[];
   readonly error?: { code: string; where?: { line: number }; record?: { text: string } };

@@ -1,6 +1,7 @@
 // `npm run soak -- clusters [--secure] [NAME...]` repeats the runs of "What was tested" in
 // docs/deploy/hadoop.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run starts a cluster of its
 // own, and compares the bytes and counters of a word count with those of `lisping run`.
+// A version and `default-memory` also run the dataset of join-case.ts. Versions before 3.4 need a JDK 8 in JAVA8_HOME.
 // The NAME `three-workers` loads and updates a table instead: see on-three-workers.ts.
 // The NAME `warehouse` loads a table of Hive by name: see on-warehouse.ts.
 import assert from 'node:assert/strict';
@@ -25,6 +26,7 @@ import {
 } from '@lisping/test-support/hadoop';
 import { partsIn } from './case-runner.ts';
 import { lisping, scratch, writeInput, type Printed } from './cluster-client.ts';
+import { joinLikeLocalRun } from './join-case.ts';
 import { loadWarehouse } from './on-warehouse.ts';
 
 const THREE_WORKERS = 'three-workers';
@@ -56,6 +58,11 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       ),
     check: mapsWereRepeated,
   },
+  'default-memory': {
+    cluster: { defaultMemory: true },
+    maps: 1,
+    check: (cluster) => joinLikeLocalRun('default-memory', cluster),
+  },
   failover: { cluster: { ha: true }, maps: 6, fault: killActiveDaemons, check: failureIsExplained },
 };
 
@@ -65,7 +72,11 @@ function onVersion(version: string): Scenario {
     /^\d+(\.\d+){2}$/,
     `NAME is a version or one of ${[...Object.keys(SCENARIOS), THREE_WORKERS, WAREHOUSE].join(', ')}`,
   );
-  return { cluster: { version }, maps: 2, check: failureIsExplained };
+  const check = async (cluster: HadoopCluster): Promise<void> => {
+    await joinLikeLocalRun(version, cluster);
+    await failureIsExplained(cluster);
+  };
+  return { cluster: { version }, maps: 2, check };
 }
 
 /** The job throws on line 5 if the input has the word `poison`. */
@@ -191,6 +202,8 @@ writeFileSync(join(scratch, 'job.ts'), JOB);
 
 const defaults = [
   ...Object.keys(SCENARIOS),
+  '3.1.1',
+  '3.3.6',
   '3.5.0',
   WAREHOUSE,
   ...(secure ? [] : [THREE_WORKERS]),

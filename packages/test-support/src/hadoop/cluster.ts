@@ -135,7 +135,7 @@ export async function compileBindLoopback(directory: string): Promise<string> {
 export async function installSoftware(
   options: ClusterOptions = DEFAULT_OPTIONS,
 ): Promise<Pick<Installation, 'library' | 'javaHome' | 'classArchive'>> {
-  const java = javaHome();
+  const java = javaHome(options.version);
   const missing = missingPrerequisite(options);
   if (java === null || missing !== null) throw new Error(`Cannot start Hadoop: ${missing}`);
   const library = await hadoopLibrary(options.version);

@@ -1,4 +1,5 @@
-// Writes a test cluster's configuration: one machine, and small memory limits.
+// Writes a test cluster's configuration: one machine, and small memory limits. It is as strict as a user's cluster may be: YARN
+// enforces both limits on memory, and the JVMs of tasks encode text as ASCII. Each setting that relaxes a default says why.
 import { randomBytes } from 'node:crypto';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
@@ -87,7 +88,7 @@ export function containerFlags({
     classArchive === null
       ? []
       : [`-XX:SharedArchiveFile=${classArchive}`, '-cp', `${library}/*:$CLASSPATH`];
-  const flags = [...javaFlags(realm), ...shared].join(' ');
+  const flags = [...javaFlags(realm), '-Dfile.encoding=US-ASCII', ...shared].join(' ');
   return {
     'yarn.app.mapreduce.am.command-opts': `-Xmx300m ${flags}`,
     'mapreduce.map.java.opts': `-Xmx160m ${flags}`,
@@ -127,6 +128,7 @@ export function writeConfiguration(installation: Installation): void {
     options.ha || options.secure ? {} : { 'yarn-site.xml': singleNameservice(installation) },
     options.nodes > 1 ? SEVERAL_NODES : {},
     options.separateHosts ? SEPARATE_HOSTS : {},
+    options.defaultMemory ? DEFAULT_MEMORY : {},
   ];
   const files: Readonly<Record<string, Properties>> = {
     'core-site.xml': core(installation),
@@ -199,7 +201,7 @@ function core(installation: Installation): Properties {
     'hadoop.http.filter.initializers': 'org.apache.hadoop.security.AuthenticationFilterInitializer', // enables ?user.name=
     'hadoop.http.authentication.type': 'simple',
     'hadoop.http.authentication.simple.anonymous.allowed': true,
-    [`hadoop.proxyuser.${username}.hosts`]: '*',
+    [`hadoop.proxyuser.${username}.hosts`]: '*', // HttpFS and the metastore act for their callers
     [`hadoop.proxyuser.${username}.groups`]: '*',
     'ipc.client.connect.max.retries': 50, // the daemons start concurrently and wait for each other
     'ipc.client.connect.retry.interval': 200,
@@ -225,15 +227,15 @@ function masterAddresses(
 function hdfs(installation: Installation): Properties {
   const { host, ports } = installation;
   return {
-    'dfs.replication': 1,
+    'dfs.replication': 1, // there is one DataNode
     'dfs.namenode.acls.enabled': true, // the default since Hadoop 3.3
     ...masterAddresses(installation, `.${NAMESERVICE}`, {
       'dfs.namenode.rpc-address': 'nameNode',
       'dfs.namenode.http-address': 'nameNodeHttp',
     }),
-    'dfs.namenode.safemode.extension': 0,
-    'dfs.namenode.fs-limits.min-block-size': 512,
-    'dfs.namenode.datanode.registration.ip-hostname-check': false,
+    'dfs.namenode.safemode.extension': 0, // saves 30 s at the start
+    'dfs.namenode.fs-limits.min-block-size': 512, // gives a small file several blocks
+    'dfs.namenode.datanode.registration.ip-hostname-check': false, // a test machine may have no reverse DNS
     'dfs.datanode.hostname': host,
     'dfs.datanode.address': `${host}:0`,
     'dfs.datanode.ipc.address': `${host}:0`,
@@ -252,18 +254,20 @@ function yarn(installation: Installation): Properties {
       'yarn.resourcemanager.admin.address': 'admin',
       'yarn.resourcemanager.webapp.address': 'resourceManagerHttp',
     }),
-    'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': 100,
-    'yarn.scheduler.minimum-allocation-mb': 128,
+    'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': 100, // starts containers sooner
+    'yarn.scheduler.minimum-allocation-mb': 128, // rounds a request up by less, which leaves less room to spare
     'yarn.nodemanager.hostname': host,
     'yarn.nodemanager.address': `${host}:0`,
     'yarn.nodemanager.localizer.address': `${host}:0`,
     'yarn.nodemanager.log-dirs': join(logs, 'containers'),
     'yarn.nodemanager.resource.memory-mb': 4096,
     'yarn.nodemanager.resource.memory.enforced': false, // selects polling, which kills containers over their limit
-    'yarn.nodemanager.vmem-check-enabled': false,
-    'yarn.nodemanager.disk-health-checker.max-disk-utilization-per-disk-percentage': 99.5,
+    'yarn.nodemanager.vmem-pmem-ratio': 8, // keeps the containers small, so that several tests run at once
+    'yarn.nodemanager.container-monitor.interval-ms': 1000, // a test's task ends within the default of 3 s
+    'yarn.nodemanager.disk-health-checker.max-disk-utilization-per-disk-percentage': 99.5, // a laptop's disk may be over 90% full
     'yarn.nodemanager.aux-services': 'mapreduce_shuffle',
     'yarn.nodemanager.delete.debug-delay-sec': 0,
+    // LD_PRELOAD keeps containers on the loopback interface, and JAVA_TOOL_OPTIONS records their classes.
     'yarn.nodemanager.env-whitelist':
       'JAVA_HOME,HADOOP_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,HADOOP_YARN_HOME,HADOOP_MAPRED_HOME,PATH,LANG,TZ,LD_PRELOAD,JAVA_TOOL_OPTIONS',
     'yarn.application.classpath': `${conf},${library}/*`,
@@ -288,9 +292,9 @@ function mapreduce(installation: Installation): Properties {
     'mapreduce.jobhistory.admin.address': `${host}:${ports.historyAdmin}`,
     'yarn.app.mapreduce.am.staging-dir': '/tmp/hadoop-yarn/staging',
     'yarn.app.mapreduce.am.resource.mb': 512,
-    'yarn.app.mapreduce.am.scheduler.heartbeat.interval-ms': 100,
-    'mapreduce.map.env.PATH': TASK_PATH,
-    'mapreduce.reduce.env.PATH': TASK_PATH,
+    'yarn.app.mapreduce.am.scheduler.heartbeat.interval-ms': 100, // starts tasks sooner
+    'mapreduce.map.env': `PATH=${TASK_PATH}`,
+    'mapreduce.reduce.env': `PATH=${TASK_PATH}`,
     'mapreduce.map.memory.mb': 384,
     'mapreduce.reduce.memory.mb': 384,
     'mapreduce.task.io.sort.mb': 32,
@@ -389,6 +393,25 @@ function highAvailability({ data, host, ports }: Installation): Overlay {
   };
 }
 
+/** Hadoop's own sizes, ratio and JVM options, with only the flags that Java 17 needs on the loopback interface. */
+const NEEDED_FLAGS = '--add-opens=java.base/java.lang=ALL-UNNAMED -Djava.net.preferIPv4Stack=true';
+const DEFAULT_MEMORY: Overlay = {
+  'yarn-site.xml': {
+    'yarn.scheduler.minimum-allocation-mb': 1024,
+    'yarn.nodemanager.resource.memory-mb': 8192,
+    'yarn.nodemanager.vmem-pmem-ratio': 2.1,
+  },
+  'mapred-site.xml': {
+    'yarn.app.mapreduce.am.resource.mb': 1536,
+    'yarn.app.mapreduce.am.command-opts': `-Xmx1024m ${NEEDED_FLAGS}`,
+    'mapreduce.map.java.opts': NEEDED_FLAGS,
+    'mapreduce.reduce.java.opts': NEEDED_FLAGS,
+    'mapreduce.map.memory.mb': -1,
+    'mapreduce.reduce.memory.mb': -1,
+    'mapreduce.task.io.sort.mb': 100,
+  },
+};
+
 /** Small nodes make a job spread over them, and a dead one is noticed sooner than in 10 minutes. */
 const SEVERAL_NODES: Overlay = {
   'yarn-site.xml': {
@@ -420,7 +443,7 @@ const SEPARATE_HOSTS: Overlay = {
 
 /** The queue `stopped` exists so that tests can submit to a stopped queue. */
 const QUEUES: Properties = {
-  'yarn.scheduler.capacity.maximum-am-resource-percent': 0.5,
+  'yarn.scheduler.capacity.maximum-am-resource-percent': 0.5, // lets one small node run several applications
   'yarn.scheduler.capacity.root.queues': 'default,stopped',
   'yarn.scheduler.capacity.root.default.capacity': 100,
   'yarn.scheduler.capacity.root.stopped.capacity': 0,

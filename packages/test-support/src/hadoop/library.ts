@@ -51,7 +51,8 @@ export function missingPrerequisite(
   const { secure, version, metastore = false } = { ...DEFAULT_OPTIONS, ...options };
   if (process.platform !== 'linux') return 'the test cluster requires Linux';
   const missing: string[] = [];
-  if (javaHome() === null) missing.push('java (a JDK, 17)');
+  if (javaHome(version) === null)
+    missing.push(needsJava8(version) ? 'a JDK 8 in JAVA8_HOME' : 'java (a JDK, 17)');
   if (onPath('cc') === null) missing.push('cc (gcc and libc6-dev)');
   const caches = [cacheDirectory(version), ...(metastore ? [metastoreCacheDirectory()] : [])];
   if (!caches.every(existsSync) && onPath('mvn') === null) missing.push('mvn (Maven)');
@@ -61,8 +62,13 @@ export function missingPrerequisite(
   return missing.length === 0 ? null : `not installed: ${missing.join(', ')}`;
 }
 
-/** Returns the JDK's directory, or null if there is none. */
-export function javaHome(): string | null {
+function needsJava8(version: string): boolean {
+  return /^(2|3\.[0-3])\./.test(version);
+}
+
+/** Returns the directory of the JDK for a version of Hadoop, or null if there is none. */
+export function javaHome(version: string = DEFAULT_OPTIONS.version): string | null {
+  if (needsJava8(version)) return process.env['JAVA8_HOME'] ?? process.env['JAVA_HOME'] ?? null;
   const given = process.env['JAVA_HOME'];
   if (given !== undefined && existsSync(join(given, 'bin/java'))) return given;
   const java = onPath('java');

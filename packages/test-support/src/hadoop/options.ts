@@ -9,6 +9,8 @@ export interface ClusterOptions {
   readonly nodes: number;
   /** Each node is a host with its own DataNode. The caller must run under `onMaster`, without `secure` or `ha`. */
   readonly separateHosts: boolean;
+  /** Containers have Hadoop's default sizes, JVM options and ratio of virtual memory. */
+  readonly defaultMemory: boolean;
   /** Hadoop's version. */
   readonly version: string;
 }
@@ -18,5 +20,6 @@ export const DEFAULT_OPTIONS: ClusterOptions = {
   ha: false,
   nodes: 1,
   separateHosts: false,
+  defaultMemory: false,
   version: '3.4.2',
 };
