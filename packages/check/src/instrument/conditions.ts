@@ -1,6 +1,6 @@
 // Controls what a task can observe besides its input: random numbers, the clock, timers, the locale and the host.
 import crypto from 'node:crypto';
-import { intercept, isSyncingImports, syncImports } from '@lisping/host';
+import { intercept, isSyncingImports, replaceCalls, syncImports } from '@lisping/host';
 import { Draws, replaceClock, replaceDefaultLocale } from '@lisping/host/instruments';
 import { replaceHost, type Host } from './host.ts';
 import { advanceTimers } from './timers.ts';
@@ -80,14 +80,14 @@ export class ConditionControl {
 
   /**
    * Replaces the built-in functions, and returns a function that restores them. A named import of `pid` is a plain value:
-   * it follows only the conditions that apply at this call, and its reads are not observed.
+   * it follows only the conditions that apply at this call, and its reads are not observed. `onDateAccess` is as for
+   * `replaceClock`.
    */
-  install(): Restore {
+  install(onDateAccess?: () => void): Restore {
     const use = this.#onUse;
-    const original = Math.random;
-    Math.random = () => (use('random'), this.#readings.random());
     const undo = [
-      replaceClock(() => (use('now'), this.#readings.now() + this.#stall())),
+      replaceCalls(Math, 'random', () => (use('random'), this.#readings.random())),
+      replaceClock(() => (use('now'), this.#readings.now() + this.#stall()), onDateAccess),
       replaceDefaultLocale(() => (use('locale'), this.#readings.conditions.locale)),
       ...[crypto, crypto.webcrypto].flatMap((owner) =>
         CRYPTO_FUNCTIONS.map((name) => intercept(owner, name, () => use('crypto'))),
@@ -97,7 +97,6 @@ export class ConditionControl {
     ];
     syncImports();
     return () => {
-      Math.random = original;
       undo.forEach((restore) => restore());
       syncImports();
     };

@@ -143,11 +143,12 @@ export class Probe {
     // so the outcome becomes `unknown`. There are two detectors. The host notices even a function that the program has
     // saved in a variable, and this call clears its record. Replacing `Math.random` works on threads without that hook.
     this.#host.takeImpureSource?.();
-    const { random } = Math;
-    Math.random = () => {
+    const original = Math.random;
+    const random = (): number => {
       this.unknown ??= { cause: 'random' };
-      return random();
+      return original();
     };
+    Math.random = random;
     try {
       const result = f(record as never, this.#context as never);
       if (result instanceof Promise) result.catch(() => {}); // a task reports the async filter as an error
@@ -155,7 +156,7 @@ export class Probe {
     } catch {
       return this.#unlessUnknown('throws');
     } finally {
-      Math.random = random;
+      Math.random = original;
     }
   }
   /* oxlint-enable no-restricted-globals, no-restricted-properties */

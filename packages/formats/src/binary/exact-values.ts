@@ -1,5 +1,5 @@
 // The values of the types that JavaScript lacks, without rounding.
-import { LispingError } from '@lisping/core';
+import { dateAt, LispingError } from '@lisping/core';
 import { printDate, printMicroseconds } from '../types/time-text.ts';
 
 /** A longer integer, as in a corrupt file, is read in halves, since shifting would take quadratic time. */
@@ -35,7 +35,7 @@ export function bigintOf(bytes: Uint8Array): bigint {
 
 /** @throws `LISPING_E_RECORD` if a Date cannot hold this time. */
 export function dateOf(milliseconds: number): Date {
-  const date = new Date(milliseconds);
+  const date = dateAt(milliseconds);
   if (!Number.isNaN(date.getTime())) return date;
   throw dateRangeError();
 }

@@ -1,5 +1,6 @@
 // Reads the most common forms of numbers and dates from bytes, which saves creating a string.
 // Each type's `fromText` defines it and reads all other forms, so a type does not need a shortcut.
+import { dateAt } from '@lisping/core';
 import type { ScalarType } from '../types/column-type.ts';
 import { INT, NUMBER } from '../types/numbers.ts';
 import { DATE, DAY } from '../types/times.ts';
@@ -59,7 +60,7 @@ function plainDecimal(
 
 function plainDate(bytes: Uint8Array, start: number, end: number): Date | undefined {
   const day = plainDay(bytes, start, end);
-  return day && new Date(day.time);
+  return day && dateAt(day.time);
 }
 
 interface Day {

@@ -10,15 +10,33 @@ const DATE_SHIFT_MS = (((400 * 24 + 7) * 60 + 13) * 60 + 17) * 1000 + 123;
 
 /** Calls the synchronous function `work` with a shifted date and another default locale. */
 export function withOtherDateAndLocale<T>(work: () => T): T {
-  const { now } = globalThis.Date;
   const restoreLocale = replaceDefaultLocale(otherLocale);
-  const restoreClock = replaceClock(() => now() + DATE_SHIFT_MS);
+  const restoreClock = replaceClock((previous) => previous() + DATE_SHIFT_MS);
   try {
     return work();
   } finally {
     restoreClock();
     restoreLocale();
   }
+}
+
+/**
+ * Returns true if the results of a plain and a shifted run differ only because the shift replaces the class `Date`.
+ * Code that was loaded before may have kept the real class, for `type === Date`, and is not at fault. So each result is
+ * compared with that of a further run that has the same class, and the real time.
+ */
+export function differsOnlyByDateClass<T>(
+  run: () => T,
+  results: { readonly plain: T; readonly shifted: T },
+  areEqual: (a: T, b: T) => boolean,
+): boolean {
+  const restoreClock = replaceClock((previous) => previous());
+  try {
+    if (!areEqual(results.shifted, run())) return false;
+  } finally {
+    restoreClock();
+  }
+  return areEqual(results.plain, run());
 }
 
 const { Collator } = Intl;

@@ -1,6 +1,6 @@
 // Parses the scalar fields of Hive's text, as the classes in org.apache.hadoop.hive.serde2.lazy do in Hive 2.3.
 // Their rules differ from those of csv(): `1.9` is the INT 1, and `1` is no BOOLEAN.
-import { parseDecimal, scaleOf } from '@lisping/core';
+import { dateAt, parseDecimal, scaleOf } from '@lisping/core';
 import { daysSince1970 } from '../../types/calendar.ts';
 import { decimalType } from '../../types/decimal.ts';
 import { DAY_MS, printDate } from '../../types/time-text.ts';
@@ -94,7 +94,7 @@ function parseDay(text: string): Date | undefined {
   const firstOfMonth = daysSince1970(Number(match[1]), Number(match[2]), 1);
   const day = Number(match[3]);
   if (Number.isNaN(firstOfMonth) || day < 1 || day > 31) return undefined;
-  return new Date((firstOfMonth + day - 1) * DAY_MS);
+  return dateAt((firstOfMonth + day - 1) * DAY_MS);
 }
 
 /** Parses `2016-01-15 23:30:00.5`, and returns it in ISO 8601. Hours, minutes and seconds may overflow too. */
@@ -103,7 +103,7 @@ export function parseLocalTime(text: string): string | undefined {
   const midnight = parseDay(day);
   if (midnight === undefined) return undefined;
   const sinceMidnight = 1000 * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
-  const printed = printDate(new Date(midnight.getTime() + sinceMidnight));
+  const printed = printDate(dateAt(midnight.getTime() + sinceMidnight));
   return printed.replace(/000Z$/, fraction.padEnd(6, '0'));
 }
 

@@ -2,7 +2,7 @@
  * Checks that a schedule is deterministic by running it twice, and locates the first event at which
  * the runs diverge. The cause can be in the user's code or in the simulator.
  */
-import { withOtherDateAndLocale } from '../../kernel/date-and-locale.ts';
+import { differsOnlyByDateClass, withOtherDateAndLocale } from '../../kernel/date-and-locale.ts';
 import { findFirstDifference } from '../../kernel/first-difference.ts';
 import type { SimulationOptions } from '../../run/options.ts';
 import {
@@ -39,14 +39,20 @@ export async function checkDeterminism(
   schedule: ScheduleToRecord,
   onRun: (done: number, total: number) => void = () => {},
 ): Promise<Divergence | null> {
+  const record = (): Recording => recordRun(options, schedule);
   onRun(0, 3);
-  const first = recordRun(options, schedule);
+  const first = record();
   onRun(1, 3);
   recordRun(options, { ...schedule, seed: `${schedule.seed} and another`, faults: [] });
   await Promise.resolve();
   onRun(2, 3);
-  const second = withOtherDateAndLocale(() => recordRun(options, schedule));
-  return compareRuns(first, second);
+  const second = withOtherDateAndLocale(record);
+  const divergence = compareRuns(first, second);
+  if (divergence === null) return null;
+  const areEqual = (a: Recording, b: Recording): boolean => compareRuns(a, b) === null;
+  return differsOnlyByDateClass(record, { plain: first, shifted: second }, areEqual)
+    ? null
+    : divergence;
 }
 
 /** Returns the first difference between two recorded runs, or `null` if they are identical. */
