@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { buildModule } from './build-module.ts';
-import { encodingWarnings } from './invalid-sources.ts';
+import { sourceWarnings } from './invalid-sources.ts';
 
 test('counts the imported files with invalid UTF-8, and locates the first', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-bundle-'));
@@ -23,7 +23,7 @@ test('counts the imported files with invalid UTF-8, and locates the first', asyn
     lisping: () => ({ external: true }),
     esbuildOptions: { entryPoints: [join(directory, 'job.js')], outfile: 'out.mjs' },
   });
-  expect(encodingWarnings(built, directory)).toMatchObject([
+  expect(sourceWarnings(built, directory)).toMatchObject([
     { count: 2, message: 'Invalid UTF-8 in names.csv at byte 4 was replaced by U+FFFD' },
   ]);
 });

@@ -1,5 +1,5 @@
 // Finds bundled files that esbuild changes without a warning: it replaces bytes that are not UTF-8,
-// and rounds the big integers of JSON.
+// rounds the big integers of JSON, and drops decorator metadata and some imports.
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -10,15 +10,58 @@ import {
   replaceBigIntegers,
   type Warning,
 } from '@lisping/core';
-import type { Metafile } from 'esbuild';
+import type { Message, Metafile } from 'esbuild';
 import type { BuiltModule } from './build-cache.ts';
 import { isVirtualModule, stripImportSuffix } from './input-names.ts';
+import { findProject } from './tsconfig.ts';
 
 /** WebAssembly, and the code of packages, where such bytes are typically in a comment. */
 const IGNORED = /\.wasm$|(^|\/)node_modules\/.*\.[cm]?js$/;
 
-/** Returns a warning if any file of a build in `directory` has invalid UTF-8. */
-export function encodingWarnings({ metafile }: BuiltModule, directory: string): Warning[] {
+/** Matches a line with a decorator, unless the line is a comment. */
+const DECORATOR = /^(?!\s*(\/\/|\/?\*))(.*[\s({,;])?@[\p{L}_$(]/mu;
+
+/** Returns the warnings about the files of a build in `directory`. */
+export function sourceWarnings(built: BuiltModule, directory: string): Warning[] {
+  return [...encodingWarnings(built, directory), ...metadataWarnings(built, directory)];
+}
+
+/** Returns a warning if `tsc` would emit metadata for the decorators of a bundled file. */
+function metadataWarnings({ metafile, outputFiles }: BuiltModule, directory: string): Warning[] {
+  // esbuild calls this helper for each decorator of the kind that has metadata.
+  if (!outputFiles.some(({ text }) => text.includes('__decorateClass'))) return [];
+  const files = Object.keys(metafile.inputs).filter((name) => {
+    if (isVirtualModule(name) || !/\.[cm]?tsx?$/.test(name)) return false;
+    const path = resolve(directory, name);
+    const hasDecorators = DECORATOR.test(readFileSync(path, 'utf8'));
+    return (
+      hasDecorators && findProject(path)?.config.compilerOptions?.emitDecoratorMetadata === true
+    );
+  });
+  if (files.length === 0) return [];
+  const message = `The decorators in ${files[0]} get no type metadata, although its project sets emitDecoratorMetadata`;
+  return [{ ...createWarning('LISPING_W_DECORATOR_METADATA', message), count: files.length }];
+}
+
+/** @throws `LISPING_E_JOB_COMPILE` if esbuild has dropped an `import './own.js'`, which Node would run. */
+export function assertNoDroppedImport(warnings: readonly Message[], directory: string): void {
+  for (const { id, location, notes } of warnings) {
+    const manifest = notes[0]?.location?.file;
+    if (id !== 'ignored-bare-import' || location === null || manifest === undefined) continue;
+    if (manifest.split('/').includes('node_modules')) continue;
+    const message = `This import would not run, since "sideEffects" in ${resolve(directory, manifest)} says that its module has none`;
+    throw new LispingError('LISPING_E_JOB_COMPILE', message, {
+      where: {
+        file: resolve(directory, location.file),
+        line: location.line,
+        column: location.column + 1,
+      },
+      hint: 'Remove "sideEffects" from that package.json, or make it an array that lists the imported file.',
+    });
+  }
+}
+
+function encodingWarnings({ metafile }: BuiltModule, directory: string): Warning[] {
   const imports = Object.values(metafile.inputs).flatMap((input) => input.imports);
   const asBytes = new Set(
     imports.filter((each) => each.with?.['type'] === 'bytes').map(({ path }) => path),

@@ -6,7 +6,7 @@ import { parseJson, type Warning } from '@lisping/core';
 import { decodeSourceName, INLINE_MAP_PREFIX, LIBRARY_PREFIX, LISPING_PREFIX } from '@lisping/host';
 import { buildModule, virtualModule, type ModuleOptions } from './build-module.ts';
 import { toAsyncFactory } from './evaluate/job-module.ts';
-import { encodingWarnings } from './invalid-sources.ts';
+import { sourceWarnings } from './invalid-sources.ts';
 import { sha256Of } from './sha256.ts';
 
 /** What a job's bundle for another machine is built from. */
@@ -93,7 +93,7 @@ async function build(
     hash: sha256Of(code),
     programHash: sha256Of(removeModuleLabels(script.text, Object.keys(built.metafile.inputs))),
     exports: Object.values(built.metafile.outputs).flatMap((output) => output.exports),
-    warnings: encodingWarnings(built, directory),
+    warnings: sourceWarnings(built, directory),
   };
 }
 

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { compareStrings, isLispingError, LispingError, type Warning } from '@lisping/core';
 import type { BuiltModule } from '../build-cache.ts';
 import { buildModule, sourcesOf } from '../build-module.ts';
-import { encodingWarnings } from '../invalid-sources.ts';
+import { sourceWarnings } from '../invalid-sources.ts';
 import { sha256Of } from '../sha256.ts';
 import { readOptionsOfFile } from '../tsconfig.ts';
 import { displayPath } from './display-path.ts';
@@ -49,7 +49,7 @@ export async function bundleJob(
     code: code.text,
     sourceMap: map.text,
     hash: hashOfSources(result),
-    warnings: encodingWarnings(result, process.cwd()),
+    warnings: sourceWarnings(result, process.cwd()),
   };
 }
 

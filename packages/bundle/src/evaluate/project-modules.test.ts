@@ -8,6 +8,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { evaluateSource } from '../../test/support/evaluate-source.ts';
 import { createAnalyzer } from '../analysis/index.ts';
 import { buildJobBundle } from '../portable-bundle.ts';
+import { findProject } from '../tsconfig.ts';
 import { bundleJob, type Bundle } from './bundle.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -172,4 +173,42 @@ test('the hash of a job depends on an extended configuration, and not on its loc
   const { hash } = await bundle(files);
   expect((await bundle(files, join(root, 'moved'))).hash).toBe(hash);
   expect((await bundle({ 'base.json': config({ baseUrl: 'src' }) })).hash).not.toBe(hash);
+});
+
+test.each([
+  [true, 'class Order { @field cents = 0 }', ['LISPING_W_DECORATOR_METADATA']],
+  [false, 'class Order { @field cents = 0 }', []],
+  [true, 'class Order { cents = " @field" }', []],
+])('with emitDecoratorMetadata %s, %s gives %j', async (emitDecoratorMetadata, code, codes) => {
+  const { warnings } = await bundle({
+    'tsconfig.json': config({ experimentalDecorators: true, emitDecoratorMetadata }),
+    'job.ts': `const field = () => {}; export default ${code}`,
+  });
+  expect(warnings.map((warning) => warning.code)).toEqual(codes);
+});
+
+test("a bare import of the user's own module runs, or is refused", async () => {
+  const files = {
+    'job.ts': "import 'pure'; import './tax.js'; export { default } from './rules.js';",
+    'tax.js': "import rules from './rules.js'; rules.push('tax');",
+    'rules.js': 'export default [];',
+    'node_modules/pure/package.json': '{ "sideEffects": false }',
+    'node_modules/pure/index.js': 'export const id = Symbol();',
+  };
+  await expect(bundle({ ...files, 'package.json': '{ "sideEffects": false }' })).rejects.toThrow(
+    'would not run',
+  );
+  expect(await evaluate({ ...files, 'package.json': '{ "sideEffects": ["./tax.js"] }' })).toEqual([
+    'tax',
+  ]);
+});
+
+test("a file of Vite's referenced project is compiled, and has that project's types", async () => {
+  const exported = await evaluate({
+    'tsconfig.json': '{ "files": [], "references": [{ "path": "./tsconfig.app.json" }] }',
+    'tsconfig.app.json': config({ target: 'es2023', verbatimModuleSyntax: true }),
+    'job.ts': 'export default [1];',
+  });
+  expect(exported).toEqual([1]);
+  expect(findProject(join(root, 'job.ts'))?.path).toBe(join(root, 'tsconfig.app.json'));
 });

@@ -36,6 +36,10 @@ const sandbox = useSandbox({
   'project/node_modules/untyped/index.js': 'exports.some = (list, f) => list.some(f);',
   ...withCompiler('slow', 'setTimeout(() => {}, 2500);'),
   ...withCompiler('killed', "process.kill(process.pid, 'SIGKILL');"),
+  'nest/tsconfig.json':
+    '{ "compilerOptions": { "module": "preserve", "types": ["runner/globals"] } }',
+  'nest/node_modules/runner/globals.d.ts': 'declare const BUILD: string;',
+  'nest/job.ts': program('', 'order.staus === BUILD'),
   'project/src/globals.d.ts': 'type Status = string;',
   'project/src/unrelated.ts': "export const n: number = 'not imported';",
   'project/src/paid.ts': "export const PAID: Status = 'paid';",
@@ -107,5 +111,11 @@ test('a compiler that cannot finish makes the check inconclusive', async () => {
       code: 'LISPING_E_INCONCLUSIVE',
       hint: expect.stringContaining('--no-types') as unknown,
     },
+  });
+});
+
+test('"types" may name a package outside @types', async () => {
+  expect(parseJson(await check('nest/job.ts'))).toMatchObject({
+    error: { code: 'LISPING_E_TYPES' },
   });
 });
