@@ -10,11 +10,16 @@ permissions:
   contents: read
 
 jobs:
-  full:
+  tiers:
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [long, hadoop, full]
     uses: ./.github/workflows/debian.yml
     with:
-      stage: full
+      stage: ${{ matrix.tier }}
       minutes: 120
+      newest: true
 
   soak:
     strategy:
@@ -26,6 +31,7 @@ jobs:
     with:
       stage: soak ${{ matrix.suite }}
       minutes: 300
+      newest: true
 
   audit:
     runs-on: ubuntu-latest

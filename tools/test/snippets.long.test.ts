@@ -82,7 +82,6 @@ test('every TypeScript file of the pages type-checks', async () => {
         composite: false,
         declaration: false,
         noEmit: true,
-        allowImportingTsExtensions: true, // as in the projects of `lisping init`
         rewriteRelativeImportExtensions: false,
         resolveJsonModule: true,
         ...(hasNodeTypes

@@ -4,7 +4,7 @@
 // a second split. `findDifference` first repeats both runs, to rule out a job whose output changes by itself. It then
 // removes records for as long as the two outputs still differ in the same way.
 import { compareStrings, isOutputFormat, recordText } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { keyText, watchingReduce, type Outcome, type Plan, type Subject } from './harness.ts';
 import { describeRecords, firstRecords, type InputRecord } from './records.ts';
 import type { Counterexample } from './result.ts';

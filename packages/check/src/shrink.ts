@@ -6,7 +6,7 @@
 // For example, of 8 records it tries those of each half of the keys, then each half of the records, then quarters and
 // their complements, and so on. It starts over from the first candidate that still fails.
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Shrinking stops after this many candidates. */
 const CANDIDATES_MAX = 1000;

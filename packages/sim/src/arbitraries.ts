@@ -1,9 +1,9 @@
 /**
  * Fault lists as fast-check arbitraries. They shrink toward fewer, earlier, shorter and simpler
- * faults. This is a separate entry point, `@lisping/sim/arbitraries`, because fast-check is an
- * optional peer dependency.
+ * faults. This is a separate entry point, `@lisping/sim/arbitraries`, so that a simulation need not load
+ * fast-check. That is a peer dependency, so the type `Arbitrary` comes from the user's own version.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FAULT_KINDS, type Fault, type FaultKind } from './cluster/faults/fault.ts';
 import type { FaultGeneratorOptions } from './cluster/faults/generator.ts';
 import { sortByTime } from './faults/fault.ts';

@@ -1,5 +1,5 @@
 // The output does not depend on the order in which `reduce` or the combiner receives a key's values.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findDifference, type Variant } from '../difference.ts';
 import { generate } from '../shrink.ts';
 import { combiner, combinerTypes } from './combiner.ts';

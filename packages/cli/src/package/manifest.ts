@@ -49,7 +49,9 @@ export function withBundled(main: Manifest, bundled: readonly Manifest[]): Manif
     devDependencies: undefined,
     optionalDependencies: union(all.map((each) => each.optionalDependencies)),
     peerDependencies: Object.fromEntries(peers),
-    peerDependenciesMeta: Object.fromEntries(peers.map(([name]) => [name, { optional: true }])),
+    peerDependenciesMeta: Object.fromEntries(
+      all.flatMap((each) => Object.entries(each.peerDependenciesMeta ?? {})),
+    ),
     bundleDependencies: Object.keys(dependencies).filter(isOwn),
   };
 }
