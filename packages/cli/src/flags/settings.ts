@@ -17,7 +17,7 @@ export const settingFlags = {
     max: MAX_PARTS,
     helpValue: 'R',
     summary:
-      'Number of reduce tasks in each pass, and so of parts, unless the program sets its own [default: 1, or for a dataset one per 256 MiB that the pass reads, and more for a small output]',
+      'Number of reduce tasks in each pass, and so of parts, unless the program sets its own [default: 1, or for a dataset one per 256 MiB that the pass reads, up to 1,000, and more for a small output]',
   }),
   parts: integerFlag({
     ...OUTPUT,

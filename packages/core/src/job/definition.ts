@@ -20,7 +20,7 @@ interface JobProperties<R, K> {
    * more than once, so pass a collection or a function, not an iterator.
    */
   readonly source?: Iterable<R> | (() => Iterable<R>);
-  /** Called once after the last task with every `[key, value]` of the output, in part order. */
+  /** Called after the last task with every `[key, value]` of the output, in part order. A resumed `submit` may repeat the call. */
   readonly final?: (results: Iterable<Result>) => void;
   /** The codec for keys. Keys are grouped and sorted by their encoded bytes. [default: `text()`] */
   readonly key?: Codec<K>;

@@ -36,14 +36,20 @@ async function diagnoseExit(code: number, stderr: readonly string[]): Promise<Li
     application: 'application_1_1',
     historyServer: historyServerAt(url, 'me'),
     resourceManager: null,
-    containers: taskMemory(new Map([['mapreduce.reduce.memory.mb', '4096']]), 4096).containers,
+    containers: taskMemory(new Map([['mapreduce.reduce.memory.mb', '4096']]), 7000).containers,
     original: new LispingError('LISPING_E_HADOOP_JOB', 'failed'),
   });
 }
 
 test('a join that lacks memory names the property for its kind of task, and no other flag', async () => {
   const { hint } = await diagnose(new LispingError('LISPING_E_JOIN_MEMORY', 'Too large'));
-  expect(hint.match(/--.*/g)).toEqual(['--property mapreduce.reduce.memory.mb=8192.']);
+  expect(hint.match(/--.*/g)).toEqual(['--property mapreduce.reduce.memory.mb=7000.']);
+});
+
+test("WebAssembly that exceeds its bound is not blamed on the job's input", async () => {
+  const message = 'WebAssembly.Memory.grow(): Unable to grow instance memory';
+  const { hint } = await diagnose(new LispingError('LISPING_E_JOB_THREW', message));
+  expect(hint).toContain('mapreduce.reduce.memory.mb=6000');
 });
 
 test('another error keeps its hint', async () => {

@@ -8,9 +8,30 @@ const USAGE =
 /** YARN kills a container as soon as it exceeds the limit, so the container may need more than it had then. */
 const HEADROOM = 1.5;
 
-/** Returns the flag that doubles a container. */
-export function flagForMoreMemory({ property, sizeMb }: Container): string {
-  return `--property ${property}=${2 * sizeMb}`;
+/** Matches V8's errors for a WebAssembly memory beyond `--wasm-max-mem-pages`. */
+const WASM_LIMIT =
+  /Unable to grow instance memory|WebAssembly\.\w+\(\): .*(allocate|implementation limit)/;
+
+/** Returns the flag that doubles a container, as far as YARN allows. */
+export function flagForMoreMemory(container: Container): string {
+  const { property, sizeMb, maxMb = Infinity } = container;
+  const wantedMb = sizeMb < maxMb ? Math.min(2 * sizeMb, maxMb) : 2 * sizeMb;
+  return `--property ${property}=${wantedMb}${noteMaximum(container)}`;
+}
+
+/** Returns a clause that follows a flag, if the container cannot grow any further. */
+export function noteMaximum({ sizeMb, maxMb = Infinity }: Container): string {
+  if (sizeMb < maxMb) return '';
+  return ` (an administrator must first raise yarn.scheduler.maximum-allocation-mb from ${maxMb})`;
+}
+
+/** Returns a hint if a task's error comes from the bound that `limitNodeAddresses` sets on WebAssembly. */
+export function hintForWebAssembly(
+  { property, addressesMb }: Container,
+  message: string,
+): string | undefined {
+  if (addressesMb === null || !WASM_LIMIT.test(message)) return undefined;
+  return `To fit YARN's limit on virtual memory, a WebAssembly memory gets 256 MiB, or a tenth of what its container has beyond 1,000 MB. For 500 MiB, pass --property ${property}=6000.`;
 }
 
 /**

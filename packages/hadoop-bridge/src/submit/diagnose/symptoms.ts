@@ -96,7 +96,7 @@ const ROWS: readonly Row[] = [
     {
       code: 'LISPING_E_TASK_DIED',
       cause: 'YARN killed the container for exceeding its limit on virtual memory',
-      hint: 'Have Lisping size the containers for this limit: MORE_ADDRESSES.',
+      hint: 'These flags make Lisping request containers that are large enough, and change nothing on the nodes: MORE_ADDRESSES.',
     },
   ],
   [
