@@ -256,7 +256,7 @@ module.exports = {
     ...simRules,
     {
       name: 'fast-check-only-in-arbitraries',
-      comment: 'fast-check is an optional dependency.',
+      comment: 'fast-check is the version of the user, and is slow to load.',
       severity: 'error',
       from: { path: '^packages/sim/src/', pathNot: ['^packages/sim/src/arbitraries[.]ts$', test] },
       to: { path: 'node_modules/fast-check/' },
@@ -314,7 +314,7 @@ module.exports = {
       instruments,
       built('runtime'),
       builtin,
-      npm('fast-check', 'get-tsconfig'),
+      npm('get-tsconfig'),
     ),
     only(
       'sim-engine',

@@ -17,8 +17,13 @@ import { expect, test } from 'vitest';
 
 test('faults shrink', async () => {
   const faults = faultsArbitrary({ replicas: 3, makespan: 1000 });
-  const { counterexample } = await fc.check(fc.asyncProperty(faults, async (list) => list.length === 0));
-  expect(counterexample?.[0]).toHaveLength(1);
+  let smallest = 0;
+  const isEmpty = fc.asyncProperty(faults, async ({ length }) => {
+    if (length > 0) smallest = length;
+    return length === 0;
+  });
+  await expect(fc.assert(isEmpty)).rejects.toThrow();
+  expect(smallest).toBe(1);
 });
 `;
 

@@ -56,7 +56,7 @@ export function assertNoDroppedImport(warnings: readonly Message[], directory: s
         line: location.line,
         column: location.column + 1,
       },
-      hint: 'Remove "sideEffects" from that package.json, or make it an array that lists the imported file.',
+      hint: 'Remove "sideEffects" from that package.json.',
     });
   }
 }

@@ -4,11 +4,11 @@
 // a second split. `findDifference` first repeats both runs, to rule out a job whose output changes by itself. It then
 // removes records for as long as the two outputs still differ in the same way.
 import { compareStrings, isOutputFormat, recordText } from '@lisping/core';
-import * as fc from 'fast-check';
+import { Draws } from '@lisping/host/instruments';
 import { keyText, watchingReduce, type Outcome, type Plan, type Subject } from './harness.ts';
 import { describeRecords, firstRecords, type InputRecord } from './records.ts';
 import type { Counterexample } from './result.ts';
-import { generate, shrink, type Shrinkable } from './shrink.ts';
+import { shrink, type Shrinkable } from './shrink.ts';
 
 /** The most lines that a counterexample shows of one output. */
 const LINES_MAX = 8;
@@ -60,8 +60,8 @@ export function shrinkable(subject: Subject): Shrinkable<InputRecord> {
 
 /** Generates `count` positions in [0, 1), at which a list of any length can be cut. */
 export function randomCuts({ seed }: Subject, count: number): number[] {
-  const thousandths = generate(fc.nat(999), `${seed} ${count} cuts`, count);
-  return thousandths.map((position) => position / 1000);
+  const draws = new Draws(seed, `${count} cuts`);
+  return Array.from({ length: count }, (_, index) => draws.below(1000, index) / 1000);
 }
 
 /** Cuts a list into nonempty parts. If it has two items or more, so has the result. */

@@ -1,13 +1,10 @@
-// Generates test cases and shrinks the records of a failure, with fast-check. The candidates are
+// Shrinks the records of a failure. The candidates are
 // those of delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing
 // Input", 2002), preceded by whole key groups: records that fail together usually share a key,
 // however far apart they are in the input.
 //
 // For example, of 8 records it tries those of each half of the keys, then each half of the records, then quarters and
 // their complements, and so on. It starts over from the first candidate that still fails.
-import { createHash } from 'node:crypto';
-import * as fc from 'fast-check';
-
 /** Shrinking stops after this many candidates. */
 const CANDIDATES_MAX = 1000;
 /** It also stops once the candidates total this many times the input, plus `RECORDS_MIN`. */
@@ -31,12 +28,6 @@ export interface Shrunk<R, F> {
   readonly failure: F;
 }
 
-/** Generates `count` values that depend only on the seed. */
-export function generate<T>(arbitrary: fc.Arbitrary<T>, seed: string, count: number): T[] {
-  const number = createHash('sha256').update(seed).digest().readInt32BE();
-  return fc.sample(arbitrary, { seed: number, numRuns: count, unbiased: true });
-}
-
 /**
  * Tests all the records, and returns null if `test` does. Otherwise returns the fewest records for
  * which `test` was found to return a failure.
@@ -45,54 +36,44 @@ export function shrink<R, F>(
   { records, keysOf, onProgress }: Shrinkable<R>,
   test: (records: readonly R[]) => F | null,
 ): Shrunk<R, F> | null {
-  const found: Shrunk<R, F>[] = [];
-  // fast-check would treat an exception as one more failure, so it is rethrown afterwards.
-  const thrown: unknown[] = [];
-  const holds = (candidate: readonly R[]): boolean => {
-    if (thrown.length > 0) return true;
-    try {
-      if (found[0] !== undefined) onProgress?.(found[0].records.length);
-      const failure = test(candidate);
-      if (failure !== null) found[0] = { records: candidate, failure };
-      return failure === null;
-    } catch (error) {
-      thrown.push(error);
-      return true;
+  const failure = test(records);
+  if (failure === null) return null;
+  const candidates = new Subsequences(records, keysOf);
+  const findSmaller = (failing: readonly R[]): Shrunk<R, F> | null => {
+    for (const candidate of candidates.of(failing)) {
+      onProgress?.(failing.length);
+      const found = test(candidate);
+      if (found !== null) return { records: candidate, failure: found };
     }
+    return null;
   };
-  fc.check(fc.property(new Subsequences(records, keysOf), holds), { seed: 0, numRuns: 1 });
-  if (thrown.length > 0) throw thrown[0];
-  return found[0] ?? null;
+  let smallest: Shrunk<R, F> = { records, failure };
+  for (;;) {
+    const smaller = findSmaller(smallest.records);
+    if (smaller === null) return smallest;
+    smallest = smaller;
+  }
 }
 
-/** Generates all the records, and shrinks to nonempty subsequences until its budget is spent. */
-class Subsequences<R> extends fc.Arbitrary<readonly R[]> {
-  readonly #records: readonly R[];
+/** Proposes nonempty subsequences of records, until its budget is spent. */
+class Subsequences<R> {
   readonly #keysOf: Shrinkable<R>['keysOf'];
   readonly #keys = new Map<R, readonly string[]>();
   #candidatesLeft = CANDIDATES_MAX;
   #recordsLeft: number;
 
   constructor(records: readonly R[], keysOf: Shrinkable<R>['keysOf']) {
-    super();
-    this.#records = records;
     this.#keysOf = keysOf;
     this.#recordsLeft = RECORDS_MIN + INPUTS_MAX * records.length;
   }
 
-  generate(): fc.Value<readonly R[]> {
-    return new fc.Value(this.#records, undefined);
-  }
-
-  canShrinkWithoutContext(_value: unknown): _value is readonly R[] {
-    return false;
-  }
-
-  shrink(records: readonly R[]): fc.Stream<fc.Value<readonly R[]>> {
-    return fc
-      .stream(this.#candidates(records))
-      .takeWhile(({ length }) => this.#candidatesLeft-- > 0 && (this.#recordsLeft -= length) > 0)
-      .map((candidate) => new fc.Value(candidate, undefined));
+  *of(records: readonly R[]): Generator<readonly R[]> {
+    for (const candidate of this.#candidates(records)) {
+      this.#candidatesLeft--;
+      this.#recordsLeft -= candidate.length;
+      if (this.#candidatesLeft < 0 || this.#recordsLeft <= 0) return;
+      yield candidate;
+    }
   }
 
   *#candidates(records: readonly R[]): Generator<readonly R[]> {

@@ -1,6 +1,12 @@
 // Controls what a task can observe besides its input: random numbers, the clock, timers, the locale and the host.
 import crypto from 'node:crypto';
-import { intercept, isSyncingImports, replaceCalls, syncImports } from '@lisping/host';
+import {
+  hasOwnRandom,
+  intercept,
+  isSyncingImports,
+  replaceCalls,
+  syncImports,
+} from '@lisping/host';
 import { Draws, replaceClock, replaceDefaultLocale } from '@lisping/host/instruments';
 import { replaceHost, type Host } from './host.ts';
 import { advanceTimers } from './timers.ts';
@@ -86,7 +92,9 @@ export class ConditionControl {
   install(onDateAccess?: () => void): Restore {
     const use = this.#onUse;
     const undo = [
-      replaceCalls(Math, 'random', () => (use('random'), this.#readings.random())),
+      ...(hasOwnRandom()
+        ? []
+        : [replaceCalls(Math, 'random', () => (use('random'), this.#readings.random()))]),
       replaceClock(() => (use('now'), this.#readings.now() + this.#stall()), onDateAccess),
       replaceDefaultLocale(() => (use('locale'), this.#readings.conditions.locale)),
       ...[crypto, crypto.webcrypto].flatMap((owner) =>

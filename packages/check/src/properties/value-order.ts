@@ -1,7 +1,5 @@
 // The output does not depend on the order in which `reduce` or the combiner receives a key's values.
-import * as fc from 'fast-check';
 import { findDifference, type Variant } from '../difference.ts';
-import { generate } from '../shrink.ts';
 import { combiner, combinerTypes } from './combiner.ts';
 import { fold } from './fold.ts';
 import { passed, property, report, skipped, type Property } from './invariance.ts';
@@ -15,7 +13,10 @@ export const valueOrder: Property = property(
     const { job } = subject;
     if (subject.reduces === 0) return skipped('The job is map-only');
     if (job.sortValues) return passed('sortValues fixes the order of values');
-    const seeds = generate(fc.nat(), `${subject.seed} shuffles`, SHUFFLES);
+    const seeds = Array.from(
+      { length: SHUFFLES },
+      (_, index) => `${subject.seed} shuffle ${index}`,
+    );
     // A fold or a cleanup function emits one value per task, so there must be several tasks.
     const emitsPerTask = job.combine.kind === 'fold' || job.mapCleanup !== null;
     const difference = findDifference(subject, (records) => {
@@ -32,7 +33,7 @@ export const valueOrder: Property = property(
         ...seeds.map((seed) => ({
           ...inOrder,
           label: 'values shuffled',
-          valueOrder: { seed: String(seed) },
+          valueOrder: { seed },
         })),
       ];
       if (job.combine.kind === 'function') {
