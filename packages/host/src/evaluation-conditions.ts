@@ -2,7 +2,7 @@
 // evaluates the job file anew, so a top-level `const cutoff = Date.now()` would otherwise differ between tasks.
 import crypto from 'node:crypto';
 import { FixedSources } from './fixed-sources.ts';
-import { substituteSources } from './impure-sources.ts';
+import { interceptMath, substituteSources } from './impure-sources.ts';
 
 /** What the clock and the random generators give while a program is evaluated. It is plain data. */
 export interface EvaluationConditions {
@@ -28,14 +28,15 @@ export class Evaluation {
     this.#sources = conditions && new FixedSources(conditions.time, conditions.seed);
   }
 
-  /** True once the program has read the clock or drawn a random number. */
-  get hasUsedConditions(): boolean {
-    return this.#sources?.wereUsed ?? false;
+  /** The stacks of the first calls with which the program has read the clock or drawn a random number. */
+  get uses(): readonly Error[] {
+    return this.#sources?.uses ?? [];
   }
 
   /** Applies the conditions until the returned function is called. */
   enter(): () => void {
-    return this.#sources === undefined ? () => {} : substituteSources(this.#sources);
+    // Even without conditions, we must notice if the job installs its own `Math.random`.
+    return this.#sources === undefined ? interceptMath() : substituteSources(this.#sources);
   }
 
   /** Calls `evaluate` under the conditions. */

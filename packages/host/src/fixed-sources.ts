@@ -4,9 +4,12 @@ import { createCipheriv, createHash, type Cipher } from 'node:crypto';
 /** The bytes of a random fraction. `readUIntBE` takes no more. */
 const FRACTION_BYTES = 6;
 
+/** Capturing a stack is slow, and a program may draw millions of numbers. */
+const USES_MAX = 100;
+
 export class FixedSources {
-  /** True once the clock has been read, or a random number drawn. */
-  wereUsed = false;
+  /** The stacks of the first calls that have read the clock, or drawn a random number. */
+  readonly uses: Error[] = [];
   readonly #timeMs: number;
   readonly #seed: string;
   #stream: Cipher | undefined;
@@ -17,13 +20,13 @@ export class FixedSources {
   }
 
   now(): number {
-    this.wereUsed = true;
+    this.#recordUse();
     return this.#timeMs;
   }
 
   /** Returns the next random bytes, from AES in counter mode. */
   bytes(length: number): Buffer {
-    this.wereUsed = true;
+    this.#recordUse();
     if (this.#stream === undefined) {
       const key = createHash('sha256').update(this.#seed).digest();
       this.#stream = createCipheriv('aes-256-ctr', key, Buffer.alloc(16));
@@ -33,6 +36,10 @@ export class FixedSources {
 
   fraction(): number {
     return this.bytes(FRACTION_BYTES).readUIntBE(0, FRACTION_BYTES) / 2 ** (8 * FRACTION_BYTES);
+  }
+
+  #recordUse(): void {
+    if (this.uses.length < USES_MAX) this.uses.push(new Error('The conditions were used here'));
   }
 }
 

@@ -119,6 +119,7 @@ export function evaluateProgram(
         return withFactsOfEvaluation(
           { ...compiled, facts: { ...compiled.facts, operators } },
           evaluation,
+          locator,
         );
       });
     },
@@ -137,11 +138,15 @@ async function evaluateUnder(evaluation: Evaluation, evaluate: Evaluate): Promis
 /** Records in the program's facts whether it has read the clock or drawn a random number while it was evaluated. */
 export function withFactsOfEvaluation(
   program: CompiledProgram,
-  evaluation: Evaluation,
+  { uses }: Evaluation,
+  locator?: SourceLocator,
 ): CompiledProgram {
-  return evaluation.hasUsedConditions
-    ? { ...program, facts: { ...program.facts, usesEvaluationConditions: true } }
-    : program;
+  if (uses.length === 0) return program;
+  const conditionReaders = [...new Set(uses.flatMap((use) => locator?.find(use)?.file ?? []))];
+  return {
+    ...program,
+    facts: { ...program.facts, usesEvaluationConditions: true, conditionReaders },
+  };
 }
 
 function portableEvaluator({ url, api }: PortableModule): Evaluate {

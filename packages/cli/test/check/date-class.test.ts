@@ -22,6 +22,7 @@ test('a job file sees one Date, and keeps its own Math.random', async () => {
   expect(await run(sandbox.file('job.mjs'), options)).toMatchObject({
     outputs: { rows: [[2, 7]] },
   });
+  expect((await check(sandbox.file('job.mjs'), options)).verdict).toBe('passed');
 });
 
 test('the planner skips no partition of a program object because of its own class', async () => {
