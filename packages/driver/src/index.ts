@@ -5,6 +5,7 @@ export {
   type IdentifyingSettings,
   environmentOf,
   identityOfSettings,
+  listUserParameters,
   resolveSettings,
   restartWith,
   type RunSettings,
@@ -91,3 +92,5 @@ export type { PassOperator } from './summary/pass-operators.ts';
 export type { OperatorSummary } from './summary/operator-rows.ts';
 export type { Compaction } from '@lisping/tables';
 export type { UpdateSummary } from './output/update.ts';
+
+export { unlessGone } from './output/append-input.ts';

@@ -25,7 +25,7 @@ export interface SettingOptions {
   readonly recursive?: boolean | undefined;
   /**
    * The number of reduce tasks, unless the job sets `reduces`.
-   * [default: 1, or for a dataset one per 256 MiB that a pass reads, and more for a small output]
+   * [default: 1, or for a dataset one per 256 MiB that a pass reads, up to 1,000, and more for a small output]
    */
   readonly reduces?: number | undefined;
   /**
@@ -253,4 +253,11 @@ function isNamed(value: unknown): value is Named {
 
 function isIdentifying(name: string): boolean {
   return NOT_IDENTIFYING.every((other) => name !== other);
+}
+
+/** Returns the user's parameters, sorted by name. The driver adds reserved ones while it plans. */
+export function listUserParameters({ parameters }: RunSettings): [name: string, value: string][] {
+  return Object.entries(parameters)
+    .filter(([name]) => !isReservedName(name))
+    .sort(([a], [b]) => compareStrings(a, b));
 }

@@ -53,10 +53,13 @@ const step = fc.record({
 });
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
+const digestOf = ({ id }: Row): number => 2 ** 52 - id;
+
 /** What a version holds. */
 interface Content {
   readonly rows: readonly Row[];
-  readonly names: readonly string[];
+  /** The names of the appends, each with the digest of its input. */
+  readonly names: readonly (readonly [string, number])[];
 }
 
 /** The storage and the catalog of a table. Its files have times, and its client can die. */
@@ -136,10 +139,10 @@ class History {
       const found = await readRows(this.lake.files, await table.history.open(version));
       expect(found.sort((a, b) => a.id - b.id)).toEqual(rows.toSorted((a, b) => a.id - b.id));
     }
-    const writer = table.writer('add');
-    expect(new Set(NAMES.filter((name) => writer.appendNames().has(name)))).toEqual(
-      new Set(this.#versions.get(this.#current)?.names),
+    const names = [...table.writer('add').appendNames()].filter(
+      ([name]) => !name.startsWith('slow'),
     );
+    expect(new Map(names)).toEqual(new Map(this.#versions.get(this.#current)?.names));
   }
 
   #record(version: string, content: Content): void {
@@ -153,8 +156,8 @@ class History {
   #predict({ kind, appendName }: Step, row: Row, target: string): Content {
     const { rows = [], names = [] } =
       this.#versions.get(kind === 'restore' ? target : this.#current) ?? {};
-    if (kind === 'append' && !names.includes(appendName))
-      return { rows: [...rows, row], names: [...names, appendName] };
+    if (kind === 'append' && !new Map(names).has(appendName))
+      return { rows: [...rows, row], names: [...names, [appendName, digestOf(row)]] };
     if (kind === 'update')
       return { rows: [...rows.filter(({ day }) => day !== row.day), row], names };
     if (kind === 'delete') return { rows: rows.slice(0, -1), names };
@@ -169,6 +172,7 @@ class History {
       stageRows(
         await TableOutput.inStore(lake.files, lake.store, ROOT, {
           mode: { kind: 'append', name: append },
+          appendInput: { digest: async () => digestOf(row), checkSkipped: async () => [] },
         }),
         [row],
       );
@@ -178,6 +182,7 @@ class History {
       case 'update': {
         const output = await TableOutput.inStore(lake.files, lake.store, ROOT, {
           mode: { kind: 'update' },
+          allowShrink: true,
         });
         const table = (await lake.store.load()) ?? expect.unreachable();
         const kept = table.files.filter(({ constants }) => constants['day'] !== row.day);
@@ -253,6 +258,35 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
     await fc.assert(property, { numRuns, unbiased: true });
     if (numRuns < 30) return; // fewer cases may all be too short for a checkpoint
     expect(checkpoints > 0).toBe(format === 'Delta Lake');
+  },
+);
+
+test.each(['Delta Lake', 'Iceberg'] as const)(
+  '%s knows which commit a restore has undone',
+  async (format) => {
+    const history = new History(format);
+    const usual = {
+      day: 'mon',
+      appendName: 'b',
+      days: 0,
+      choice: 0,
+      changesLeft: Infinity,
+    } as const;
+    const load = async () => (await history.lake.store.load()) ?? expect.unreachable();
+    await history.apply({ ...usual, kind: 'append', appendName: 'a' });
+    await history.apply({ ...usual, kind: 'append' });
+    const version = (await load()).version ?? '';
+    for (const [each, isUndone] of [
+      [{ kind: 'compact' }, false],
+      [{ kind: 'update' }, false],
+      [{ kind: 'restore', choice: 2 }, false],
+      [{ kind: 'restore', choice: 0 }, true],
+      [{ kind: 'append' }, true],
+      [{ kind: 'restore', choice: 3 }, false],
+    ] as const) {
+      await history.apply({ ...usual, ...each });
+      expect(await (await load()).history.isUndone(version)).toBe(isUndone);
+    }
   },
 );
 

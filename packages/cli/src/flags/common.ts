@@ -74,7 +74,7 @@ export const overwriteFlags = {
   }),
   'allow-shrink': Flags.boolean({
     ...TABLE,
-    summary: 'Let a replacement leave less than a tenth of a partition, or of a whole table',
+    summary: 'Let an overwrite or an update leave less than a tenth of a partition or a table',
   }),
   'add-columns': Flags.boolean({
     ...TABLE,

@@ -3,13 +3,35 @@ import { outputs, restoreTable, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import { useSandbox } from '../support/lisping.ts';
-import { ALL, byDay, flat, idsIn, OLD, testLakeRules, WRITTEN } from '../support/load-rules.ts';
+import {
+  ALL,
+  byDay,
+  DELETE_ALL,
+  flat,
+  fromLines,
+  idsIn,
+  OLD,
+  smallFromLines,
+  testLakeRules,
+  WRITTEN,
+} from '../support/load-rules.ts';
 
 const sandbox = useSandbox({});
 let tables = 0;
 
 describe('Delta Lake', () => {
   testLakeRules(() => ({ output: sandbox.file(`ann@home/${tables++}`), delta: true }));
+
+  test('under --strict, no member gets an append that another skips for other input', async () => {
+    const into = { output: sandbox.file('skipped'), delta: true, append: 'daily' };
+    const program = outputs({ bad: smallFromLines, good: fromLines });
+    await run(program, { ...into, input: { name: 'monday', content: '10\n' } });
+    const input = { name: 'tuesday', content: '1\n' };
+    await expect(run(program, { ...into, input, strict: true })).rejects.toThrow(
+      'LISPING_W_APPEND_SKIPPED',
+    );
+    expect(await idsIn(`${into.output}/bad`)).toEqual([]);
+  });
 
   test('a member keeps the appended rows that a restore has brought back', async () => {
     const into = { output: sandbox.file('restored'), delta: true };
@@ -21,6 +43,17 @@ describe('Delta Lake', () => {
     await expect(run(members(12), { ...into, ...WRITTEN })).rejects.toThrow('that were appended');
     expect(await idsIn(bad)).toEqual([10]);
   });
+});
+
+test('a directory without partitions may shrink only as a report', async () => {
+  const many = Array.from({ length: 20 }, (_, id) => id);
+  const report = { output: sandbox.file('report'), overwrite: true };
+  const partition = { output: sandbox.file('sales/shop=1'), overwrite: true };
+  for (const into of [report, partition]) await run(flat(...many), into);
+  await expect(run(flat(1), partition)).rejects.toThrow('from 20 rows to 1,');
+  const update = { input: report.output, output: report.output, update: true };
+  await expect(run(DELETE_ALL, update)).rejects.toThrow('from 20 rows to 0,');
+  await run(flat(1), report);
 });
 
 describe('Iceberg', () => {

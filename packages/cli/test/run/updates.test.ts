@@ -34,7 +34,7 @@ async function append(output: string, rows: readonly Row[], name = 'first'): Pro
 }
 
 function update(output: string, rows: Rows, options: RunOptions = {}) {
-  return run(byDay(rows), { input: output, ...options, output, update: true });
+  return run(byDay(rows), { input: output, allowShrink: true, ...options, output, update: true });
 }
 
 async function rowsOf(input: string, rows: Rows = table): Promise<string[]> {

@@ -38,7 +38,7 @@ test('a second checkpoint still has what only the deleted commits said', async (
   for (const name of readdirSync(log)) if (name !== checkpoint) rmSync(`${log}/${name}`);
   expect(await rowsOf(table)).toHaveLength(21);
   const kept =
-    'max(txn.version)::INT, max(domainMetadata.domain), string_agg(remove.path), count(add.stats)::INT';
+    'min(txn.version)::INT, max(domainMetadata.domain), string_agg(remove.path), count(add.stats)::INT';
   expect(await duckdb(`SELECT ${kept} FROM '${log}/${checkpoint}'`)).toEqual([
     [42, 'other', 'recent%20file', 21],
   ]);

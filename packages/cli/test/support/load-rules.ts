@@ -1,8 +1,9 @@
 // One table of cases for the rules of a load. Each must give the same rows or the same error in a directory, Delta Lake
 // and Iceberg.
 import { cpSync } from 'node:fs';
+import { Readable } from 'node:stream';
 import type { LispingError } from '@lisping/core';
-import { fromRows, parquet, read, run, type Output, type RunOptions } from 'lisping';
+import { fromRows, lines, parquet, read, run, type Output, type RunOptions } from 'lisping';
 import { expect, test } from 'vitest';
 
 const schema = { id: 'int', visits: [{ at: 'timestamp' }], note: 'string?', day: 'int?' } as const;
@@ -20,6 +21,11 @@ function rowOf(id: number) {
 const rows = (...ids: number[]) => fromRows(ids.map(rowOf));
 export const flat = (...ids: number[]) => rows(...ids).write(format);
 export const byDay = (...ids: number[]) => rows(...ids).write(format, BY_DAY);
+
+export const DELETE_ALL = table.deleteWhere(() => true).write(format);
+const lineRows = read('ids', lines()).map((line) => rowOf(Number(line)));
+export const fromLines = lineRows.write(format);
+export const smallFromLines = lineRows.filter(({ id }) => id < 10).write(format);
 
 export const OLD = [1, 10, 20];
 const EXISTING = { flat: flat(...OLD), 'by day': byDay(...OLD) };
@@ -56,6 +62,8 @@ const CASES: Case[] = [
   ['a name in another spelling', named('day=01//'), 'by day', byDay(11), { ids: [1, 11, 20] }],
   ['a name without rows', named('day=1'), 'by day', byDay(), { error: 'SHRINK', says: '/day=1 from' }],
   ['all, without rows', ALL, 'by day', byDay(), { error: 'SHRINK', says: '`--allow-shrink`' }],
+  ['an update that empties the table', { update: true, ...ITSELF }, 'flat', DELETE_ALL, { error: 'SHRINK', says: 'from 3 rows to 0' }],
+  ['an update that empties a day', { update: true, ...ITSELF }, 'by day', table.deleteWhere(({ day }) => day === 1).write(format, BY_DAY), { ids: [1, 20] }],
   ['a name without rows, with allowShrink', { ...named('day=1'), allowShrink: true }, 'by day', byDay(), { ids: [1, 20], partitions: { removed: 1, kept: 2 } }],
   ['the name of null', named('day=__HIVE_DEFAULT_PARTITION__'), 'by day', byDay(2), { ids: [2, 10, 20] }],
   ['a row of another partition', named('day=1'), 'by day', byDay(11, 21), { error: 'OTHER_PARTITION', says: 'The row {"id":' }],
@@ -142,6 +150,23 @@ export function testLakeRules(newOutput: NewOutput): void {
     await expect(run(flat(1), into)).rejects.toThrow('from 20 rows to 1,');
     await run(flat(1, 2), into);
     expect(await idsIn(into.output)).toEqual([1, 2]);
+  });
+
+  test('an append warns if its name was taken for other input', async () => {
+    const into = { ...newOutput(), append: 'daily', strict: true };
+    const load = (input: RunOptions['input'], options: Omit<RunOptions, 'output'> = {}) =>
+      run(fromLines, { ...into, input, ...options });
+    const stream = (text: string) => Readable.from([Buffer.from(text)]);
+    await load(stream('1\n'));
+    for (const retry of [{ name: 'renamed', content: '1\n' }, stream('1\n'), 'gone.txt'])
+      expect(await load(retry)).toMatchObject({ warnings: [], commit: { isDuplicate: true } });
+    await expect(load(stream('22\n'))).rejects.toThrow('which had other input files');
+    await expect(load('gone.txt', { parameters: { day: '2' } })).rejects.toThrow(
+      'other parameters',
+    );
+    const { warnings } = await load({ name: 'next', content: '22\n' }, { strict: false });
+    expect(warnings).toMatchObject([{ code: 'LISPING_W_APPEND_SKIPPED' }]);
+    expect(await idsIn(into.output)).toEqual([1]);
   });
 
   test('an append without rows leaves its name free', async () => {

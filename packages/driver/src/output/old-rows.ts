@@ -52,7 +52,7 @@ function assertKeepsRows(carried: readonly CarriedInput[], table: string): void 
   if (!operator) {
     throw usageError(
       `Cannot use --update: no current row of ${table} can reach the output, so all would be deleted`,
-      `Read the table, bind that input to the output without a version, and start from it: \`table.union(newRows)\` adds rows, and ${MERGE} replaces the rows with the same key. A Delta Lake or Iceberg table also takes new rows with \`--append NAME\`.`,
+      `Read the table, bind that input to the output without a version, and start from it: \`table.union(newRows.antiJoin(table, 'id', 'id'))\` adds the missing rows, and ${MERGE} replaces the rows with the same key. A Delta Lake or Iceberg table also takes new rows with \`--append NAME\`.`,
     );
   }
   const message = `Cannot use --update: ${operator.method}() may drop rows of ${table}, which would be deleted`;

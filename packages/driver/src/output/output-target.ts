@@ -29,6 +29,7 @@ import {
 import type { Compaction, TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from '../inputs/input-request.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
+import { createAppendInput, type InputSizes } from './append-input.ts';
 import {
   assertDirectoryFitsMode,
   assertFitsMode,
@@ -43,8 +44,8 @@ import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } 
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
 interface OutputTarget extends OutputKind {
-  /** The result of the run, if all its lake tables already have its append. The run then need not start. */
-  readonly duplicate?: TableCommits | null;
+  /** Present if all the run's lake tables already have its append. The run then need not start. */
+  readonly duplicate?: { readonly commits: TableCommits; check(): Promise<Warning[]> } | null;
   /** Plans how the program writes this output, once the inputs are known. Throws if the program does not fit it. */
   plan(inputs: ResolvedInputs): Promise<OutputPlan>;
 }
@@ -77,6 +78,7 @@ interface PrepareOptions
   extends
     Pick<OverwriteOptions, 'delta'>,
     Omit<CommitterOptions, 'mode'>,
+    Pick<InputSizes, 'measureStreams'>,
     Pick<TableOutputOptions, 'mode' | 'addColumns' | 'committedMembers' | 'environment'> {
   readonly settings: RunSettings;
   /** Resolves the inputs, and runs the engine's preflight checks. */
@@ -90,7 +92,11 @@ interface PrepareOptions
 
 type PreparedRun =
   /** The output already has the rows of this run, so no pass may run. */
-  | { readonly kind: 'finished'; readonly commits: TableCommits }
+  | {
+      readonly kind: 'finished';
+      readonly commits: TableCommits;
+      readonly warnings: readonly Warning[];
+    }
   | { readonly kind: 'planned'; readonly plan: OutputPlan; readonly inputs: ResolvedInputs };
 
 /**
@@ -106,17 +112,21 @@ export async function prepareRun(
   program: ProgramOutline,
   options: PrepareOptions,
 ): Promise<PreparedRun> {
-  const target = await openOutput(files, output, program, options);
-  // A repeated append succeeds even if its input is gone.
-  if (target.duplicate) return { kind: 'finished', commits: target.duplicate };
-  const inputs = await options.findInputs(target);
+  let finding: Promise<ResolvedInputs> | undefined;
+  const findInputs = (): Promise<ResolvedInputs> => (finding ??= options.findInputs(target));
+  const appendInput = createAppendInput(options.settings, { ...options, findInputs });
+  const target = await openOutput(files, output, program, { ...options, appendInput });
+  const { duplicate } = target;
+  if (duplicate)
+    return { kind: 'finished', commits: duplicate.commits, warnings: await duplicate.check() };
+  const inputs = await findInputs();
   // An interrupted run must stop here, since planning creates a new Iceberg table in its catalog.
   options.signal?.throwIfAborted();
   const plan = await target.plan(inputs);
   options.signal?.throwIfAborted();
   for (const root of plan.tableRoots ?? []) options.checkTableRoot?.(root);
   if (plan.completeEarlierRun)
-    return { kind: 'finished', commits: await plan.completeEarlierRun() };
+    return { kind: 'finished', commits: await plan.completeEarlierRun(), warnings: [] };
   return { kind: 'planned', plan, inputs };
 }
 
@@ -124,7 +134,7 @@ async function openOutput(
   files: FileSystem,
   location: Location,
   program: ProgramOutline,
-  options: PrepareOptions,
+  options: PrepareOptions & Pick<TableOutputOptions, 'appendInput'>,
 ): Promise<OutputTarget> {
   const { mode, compaction } = options;
   if (compaction !== undefined) return openCompaction(compaction);
@@ -192,7 +202,10 @@ async function openMemberTables(
   const members = await MemberTables.open(files, location, outputLayouts(program.passes), options);
   return {
     newLakeTables: members.newTables,
-    duplicate: members.duplicates && { commits: members.duplicates },
+    duplicate: members.duplicates && {
+      commits: { commits: members.duplicates },
+      check: () => members.checkDuplicates(),
+    },
     async plan({ tables = [], newTables = [] }) {
       const plan = await members.plan(
         tables.filter(isLakeScan),
@@ -234,7 +247,10 @@ async function openLakeTable(
   const table = await TableOutput.open(files, location, options);
   return {
     newLakeTables: table.isNew ? [location] : [],
-    duplicate: table.duplicate && { commit: table.duplicate },
+    duplicate: table.duplicate && {
+      commits: { commit: table.duplicate },
+      check: () => table.checkDuplicate(),
+    },
     plan: (inputs) => planLakeTable(table, { ...context, inputs }),
   };
 }
@@ -249,7 +265,7 @@ async function openDirectory(
       'LISPING_E_USAGE',
       `--append needs a table, but ${location} is not one`,
       {
-        hint: 'To create a new directory as a Delta Lake table, also pass `--delta`. To add rows to a plain directory, read it too, export `table.union(newRows)`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.',
+        hint: "To create a new directory as a Delta Lake table, also pass `--delta`. To add rows to a plain directory, read it too, export `table.union(newRows.antiJoin(table, 'id', 'id'))`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.",
       },
     );
   }

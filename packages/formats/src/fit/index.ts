@@ -34,6 +34,7 @@ import {
   type ParquetSchema,
 } from './parquet.ts';
 
+export { visitNonObjects } from './json.ts';
 export { missingColumn, type Fate, type Fit, type Misfit } from './misfit.ts';
 
 const FORMAT_NAMES: Readonly<Record<FileSchema['format'], string>> = {
@@ -116,6 +117,12 @@ export function* hasOtherCalendar(
   return footer !== null && hasHiveCalendar(footer);
 }
 
+/** Returns the number of rows of a file, or null if the file is not Parquet. */
+export function* countParquetRows({ size }: InputFile): RangeReader<number | null> {
+  const footer = yield* tryReadFooter(size);
+  return footer && footer.groups.reduce((sum, { rows }) => sum + rows, 0);
+}
+
 /** Checks a new file of `parquet()` for days that Hive would read as other days. */
 export function* findShiftedDays({ size }: InputFile): RangeReader<Misfit | undefined> {
   return findJulianDays(yield* readFooter(size));
@@ -175,15 +182,18 @@ function parseColumns(columns: DeclaredColumns): Field[] {
 /**
  * Passes the columns that the rows of a text file have, for an output that declares none: the paths of the
  * properties in JSON, or the numbers of the fields in CSV. `onColumn` returns whether to go on.
+ *
+ * @returns The number of visited lines whose JSON value is not an object.
  */
 export function* visitColumns(
   schema: FileSchema,
   file: InputFile,
   onColumn: (name: string) => boolean,
-): RangeReader<void> {
+): RangeReader<number> {
   if (schema.format !== 'csv') return yield* visitPaths(file, onColumn);
   const [first = []] = yield* readCsvStart(file, schema);
-  for (const at of first.keys()) if (!onColumn(String(at + 1))) return;
+  for (const at of first.keys()) if (!onColumn(String(at + 1))) break;
+  return 0;
 }
 
 /** Returns the first row of a file that an output has written, as an error shows it. */

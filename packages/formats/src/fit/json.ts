@@ -49,8 +49,26 @@ export function* compareJson(
   return count === 0 ? 'unknown' : (misfit ?? findRequired([...unseen], comparison) ?? 'fits');
 }
 
-/** Passes the path of every property in a file, such as `stops[].name`, until `onPath` returns false. */
-export function visitPaths(file: InputFile, onPath: (path: string) => boolean): RangeReader<void> {
+/** Passes the lines of a file that `jsonLines()` has written, if they are not objects. `onLine` returns whether to go on. */
+export function* visitNonObjects(
+  file: InputFile,
+  onLine: (line: string) => boolean,
+): RangeReader<void> {
+  yield* visitRecords(lines(), file, {
+    chunkBytes: 4096 * 1024,
+    warn() {},
+    onRecord: (line) => line.startsWith('{') || onLine(line),
+  });
+}
+
+/**
+ * Passes the path of every property in a file, such as `stops[].name`, until `onPath` returns false. Returns the number
+ * of lines so far whose value is not an object.
+ */
+export function visitPaths(
+  file: InputFile,
+  onPath: (path: string) => boolean,
+): RangeReader<number> {
   const visit = (value: unknown, path: string): boolean => {
     if (Array.isArray(value)) return value.every((item) => visit(item, `${path}[]`));
     if (!isRow(value)) return true;
@@ -63,15 +81,17 @@ export function visitPaths(file: InputFile, onPath: (path: string) => boolean): 
 }
 
 /**
- * Skips the records that are not objects. `onObject` returns whether to go on, and may get an object twice: if a line of
+ * Skips the records that are not objects, and returns how many lines have one.
+ *
+ * `onObject` returns whether to go on, and may get an object twice: if a line of
  * a whole file is no object, the program may read that file with `json()`, so its records are visited too.
  */
 function* visitObjects(
   file: InputFile,
   isWholeFile: boolean,
   onObject: (object: Record<string, unknown>) => boolean,
-): RangeReader<void> {
-  const seen = { hasOtherLines: false, isEnough: false };
+): RangeReader<number> {
+  const seen = { nonObjects: 0, hasOtherLines: false, isEnough: false };
   const visitor = {
     chunkBytes: (isWholeFile ? 4096 : 64) * 1024,
     warn() {},
@@ -79,17 +99,20 @@ function* visitObjects(
       const value = parseJson(text);
       if (isRow(value)) seen.isEnough = !onObject(value);
       else seen.hasOtherLines ||= text.trim() !== '';
+      if (value !== undefined && !isRow(value)) seen.nonObjects++;
       return !seen.isEnough;
     },
   };
   yield* visitRecords(lines(), file, visitor);
-  if (!isWholeFile || !seen.hasOtherLines || seen.isEnough) return;
+  const { nonObjects } = seen;
+  if (!isWholeFile || !seen.hasOtherLines || seen.isEnough) return nonObjects;
   try {
     yield* visitRecords(jsonTexts({}), file, visitor);
   } catch (error) {
     // `json()` cannot read the file, so only its lines count.
     if (!isLispingError(error) || error.code !== 'LISPING_E_RECORD') throw error;
   }
+  return nonObjects;
 }
 
 /**

@@ -58,7 +58,7 @@ export function countChanges(
 }
 
 /** Returns the total size of each partition, by its key. */
-export function sumByPartition(files: readonly PartitionFile[]): Map<string, PartitionFile> {
+function sumByPartition(files: readonly PartitionFile[]): Map<string, PartitionFile> {
   const totals = new Map<string, PartitionFile>();
   for (const file of files)
     totals.set(file.key, { ...file, size: file.size + (totals.get(file.key)?.size ?? 0) });

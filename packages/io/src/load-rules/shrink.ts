@@ -1,12 +1,23 @@
 // Refuses a replacement that leaves less than a tenth of a partition, for every kind of table (ADR 91). Such a result is
 // rarely meant: for example, one late row would replace its whole day, or a mistyped parameter would empty one.
+// An update is measured on its whole table, so that deleting one old day needs no flag.
 import { formatCount, LispingError, plural } from '@lisping/core';
+import { requestAll } from '../in-parallel.ts';
 import { childOf } from '../location.ts';
 import type { WriteMode } from './modes.ts';
-import { sumByPartition, type PartitionFile } from './partition-changes.ts';
+import { type PartitionFile } from './partition-changes.ts';
+import { countRows, type CountableFile, type RowCount } from './row-count.ts';
 
 /** A replacement may make a partition up to this many times smaller. */
 const SHRINK_FACTOR_MAX = 10;
+
+/** The most footers to read of the old files, and of the new ones. The compared partitions share them, but each gets one. */
+const FOOTERS_MAX = 256;
+
+const UPDATE_HINT =
+  'Nothing was changed. Check that the other inputs are complete, that the parameters are right, and that the test of deleteWhere() is true only for the rows that go. To delete those rows all the same, pass `--allow-shrink`.';
+
+export type MeasuredFile = PartitionFile & CountableFile;
 
 export interface ShrinkOptions {
   readonly mode: WriteMode;
@@ -17,53 +28,106 @@ export interface ShrinkOptions {
 export interface ReplacedTable {
   /** The table as the user has named it. */
   readonly name: string;
-  /** True for a plain directory, and for any member of `outputs()`. Without partitions, these are exempt. */
-  readonly isDirectoryOrMember: boolean;
+  /** True for any member of `outputs()`, and for a plain directory that is not named like a partition. */
+  readonly mayBeReport: boolean;
   readonly hasPartitions: boolean;
-  /** What the `size` of a file counts. */
-  readonly unit: 'row' | 'byte';
-  /** List the data files that the commit removes and adds. They are called only if the rule applies. */
-  readonly listRemoved: () => Promise<readonly PartitionFile[]>;
-  readonly listAdded: () => Promise<readonly PartitionFile[]>;
+  /** List the data files that the commit removes, adds and keeps. They are called only if the rule needs them. */
+  readonly listRemoved: () => Promise<readonly MeasuredFile[]>;
+  readonly listAdded: () => Promise<readonly MeasuredFile[]>;
+  readonly listKept?: () => Promise<readonly MeasuredFile[]>;
+}
+
+/** The files of one partition, or of the whole table, before and after the commit. */
+interface Comparison {
+  readonly directory: string;
+  readonly before: MeasuredFile[];
+  readonly after: MeasuredFile[];
 }
 
 /** @throws `LISPING_E_SHRINK`. Call it before the commit changes anything. */
 export async function assertNoShrink(table: ReplacedTable, options: ShrinkOptions): Promise<void> {
   const scope = chooseScope(table, options);
   if (scope === 'exempt') return;
-  const sum = (files: readonly PartitionFile[]): Map<string, PartitionFile> =>
-    sumByPartition(
-      scope === 'each partition'
-        ? files
-        : files.map(({ size }) => ({ key: '', directory: '', size })),
-    );
-  const before = sum(await table.listRemoved());
-  if (before.size === 0) return;
-  const after = sum(await table.listAdded());
-  const [first, ...others] = [...before.values()]
-    .map((old) => ({ ...old, left: after.get(old.key)?.size ?? 0 }))
-    .filter(({ size, left }) => left * SHRINK_FACTOR_MAX < size);
+  const removed = await table.listRemoved();
+  if (removed.length === 0) return;
+  const added = await table.listAdded();
+  const compareWith = (kept: readonly MeasuredFile[]): Comparison[] => [
+    { directory: '', before: [...removed, ...kept], after: [...added, ...kept] },
+  ];
+  let shrunk = await describeShrunk(
+    table,
+    scope === 'whole table' ? compareWith([]) : compareByPartition(removed, added),
+  );
+  const isUpdate = options.mode.kind === 'update';
+  // The kept files can only excuse an update, and may be many. So they are counted last.
+  if (isUpdate && shrunk.length > 0 && table.listKept !== undefined)
+    shrunk = await describeShrunk(table, compareWith(await table.listKept()));
+  const [first, ...others] = shrunk;
   if (first === undefined) return;
-  const subject = childOf(table.name, first.directory);
   const more =
     others.length === 0 ? '' : `. The same goes for ${plural(others.length, 'other partition')}`;
-  throw new LispingError(
-    'LISPING_E_SHRINK',
-    `The run would shrink ${subject} from ${plural(first.size, table.unit)} to ${formatCount(first.left)}, which is less than a tenth${more}`,
-  );
+  const message = `The run would shrink ${first}, which is less than a tenth${more}`;
+  throw new LispingError('LISPING_E_SHRINK', message, isUpdate ? { hint: UPDATE_HINT } : {});
+}
+
+function compareByPartition(
+  removed: readonly MeasuredFile[],
+  added: readonly MeasuredFile[],
+): Comparison[] {
+  const partitions = new Map<string, Comparison>();
+  for (const file of removed) {
+    const partition = partitions.get(file.key) ?? {
+      directory: file.directory,
+      before: [],
+      after: [],
+    };
+    partition.before.push(file);
+    partitions.set(file.key, partition);
+  }
+  for (const file of added) partitions.get(file.key)?.after.push(file);
+  return [...partitions.values()];
+}
+
+/** Describes each comparison that breaks the rule, as in `sales/day=1 from 300 rows to 1`. */
+async function describeShrunk(
+  { name }: ReplacedTable,
+  comparisons: readonly Comparison[],
+): Promise<string[]> {
+  const footersMax = Math.ceil(FOOTERS_MAX / comparisons.length);
+  const about = ({ isEstimate }: RowCount): string => (isEstimate ? 'about ' : '');
+  const described = await requestAll(comparisons, async (comparison) => {
+    const { unit, before, after } = await measure(comparison, footersMax);
+    if (after.count * SHRINK_FACTOR_MAX >= before.count) return [];
+    const subject = childOf(name, comparison.directory);
+    return `${subject} from ${about(before)}${plural(before.count, unit)} to ${about(after)}${formatCount(after.count)}`;
+  });
+  return described.flat();
+}
+
+/** Parquet counts by its rows, since the bytes of a small file are mostly its footer. Other formats count by bytes. */
+async function measure({ before, after }: Comparison, footersMax: number) {
+  const rowsAfter = await countRows(after, footersMax);
+  const rowsBefore = rowsAfter && (await countRows(before, footersMax));
+  if (rowsBefore !== null && rowsAfter !== null)
+    return { unit: 'row', before: rowsBefore, after: rowsAfter };
+  const countBytes = (files: readonly MeasuredFile[]) => ({
+    count: files.reduce((sum, { size }) => sum + size, 0),
+    isEstimate: false,
+  });
+  return { unit: 'byte', before: countBytes(before), after: countBytes(after) };
 }
 
 function chooseScope(
-  { isDirectoryOrMember, hasPartitions }: ReplacedTable,
+  { mayBeReport, hasPartitions }: ReplacedTable,
   { mode, allowShrink }: ShrinkOptions,
 ): 'exempt' | 'each partition' | 'whole table' {
   if (allowShrink === true) return 'exempt';
+  if (mode.kind === 'update') return 'whole table';
   // An output without partitions holds the result of one run, such as a report or the rejected rows, of any size.
-  if (isDirectoryOrMember && !hasPartitions) return 'exempt';
+  if (mayBeReport && !hasPartitions) return 'exempt';
   switch (mode.kind) {
     case 'create':
     case 'append':
-    case 'update':
       return 'exempt';
     case 'replace-unpartitioned':
     case 'replace-all':

@@ -79,7 +79,6 @@ describe('a replacement that leaves less than a tenth', () => {
     ['a tenth of the table, in one of its partitions', DAYS, { 'day=1/': 20 }, { mode: all, layouts: byDay }],
     ['a new partition without rows', DAYS, {}, { mode: named('day=3'), layouts: byDay }],
     ['a table that only loses its partitions', DAYS, { '': 200 }, { mode: all }],
-    ['an update', DAYS, {}, { mode: { kind: 'update' }, layouts: byDay }],
     ['an output without partitions', { '': 100 }, { '': 0 }, { mode: overwrite }],
     ['a member without partitions', { 'a/day=1/': 1, 'b/': 100 }, { 'a/day=1/': 1 }, { mode: all, layouts: [member('a'), member('b', flat)] }],
   ])('is not %s', async (_, old, staged, options) => {

@@ -198,7 +198,15 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       await assertStagedInNamed(this.#files, staging, load);
       await load.checkRewritten(staged);
       if (staging.isAtomic) await load.checkWritten(staged, staging.directory);
-      const request = { location: this.location, mode, allowShrink, tableName, load, staged };
+      const request = {
+        location: this.location,
+        mode,
+        allowShrink,
+        tableName,
+        load,
+        staged,
+        staging,
+      };
       // A new table needs no lock, because only one rename can create it. A new partition needs the lock,
       // because other runs may be changing its table.
       if (this.#target.output === '' && (await this.#tryCreate(job, request)))

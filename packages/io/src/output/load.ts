@@ -128,6 +128,7 @@ export class Load {
   async checkWritten(staged: readonly ListedFile[], directory: string): Promise<void> {
     for (const { layout, fit } of this.#outputs) {
       const written = filesOf(layout, staged);
+      await fit.checkObjects(this.#locate(directory, written));
       await fit.checkWritten(this.#locate(directory, written));
       await fit.checkDays(this.#locate(directory, written));
     }

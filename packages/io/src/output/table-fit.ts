@@ -1,7 +1,7 @@
 // Compares one output of a load with the files of its table (ADR 76). `@lisping/formats/fit` does the
 // comparison for each format. This module chooses the files to compare, and builds the errors.
 import { posix } from 'node:path';
-import { compareStrings, errorCode, LispingError, type FileSchema } from '@lisping/core';
+import { compareStrings, errorCode, LispingError, shorten, type FileSchema } from '@lisping/core';
 import type { Fate, Fit, Misfit } from '@lisping/formats/fit';
 import { runRangeReader, type FileRef, type FileSystem } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';
@@ -55,6 +55,8 @@ export class TableFit {
   readonly #rewritten = new Set<string>();
   /** The columns of the rewritten files, each mapped to a file that has it. Empty if the output declares columns. */
   readonly #oldColumns = new Map<string, FileRef>();
+  /** The number of rows in the rewritten files that are JSON values other than objects. */
+  #oldNonObjects = 0;
   /** Whether the table counts days in Hive's calendar, unlike the output. */
   #hasOtherCalendar = false;
 
@@ -177,6 +179,30 @@ export class TableFit {
     if (first !== undefined && hasRows) throw this.#error(first[1], missingColumn(first[0]));
   }
 
+  /**
+   * Checks that no object in the rewritten files has become another value, as when a `map` returns null for the rows
+   * that it does not change. Does nothing if the output declares columns, since its format then refuses such a row.
+   */
+  async checkObjects(written: AsyncIterable<FileRef>): Promise<void> {
+    if (this.#oldColumns.size === 0 || this.#schema.format !== 'jsonLines') return;
+    const { visitNonObjects } = await loadFormats();
+    let count = 0;
+    let last = '';
+    const onLine = (line: string): boolean => {
+      last = line;
+      count++;
+      return count <= this.#oldNonObjects;
+    };
+    for await (const file of written) {
+      await runRangeReader(this.#files, file, visitNonObjects(file, onLine));
+      if (count <= this.#oldNonObjects) continue;
+      const message = `The output does not fit the table ${this.#target.table}: the table's rows are objects, but the output has the row ${shorten(last, 80)}`;
+      throw new LispingError('LISPING_E_TABLE_MISMATCH', message, {
+        hint: 'Nothing was changed. Make each function of map(), updateWhere() and merge() return a whole row: the old one, if it does not change. To delete rows, use deleteWhere().',
+      });
+    }
+  }
+
   /** Compares the output's calendar with that of `sample`, a file of the table, and records the result for `checkDays`. */
   async noteCalendar(sample: FileRef): Promise<void> {
     if (this.#schema.format !== 'parquet') return;
@@ -256,7 +282,7 @@ export class TableFit {
       return this.#oldColumns.size < PROPERTIES_MAX;
     };
     if (schema.format === 'jsonLines') inOldPath.forEach(note);
-    await runRangeReader(this.#files, ref, visitColumns(schema, ref, note));
+    this.#oldNonObjects += await runRangeReader(this.#files, ref, visitColumns(schema, ref, note));
   }
 
   /**

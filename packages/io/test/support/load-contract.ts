@@ -131,6 +131,22 @@ export function testLoads(withFileSystem: WithFileSystem): void {
     await rewrite('{"id":1,"geo":{"lat":1}}\n{"geo":{"lon":2}}\n');
   });
 
+  const MIXED = { _SUCCESS: '', 'part-00000': '{"id":1}\n{"id":2}\n7\n' };
+  it('writes no other value over an object', MIXED, async (files, out) => {
+    const options = { mode: { kind: 'update' }, layouts: tableIn(jsonLines()) } as const;
+    const update = async (row: string) =>
+      commit(
+        files,
+        out,
+        { 'part-00000': `{"id":1}\n7\n${row}\n` },
+        { ...options, input: await reading(files, out) },
+      );
+    for (const row of ['null', 'false'])
+      await expect(update(row)).rejects.toEqual(misfit(`has the row ${row}`));
+    expect(await treeOf(files, out)).toEqual(MIXED);
+    await update('{"id":3}');
+  });
+
   it('replaces a whole table only if its input covers it', TABLE, async (files, out) => {
     const options = { mode: MODES.all, layouts: tableIn(NOTES, 'day') } as const;
     const rewritten = { 'day=01/part-00000.csv': 'id,note\n1,new\n' };

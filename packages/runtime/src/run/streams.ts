@@ -12,7 +12,7 @@ import {
   type RunInput,
 } from '@lisping/driver';
 import { createRowFileWriter } from '@lisping/formats';
-import { localFile, type FileRef } from '@lisping/io';
+import { localFile, type Content, type FileRef } from '@lisping/io';
 import type { EngineContext } from './context.ts';
 
 /** The path that stands for stdin as an input, and for stdout as the output. */
@@ -21,14 +21,19 @@ export const STANDARD_STREAM = '-';
 /** Rows are written in batches of about this many characters. */
 const BATCH_LENGTH = 64 * 1024;
 
-/** Copies a stream to `location`, and returns the path under which the job sees the copy. */
-type Store = (location: string, context: EngineContext) => Promise<string>;
+/** Takes the bytes of a stream. */
+type Sink = (content: Content) => Promise<unknown>;
+
+/** Copies a stream to `sink`, and returns the path under which the job sees the copy. */
+type Store = (sink: Sink, signal: AbortSignal) => Promise<string>;
 
 /** The inputs of one run. A placeholder stands for each stream, so that the other inputs are checked before it is read. */
 export class StreamedInputs {
   readonly arguments: readonly InputArgument[];
   /** The function that copies each stream, by the location of the stream's placeholder. */
   readonly #stores = new Map<string, Store>();
+  /** The sizes of the streams, once they have been read. */
+  #sizes: readonly number[] | undefined;
 
   /** @throws `LISPING_E_USAGE` if stdin is named twice. The other inputs throw as in `inputsOf`. */
   constructor(input: RunInput | undefined) {
@@ -49,17 +54,36 @@ export class StreamedInputs {
       const store = this.#stores.get(placeholder);
       if (store === undefined) continue;
       const location = join(context.workspace, `stream-${copies.size}`);
-      copies.set(placeholder, localFile(location, await store(location, context)));
+      const path = await store(
+        (content) => context.fileSystems.create(location, content),
+        context.signal,
+      );
+      copies.set(placeholder, localFile(location, path));
     }
+    this.#sizes = Array.from(copies.values(), ({ size }) => size);
     const files = [...inputs.files].map(
       ([name, list]) => [name, list.map((file) => copies.get(file.location) ?? file)] as const,
     );
     return { ...inputs, files: new Map(files) };
   }
 
+  /** Returns the size of each stream in bytes. Unless they have been stored, this consumes the streams. */
+  async measure(signal: AbortSignal): Promise<readonly number[]> {
+    if (this.#sizes !== undefined) return this.#sizes;
+    const sizes: number[] = [];
+    const count: Sink = async (content) => {
+      let size = 0;
+      for await (const chunk of content()) size += chunk.length;
+      sizes.push(size);
+    };
+    for (const store of this.#stores.values()) await store(count, signal);
+    this.#sizes = sizes;
+    return sizes;
+  }
+
   /** The location of a placeholder starts with `-`, which no absolute path does. */
   #placeholderFor(name: string, stream: InputStream): FileRef {
-    const store: Store = (location, context) => storeStream(name, stream, location, context);
+    const store: Store = (sink, signal) => storeStream(name, stream, sink, signal);
     return this.#addPlaceholder(STANDARD_STREAM + name, store);
   }
 
@@ -84,11 +108,8 @@ export class StreamedInputs {
   }
 }
 
-async function storeStdin(
-  location: string,
-  { fileSystems, signal }: EngineContext,
-): Promise<string> {
-  await fileSystems.create(location, () => readStdin(signal));
+async function storeStdin(sink: Sink, signal: AbortSignal): Promise<string> {
+  await sink(() => readStdin(signal));
   return STANDARD_STREAM;
 }
 
@@ -110,13 +131,13 @@ async function* readStdin(signal: AbortSignal): AsyncGenerator<Uint8Array, void>
 async function storeStream(
   name: string,
   stream: InputStream,
-  location: string,
-  { fileSystems, signal }: EngineContext,
+  sink: Sink,
+  signal: AbortSignal,
 ): Promise<string> {
   claim(name, stream);
   const rowFile = createRowFileWriter(name);
   let hasBytes: boolean | undefined;
-  await fileSystems.create(location, async function* () {
+  await sink(async function* () {
     let batch = '';
     for await (const item of itemsOf(name, stream)) {
       signal.throwIfAborted();

@@ -35,6 +35,8 @@ export interface Commit extends Pick<TableVersion, 'program' | 'mode'> {
   /** In milliseconds since 1970. Writers have their own clocks, so a later commit may have an earlier time. */
   readonly time: number;
   readonly runId: string | null;
+  /** True for a restore by any tool. */
+  readonly isRestore: boolean;
   readonly actions: readonly Action[];
 }
 
@@ -45,6 +47,7 @@ const CommitInfo = orNull(
     inCommitTimestamp: orNull(Time),
     timestamp: orNull(Time),
     txnId: orNull(v.string()),
+    operation: orNull(v.string()),
     operationParameters: orNull(
       v.object({
         lispingMode: orNull(v.picklist(COMMIT_MODES)),
@@ -67,7 +70,8 @@ export function readCommits(
     const time = stated ?? (await files.status(location))?.modifiedMs ?? Date.now();
     const { lispingMode: mode = null, lispingProgram: program = null } =
       info?.operationParameters ?? {};
-    return { version, time, program, mode, runId: info?.txnId ?? null, actions };
+    const isRestore = info?.operation === 'RESTORE';
+    return { version, time, program, mode, runId: info?.txnId ?? null, isRestore, actions };
   });
 }
 
@@ -153,6 +157,30 @@ export class DeltaHistory implements TableHistory {
     const { commits } = await listLog(this.#files, this.#root);
     const isOfRuns = ({ runId }: Commit): boolean => runId !== null && runIds.includes(runId);
     return (await this.#findNewest(commits, isOfRuns))?.toString() ?? null;
+  }
+
+  /**
+   * A restore need not name the version that it restores, so that version is found by its files. Say 5 restores 2. Going
+   * back over 5, 4 and 3, each file that one of them adds is removed by another, and so those three cancel out.
+   */
+  async isUndone(version: string): Promise<boolean> {
+    const { commits, newest } = await listLog(this.#files, this.#root);
+    const later = await readCommits(
+      this.#files,
+      this.#root,
+      commits.filter((each) => each > Number(version)),
+    );
+    const uncanceled = new Set<string>();
+    for (const { isRestore, actions } of later.reverse()) {
+      // A commit may add a file that the table already had, for example to update its statistics.
+      const changesFiles = actions.some(({ add, remove }) => remove ?? add?.dataChange);
+      if (!changesFiles || (!isRestore && uncanceled.size === 0)) continue;
+      for (const file of actions.flatMap(({ add, remove }) => add ?? remove ?? [])) {
+        const key = fileKeyOf(this.#root, file);
+        if (!uncanceled.delete(key)) uncanceled.add(key);
+      }
+    }
+    return uncanceled.size > 0 || newest < Number(version);
   }
 
   async #findNewest(

@@ -5,9 +5,15 @@ import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { FileSystem } from '@lisping/io';
 import { restoreMismatchError } from '../errors.ts';
-import type { PreparedCommit } from '../lake-table.ts';
-import type { AddAction } from './actions.ts';
-import { appendNameAction, appendNamesOf, prepareCommit, removeAction } from './commit.ts';
+import type { AppendNames, PreparedCommit } from '../lake-table.ts';
+import type { Action, AddAction } from './actions.ts';
+import {
+  appendNamesOf,
+  freeAppendName,
+  prepareCommit,
+  removeAction,
+  takeAppendName,
+} from './commit.ts';
 import { assertWritable } from './features.ts';
 import { fileKeyOf, readVersion, type Snapshot } from './log.ts';
 import { parseSchema } from './schema.ts';
@@ -32,8 +38,7 @@ export async function prepareRestore(
     current,
     { runId: randomUUID(), program: undefined, mode: 'restore' },
     [
-      ...namesOnlyIn(current, target).map((name) => appendNameAction(name, 'free')),
-      ...namesOnlyIn(target, current).map((name) => appendNameAction(name, 'taken')),
+      ...restoreAppendNames(appendNamesOf(current), appendNamesOf(target)),
       ...removed.map((add) => removeAction(add, { dataChange: true })),
       ...added.map((add) => ({ add: { ...add, dataChange: true } })),
     ],
@@ -50,7 +55,11 @@ function filesOnlyIn({ root, files }: Snapshot, other: Snapshot): AddAction[] {
   return files.filter((add) => !keys.has(fileKeyOf(root, add)));
 }
 
-function namesOnlyIn(snapshot: Snapshot, other: Snapshot): string[] {
-  const names = appendNamesOf(other);
-  return [...appendNamesOf(snapshot)].filter((name) => !names.has(name));
+function restoreAppendNames(current: AppendNames, target: AppendNames): Action[] {
+  const freed = [...current.keys()].filter((name) => !target.has(name));
+  const taken = [...target].filter(([name, digest]) => current.get(name) !== digest);
+  return [
+    ...freed.map(freeAppendName),
+    ...taken.map(([name, digest]) => takeAppendName(name, digest)),
+  ];
 }

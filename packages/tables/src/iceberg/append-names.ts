@@ -10,6 +10,7 @@
 //   lisping.append.c = ID3,3
 //   lisping.freed.ID2,2 = b      undone, but a restore of 2 would take it again
 //   lisping.fork.2 = 1           the commit after 2 continues from 1, so 2 is no ancestor of 3
+import type { AppendNames } from '../lake-table.ts';
 import { SUMMARY } from './commit.ts';
 import type { NewSnapshot } from './manifest-writer.ts';
 import { lineageOf, type Metadata, type Snapshot } from './metadata.ts';
@@ -18,20 +19,48 @@ const TAKEN = 'lisping.append.';
 const FREED = 'lisping.freed.';
 const FORK = 'lisping.fork.';
 
-/** `origin` is the snapshot that has made the append, as `ID,SEQUENCE_NUMBER`. */
+/** `origin` is the snapshot that has made the append, as `ID,SEQUENCE_NUMBER`, and then any `,INPUT_DIGEST`. */
 type Append = readonly [name: string, origin: string];
 
-export function appendNamesOf(metadata: Metadata): Set<string> {
-  return new Set(propertiesWith(metadata, TAKEN).map(([name]) => name));
+export function appendNamesOf(metadata: Metadata): AppendNames {
+  return new Map(
+    propertiesWith(metadata, TAKEN).map(([name, origin]) => {
+      const [, , digest] = origin.split(',');
+      return [name, digest === undefined ? null : Number(digest)];
+    }),
+  );
 }
 
 /** Returns the update that takes a name. */
-export function takeAppendName(name: string, snapshot: NewSnapshot): object {
-  return { action: 'set-properties', updates: { [TAKEN + name]: originOf(snapshot) } };
+export function takeAppendName(
+  name: string,
+  snapshot: NewSnapshot,
+  inputDigest: number | undefined,
+): object {
+  return {
+    action: 'set-properties',
+    updates: { [TAKEN + name]: originOf(snapshot, inputDigest?.toString()) },
+  };
 }
 
-function originOf({ id, sequenceNumber }: NewSnapshot): string {
-  return `${id},${sequenceNumber}`;
+function originOf({ id, sequenceNumber }: NewSnapshot, inputDigest: unknown): string {
+  return typeof inputDigest === 'string'
+    ? `${id},${sequenceNumber},${inputDigest}`
+    : `${id},${sequenceNumber}`;
+}
+
+/** Returns whether a snapshot that was once current is still the current one, or one of its ancestors. */
+export function isAncestorOfCurrent(metadata: Metadata, id: bigint): boolean | 'unknown' {
+  const hasId = (snapshot: Snapshot): boolean => snapshot['snapshot-id'] === id;
+  const lineage = lineageOf(metadata, metadata.currentSnapshotId);
+  if (lineage.some(hasId)) return true;
+  const oldest = lineage.at(-1);
+  const isWholeLineage = oldest === undefined || oldest['sequence-number'] <= 1n;
+  if (isWholeLineage) return false;
+  const snapshot = metadata.snapshots.find(hasId);
+  if (snapshot !== undefined)
+    return createAncestorTest(metadata, oldest)(Number(snapshot['sequence-number']));
+  return propertiesWith(metadata, FORK).length === 0 ? true : 'unknown';
 }
 
 /** Returns the updates that give the table the names that it had at `target`. */
@@ -69,7 +98,8 @@ function appendsUpTo(metadata: Metadata, target: Snapshot): Map<string, string> 
   const appends = new Map([...freed, ...propertiesWith(metadata, TAKEN)].filter(isInherited));
   for (const { 'snapshot-id': id, 'sequence-number': sequenceNumber, summary } of lineage) {
     const name = summary.get(SUMMARY.appendName);
-    if (typeof name === 'string') appends.set(name, originOf({ id, sequenceNumber }));
+    if (typeof name === 'string')
+      appends.set(name, originOf({ id, sequenceNumber }, summary.get(SUMMARY.inputDigest)));
   }
   return appends;
 }

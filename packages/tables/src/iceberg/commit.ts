@@ -9,6 +9,7 @@ export const SUMMARY = {
   program: 'lisping.program',
   mode: 'lisping.mode',
   appendName: 'lisping.append',
+  inputDigest: 'lisping.input-digest',
   /** The rows that the commit removes. Unlike Iceberg's `deleted-records`, it omits rows that were already deleted. */
   removedRows: 'lisping.removed-rows',
 } as const;

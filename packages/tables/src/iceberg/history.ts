@@ -7,6 +7,7 @@ import {
   type TableHistory,
   type TableVersion,
 } from '../lake-table.ts';
+import { isAncestorOfCurrent } from './append-names.ts';
 import { SUMMARY } from './commit.ts';
 import { CONTENT, type Manifest } from './manifests.ts';
 import { lineageOf, type Metadata, type Snapshot } from './metadata.ts';
@@ -101,10 +102,15 @@ export class IcebergHistory implements TableHistory {
   }
 
   async versionOfRuns(runIds: readonly string[]): Promise<string | null> {
-    const found = this.#metadata.snapshots.find(({ summary }) =>
+    const found = this.#metadata.snapshots.findLast(({ summary }) =>
       runIds.some((runId) => runId === summary.get(SUMMARY.runId)),
     );
     return found === undefined ? null : String(found['snapshot-id']);
+  }
+
+  async isUndone(version: string): Promise<boolean | 'unknown'> {
+    const isAncestor = isAncestorOfCurrent(this.#metadata, BigInt(version));
+    return isAncestor === 'unknown' ? isAncestor : !isAncestor;
   }
 
   async list(): Promise<TableVersion[]> {

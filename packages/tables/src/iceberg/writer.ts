@@ -10,6 +10,7 @@ import { contentOf, requestAll, type FileSystem } from '@lisping/io';
 import type { CatalogTable, CommitRequest } from '../catalog/catalog.ts';
 import { unsupportedError } from '../errors.ts';
 import type {
+  AppendNames,
   Change,
   NewFile,
   PreparedCommit,
@@ -86,7 +87,7 @@ export class IcebergWriter implements TableWriter {
     }
   }
 
-  appendNames(): ReadonlySet<string> {
+  appendNames(): AppendNames {
     return appendNamesOf(this.#committed);
   }
 
@@ -191,7 +192,7 @@ export class IcebergWriter implements TableWriter {
   }
 
   #requestOf(
-    { runId, appendName, program, mode, removedRows }: Change,
+    { runId, appendName, inputDigest, program, mode, removedRows }: Change,
     added: NewSnapshot & { readonly list: string; readonly summary: object },
   ): CommitRequest {
     const { metadata } = this.#table;
@@ -209,6 +210,7 @@ export class IcebergWriter implements TableWriter {
         [SUMMARY.program]: program,
         [SUMMARY.mode]: mode,
         [SUMMARY.appendName]: appendName,
+        [SUMMARY.inputDigest]: inputDigest?.toString(),
         [SUMMARY.removedRows]: removedRows?.toString(),
       },
     };
@@ -234,7 +236,7 @@ export class IcebergWriter implements TableWriter {
         updates.push({ action: 'set-properties', updates: { [NAME_MAPPING]: mapping } });
     }
     updates.push({ action: 'add-snapshot', snapshot }, moveMainTo(metadata, added.id));
-    if (appendName !== undefined) updates.push(takeAppendName(appendName, added));
+    if (appendName !== undefined) updates.push(takeAppendName(appendName, added, inputDigest));
     return { requirements, updates };
   }
 

@@ -26,8 +26,35 @@ export async function findLakeCommit(
   };
 }
 
+/** Returns whether a commit of these runs has since been undone: by a restore, or by emptying or replacing the table. */
+export async function isLakeCommitUndone(
+  files: FileSystem,
+  location: string,
+  { version, addedFiles, runIds }: TableCommit & { readonly runIds: readonly string[] },
+  settings: ClientSettings,
+): Promise<boolean | 'unknown'> {
+  const table = await storeAt(files, location, settings).load();
+  if (table === null || (addedFiles > 0 && table.files.length === 0)) return true;
+  if (version === null) return false;
+  // A table that was created again may have a version with the same number, from another run.
+  const isOtherTable =
+    addedFiles > 0 &&
+    (await findVersionOfRuns(table, runIds)) === null &&
+    (await table.history.list()).some((each) => each.version === version);
+  return isOtherTable || (await table.history.isUndone(version));
+}
+
+/** Returns true if one of these runs has made a commit that no restore has undone. */
+export async function hasCommitOfRuns(
+  table: WritableTable,
+  runIds: readonly string[],
+): Promise<boolean> {
+  const version = await findVersionOfRuns(table, runIds);
+  return version !== null && (await table.history.isUndone(version)) !== true;
+}
+
 /** Returns the version that one of these runs has committed, or null. Without runs, it reads nothing. */
-export async function findVersionOfRuns(
+async function findVersionOfRuns(
   table: WritableTable,
   runIds: readonly string[],
 ): Promise<string | null> {

@@ -102,6 +102,13 @@ export class MemberTables {
     return found.length === this.#members.length ? Object.fromEntries(found) : null;
   }
 
+  /** Like `TableOutput.checkDuplicate`. */
+  async checkDuplicates(): Promise<Warning[]> {
+    const warnings: Warning[] = [];
+    for (const { output } of this.#members) warnings.push(...(await output.checkDuplicate()));
+    return warnings;
+  }
+
   /** Like `TableOutput.plan`. `newSources` are those of `newTables` that the run reads. */
   async plan(sources: readonly TableSource[], newSources: readonly string[]): Promise<MembersPlan> {
     const isRead = ({ output }: Member): boolean =>

@@ -43,7 +43,8 @@ export function formatJobSummary(
   const commits = Object.entries(result.commit ? { '': result.commit } : (result.commits ?? {}));
   if (commits.length > 0 && commits.every(([, { isDuplicate }]) => isDuplicate)) {
     const text = `${result.output} already has a change with this name, so nothing was written. If another tool has rolled that change back, choose a new name`;
-    return `${title}${successBadge('DONE', warnings, output)} ${text}\n`;
+    const lines = warnings.length === 0 ? [] : [...warningLines(warnings, output), ''];
+    return title + [...lines, `${successBadge('DONE', warnings, output)} ${text}`, ''].join('\n');
   }
   if (result.metastore?.isOfEarlierRun === true && passes.length === 0) {
     const text = `An earlier run of this command has committed its files to ${result.output}, so this run has only registered them`;

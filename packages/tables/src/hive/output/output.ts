@@ -120,7 +120,7 @@ function toDirectoryMode(mode: WriteMode, { table }: OpenTable): DirectoryMode {
   if (mode.kind === 'append') {
     const message = `Cannot use --append with the Hive table ${table.location}, which cannot record the name of a change`;
     throw new LispingError('LISPING_E_USAGE', message, {
-      hint: 'To add rows, read the table too, export `table.union(newRows)`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.',
+      hint: "To add rows, read the table too, export `table.union(newRows.antiJoin(table, 'id', 'id'))`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.",
     });
   }
   // `--overwrite` deletes no partitions, so it can only fill an empty table that has partition columns.
