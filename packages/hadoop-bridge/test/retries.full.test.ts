@@ -1,6 +1,12 @@
 // Stops a client at every one of its writes in turn. retries.test.ts tries a random sample of these cases.
 import { test } from 'vitest';
-import { checkRetry, countWrites, SCENARIOS, useScenarios } from './support/scenarios.ts';
+import {
+  checkRetry,
+  checkTermination,
+  countWrites,
+  SCENARIOS,
+  useScenarios,
+} from './support/scenarios.ts';
 
 const prepare = useScenarios();
 
@@ -10,9 +16,11 @@ test.each(SCENARIOS)(
   async (...scenario) => {
     const writes = await countWrites(await prepare(scenario));
     for (let write = 0; write < writes; write++) {
-      await checkRetry(await prepare(scenario), write).catch((cause: unknown) => {
-        throw new Error(`Failed after a stop at write ${write} of ${writes}`, { cause });
-      });
+      for (const check of [checkRetry, checkTermination]) {
+        await check(await prepare(scenario), write).catch((cause: unknown) => {
+          throw new Error(`${check.name} failed at write ${write} of ${writes}`, { cause });
+        });
+      }
     }
   },
 );

@@ -11,6 +11,7 @@ import type { SubmitResult } from '../src/submit/result.ts';
 import { runToEnd, runUntil, type Command, type Position } from './support/pausable-client.ts';
 import {
   checkRetry,
+  checkTermination,
   countWrites,
   SCENARIOS,
   useScenarios,
@@ -22,6 +23,7 @@ import { temporaryDirectory } from './support/temporary-directory.ts';
 
 const prepare = useScenarios();
 const AFTER_COMMIT = /"kind":"committed"/;
+const IN_CLEANUP = /"kind":"discarded"/;
 const DAY_MS = 86_400_000;
 
 const withOptions = ({ program, options }: Command, changes: StubSubmitOptions): Command => ({
@@ -38,6 +40,18 @@ async function race(
   for (const [command, position] of clients)
     paused.push(await runUntil(cluster, command, position));
   return await Promise.all(paused.map((client) => client.release()));
+}
+
+/** Restores version 0 of the Delta Lake table /out after version 1, as Spark would. */
+function restoreFirstVersion({ hdfs }: StubCluster): void {
+  const [first = '', second = ''] = Object.values(hdfs.texts('/out/_delta_log'));
+  const adds = (commit: string): string[] => commit.match(/^{"add".*/gm) ?? [];
+  const lines = [
+    '{"commitInfo":{"operation":"RESTORE"}}',
+    ...adds(second).map((line) => line.replace('add', 'remove')),
+    ...adds(first).filter((line) => second.includes('"remove"') && line.includes('day=b')),
+  ];
+  hdfs.write(`/out/_delta_log/${'2'.padStart(20, '0')}.json`, lines.join('\n'));
 }
 
 const writeCounts = new Map<Scenario, number>();
@@ -67,6 +81,11 @@ async function checkRandomWrites(
 
 test('after a death at any write, the same command completes the run', async () => {
   await checkRandomWrites(SCENARIOS, checkRetry);
+});
+
+test('after SIGTERM at any write, the client succeeds, or the same command completes the run', async () => {
+  await checkTermination(await prepare(['directory', 'update']), /-log-\w+\?op=DELETE/);
+  await checkRandomWrites(SCENARIOS, checkTermination);
 });
 
 test('two equal clients apply their change once', async () => {
@@ -181,6 +200,67 @@ describe('after a death that follows the commit', () => {
     await stage.expectRows(['a1', 'b200']);
   });
 
+  test('an update with a moved side file warns, unless it has other parameters', async () => {
+    const stage = await prepare(['Delta Lake', 'update']);
+    const { cluster } = stage;
+    const command = (side: string, day = '1') =>
+      withOptions(stage.command, {
+        settings: {
+          files: { side },
+          parameters: { day },
+          strict: true,
+          allow: ['LISPING_W_UNUSED_OPTION'],
+        },
+      });
+    await runUntil(cluster, command('hdfs:///in/b'), AFTER_COMMIT);
+    await expect(runToEnd(cluster, command('hdfs:///in/c'))).rejects.toThrow(
+      'LISPING_W_ALREADY_COMMITTED',
+    );
+    await runToEnd(cluster, command('hdfs:///in/c', '2'));
+    expect(await runToEnd(cluster, command('hdfs:///in/b'))).toMatchObject({
+      isOfEarlierRun: true,
+    });
+    await stage.expectRows(['a1', 'b200']);
+  });
+
+  test('an update that another tool has restored runs again', async () => {
+    const stage = await prepare(['Delta Lake', 'update']);
+    const { cluster, command } = stage;
+    await runUntil(cluster, command, IN_CLEANUP);
+    restoreFirstVersion(cluster);
+    expect(await runToEnd(cluster, command)).toMatchObject({ isOfEarlierRun: false });
+    await stage.expectRows();
+  });
+
+  test('an append that is undone, but keeps its name, is refused', async () => {
+    const { cluster, command } = await prepare(['Delta Lake', 'append']);
+    await runUntil(cluster, command, AFTER_COMMIT);
+    restoreFirstVersion(cluster);
+    await expect(runToEnd(cluster, command)).rejects.toThrow('still has its name');
+  });
+
+  test('a directory that was emptied is not reported as written', async () => {
+    const stage = await prepare(['directory', 'create']);
+    const { cluster, command } = stage;
+    await runUntil(cluster, command, IN_CLEANUP);
+    for (const name of cluster.hdfs.list('/out')) cluster.hdfs.delete(`/out/${name}`);
+    await expect(runToEnd(cluster, command)).rejects.toThrow('already exists');
+    await runToEnd(cluster, withOptions(command, { mode: { kind: 'replace-unpartitioned' } }));
+    await stage.expectRows();
+  });
+
+  test('an update of a directory outlasts a later load, but is in doubt once the directory is replaced', async () => {
+    const stage = await prepare(['directory', 'update']);
+    const { cluster, command } = stage;
+    await runUntil(cluster, command, IN_CLEANUP);
+    await runToEnd(cluster, stage.loadDay('b'));
+    expect(await runToEnd(cluster, command)).toMatchObject({ isOfEarlierRun: true });
+    await runUntil(cluster, command, IN_CLEANUP);
+    cluster.hdfs.delete('/out');
+    await runToEnd(cluster, stage.loadDay('b'));
+    await expect(runToEnd(cluster, command)).rejects.toThrow('may or may not have that change');
+  });
+
   test('the directory of --fetch may exist, if it has the same bytes', async () => {
     const stage = await prepare(['directory', 'create']);
     const fetch = toLocation(join(temporaryDirectory(), 'copy'));
@@ -276,7 +356,7 @@ describe('an unfinished run', () => {
 
   test.each<[string, StubSubmitOptions, (cluster: StubCluster) => unknown]>([
     ['`--no-resume` is set', { resume: false }, () => {}],
-    ['the program reads the clock', { readsClock: true }, () => {}],
+    ['as it loads, in lodash.js', { readsClock: true }, () => {}],
     ['the input has changed', { resume: true }, ({ hdfs }) => hdfs.write('/in/1', 'a\n')],
     ['--file side has changed', SIDE, ({ hdfs }) => hdfs.write('/tmp/side', '2')],
     ['its files were deleted', {}, ({ hdfs }) => hdfs.delete(`/${hdfs.list('/')[0]}`)],

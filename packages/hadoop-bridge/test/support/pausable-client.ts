@@ -5,6 +5,7 @@ import { isLispingError, type LispingError } from '@lisping/core';
 import { onTestFinished } from 'vitest';
 import type { SubmitEvent } from '../../src/submit/options.ts';
 import type { SubmitResult } from '../../src/submit/result.ts';
+import type { Submission } from '../../src/submit/submission.ts';
 import type { StubCluster, StubSubmitOptions } from './stub-cluster.ts';
 import { serveStub, type StubRequest } from './stub-server.ts';
 
@@ -20,6 +21,8 @@ export interface PausableClient {
   readonly writes: number;
   /** Lets the client run to its end. */
   release(): Promise<SubmitResult | LispingError>;
+  /** Interrupts the client as the command does on SIGTERM, lets it run to its end, and returns what it reports. */
+  terminate(): Promise<SubmitResult | LispingError | undefined>;
 }
 
 /** The number of a write, from 0, or a pattern for the first write whose URL or body matches it. */
@@ -52,8 +55,12 @@ export async function runUntil(
     // The lock's owner is in this process, and so never provably dead. Skip most of the wait for its heartbeat.
     if (event.kind === 'note' && event.text.startsWith('Waiting for process')) void sleep(44_000);
   };
+  let submission: Submission | undefined;
+  const onStart = (started: Submission): void => {
+    submission = started;
+  };
   const outcome = cluster
-    .run(program, { ...options, resourceManager: url, nameNodes: [url], onEvent })
+    .run(program, { ...options, resourceManager: url, nameNodes: [url], onEvent, onStart })
     .catch((error: unknown) => {
       if (!isLispingError(error)) throw error;
       return error;
@@ -66,7 +73,11 @@ export async function runUntil(
   onTestFinished(async () => {
     await release();
   });
-  return { isPaused, writes, release };
+  const terminate = async () => {
+    const [reported] = await Promise.all([submission?.interrupt(), release()]);
+    return reported;
+  };
+  return { isPaused, writes, release, terminate };
 }
 
 /** Runs a command that must succeed. */

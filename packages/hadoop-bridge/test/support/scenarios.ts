@@ -1,12 +1,12 @@
 // Commands that a scheduler may repeat, for each kind of output and of change, with the rows of one clean run.
-import { compareStrings } from '@lisping/core';
+import { compareStrings, isLispingError } from '@lisping/core';
 import { outputs, read } from '@lisping/dataset';
 import { hive, lines, parquet } from '@lisping/formats';
 import { FileSystems, type WriteMode } from '@lisping/io';
 import { expect, onTestFinished, vi } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import { MemoryMetastore } from '../../../tables/test/support/memory-metastore.ts';
-import { runToEnd, runUntil, type Command } from './pausable-client.ts';
+import { runToEnd, runUntil, type Command, type Position } from './pausable-client.ts';
 import { FILE_SYSTEM } from './staged-job.ts';
 import { StubCluster, type StubSubmitOptions } from './stub-cluster.ts';
 
@@ -141,4 +141,14 @@ export async function checkRetry(stage: Stage, write: number): Promise<void> {
   if (write === 0) return;
   await first.release();
   await stage.expectRows();
+}
+
+/** Sends SIGTERM to a client at one of its writes. Like a scheduler, it repeats the command only if the client fails. */
+export async function checkTermination(stage: Stage, position: Position): Promise<void> {
+  const { cluster, command } = stage;
+  const client = await runUntil(cluster, command, position);
+  expect(client.isPaused).toBe(true);
+  if (isLispingError(await client.terminate())) await runToEnd(cluster, command);
+  await stage.expectRows();
+  expect(cluster.remains()).toEqual(['out']);
 }

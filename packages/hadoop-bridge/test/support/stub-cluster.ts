@@ -41,6 +41,8 @@ export type StubSubmitOptions = Partial<Omit<SubmitOptions, 'settings' | 'inputs
   readonly settings?: SettingOptions | Partial<RunSettings>;
   /** Whether the top level of the job file has read the clock. */
   readonly readsClock?: boolean;
+  /** Gets each submission that `run` starts. */
+  readonly onStart?: (submission: Submission) => void;
   readonly inputs?: readonly string[];
   readonly output?: string;
 };
@@ -112,7 +114,14 @@ export class StubCluster {
       connect(files) {
         const program = programOf(compiled, files);
         if (options.readsClock !== true) return program;
-        return { ...program, facts: { ...program.facts, usesEvaluationConditions: true } };
+        return {
+          ...program,
+          facts: {
+            ...program.facts,
+            usesEvaluationConditions: true,
+            conditionReaders: ['lodash.js'],
+          },
+        };
       },
       bundle: {
         code: Buffer.from('// the job\n'),
@@ -133,10 +142,11 @@ export class StubCluster {
 
   /** Like `submit`, but evaluates the program again when the submission asks for that, as the command does. */
   async run(exported: unknown, options: StubSubmitOptions = {}): Promise<SubmitResult> {
-    return await withRestarts(
-      { settings: resolveSettings(options.settings) },
-      ({ settings }) => this.#submit(exported, options, settings).result,
-    );
+    return await withRestarts({ settings: resolveSettings(options.settings) }, ({ settings }) => {
+      const submission = this.#submit(exported, options, settings);
+      options.onStart?.(submission);
+      return submission.result;
+    });
   }
 
   /** Returns what submissions have left: the names beside /in and /tmp, and in the staging directories. */

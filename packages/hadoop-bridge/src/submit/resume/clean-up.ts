@@ -17,7 +17,7 @@ export const LOG_PREFIX = '.lisping-log-';
  * run's files.
  */
 export async function endRun(context: Context, log: RunLog): Promise<void> {
-  if (log.state === 'running') await log.recordDiscarded();
+  if (!log.isDiscarded) await log.recordDiscarded();
   const { pending, plannedCommit, start } = log;
   if (pending !== undefined && pending.client !== log.client)
     await killApplication(context, pending.application);

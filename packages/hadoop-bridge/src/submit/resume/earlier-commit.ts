@@ -3,20 +3,22 @@
 //
 // This must come before the output is opened. After the commit, a run into a new directory would be refused, and an
 // `--update` would be applied to its own result.
-import { createWarning, type Warning } from '@lisping/core';
-import { hasReceipt, requestAll, type CommitRecord, type TableCommit } from '@lisping/io';
+import { createWarning, LispingError, type Warning } from '@lisping/core';
+import { unlessGone } from '@lisping/driver';
+import {
+  childOf,
+  hasReceipt,
+  type CommitRecord,
+  type TableCommit,
+  type TableCommits,
+} from '@lisping/io';
 import { settingsOfOutput, type Context } from '../context.ts';
 import { findInputs } from '../preflight.ts';
-import { findChangedSource, identifyInputs } from './identity.ts';
-import type { CommitOutcome, PlannedCommit, RunLog, RunStart } from './run-log.ts';
+import { findChangedSource, identifyCommand, identifyInputs, identifyLoad } from './identity.ts';
+import { LOG_PREFIX, RETENTION_DAYS } from './clean-up.ts';
+import { findUndone, isStillInOutput, type Commits } from './later-changes.ts';
+import { RunLog, type CommitOutcome, type PlannedCommit, type RunStart } from './run-log.ts';
 import { Workspace } from './workspace.ts';
-
-/** How much of its output a run has committed. */
-type Progress =
-  | { readonly kind: 'nothing' }
-  /** The members of `outputs()` are lake tables, which commit one after the other. */
-  | { readonly kind: 'some members'; readonly members: readonly string[] }
-  | { readonly kind: 'all'; readonly planned: PlannedCommit; readonly outcome: CommitOutcome };
 
 /** What the submission does: it reports the earlier run, or else runs the program. */
 export type Decision =
@@ -26,11 +28,11 @@ export type Decision =
       /** The members of `outputs()` that must not be committed again. */
       readonly committedMembers: readonly string[];
       readonly warnings: readonly Warning[];
+      /** True if the earlier run has committed, and all of that has been undone since. */
+      readonly isUndone?: boolean;
     };
 
 const RUN = { kind: 'run', committedMembers: [], warnings: [] } as const;
-const NOTHING: Progress = { kind: 'nothing' };
-
 /**
  * Decides whether the logged run has already done this submission's work. If that run has begun its commit, this client
  * takes it over, and completes or undoes the commit.
@@ -41,16 +43,30 @@ export async function examineEarlierCommit(
 ): Promise<Decision> {
   if (log?.plannedCommit === undefined) return RUN;
   await log.takeOver();
-  const progress = await settleCommit(context, log, log.plannedCommit);
+  const { start, plannedCommit: planned } = log;
+  const commits = await settleCommit(context, log, planned);
   const { resume, output, mode } = context.options;
-  if (progress.kind === 'nothing' || resume === false) return RUN;
+  if (commits.size === 0 || resume === false) return RUN;
+  const { undone, isCertain } = await findUndone(context, log, planned, commits);
+  const committedMembers = [...commits.keys()].filter((member) => !undone.includes(member));
+  if (committedMembers.length === 0) {
+    context.onNote(
+      `An interrupted run of this command had committed to ${output}, but that has been undone`,
+    );
+    return { ...RUN, isUndone: true };
+  }
   // This note also explains a later error, such as a missing input or an existing output.
   const fact = `An interrupted run of this command has already committed to ${output}`;
   context.onNote(fact);
 
-  const { start } = log;
-  const inputs = await identifyInputs(context.fileSystems, await findInputs(context), start);
-  const changed = findChangedSource(start.inputs, inputs);
+  // A table recognizes an append by its name, even if the input is gone.
+  const finding = findInputs(context);
+  const found = await (mode.kind === 'append' ? unlessGone(finding) : finding);
+  if (found === null) return RUN;
+  const changed = findChangedSource(
+    start.inputs,
+    await identifyInputs(context.fileSystems, found, start),
+  );
   if (changed !== undefined) {
     // This may be the next scheduled run, or a retry after one more file has arrived. Only the user can tell.
     const mayApplyTwice = start.readsOutput && mode.kind !== 'append';
@@ -60,15 +76,57 @@ export async function examineEarlierCommit(
     );
     return { ...RUN, warnings: mayApplyTwice ? [warning] : [] };
   }
+  const outcome = undone.length === 0 ? log.outcome : undefined;
   if (!isIdempotent(context, start)) {
-    if (progress.kind === 'some members') return { ...RUN, committedMembers: progress.members };
-    return { ...progress, kind: 'report' };
+    if (!isCertain) throw uncertainError(fact);
+    return outcome === undefined
+      ? { ...RUN, committedMembers }
+      : { kind: 'report', planned, outcome };
   }
   // Running again does no harm, so the earlier result counts only if it is complete and certainly not stale.
   const hasSameClock = start.loading === undefined || resume === true;
-  if (progress.kind === 'some members' || !hasSameClock) return RUN;
-  const isCurrent = await isStillInOutput(context, progress.planned);
-  return isCurrent ? { ...progress, kind: 'report' } : RUN;
+  if (outcome === undefined || !hasSameClock) return RUN;
+  return (await isStillInOutput(context, planned)) ? { kind: 'report', planned, outcome } : RUN;
+}
+
+function uncertainError(fact: string): LispingError {
+  const message = `${fact}, but the output has been rewritten or restored since, and may or may not have that change`;
+  return new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
+    hint: 'Look at the rows. If they have the change, nothing is left to do. Otherwise pass `--no-resume`, which applies it.',
+  });
+}
+
+/** Returns the error of an append that has been undone in a way that has left its name taken. */
+export function undoneAppendError(output: string): LispingError {
+  const message = `An interrupted run of this command has appended to ${output}. Its rows have been deleted since, but the table still has its name`;
+  return new LispingError('LISPING_E_OUTPUT_EXISTS', message, {
+    hint: 'To load the rows again, pass a new name to `--append`.',
+  });
+}
+
+/**
+ * Warns if another command has committed an update of the same table, with the same parameters, and has not reported it.
+ * This submission may be its retry, with a program that was deployed again. The other run is not taken over, since its
+ * own command may still be repeated.
+ */
+export async function checkUnreportedUpdates(context: Context): Promise<Warning[]> {
+  const { options, output, logs, fileSystems: files } = context;
+  if (options.mode.kind !== 'update' || options.resume === false) return [];
+  const own = LOG_PREFIX + identifyCommand(options, output);
+  const prefix = LOG_PREFIX + identifyLoad(options, output);
+  for (const { name } of (await files.list(logs)) ?? []) {
+    if (name === own || !name.startsWith(prefix)) continue;
+    const log = await RunLog.read(files, childOf(logs, name));
+    if (log?.plannedCommit === undefined) continue;
+    const commits = await findCommits(context, log, log.plannedCommit);
+    if (commits.size === 0) continue;
+    const { undone } = await findUndone(context, log, log.plannedCommit, commits);
+    if (undone.length > 0) continue;
+    const message = `An interrupted run with the same parameters has already updated ${options.output}. Since it had another program, path or flag, this is a second change to the table`;
+    const hint = `If this run is its retry, the change is applied twice. Repeat the earlier command instead, which only reports its run. Until then, this warning stays for ${RETENTION_DAYS} days or more.`;
+    return [createWarning('LISPING_W_ALREADY_COMMITTED', message, hint)];
+  }
+  return [];
 }
 
 /** Returns true if a run replaces rows without reading them, so that doing it twice gives the same output. */
@@ -76,61 +134,70 @@ export function isIdempotent({ options: { mode } }: Context, { readsOutput }: Ru
   return mode.kind !== 'create' && mode.kind !== 'append' && mode.kind !== 'update' && !readsOutput;
 }
 
-/** Finds the outcome of a commit that has begun, and logs a success. */
+/** Finds what a commit that has begun has done, and logs its outcome if it is complete. */
 async function settleCommit(
   context: Context,
   log: RunLog,
   planned: PlannedCommit,
-): Promise<Progress> {
-  const { start, outcome } = log;
-  if (outcome !== undefined) {
-    const roots = await requestAll(start.roots, (root) => context.fileSystems.status(root));
-    const isDeleted = roots.includes(null);
-    return isDeleted ? NOTHING : { kind: 'all', planned, outcome };
-  }
+): Promise<Commits> {
   // The earlier client may be alive, and about to move its staged files into the output.
-  if (log.state === 'committing') await Workspace.delete(context, start);
-  const progress = await examineOutput(context, start, planned);
-  if (progress.kind === 'all') await log.recordCommitted(progress.outcome);
-  return progress;
-}
-
-async function examineOutput(
-  context: Context,
-  start: RunStart,
-  planned: PlannedCommit,
-): Promise<Progress> {
-  const { fileSystems: files } = context;
+  if (log.state === 'committing') await Workspace.delete(context, log.start);
+  const commits = await findCommits(context, log, planned);
   const { record } = planned;
-  const committed = (outcome: Omit<CommitOutcome, 'warnings'>): Progress => ({
-    kind: 'all',
-    planned,
-    outcome: { ...outcome, warnings: [] },
-  });
-  if (record.kind === 'lake tables') {
-    const commits = await findLakeCommits(context, start, record);
-    const members = Object.keys(commits);
-    if (members.length === 0) return NOTHING;
-    if (members.length < Object.keys(record.tables).length)
-      return { kind: 'some members', members };
-    return committed('' in commits ? { commit: commits[''] } : { commits });
-  }
-  if (!(await hasReceipt(files, record.location, start.runId, settingsOfOutput(context))))
-    return NOTHING;
-  if (record.kind === 'directory') return committed({});
-  const { registerHiveCommit } = await import('@lisping/tables');
-  return committed({ metastore: await registerHiveCommit(files, record) });
+  const expected = record.kind === 'lake tables' ? Object.keys(record.tables).length : 1;
+  if (log.outcome === undefined && commits.size === expected)
+    await log.recordCommitted({
+      ...(await completeCommit(context, record, commits)),
+      warnings: [],
+    });
+  return commits;
 }
 
-/** Returns the commits of a run by the names of their members. */
+/** Returns the outcome of a commit whose files are all in place. A Hive table may still have to register them. */
+async function completeCommit(
+  { fileSystems }: Context,
+  record: CommitRecord,
+  commits: Commits,
+): Promise<TableCommits> {
+  if (record.kind === 'directory') return {};
+  if (record.kind === 'Hive table') {
+    const { registerHiveCommit } = await import('@lisping/tables');
+    return { metastore: await registerHiveCommit(fileSystems, record) };
+  }
+  const commit = commits.get('');
+  if (commit) return { commit };
+  return {
+    commits: Object.fromEntries(
+      [...commits].flatMap(([member, each]) => (each ? [[member, each]] : [])),
+    ),
+  };
+}
+
+async function findCommits(
+  context: Context,
+  { start, outcome }: RunLog,
+  { record }: PlannedCommit,
+): Promise<Commits> {
+  if (outcome !== undefined)
+    return new Map(Object.entries(outcome.commits ?? { '': outcome.commit ?? null }));
+  if (record.kind === 'lake tables') return await findLakeCommits(context, start, record);
+  const isCommitted = await hasReceipt(
+    context.fileSystems,
+    record.location,
+    start.runId,
+    settingsOfOutput(context),
+  );
+  return new Map(isCommitted ? [['', null]] : []);
+}
+
 async function findLakeCommits(
   context: Context,
   { runId, earlierRunIds }: RunStart,
   { tables }: Extract<CommitRecord, { readonly kind: 'lake tables' }>,
-): Promise<Record<string, TableCommit>> {
+): Promise<Commits> {
   const { findLakeCommit } = await import('@lisping/tables');
   const runIds = [runId, ...earlierRunIds];
-  const commits: Record<string, TableCommit> = {};
+  const commits = new Map<string, TableCommit>();
   for (const [member, table] of Object.entries(tables)) {
     const commit = await findLakeCommit(
       context.fileSystems,
@@ -138,31 +205,7 @@ async function findLakeCommits(
       runIds,
       settingsOfOutput(context),
     );
-    if (commit !== null) commits[member] = commit;
+    if (commit !== null) commits.set(member, commit);
   }
   return commits;
-}
-
-/** Returns true if a commit has added files, and it is certain that no later load has replaced any of them. */
-async function isStillInOutput(
-  context: Context,
-  { record, parts }: PlannedCommit,
-): Promise<boolean> {
-  const { fileSystems: files } = context;
-  if (parts.length === 0) return false;
-  if (record.kind === 'lake tables') {
-    const { matchCurrentFiles } = await import('@lisping/tables');
-    const isListed = await matchCurrentFiles(
-      files,
-      Object.values(record.tables),
-      settingsOfOutput(context),
-    );
-    return parts.every(({ location }) => isListed(location));
-  }
-  const areSame = await requestAll(
-    parts,
-    async ({ location, version }) =>
-      version !== undefined && (await files.status(location))?.version === version,
-  );
-  return !areSame.includes(false);
 }

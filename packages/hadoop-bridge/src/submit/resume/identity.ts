@@ -5,8 +5,13 @@
 //
 // Only digests are stored, since a parameter or a variable may be a secret.
 import { sha256Of } from '@lisping/bundle';
-import { compareStrings, isReservedName, isUrl } from '@lisping/core';
-import { identityOfSettings, type OutputPlan, type ResolvedInputs } from '@lisping/driver';
+import { compareStrings, isUrl } from '@lisping/core';
+import {
+  identityOfSettings,
+  listUserParameters,
+  type OutputPlan,
+  type ResolvedInputs,
+} from '@lisping/driver';
 import {
   contains,
   createRelativizer,
@@ -36,23 +41,21 @@ export function digestOf(value: unknown): string {
   return sha256Of(JSON.stringify([value])).slice(0, DIGEST_LENGTH);
 }
 
-/** Returns a digest of the program, the paths, and the flags that determine the output. */
+/** Returns a digest that the commands share which make one load, even if its program is edited or its files are moved. */
+export function identifyLoad({ settings, mode }: Command, output: string): string {
+  return digestOf([output, identifyMode(mode), listUserParameters(settings)]).slice(
+    0,
+    DIGEST_LENGTH / 2,
+  );
+}
+
+/** Returns a digest of the program, the paths, and the flags that determine the output. It starts with that of the load. */
 export function identifyCommand(command: Command, output: string): string {
-  const { bundle, settings, inputs, mode, compress, delta = false } = command;
-  // The driver adds reserved parameters while it plans, and then starts the same command again.
-  const parameters = Object.entries(settings.parameters).filter(([name]) => !isReservedName(name));
-  const flags = identityOfSettings({ ...settings, parameters: Object.fromEntries(parameters) });
+  const { bundle, settings, inputs, compress, delta = false } = command;
+  const flags = identityOfSettings({ ...settings, parameters: {} });
   const sideFiles = Object.entries(settings.files).sort(([a], [b]) => compareStrings(a, b));
-  return digestOf([
-    bundle.programHash,
-    flags,
-    sideFiles,
-    inputs,
-    output,
-    identifyMode(mode),
-    compress,
-    delta,
-  ]);
+  const rest = digestOf([bundle.programHash, flags, sideFiles, inputs, compress, delta]);
+  return identifyLoad(command, output) + rest.slice(0, DIGEST_LENGTH / 2);
 }
 
 /** A run may be resumed with `--overwrite` or `--overwrite-partitions all` added, to get past an existing output. */

@@ -70,7 +70,7 @@ export async function openRun(
 }
 
 /** Returns why the logged run cannot be resumed as the run `start`, or null if it can. */
-function findObstacle({ options }: Context, log: RunLog, start: RunStart): string | null {
+function findObstacle({ options, program }: Context, log: RunLog, start: RunStart): string | null {
   const earlier = log.start;
   if (options.resume === false) return '`--no-resume` is set';
   const changed = findChangedSource(earlier.inputs, start.inputs);
@@ -80,9 +80,10 @@ function findObstacle({ options }: Context, log: RunLog, start: RunStart): strin
   if (log.state === 'discarded') return 'its files were deleted';
   if (earlier.inputs.output !== start.inputs.output || earlier.roots.join() !== start.roots.join())
     return 'the output table has changed';
-  if (earlier.loading?.seed !== start.loading?.seed)
-    return 'the program reads the clock or draws a random number, and so is resumed only with `--resume`';
-  return null;
+  if (earlier.loading?.seed === start.loading?.seed) return null;
+  const { conditionReaders = [] } = program.facts;
+  const where = conditionReaders.length === 0 ? '' : `, in ${conditionReaders.join(' and ')}`;
+  return `the program reads the clock or draws a random number as it loads${where}, and so is resumed only with \`--resume\``;
 }
 
 async function createRun(context: Context, start: RunStart): Promise<Run> {

@@ -153,6 +153,11 @@ export class RunLog {
     return states.find((kind) => this.#ofKind(kind).length > 0) ?? 'running';
   }
 
+  /** True once a client has begun to delete the run's files, including the receipt of its commit. */
+  get isDiscarded(): boolean {
+    return this.#ofKind('discarded').length > 0;
+  }
+
   /** The other clients that have owned the current run, the latest first. */
   get earlierClients(): string[] {
     const clients = new Set(this.#current().map(({ client }) => client));
