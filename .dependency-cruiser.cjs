@@ -149,6 +149,7 @@ module.exports = {
       'host',
       'What runs beside a job ships with it, and never imports the bundler.',
       core,
+      formats,
       io,
       builtin,
       '^(node:)?inspector$',
@@ -286,7 +287,7 @@ module.exports = {
       built('s3'),
       tables,
       builtin,
-      npm('valibot'),
+      npm('tar', 'valibot'),
     ),
     only(
       'cluster',

@@ -245,7 +245,6 @@ describe('a job that succeeds', () => {
 
 describe('the preflight', () => {
   type Options = Parameters<StubCluster['submit']>[1];
-  const STAGING_OF_USER = '/tmp/hadoop-yarn/staging/ann';
 
   test.each<[string, string, Options, ((cluster: StubCluster) => unknown)?]>([
     ['LISPING_E_OUTPUT_EXISTS', '/in/1', { output: '/in/1', inputs: ['/in/2'] }],

@@ -22,8 +22,8 @@ test.each([undefined, () => {}])(
       Date,
       Date.prototype.constructor,
       Date.now,
-      format.format,
-      format.formatToParts,
+      Reflect.get(format, 'format'),
+      Reflect.get(format, 'formatToParts'),
     ];
     const describe = () => list().map(({ name, length }) => [name, length]);
     const before = { functions: list(), described: describe() };

@@ -106,6 +106,7 @@ function matcherResult(
   const pass = verdict === 'passed' && faults.length === 0;
   const identity = program instanceof URL ? program.href : program;
   const printed = pass ? takeNewWarnings(identity, warnings, allowed) : [];
+  // oxlint-disable-next-line no-console -- a test runner shows the console with the test that has used it
   if (printed.length > 0) console.warn(warningLines(printed, MESSAGE_FORMAT).join('\n'));
 
   const expected = `Expected ${job} ${pass ? 'not to' : 'to'} ${claim} (seed: '${escapeControls(seed)}')`;

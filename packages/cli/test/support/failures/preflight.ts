@@ -242,5 +242,3 @@ export const PREFLIGHT_FAILURES: readonly FailureCase[] = [
     },
   },
 ];
-
-const DFS_ADMIN = 'org.apache.hadoop.hdfs.tools.DFSAdmin';
