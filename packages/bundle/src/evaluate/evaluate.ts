@@ -49,6 +49,10 @@ export async function evaluateJobFile(
   }
 }
 
+/** The engine's error for a missing method does not tell the type of its receiver, so the hint cannot be sure of that. */
+const METHODS_HINT =
+  'Check the name of the method. A dataset has aggregate, antiJoin, cache, crossJoin, deleteMatching, deleteWhere, distinct, drop, expect, expectCount, expectUnique, filter, flatMap, fullJoin, groupBy, iterate, join, leftJoin, limit, lookup, map, merge, sample, select, semiJoin, sortBy, tryMap, union, updateWhere and write. Its groups have aggregate, flatMapGroups, sortBy, and then limit and window.';
+
 /** Explains what the top-level code of a job file has thrown. */
 export function evaluationError(
   error: unknown,
@@ -69,7 +73,8 @@ export function evaluationError(
     return new LispingError('LISPING_E_JOB_COMPILE', missing, { where, hint });
   }
   const message = `Failed to load ${displayPath(file)}: ${reason}`;
-  const failure = new LispingError('LISPING_E_JOB_LOAD', message, { where, cause: error });
+  const hint = /\.\w+ is not a function$/.test(reason) ? METHODS_HINT : undefined;
+  const failure = new LispingError('LISPING_E_JOB_LOAD', message, { where, hint, cause: error });
   return watchers.explainUnbundled(failure, (use) => locator.find(use));
 }
 

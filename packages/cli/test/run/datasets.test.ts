@@ -99,3 +99,19 @@ test('a job() reads and writes with a schema, including the columns of directori
   await run(doubling, { input: sandbox.file('shop/items'), output: sandbox.file('doubled') });
   expect(sandbox.readDirectory('doubled')['part-00000']).toBe('id,n\n1,14\n');
 });
+
+test('the hint for an unknown method lists the known ones', async () => {
+  const rows = read('rows', table);
+  const methods = Object.getOwnPropertyNames(Object.getPrototypeOf(rows)).filter(
+    (name) => !['constructor', 'asOutput'].includes(name),
+  );
+  for (const [call, names] of [
+    ['where()', methods],
+    ['aggregate((a) => a.avg())', ['mean']],
+  ] as const) {
+    const file = sandbox.file('unknown.mjs');
+    writeFileSync(file, `import { fromRows } from 'lisping'; export default fromRows([]).${call};`);
+    const hint = await run(file).then(String, (error: { hint: string }) => error.hint);
+    expect(names.filter((name) => !hint.includes(name))).toEqual([]);
+  }
+});

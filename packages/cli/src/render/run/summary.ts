@@ -79,6 +79,10 @@ export function formatJobSummary(
   if (!isSubmit) lines.push(...reportRows(result, output));
   if (result.partitions !== undefined)
     lines.push(...smallFilesNote(result.partitions, parts, output));
+  if (/\.(csv|tsv|jsonl?|parquet|txt)$/.test(result.output)) {
+    const text = `${result.output} is a directory of parts. Its name does not choose their format: a dataset writes JSON Lines, unless it calls write().`;
+    lines.push(row('Note', text, output));
+  }
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
   const verdict =
     isSubmit && result.isOfEarlierRun
