@@ -40,6 +40,15 @@ test('a task fails on a path that it does not know', async () => {
   await expect(cluster.submit(ids).result).rejects.toThrow('/other, which is not in the plan');
 });
 
+test('parts are found at any depth of partitions', async () => {
+  const cluster = await StubCluster.start({ '/in/1': '{"id":1}\n' });
+  const rows = ids.map(({ id }) => ({ id, a: 1, b: 2, c: 3, d: 4 }));
+  const { parts } = await cluster.run(
+    rows.write(jsonLines(), { partitionBy: ['a', 'b', 'c', 'd'] }),
+  );
+  expect(parts).toMatchObject([{ name: 'a=1/b=2/c=3/d=4/part-00000', records: 1 }]);
+});
+
 test('a run fails if its tasks have counted rows, but left no part', async () => {
   const cluster = await StubCluster.start({ '/in/1': '{"id":1}\n' });
   cluster.onRunning = async (application) => {

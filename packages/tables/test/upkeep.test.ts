@@ -6,8 +6,8 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { deltaStore } from '../src/delta/store.ts';
 import { icebergStore } from '../src/iceberg/store.ts';
-import { restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
-import type { LakeKind, TableStore } from '../src/lake-table.ts';
+import { compact, restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
+import type { DataFile, LakeKind, TableStore } from '../src/lake-table.ts';
 import { listTable } from '../src/upkeep/listing.ts';
 import { deleteRow } from './support/delete-row.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
@@ -289,6 +289,31 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
     }
   },
 );
+
+test.each<[string, Partial<DataFile>]>([
+  ['of half the target size', { size: 2 ** 26 }],
+  ['of an earlier partitioning', { partition: null }],
+  ['with an empty partition value', { hasEmptyPartitionValue: true }],
+  ['outside the table', { location: `${ROOT}-other/a.parquet` }],
+  ['on another host', { location: 'hdfs://other/rows/a.parquet' }],
+])('a compaction leaves alone the files %s', async (_, change) => {
+  const { files, store } = new Lake('Delta Lake');
+  const output = await TableOutput.inStore(files, store, ROOT, { mode: { kind: 'create' } });
+  await (
+    await stageRows(
+      output,
+      [1, 2].map((id) => ({ day: 'mon', id })),
+    )
+  ).commitJob();
+  const table = (await store.load()) ?? expect.unreachable();
+  const others = table.files.map((file) => ({ ...file, ...change }));
+  vi.spyOn(store, 'load').mockResolvedValue({ ...table, files: [...table.files, ...others] });
+  const planned = await compact(
+    { name: ROOT, files, store },
+    { dryRun: true, copyRows: () => expect.unreachable() },
+  );
+  expect(planned.files).toEqual(table.files.map(({ location }) => location));
+});
 
 test('Iceberg does not give a snapshot the name of its sibling, once their parent has expired', async () => {
   const history = new History('Iceberg');
