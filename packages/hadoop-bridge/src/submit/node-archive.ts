@@ -55,7 +55,7 @@ export async function shipNode(hdfs: Hdfs, user: string, stop: AbortSignal): Pro
   const { version, platform, arch } = process;
   const path = `${homeOf(user)}/.lisping/node-${version}-${platform}-${arch}-${hash}.tar.gz`;
   if (!(await exists(hdfs, path))) {
-    const archive = await promisify(gzip)(tarOf('bin/node', program), { level: 1 });
+    const archive = await promisify(gzip)(await packExecutable('bin/node', program), { level: 1 });
     try {
       await hdfs.create(path, () => untilStopped(archive, stop));
     } catch (error) {
@@ -80,22 +80,18 @@ async function* untilStopped(
 }
 
 /** Builds a reproducible ustar archive that contains one executable file. */
-function tarOf(name: string, bytes: Uint8Array): Buffer {
+async function packExecutable(path: string, bytes: Uint8Array): Promise<Buffer> {
+  const { Header } = await import('tar');
   const header = Buffer.alloc(BLOCK);
-  const field = (offset: number, text: string): void => void header.write(text, offset, 'latin1');
-  const octal = (value: number, digits: number): string =>
-    `${value.toString(8).padStart(digits, '0')}\0`;
-  field(0, name);
-  field(100, octal(0o755, 7)); // mode
-  field(108, octal(0, 7)); // owner
-  field(116, octal(0, 7)); // group
-  field(124, octal(bytes.length, 11));
-  field(136, octal(0, 11)); // modification time
-  field(148, ' '.repeat(8)); // the checksum is computed with its own field set to spaces
-  field(156, '0'); // regular file
-  field(257, 'ustar\x0000');
-  const sum = header.reduce((total, byte) => total + byte, 0);
-  field(148, `${octal(sum, 6)} `);
+  new Header({
+    path,
+    type: 'File',
+    mode: 0o755,
+    uid: 0,
+    gid: 0,
+    size: bytes.length,
+    mtime: new Date(0),
+  }).encode(header);
   const padding = Buffer.alloc((BLOCK - (bytes.length % BLOCK)) % BLOCK);
   return Buffer.concat([header, bytes, padding, Buffer.alloc(2 * BLOCK)]);
 }

@@ -1,5 +1,8 @@
 // Writes the Avro files of Iceberg's metadata (https://avro.apache.org/docs/current/specification). It knows only the
 // types that those have, and writes one block without compression.
+//
+// The library avsc would add a dependency, and save little. Its `long` cannot hold a 64-bit snapshot id without a type
+// of our own, and it writes a container file only through an asynchronous stream.
 import { randomBytes } from 'node:crypto';
 import { assert } from '@lisping/core';
 
