@@ -27,7 +27,7 @@ In an example, each \`// =>\` shows one row of the result, in no particular orde
 Joins and lookups take the option \`broadcast\`. With \`true\`, every task loads the other dataset into memory, and with \`false\`, both are shuffled. By default,
 [Lisping chooses](../guide/speed.md#joins).`;
 
-/** Returns the text of the page. It throws if a method has no example. */
+/** Returns the text of the page. It throws if a method has no example with a result. */
 export function datasetsPage() {
   const program = ts.createProgram([ENTRY_POINT], {
     module: ts.ModuleKind.NodeNext,
@@ -68,7 +68,10 @@ function methodsOf(declaration) {
 }
 
 function formatMethod(checker, title, overloads) {
-  if (examplesOf(overloads).length === 0) throw new Error(`${title}() has no @example`);
+  if (!examplesOf(overloads).some((example) => example.includes('// => ')))
+    throw new Error(
+      `${title}() has no @example with a result. Add a "// => row" line for each row`,
+    );
   // The last overload is the most general one.
   const ordered = overloads.toReversed();
   const signatures = new Set(ordered.map((overload) => formatSignature(checker, title, overload)));

@@ -13,13 +13,10 @@ import 'lisping/vitest';
 declare global {
   const sales: Dataset<{ id: number; shop: string; product: number; amount: number }>;
   const orders: Dataset<{ customer: number; day: string; total: Decimal; page: string }>;
-  const customers: Dataset<{ id: number }>;
   const events: Dataset<{ at: string }>;
   const words: Dataset<string>;
   const counts: Sorted<{ word: string; count: number }>;
   const rejected: Dataset<string>;
-  const reached: Dataset<{ id: number }>;
-  const neighborsOf: (nodes: typeof reached) => typeof reached;
   const report: Output<{ totals: { total: number }[] }>;
   const wordCount: Pipeline;
   const context: Context;

@@ -63,7 +63,8 @@ export interface Aggregators<T, Empty> {
    * The number of rows, or of those for which `where` is true.
    *
    * @example
-   * sales.groupBy('shop').aggregate((a) => ({ all: a.count(), large: a.count((sale) => sale.amount > 100) }));
+   * fromRows([5, 8, 15]).aggregate((a) => ({ all: a.count(), large: a.count((amount) => amount > 10) }));
+   * // => { all: 3, large: 1 }
    */
   count(where?: (row: T) => boolean): Aggregator<number>;
   /**
@@ -74,8 +75,8 @@ export interface Aggregators<T, Empty> {
    * For Decimals, pass `decimal(0)` as `zero`. The sum is then always a Decimal, also if there are no values.
    *
    * @example
-   * orders.groupBy('customer').aggregate((a) => ({ spent: a.sum('total') }));
-   * orders.aggregate((a) => ({ spent: a.sum('total', decimal(0)) }));
+   * fromRows([{ x: decimal('0.1') }, { x: decimal('0.2') }]).aggregate((a) => ({ total: a.sum('x', decimal(0)) }));
+   * // => { total: decimal('0.3') }
    */
   sum<V extends Value<T, Numeric | null>, Zero extends Decimal & TypeOf<T, V> = never>(
     value: V,
@@ -86,7 +87,8 @@ export interface Aggregators<T, Empty> {
    * `dividedBy`. It is null if there are none.
    *
    * @example
-   * orders.groupBy('customer').aggregate((a) => ({ mean: a.mean('total', 2) }));
+   * fromRows([{ x: 1 }, { x: 2 }, { x: 2 }]).aggregate((a) => ({ mean: a.mean('x', 2) }));
+   * // => { mean: decimal('1.67') }
    */
   mean<V extends Value<T, Numeric | null>>(
     value: V,
@@ -96,7 +98,8 @@ export interface Aggregators<T, Empty> {
    * The sum of numbers divided by their count, or null if there are none.
    *
    * @example
-   * sales.groupBy('shop').aggregate((a) => ({ mean: a.mean('amount') }));
+   * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ mean: a.mean('x') }));
+   * // => { mean: 6.5 }
    */
   mean<
     V extends NumberValue<
@@ -111,7 +114,8 @@ export interface Aggregators<T, Empty> {
    * stays accurate for large values that differ little.
    *
    * @example
-   * sales.groupBy('shop').aggregate((a) => ({ spread: a.stddev('amount') }));
+   * fromRows([{ x: 2 }, { x: 5 }, { x: 8 }]).aggregate((a) => ({ spread: a.stddev('x') }));
+   * // => { spread: 3 }
    */
   stddev<V extends Value<T, Numeric | null>>(value: V): Aggregator<number | null>;
   /**
@@ -119,21 +123,24 @@ export interface Aggregators<T, Empty> {
    * `LISPING_E_GROUP_MEMORY`. For whole rows, use `first`.
    *
    * @example
-   * orders.groupBy('customer').aggregate((a) => ({ days: a.collect('day') }));
+   * fromRows([{ x: 8 }, { x: 5 }, { x: null }, { x: 5 }]).aggregate((a) => ({ all: a.collect('x') }));
+   * // => { all: [5, 5, 8] }
    */
   collect<V extends Value<T, OrderedKey>>(value: V): Aggregator<NonNullable<TypeOf<T, V>>[]>;
   /**
    * The smallest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1.
    *
    * @example
-   * orders.groupBy('customer').aggregate((a) => ({ since: a.min('day') }));
+   * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ smallest: a.min('x') }));
+   * // => { smallest: 5 }
    */
   min<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /**
    * The largest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1.
    *
    * @example
-   * sales.groupBy('shop').aggregate((a) => ({ largest: a.max('amount') }));
+   * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ largest: a.max('x') }));
+   * // => { largest: 8 }
    */
   max<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /**
@@ -141,7 +148,8 @@ export interface Aggregators<T, Empty> {
    * fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
-   * sales.groupBy('shop').aggregate((a) => ({ products: a.countDistinct('product') }));
+   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ n: a.countDistinct('x') }));
+   * // => { n: 2 }
    */
   countDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
   /**
@@ -149,7 +157,8 @@ export interface Aggregators<T, Empty> {
    * 99 of 100 results are within 2.1%. Up to 1,024 distinct values are counted exactly.
    *
    * @example
-   * sales.groupBy('shop').aggregate((a) => ({ products: a.approxCountDistinct('product') }));
+   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }]).aggregate((a) => ({ n: a.approxCountDistinct('x') }));
+   * // => { n: 2 }
    */
   approxCountDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
   /**
@@ -158,7 +167,8 @@ export interface Aggregators<T, Empty> {
    * the run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
-   * sales.groupBy('shop').aggregate((a) => ({ median: a.quantile('amount', 0.5) }));
+   * fromRows([{ x: 1 }, { x: 2 }, { x: 3 }, { x: 90 }]).aggregate((a) => ({ median: a.quantile('x', 0.5) }));
+   * // => { median: 2.5 }
    */
   quantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
@@ -169,7 +179,8 @@ export interface Aggregators<T, Empty> {
    * of the true one. The smallest and the largest value are exact.
    *
    * @example
-   * sales.groupBy('shop').aggregate((a) => ({ p99: a.approxQuantile('amount', 0.99) }));
+   * fromRows([{ x: 1 }, { x: 50 }, { x: 90 }]).aggregate((a) => ({ median: a.approxQuantile('x', 0.5) }));
+   * // => { median: 50.25 }
    */
   approxQuantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
@@ -179,7 +190,8 @@ export interface Aggregators<T, Empty> {
    * The first `n` rows in this order, with ties as in `sortBy`.
    *
    * @example
-   * sales.groupBy('shop').aggregate((a) => ({ best: a.first(3, desc('amount')) }));
+   * fromRows([{ x: 5 }, { x: 15 }, { x: 8 }]).aggregate((a) => ({ top: a.first(2, desc('x')) }));
+   * // => { top: [{ x: 15 }, { x: 8 }] }
    */
   first<O extends Order<T>>(n: number, ...order: O): Aggregator<T[]>;
   /**
@@ -187,9 +199,10 @@ export interface Aggregators<T, Empty> {
    * first argument. The order and grouping of rows must not matter, which `lisping check` tests.
    *
    * @example
-   * words.aggregate((a) => ({
+   * fromRows(['to', 'question']).aggregate((a) => ({
    *   longest: a.fold({ start: () => 0, add: (most, word) => Math.max(most, word.length), merge: Math.max }),
    * }));
+   * // => { longest: 8 }
    */
   fold<A>(fold: {
     start(): A & ValidRow<A, T | T[]>;
