@@ -8,19 +8,24 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 const read = (path) => readFileSync(`${ROOT}/${path}`, 'utf8');
 
-/** The sections of the sidebar. A page is on the site if it matches one, or is the home page. */
+const INDEX = 'docs/README.md';
+
+const linksIn = (text) =>
+  Array.from(text.matchAll(/\]\(([^)#]+)/g), ([, link]) => posix.join('docs', link));
+const [introduction, ...chapters] = read(INDEX).split(/^## /m);
+
+/** The sections of the sidebar: those of the index, and then the other pages. A page is on the site if one has it. */
 const SECTIONS = [
-  { text: 'Guide', pattern: /^docs\/(guide\/|README)/ },
-  { text: 'Hand-written jobs', pattern: /^docs\/jobs\// },
-  { text: 'Deployment', pattern: /^docs\/deploy\// },
-  { text: 'Reference', pattern: /^docs\/reference\// },
+  { text: 'Start', pages: [INDEX, ...linksIn(introduction)] },
+  ...chapters.map((text) => ({ text: text.split('\n')[0], pages: linksIn(text) })),
   { text: 'Examples', pattern: /^examples\/.*README/, collapsed: true },
   { text: 'Project', pattern: /^(?!README)[A-Z]+\.md|^benchmarks\/README/, collapsed: true },
   { text: 'Decision records', pattern: /^docs\/internals\/adr\//, collapsed: true },
-  { text: 'Internals', pattern: /^docs\/|^packages\/[^/]+\/README/, collapsed: true },
+  { text: 'Packages', pattern: /^packages\/[^/]+\/README/, collapsed: true },
 ];
 
-const sectionOf = (page) => SECTIONS.find(({ pattern }) => pattern.test(page));
+const sectionOf = (page) =>
+  SECTIONS.find((section) => section.pages?.includes(page) ?? section.pattern.test(page));
 
 const LIST_FILES = ['ls-files', '--cached', '--others', '--exclude-standard'];
 const files = execFileSync('git', LIST_FILES, { cwd: ROOT, encoding: 'utf8' })
@@ -44,11 +49,7 @@ export function copyPages() {
   return copy;
 }
 
-const INDEX = 'docs/README.md';
-const readingOrder = [
-  INDEX,
-  ...Array.from(read(INDEX).matchAll(/\]\(([^)#]+)/g), ([, link]) => posix.join('docs', link)),
-];
+const readingOrder = SECTIONS.flatMap((section) => section.pages ?? []);
 
 /** Pages follow the order of the links in the index. The rest come last, after their README. */
 function rankOf(page) {

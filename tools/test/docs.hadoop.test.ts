@@ -59,7 +59,8 @@ describe('on a real cluster', () => {
     const [script = expect.unreachable(), shown = expect.unreachable()] = readme.filter(
       ({ info }) => info.has('hadoop'),
     );
-    const printed = execute(script.text, { HADOOP_CONF_DIR: cluster.conf });
+    const input = readme.flatMap(({ text }) => text.match(/^printf .*\n/gm) ?? []).join('');
+    const printed = execute(input + script.text, { HADOOP_CONF_DIR: cluster.conf });
     expect(withoutFigures(printed)).toMatch(patternOf(shown.text));
   });
 });

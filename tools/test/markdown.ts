@@ -1,6 +1,7 @@
 // Parses the fenced blocks of a Markdown file. The info string says how to test each block:
 //
 //   ```ts file=PATH       written to PATH, and type-checked if it is TypeScript
+//   ```diff file=PATH     replaces the text after `-` by that after `+`, in the page's last version of PATH
 //   ```sh                 executed; `exit=N` sets the expected exit code
 //   ```text output        the expected output of the previous block; … matches anything
 //   ```sh background      one command that runs until the page ends; its output block waits for it
@@ -28,7 +29,8 @@ export function blocksIn(path: string): Block[] {
     .split('\n')
     .forEach((line, index) => {
       if (open !== null && line === '```') {
-        blocks.push({ ...open, text: text.map((each) => `${each}\n`).join('') });
+        const block = { ...open, text: text.map((each) => `${each}\n`).join('') };
+        blocks.push(block.language === 'diff' ? applyDiff(block, blocks) : block);
         open = null;
       } else if (open !== null) {
         text.push(line);
@@ -41,6 +43,15 @@ export function blocksIn(path: string): Block[] {
     });
   if (open !== null) throw new Error(`${path}: the last block is not closed`);
   return blocks;
+}
+
+/** Returns a block with the whole changed file. */
+function applyDiff({ info, text, line }: Block, earlier: readonly Block[]): Block {
+  const old = earlier.findLast((block) => block.info.get('file') === info.get('file'));
+  const [, removed, added = ''] = /^-(.*)\n\+(.*)\n$/.exec(text) ?? [];
+  if (removed === undefined || !old?.text.includes(removed))
+    throw new Error(`The diff in line ${line} does not apply`);
+  return { ...old, line, text: old.text.replace(removed, () => added) };
 }
 
 function nameAndValue(word: string): [string, string] {

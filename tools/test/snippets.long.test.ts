@@ -2,39 +2,51 @@
 // commands against the built command line, and compares the output with the page.
 import {
   chmodSync,
-  copyFileSync,
+  cpSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
 import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
 import { blocksIn } from './markdown.ts';
 import { searchPath, testPage } from './snippets.ts';
 
-/** The guide's pages in reading order, since later pages use the files of earlier ones. */
-const guide = Array.from(
-  readFileSync(join(ROOT, 'docs/README.md'), 'utf8').matchAll(/^\d+\. \[.*?\]\((.*?)\)/gm),
-  ([, name]) => `docs/${name}`,
-);
+function linksIn(page: string, pattern: RegExp): string[] {
+  const links = readFileSync(join(ROOT, page), 'utf8').matchAll(pattern);
+  return Array.from(links, ([, link = '']) => posix.join(posix.dirname(page), link));
+}
+
+/** Other tests run these pages, which need an installation or a metastore. */
+const TESTED_ELSEWHERE = /tutorial|install|hive-warehouse/;
+
+/** The numbered pages in reading order, since later ones use the files of earlier ones. */
+const numbered = linksIn('docs/README.md', /^\d+\. \[.*?\]\((.*?)\)/gm);
+/** The pages whose files later ones use. They run first, in an otherwise fresh project. */
+const OPENING = ['docs/guide/datasets.md', 'docs/guide/tables.md', 'docs/jobs/writing-a-job.md'];
+const linkedByReadme = linksIn('README.md', /\((docs\/.*?\.md)/g);
 
 const pages = [
   'README.md',
-  ...guide,
-  'docs/guide/mrjob-and-spark.md',
-  'docs/guide/simulating-your-own-protocol.md',
+  ...linksIn('docs/README.md', /\(((?:guide|jobs)\/.*?\.md)/g).filter(
+    (path) => !TESTED_ELSEWHERE.test(path),
+  ),
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));
 
 const scratch = useSandbox({ 'package.json': '{ "type": "module" }' }).path;
 const bin = join(scratch, 'bin');
-/** The working directory of a page. The guide's pages share one. */
-const homeOf = (path: string): string =>
-  join(scratch, guide.includes(path) ? 'guide' : path.replaceAll(/[/.]/g, '-'));
+
+/** Returns the working directory of a page. A page that the README links to must not need the files of another. */
+function homeOf(path: string): string {
+  const before = linkedByReadme.includes(path) ? [] : numbered.slice(0, numbered.indexOf(path) + 1);
+  const owner = before.findLast((page) => OPENING.includes(page)) ?? path;
+  return join(scratch, owner.replaceAll(/[/.]/g, '-'));
+}
 
 beforeAll(() => {
   mkdirSync(bin);
@@ -42,16 +54,17 @@ beforeAll(() => {
   writeFileSync(join(bin, 'lisping'), `#!/bin/sh\nexec "${process.execPath}" "${command}" "$@"\n`);
   chmodSync(join(bin, 'lisping'), 0o755);
   symlinkSync(join(ROOT, 'node_modules'), join(scratch, 'node_modules'));
-  for (const home of new Set(pages.map(({ path }) => homeOf(path)))) {
-    mkdirSync(home);
-    symlinkSync(join(ROOT, 'examples'), join(home, 'examples'));
+  for (const { path } of pages) {
+    const home = homeOf(path);
+    mkdirSync(home, { recursive: true });
+    // One section of the page on protocols runs in a checkout, as the examples do.
+    if (/^examples|own-protocol/.test(path))
+      symlinkSync(join(ROOT, 'examples'), join(home, 'examples'));
+    if (path.startsWith('examples/')) continue;
+    // These are the files of `lisping init`.
+    for (const part of ['shared', 'dataset'])
+      cpSync(join(ROOT, 'packages/cli/templates', part), home, { recursive: true });
   }
-  // The README's test runs in a project from `lisping init`.
-  const config = 'vitest.config.ts';
-  copyFileSync(
-    join(ROOT, 'packages/cli/templates/shared', config),
-    join(homeOf('README.md'), config),
-  );
 });
 
 describe.each(pages.filter(({ blocks }) => blocks.length > 0))('$path', ({ path }) => {
