@@ -1,5 +1,5 @@
 // Each rule of a load once, on Delta Lake. load-rules.long.test.ts has the same cases for a directory and Iceberg.
-import { outputs, restoreTable, run } from 'lisping';
+import { fromRows, outputs, parquet, read, restoreTable, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import { useSandbox } from '../support/lisping.ts';
@@ -31,6 +31,9 @@ describe('Delta Lake', () => {
       'LISPING_W_APPEND_SKIPPED',
     );
     expect(await idsIn(`${into.output}/bad`)).toEqual([]);
+    expect(await run(program, { ...into, input: 'gone.txt', strict: true })).toMatchObject({
+      warnings: [],
+    });
   });
 
   test('a member keeps the appended rows that a restore has brought back', async () => {
@@ -55,6 +58,19 @@ test('a directory without partitions may shrink only as a report', async () => {
   await expect(run(DELETE_ALL, update)).rejects.toThrow('from 20 rows to 0,');
   await run(flat(1), report);
 });
+
+test.each([true, false])(
+  'an update does not write null over the only column, with delta: %s',
+  async (delta) => {
+    const format = parquet({ schema: { id: 'int?' } });
+    const output = sandbox.file(`one-column-${delta}`);
+    await run(fromRows([{ id: 1 }]).write(format), { output, delta });
+    const erased = read('table', format).map((row) => (row.id === 7 ? row : (null as never)));
+    await expect(
+      run(erased.write(format), { input: output, output, update: true }),
+    ).rejects.toThrow('null in place of a row');
+  },
+);
 
 describe('Iceberg', () => {
   const catalog = serveCatalog(sandbox.path);

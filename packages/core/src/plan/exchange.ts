@@ -44,6 +44,8 @@ export interface TaskInstructions {
   readonly target?: TableTarget | undefined;
   /** The positions of the pass's inputs whose files the run replaces. See `FormatContext.isRewrite`. */
   readonly rewrittenInputs?: readonly number[] | undefined;
+  /** True for a pass that writes the output of an `--update`. */
+  readonly isUpdate?: boolean | undefined;
   /** True if the pass may lack rows that it would have in a real run, so that no expectation or lookup may fail. */
   readonly lacksRows?: boolean | undefined;
 }
@@ -62,6 +64,7 @@ const QUOTA = 'lisping.quota';
 const SAMPLE = 'lisping.sample';
 const TARGET = 'lisping.target';
 const REWRITTEN = 'lisping.rewritten';
+const UPDATE = 'lisping.update';
 const LACKS_ROWS = 'lisping.lacks_rows';
 
 /** Adds instructions to the parameters of a pass. */
@@ -74,6 +77,7 @@ export function withInstructions(
     sampleSize,
     target,
     rewrittenInputs = [],
+    isUpdate,
     lacksRows,
   }: TaskInstructions,
 ): Parameters {
@@ -85,6 +89,7 @@ export function withInstructions(
     ...(quota !== undefined && { [QUOTA]: JSON.stringify(quota) }),
     ...(target !== undefined && { [TARGET]: JSON.stringify(target) }),
     ...(rewrittenInputs.length > 0 && { [REWRITTEN]: rewrittenInputs.join() }),
+    ...(isUpdate === true && { [UPDATE]: 'true' }),
     ...(lacksRows === true && { [LACKS_ROWS]: 'true' }),
   };
 }
@@ -110,6 +115,7 @@ export function instructionsOf(context: {
     sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize),
     target: decode(TARGET, (text) => JSON.parse(text) as TableTarget),
     rewrittenInputs: decode(REWRITTEN, (text) => text.split(',').map(Number)),
+    isUpdate: decode(UPDATE, Boolean),
     lacksRows: decode(LACKS_ROWS, Boolean),
   };
 }

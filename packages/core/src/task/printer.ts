@@ -11,8 +11,10 @@ import { wireOf } from '../codec/wire.ts';
 import { assert } from '../errors/assert.ts';
 import { recordText } from '../errors/describe.ts';
 import { missingKeyError } from '../errors/invalid-value.ts';
+import { LispingError } from '../errors/lisping-error.ts';
 import { isOutputFormat, type PartFormatter } from '../job/output-format.ts';
 import { instructionsIn } from '../plan/exchange.ts';
+import { withOverrides } from '../with-overrides.ts';
 import type { CounterSet } from './counters.ts';
 import type { Position } from './position.ts';
 import type { FailureTracker } from './failure-tracker.ts';
@@ -60,11 +62,17 @@ interface PrinterContext {
 export function createPrinter(config: TaskConfig, context: PrinterContext): Printer {
   const { output, escapesBackslash: feedsNextPass } = config.job;
   if (isOutputFormat(output)) {
-    const { target } = instructionsIn(config.parameters);
+    const { target, isUpdate = false } = instructionsIn(config.parameters);
     const format = target === undefined ? output : output.into?.(target);
     assert(format !== undefined, 'only a format that can fit a table writes to one');
     const part = format.openOutput((kind, describe) => context.counters.warn(kind, describe));
-    return createFormatPrinter(part, context.failures, config);
+    // An archive holds Parquet or partitions.
+    const hasColumns = output.typeOf !== undefined || output.archived !== undefined;
+    return createFormatPrinter(
+      isUpdate && hasColumns ? refusingNullRows(part) : part,
+      context.failures,
+      config,
+    );
   }
   const print = createLinePrinter(
     chooseFieldWriter(output, config, context),
@@ -72,6 +80,21 @@ export function createPrinter(config: TaskConfig, context: PrinterContext): Prin
     config,
   );
   return feedsNextPass ? keepingBom(print) : print;
+}
+
+/**
+ * A format with a schema takes a row that is no object for the value of its only column. In an update, null or false would
+ * so erase that value. For JSON without a schema, only the commit can tell whether the old rows were objects.
+ */
+function refusingNullRows(part: PartFormatter): PartFormatter {
+  return withOverrides(part, {
+    format(row, value) {
+      if (row !== null && row !== false) return part.format(row, value);
+      throw new LispingError('LISPING_E_ROW', `The update would write ${row} in place of a row`, {
+        hint: 'Make each function of map(), updateWhere() and merge() return a whole row: the old one, if it does not change. To delete rows, use deleteWhere().',
+      });
+    },
+  });
 }
 
 function chooseFieldWriter(

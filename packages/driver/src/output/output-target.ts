@@ -29,7 +29,7 @@ import {
 import type { Compaction, TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from '../inputs/input-request.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import { createAppendInput, type InputSizes } from './append-input.ts';
+import { createAppendInput, unlessGone, type InputSizes } from './append-input.ts';
 import {
   assertDirectoryFitsMode,
   assertFitsMode,
@@ -45,7 +45,12 @@ import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
 interface OutputTarget extends OutputKind {
   /** Present if all the run's lake tables already have its append. The run then need not start. */
-  readonly duplicate?: { readonly commits: TableCommits; check(): Promise<Warning[]> } | null;
+  readonly duplicate?: {
+    readonly commits: TableCommits;
+    /** See `MemberTables.duplicates`. */
+    readonly hasEmptyMember?: boolean;
+    check(): Promise<Warning[]>;
+  } | null;
   /** Plans how the program writes this output, once the inputs are known. Throws if the program does not fit it. */
   plan(inputs: ResolvedInputs): Promise<OutputPlan>;
 }
@@ -117,7 +122,9 @@ export async function prepareRun(
   const appendInput = createAppendInput(options.settings, { ...options, findInputs });
   const target = await openOutput(files, output, program, { ...options, appendInput });
   const { duplicate } = target;
-  if (duplicate)
+  const mayAddRows =
+    duplicate?.hasEmptyMember === true && (await unlessGone(findInputs())) !== null;
+  if (duplicate && !mayAddRows)
     return { kind: 'finished', commits: duplicate.commits, warnings: await duplicate.check() };
   const inputs = await findInputs();
   // An interrupted run must stop here, since planning creates a new Iceberg table in its catalog.
@@ -200,10 +207,12 @@ async function openMemberTables(
 ): Promise<OutputTarget> {
   const { MemberTables } = await import('@lisping/tables');
   const members = await MemberTables.open(files, location, outputLayouts(program.passes), options);
+  const { duplicates } = members;
   return {
     newLakeTables: members.newTables,
-    duplicate: members.duplicates && {
-      commits: { commits: members.duplicates },
+    duplicate: duplicates && {
+      ...duplicates,
+      commits: { commits: duplicates.commits },
       check: () => members.checkDuplicates(),
     },
     async plan({ tables = [], newTables = [] }) {

@@ -150,6 +150,7 @@ export async function planPass(
       analysis: program.facts.analysis ?? undefined,
       target,
       rewrittenInputs: outline.inputs.flatMap((input, at) => (isRewritten(input) ? at : [])),
+      isUpdate: isOutput && request.output?.update !== undefined,
       lacksRows: capacity.lacksRows,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
     }),

@@ -4,11 +4,20 @@
 import { existsError } from '@lisping/io';
 import type { TableVersion, WritableTable } from '../lake-table.ts';
 
+/**
+ * Follows the name of an append in a member that got no rows. The name itself stays free, but a retry whose input is gone
+ * can tell that the member has committed.
+ */
+export const WITHOUT_ROWS = ' (no rows)';
+
 /** @throws `LISPING_E_OUTPUT_EXISTS` if a run that replaces only some partitions would empty such a member. */
 export async function assertKeepsAppends(table: WritableTable, name: string): Promise<void> {
   const writer = table.writer('add');
   if (writer.partitions.length > 0 || table.files.length === 0) return;
-  if (!holdsAppends(await table.history.list(), writer.appendNames().size > 0)) return;
+  const hasNamedAppends = [...writer.appendNames().keys()].some(
+    (each) => !each.endsWith(WITHOUT_ROWS),
+  );
+  if (!holdsAppends(await table.history.list(), hasNamedAppends)) return;
   throw existsError(
     `The table ${name} has no partitions, so the run would delete all rows that were appended to it`,
     'To add rows, pass `--append NAME`. To replace a partition of another member, export only that dataset, and pass its table as the output. `--overwrite-partitions all` deletes the old rows of every member.',

@@ -94,12 +94,22 @@ export class MemberTables {
     return this.#members.filter(({ output }) => output.isNew).map(({ location }) => location);
   }
 
-  /** The result of the run if every table has already recorded its `--append NAME`, so it need not start. Else null. */
-  get duplicates(): Record<string, TableCommit> | null {
-    const found = this.#members.flatMap(({ name, output: { duplicate } }) =>
-      duplicate ? [[name, duplicate] as const] : [],
-    );
-    return found.length === this.#members.length ? Object.fromEntries(found) : null;
+  /**
+   * The result of the run if every table has already received its `--append NAME`, and one of them got rows. Else null.
+   * A member that got none may still get some, so the run may then be skipped only if its input is gone.
+   */
+  get duplicates(): {
+    readonly commits: Record<string, TableCommit>;
+    readonly hasEmptyMember: boolean;
+  } | null {
+    const commits: Record<string, TableCommit> = {};
+    for (const { name, output } of this.#members) {
+      const commit = output.duplicate ?? output.emptyDuplicate;
+      if (commit === null) return null;
+      commits[name] = commit;
+    }
+    const areEmpty = this.#members.map(({ output }) => output.duplicate === null);
+    return areEmpty.includes(false) ? { commits, hasEmptyMember: areEmpty.includes(true) } : null;
   }
 
   /** Like `TableOutput.checkDuplicate`. */

@@ -123,7 +123,7 @@ export async function checkUnreportedUpdates(context: Context): Promise<Warning[
     const { undone } = await findUndone(context, log, log.plannedCommit, commits);
     if (undone.length > 0) continue;
     const message = `An interrupted run with the same parameters has already updated ${options.output}. Since it had another program, path or flag, this is a second change to the table`;
-    const hint = `If this run is its retry, the change is applied twice. Repeat the earlier command instead, which only reports its run. Until then, this warning stays for ${RETENTION_DAYS} days or more.`;
+    const hint = `If this run is its retry, the change is applied twice. Unless \`--strict\` has stopped this run, check the table. To end this warning, repeat the earlier command, which only reports its run. Its log also expires after ${RETENTION_DAYS} days.`;
     return [createWarning('LISPING_W_ALREADY_COMMITTED', message, hint)];
   }
   return [];
