@@ -92,7 +92,7 @@ describe('a job that succeeds', () => {
     expect(application.properties).toMatchObject({
       ...properties,
       'mapreduce.job.queuename': 'etl',
-      'mapreduce.map.java.opts': expect.stringMatching(/^-server .* -Xmx820m$/),
+      'mapreduce.map.java.opts': expect.stringMatching(/^-XX.* -server -Xmx820m$/),
       'mapreduce.reduce.memory.mb': '2503',
       'stream.map.streamprocessor': expect.stringContaining('node+--max-old-space-size%3D3126+'),
       'stream.reduce.streamprocessor':

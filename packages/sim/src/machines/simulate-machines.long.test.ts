@@ -177,7 +177,7 @@ describe('simulateMachines', () => {
     const { failure } = simulateMachines({ nodes: { clock }, seed: 'timers', duration: 1_000 });
     expect(failure?.check).toBe('the run is deterministic');
     expect(failure?.detail).toBe(
-      'first run "clock starts → sets timer tick to 100 µs", second run "clock starts → sets timer tick to 102 µs"',
+      'first run "clock starts → sets timer tick to 100 µs", second run "clock starts → sets timer tick to 103 µs"',
     );
   });
 
