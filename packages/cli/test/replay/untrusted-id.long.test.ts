@@ -92,12 +92,13 @@ test('variables that control programs are refused', async () => {
 });
 
 test.each([
-  [[], 'job=red child=.'],
+  // Under Node 24, a child process may get this machine's own value, but never that of the id.
+  [[], /job=red child=(local)?\./],
   [['--env=COLOR=blue'], 'job=blue child=blueblue.'],
 ])('with %j, a variable is seen as %s', async (flags, seen) => {
   const args = ['replay', edited({ env: { COLOR: 'red' } }), 'variables.ts', '--anyway', ...flags];
   const { stdout } = await sandbox.lispingWithEnv({ COLOR: 'local' }, ...args);
-  expect(stdout).toContain(seen);
+  expect(stdout).toMatch(seen);
 });
 
 const SECRET = { path: 'secret', hash: WRONG_HASH };
