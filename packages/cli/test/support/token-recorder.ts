@@ -107,9 +107,9 @@ export function useTokenRecorder(name: string) {
     return [...new Set(matches.map((match) => match[1]!))];
   }
 
-  /** The tokens that the NameNode has issued during this test. */
+  /** The delegation tokens that the NameNode has issued during this test. */
   function tokens(): string[] {
-    return recorded(/(?:delegation=|"urlString":")([\w-]+)/g);
+    return recorded(/(?:delegation=|"Token":{"urlString":")([\w-]+)/g);
   }
 
   /** Whether the NameNode accepts each of them. */

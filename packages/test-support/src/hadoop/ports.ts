@@ -6,6 +6,10 @@ import { createServer } from 'node:net';
 const FIRST = 11_000; // above 10080, which fetch blocks
 const BEYOND = 30_000;
 
+/** Each worker of vitest takes every 16th port, since it cannot see which ones another has chosen. */
+const STRIDE = 16;
+const OFFSET = Number(process.env['VITEST_POOL_ID'] ?? 0) % STRIDE;
+
 /** A returned port looks free until its daemon listens, and during a restart, so no port is tried twice. */
 const tried = new Set<number>();
 
@@ -13,7 +17,7 @@ const tried = new Set<number>();
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
-    const port = randomInt(FIRST, BEYOND);
+    const port = FIRST + OFFSET + STRIDE * randomInt(Math.floor((BEYOND - FIRST) / STRIDE));
     if (tried.has(port)) continue;
     tried.add(port);
     if (await isFree(port)) ports.push(port);
