@@ -49,7 +49,7 @@ export async function evaluateJobFile(
   }
 }
 
-/** The engine's error for a missing method does not tell the type of its receiver, so the hint cannot be sure of that. */
+/** V8's error for a missing method does not say whether the receiver is a dataset, so this hint must fit any receiver. */
 const METHODS_HINT =
   'Check the name of the method. A dataset has aggregate, antiJoin, cache, crossJoin, deleteMatching, deleteWhere, distinct, drop, expect, expectCount, expectUnique, filter, flatMap, fullJoin, groupBy, iterate, join, leftJoin, limit, lookup, map, merge, sample, select, semiJoin, sortBy, tryMap, union, updateWhere and write. Its groups have aggregate, flatMapGroups, sortBy, and then limit and window.';
 

@@ -83,8 +83,8 @@ export function createPrinter(config: TaskConfig, context: PrinterContext): Prin
 }
 
 /**
- * A format with a schema takes a row that is no object for the value of its only column. In an update, null or false would
- * so erase that value. For JSON without a schema, only the commit can tell whether the old rows were objects.
+ * Makes an update refuse a row that is null or false. A schema with one column would store it as that column's value, and
+ * erase the old one. For JSON without a schema, only the commit can tell whether the old rows were objects.
  */
 function refusingNullRows(part: PartFormatter): PartFormatter {
   return withOverrides(part, {

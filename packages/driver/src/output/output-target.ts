@@ -44,7 +44,7 @@ import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } 
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
 interface OutputTarget extends OutputKind {
-  /** Present if all the run's lake tables already have its append. The run then need not start. */
+  /** Present if all the run's lake tables already have its append. The run then starts only to fill an empty member. */
   readonly duplicate?: {
     readonly commits: TableCommits;
     /** See `MemberTables.duplicates`. */
