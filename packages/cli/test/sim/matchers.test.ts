@@ -1,5 +1,5 @@
 // A matcher passes only if Lisping knows of no fault, and a failure names its place.
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { csv, job, pipeline, read, simulate, sum, type Emit, type SimulateOptions } from 'lisping';
 import { matchers } from 'lisping/testing';
@@ -78,6 +78,23 @@ describe.each([
     expect((await match(merged, onLines)).pass).toBe(true);
   });
 
+  test.each(['start', 'merge'])('blocks a side effect in the %s of a fold', async (culprit) => {
+    const log = join(sandbox.path, `${name}-${culprit}.log`);
+    const logged = (step: string, total: number): number => {
+      if (step === culprit) writeFileSync(log, step);
+      return total;
+    };
+    const program = orders.aggregate((a) => ({
+      cents: a.fold({
+        start: () => logged('start', 0),
+        add: (total, order) => total + order.cents,
+        merge: (left, right) => logged('merge', left + right),
+      }),
+    }));
+    expect((await match(program, onRows)).message()).toContain('LISPING_E_SIDE_EFFECT');
+    expect(existsSync(log)).toBe(false);
+  });
+
   test('is silent about an empty input', async () => {
     const warn = spyOnWarnings();
     const program = orders.filter((order, context) => order.customer === context.parameter('who'));
@@ -143,7 +160,7 @@ function hang(): never {
   for (;;);
 }
 const hangsInMap = orders.map((order) => (order.customer === 'ada' ? hang() : order));
-const hangsInMerge = orders.aggregate((a) => ({
+const hangsInMerge = orders.groupBy('customer').aggregate((a) => ({
   last: a.fold({
     start: () => 0,
     add: (total, order) => total + order.cents,
