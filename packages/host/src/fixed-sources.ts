@@ -1,4 +1,4 @@
-// A clock that stands still, and random numbers that a seed determines, in each form that `Math` and `crypto` offer.
+// A fixed clock, and random numbers that a seed determines, in each form that `Math` and `crypto` offer.
 import { createCipheriv, createHash, type Cipher } from 'node:crypto';
 
 /** The bytes of a random fraction. `readUIntBE` takes no more. */

@@ -85,7 +85,7 @@ export class PassAudit implements PassObserver {
         assert(audit !== undefined, 'every function is registered when its program is compiled');
         return audit.watch(invocation, call);
       },
-      inside: (site, call) => monitor.inside(site, call),
+      asUserCode: (site, call) => monitor.asUserCode(site, call),
       outside: (work) => monitor.outside(work),
       onGrouped: (key, row) => this.#groups.add(key, row),
     };

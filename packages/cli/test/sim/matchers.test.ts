@@ -78,10 +78,10 @@ describe.each([
     expect((await match(merged, onLines)).pass).toBe(true);
   });
 
-  test.each(['start', 'merge'])('blocks a side effect in the %s of a fold', async (culprit) => {
-    const log = join(sandbox.path, `${name}-${culprit}.log`);
+  test.each(['start', 'merge'])('blocks a side effect in the %s of a fold', async (writer) => {
+    const log = join(sandbox.path, `${name}-${writer}.log`);
     const logged = (step: string, total: number): number => {
-      if (step === culprit) writeFileSync(log, step);
+      if (step === writer) writeFileSync(log, step);
       return total;
     };
     const program = orders.aggregate((a) => ({

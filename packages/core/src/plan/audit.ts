@@ -38,7 +38,7 @@ export interface Auditor {
    * Runs `call` as the user's code, for a function that takes no row and so has no probe, such as the `merge` of a
    * fold. `site` is the stack trace of the method's call.
    */
-  inside<T>(site: string, call: () => T): T;
+  asUserCode<T>(site: string, call: () => T): T;
   /**
    * Runs `work` as Lisping's code, although a watched function is on the stack. It wraps the reading of each row of a
    * group, and the processing of each row that the function yields.

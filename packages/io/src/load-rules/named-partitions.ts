@@ -6,7 +6,7 @@ import { parsePartitionName } from '@lisping/formats/partitions';
 import type { ListedFile } from '../file-system.ts';
 import { childOf, isWithin, prefixesOf } from '../location.ts';
 
-/** One text for each level of a table's partitions. Equal values have the same text, whoever has written them. */
+/** One text for each level of a table's partitions. Equal values have the same text, whichever tool wrote them. */
 export type PartitionValues = readonly (string | null)[];
 
 /** How one output is partitioned. */

@@ -10,7 +10,7 @@ export interface Faults {
   readonly crash: { readonly at: number; readonly when: 'before' | 'after' } | null;
   /** The operation takes effect. Then it fails, or the client repeats it if that is allowed. */
   readonly lost: readonly { readonly at: number; readonly outcome: 'fail' | 'repeat' }[];
-  /** The process stands still before an operation, while the others take this many turns. */
+  /** The process is paused before an operation, while the others take this many turns. */
   readonly pauses?: readonly { readonly at: number; readonly turns: number }[];
 }
 

@@ -96,7 +96,7 @@ function lateMessages(storm: Storm): BaseFault[] {
   return [{ ...everywhere(storm), kind: 'delay', perMille: choices.between(50, 500), by }];
 }
 
-/** A write takes up to about half a timer, so that other faults can strike in the middle of it. */
+/** A write takes up to about half a timer, so that other faults can occur in the middle of it. */
 function slowDisks({ system, servers, choices, timer, end }: Storm): BaseFault[] {
   const factorMax = Math.max(2, Math.floor(timer / 2 / Math.max(1, system.diskLatency)));
   return servers

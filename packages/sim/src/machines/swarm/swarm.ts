@@ -5,7 +5,7 @@
  * with a run without faults. Each schedule then adds one fault, aimed at an event of the run before it. See P. Alvaro et
  * al., "Lineage-driven Fault Injection", SIGMOD 2015.
  *
- * A storm finds bugs that need a long story, such as four leaders in a row. It has dozens of faults at random times.
+ * A storm finds bugs that need a long scenario, such as four leaders in a row. It has dozens of faults at random times.
  */
 import { Draws } from '@lisping/host/instruments';
 import { Choices } from '../../faults/choices.ts';
