@@ -52,6 +52,12 @@ test('a failure skips only the checks that depend on it', async () => {
   });
 });
 
+test('warns of a missing history server', async () => {
+  const cluster = await StubCluster.start({ '/in/a': 'a' });
+  cluster.intercept = ({ path }) => (path.endsWith('/history/info') ? 'cut' : undefined);
+  expect(await examine(cluster, '/out')).toEqual({ ...HEALTHY, 'history-server': 'warning' });
+});
+
 test('fails without an active node, and warns of lost nodes and of a full cluster', async () => {
   const check = async (changes: object) => {
     const nodes = { activeNodes: 2, unhealthyNodes: 0, lostNodes: 0 };

@@ -380,17 +380,26 @@ describe('a job that fails', () => {
 
 describe('through the hadoop command', () => {
   /** Submits with a command that records its arguments, and fails. */
-  async function failThrough(cluster: StubCluster, inputs: string[]) {
+  async function failThrough(cluster: StubCluster, inputs: string[], properties = {}) {
     const directory = temporaryDirectory();
     const file = join(directory, 'arguments');
     const command = `#!/bin/sh\necho "$@" > ${file}\nexit 5\n`;
     writeFileSync(join(directory, 'hadoop'), command, { mode: 0o755 });
     vi.stubEnv('HADOOP_STREAMING_JAR', 'streaming.jar');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const options = { via: 'cli', inputs, environment: { PATH: directory } } as const;
+    const options = { via: 'cli', inputs, properties, environment: { PATH: directory } } as const;
     await expect(cluster.submit(COPY, options).result).rejects.toThrow('could not submit');
     return readFileSync(file, 'utf8');
   }
+
+  test.each(['yarn.scheduler.maximum-allocation-mb', 'yarn.nodemanager.resource.memory-mb'])(
+    'requests no container that is larger than %s',
+    async (name) => {
+      const words = await failThrough(await StubCluster.start(INPUT), ['/in'], { [name]: '1200' });
+      for (const size of ['map.memory', 'reduce.memory', 'am.resource'])
+        expect(words).toContain(`mapreduce.${size}.mb=1200 `);
+    },
+  );
 
   test("passes the user's patterns", async () => {
     const cluster = await StubCluster.start(INPUT);

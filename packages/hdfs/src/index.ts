@@ -6,6 +6,7 @@ export { hdfsFileSystem } from './file-system.ts';
 export { exists, statusOrNull } from './client/exists.ts';
 export type { FileStatus, Hdfs } from './client/hdfs.ts';
 export { childOf, homeOf, normalizePath, parentOf, resolveInHome } from './client/hdfs-path.ts';
+export { isTlsFailure, TLS_HINT } from './client/http/exchange.ts';
 export { authorityOf, parseServer } from './client/http/server.ts';
 export { newFileOptions, type NewFileOptions } from './client/new-files.ts';
 export type { HdfsOptions, RetryConfig, TlsOptions } from './client/options.ts';
@@ -23,10 +24,12 @@ export { webHdfs } from './client/webhdfs.ts';
 export { type Access, createWriteProbe, type WriteProbe } from './client/write-probe.ts';
 
 export {
+  assumedResourceManager,
   defaultAuthority,
+  historyServerUrl,
   mayShareFileSystem,
+  mayShareLocalFileSystem,
   nameNodeUrls,
-  replaceWildcardHost,
   resourceManagerList,
   resourceManagerUrls,
   sharesNameNode,
@@ -37,7 +40,7 @@ export type { Configuration } from './conf/configuration.ts';
 export {
   expandConfiguration,
   localConfiguration,
-  missingDirectoryNote,
+  notConfiguredError,
   readConfiguration,
   unexpandedConfiguration,
 } from './conf/local-configuration.ts';

@@ -94,6 +94,8 @@ class Doctor {
   /** The ResourceManagers' web URLs, separated by commas. */
   readonly #url: string | null;
   #trial: Trial | null = null;
+  /** Whether the ResourceManager was asked for its nodes. The `hadoop` command works without that. */
+  #hasCheckedNodes = false;
   #isStopped = false;
   #mayHaveFiles = false;
 
@@ -162,6 +164,7 @@ class Doctor {
       }
     });
     if (usesCommand) return skip(['nodes', 'queue'], 'Skipped: requires resource-manager');
+    this.#hasCheckedNodes = true;
     await check('nodes', ['resource-manager'], () => checkNodes(yarn));
     await check('queue', ['resource-manager'], async () => {
       const options = { ...this.#options, environment: this.#environment };
@@ -247,7 +250,7 @@ class Doctor {
   async #checkTrialJob(hdfs: Hdfs, paths: DoctorPaths): Promise<void> {
     const { check, skip } = this.#checks;
     if (!this.#options.trial) return skip([TRIAL], 'Skipped: the trial job is disabled');
-    const nodes = this.#url === null ? [] : ['nodes'];
+    const nodes = this.#hasCheckedNodes ? ['nodes'] : [];
     await check(TRIAL, ['route', 'datanode', ...nodes], async () => {
       const environment = this.#environment;
       this.#trial = await startTrial(hdfs, paths.work, { ...this.#options, environment });

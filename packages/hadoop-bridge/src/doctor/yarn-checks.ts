@@ -1,5 +1,5 @@
 // The doctor's YARN checks: the ResourceManager, the NodeManagers and the history server.
-import { LispingError } from '@lisping/core';
+import { isLispingError, LispingError } from '@lisping/core';
 import { asksForPassword, passwordError, redactUrl } from '@lisping/hdfs';
 import * as v from 'valibot';
 import type { ResourceManager } from '../yarn/resource-manager.ts';
@@ -73,9 +73,17 @@ export async function checkNodes(yarn: ResourceManager): Promise<Finding> {
  * Checks that the history server answers, and returns its URL. Jobs run without a history server, but Lisping cannot
  * get their counters or diagnose failures.
  */
-export async function checkHistoryServer(historyServer: Service): Promise<string> {
+export async function checkHistoryServer(historyServer: Service): Promise<Finding> {
   const { url } = historyServer;
-  const response = await request(historyServer, { path: '/ws/v1/history/info' });
+  let response: RestResponse;
+  try {
+    response = await request(historyServer, { path: '/ws/v1/history/info' });
+  } catch (error) {
+    if (!isLispingError(error) || error.code !== 'LISPING_E_NETWORK') throw error;
+    const loss =
+      'Jobs run without it, but Lisping cannot show their counters, warnings and errors.';
+    return { message: error.message, hint: `${loss} ${error.hint}` };
+  }
   assertAuthenticated(historyServer, response);
   if (parseResponse(HISTORY, response) !== null) return redactUrl(url);
   const message =

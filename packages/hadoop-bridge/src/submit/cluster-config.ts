@@ -1,12 +1,13 @@
 // Extracts the settings that a submission needs from the job's configuration, falling back to
 // Hadoop's defaults.
-import { parseCommaList, replaceWildcardHost, type Configuration } from '@lisping/hdfs';
+import { historyServerUrl, parseCommaList, type Configuration } from '@lisping/hdfs';
 import {
   applicationAcls,
   applicationFields,
   type ApplicationFields,
 } from './http/application-fields.ts';
-import type { CacheEntry } from './streaming-job.ts';
+import { findJarForTasks } from './streaming-jar.ts';
+import type { CacheEntry, ShippedFile } from './streaming-job.ts';
 
 export interface ClusterConfig {
   /** The prefix of file URIs: `hdfs://host:port`, or `hdfs://` for the nodes' default. */
@@ -19,6 +20,8 @@ export interface ClusterConfig {
   readonly masterClassPath: string;
   /** The tasks' class path, as a comma-separated property value. */
   readonly taskClassPath: string;
+  /** The jars on that class path that the job must upload. */
+  readonly taskJars: readonly ShippedFile[];
   readonly masterMemoryMb: number;
   readonly masterCores: number;
   readonly masterOptions: string;
@@ -46,22 +49,22 @@ const YARN_CLASS_PATH = [
 ].join(',');
 const MAPREDUCE_HOME = '$HADOOP_MAPRED_HOME/share/hadoop';
 const MAPREDUCE_CLASS_PATH = `${MAPREDUCE_HOME}/mapreduce/*,${MAPREDUCE_HOME}/mapreduce/lib/*`;
-/** Where Hadoop distributions keep the Streaming jar. */
-const TOOLS = `${MAPREDUCE_HOME}/tools/lib/*`;
 
 /**
- * Extracts the settings of a submission from `configuration`. In the history server's address, a wildcard such
- * as 0.0.0.0 is replaced by the host of the first `resourceManager` URL.
+ * Extracts the settings of a submission from `configuration`. If that names no host for the history
+ * server, it is the host of the first `resourceManager` URL.
  */
 export function readClusterConfig(
   configuration: Configuration | null,
   resourceManager: string,
+  environment: NodeJS.ProcessEnv = {},
 ): ClusterConfig {
   const get = (name: string, fallback: string): string => configuration?.get(name) ?? fallback;
   const framework = parseArchive(get('mapreduce.application.framework.path', ''));
+  const streamingJar = findJarForTasks(environment);
   const taskClassPath = [
     get('mapreduce.application.classpath', MAPREDUCE_CLASS_PATH),
-    TOOLS,
+    ...streamingJar.classPath,
     // With an archive, tasks lack YARN's class path. They need the node's configuration if the client has none.
     ...(framework === null ? [] : ['$HADOOP_CONF_DIR']),
   ].join(',');
@@ -82,6 +85,7 @@ export function readClusterConfig(
       .filter((entry, index, all) => all.indexOf(entry) === index)
       .join(':'),
     taskClassPath,
+    taskJars: streamingJar.files,
     masterMemoryMb: Number(get('yarn.app.mapreduce.am.resource.mb', '1536')),
     masterCores: Number(get('yarn.app.mapreduce.am.resource.cpu-vcores', '1')),
     masterOptions: [
@@ -98,7 +102,7 @@ export function readClusterConfig(
     framework,
     applicationFields: applicationFields(configuration),
     acls: applicationAcls(configuration),
-    historyServer: historyServerOf(get, resourceManager),
+    historyServer: historyServerUrl(configuration, firstHost(resourceManager)),
   };
 }
 
@@ -133,13 +137,8 @@ function parseArchive(location: string): CacheEntry | null {
   return { path, name: name ?? path.slice(path.lastIndexOf('/') + 1) };
 }
 
-function historyServerOf(get: (name: string, fallback: string) => string, url: string): string {
-  const isSecure = get('mapreduce.jobhistory.http.policy', '') === 'HTTPS_ONLY';
-  const address = isSecure
-    ? get('mapreduce.jobhistory.webapp.https.address', '0.0.0.0:19890')
-    : get('mapreduce.jobhistory.webapp.address', '0.0.0.0:19888');
-  const hostname = URL.parse(parseCommaList(url)[0] ?? url)?.hostname ?? '0.0.0.0';
-  return `${isSecure ? 'https' : 'http'}://${replaceWildcardHost(address, hostname)}`;
+function firstHost(urls: string): string {
+  return URL.parse(parseCommaList(urls)[0] ?? urls)?.hostname ?? 'localhost';
 }
 
 function entries(classPath: string): string[] {

@@ -137,10 +137,12 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
 function commandLauncher(route: CommandRoute, clients: Clients): Omit<Launcher, 'historyServer'> {
   const files = hdfsFileSystem(clients.hdfs);
   return {
-    memoryMax: Number.POSITIVE_INFINITY,
+    memoryMax: route.limits.grantedMb,
     keepsTaskOrder: false,
     resourceManager: null,
-    async check() {},
+    async check() {
+      checkMemory(route.configuration, route.limits.schedulerMb);
+    },
     computesSplits: async (input) => (await commandInput(files, input)) !== null,
     async prepare(job, events) {
       const { manifest } = job.input;

@@ -57,7 +57,8 @@ test.each([
     max,
   );
   expect(nodeHeapMb.map).toBe(heap);
-  expect(properties).toEqual({ [MAP]: container });
+  const master = max < 1536 ? String(max) : undefined;
+  expect(properties).toEqual({ [MAP]: container, 'yarn.app.mapreduce.am.resource.mb': master });
 });
 
 test("takes Hadoop's -1 for the default size, and rejects a size with a unit", () => {

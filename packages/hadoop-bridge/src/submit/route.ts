@@ -2,16 +2,19 @@
 // the ResourceManager does not accept submissions, the `hadoop` command is the fallback.
 import { isLispingError, LispingError } from '@lisping/core';
 import {
+  assumedResourceManager,
   localConfiguration,
   mayShareFileSystem,
-  missingDirectoryNote,
+  mayShareLocalFileSystem,
   nameNodeUrls,
+  notConfiguredError,
   parseCommaList,
   parseServer,
   principalAt,
   redactUrl,
   resolveUser,
   resourceManagerList,
+  resourceManagerUrls,
   unknownNameNode,
   type Configuration,
   type HdfsOptions,
@@ -28,7 +31,7 @@ import { readClusterConfig, type ClusterConfig } from './cluster-config.ts';
 import { findHadoopCommand } from './cli/hadoop-command.ts';
 import type { Properties } from './http/job-xml.ts';
 import { resolveJobConfiguration, type JobConfiguration } from './job-configuration.ts';
-import { masterMemory } from './memory.ts';
+import { masterMemory, readMemoryLimits, type MemoryLimits } from './memory.ts';
 import { assertCommandKeepsRecords } from './reserved-properties.ts';
 
 /** `http`: WebHDFS and YARN's REST API. `cli`: the `hadoop` command. */
@@ -76,6 +79,7 @@ export interface HttpRoute extends RouteBase {
 export interface CommandRoute extends RouteBase {
   readonly via: 'cli';
   readonly command: string;
+  readonly limits: MemoryLimits;
 }
 
 /** @throws LISPING_E_CONFIG, LISPING_E_NETWORK or LISPING_E_YARN if no route works. */
@@ -128,6 +132,7 @@ async function httpRoute(
   const resourceManager = createResourceManager({ ...options, resourceManager: url }, options.stop);
   // Fetch the configuration first, because it names the ResourceManagers to fail over to.
   const remote = await resourceManager.configuration();
+  if (options.resourceManager === null) assertAssumedCluster(remote, local);
   const [application, ofNameNode] = await Promise.all([
     resourceManager.newApplication(),
     configurationOfNameNode(options),
@@ -157,12 +162,32 @@ async function commandRoute(
   }
   assertCommandKeepsRecords(local);
   const remote = url === null ? null : await configurationAt(url, options);
-  if (options.resourceManager !== null) assertSameCluster(remote, local);
+  if (options.resourceManager === null) assertAssumedCluster(remote, local);
+  else assertSameCluster(remote, local);
   const warning = mismatchWarning(local ?? remote, await configurationOfNameNode(options), options);
   // The command submits to the ResourceManager of the client's files.
   const ofJob = resolveJobConfiguration(remote, { ...options, resourceManager: null });
   const known = await routeBase(options, ofJob, url, reason);
-  return { ...known, warning, via: 'cli', command };
+  return {
+    ...known,
+    warning,
+    via: 'cli',
+    command,
+    limits: readMemoryLimits(remote, ofJob.configuration),
+  };
+}
+
+/**
+ * Throws if the client's files name no ResourceManager, and the one on this machine belongs to
+ * another cluster. For example, a laptop may run a single node, and have the files of production.
+ */
+function assertAssumedCluster(remote: Configuration | null, local: Configuration | null): void {
+  const url = assumedResourceManager(local);
+  if (url === null || mayShareLocalFileSystem(remote, local)) return;
+  const message = `Your configuration names no ResourceManager, and the one at ${url} belongs to another cluster: it uses ${remote?.get('fs.defaultFS')}, not ${local?.get('fs.defaultFS')}`;
+  throw new LispingError('LISPING_E_CONFIG', message, {
+    hint: 'Set yarn.resourcemanager.hostname in yarn-site.xml, or pass --resource-manager http://HOST:8088.',
+  });
 }
 
 /**
@@ -234,28 +259,29 @@ async function routeBase(
   const nameNodes = areMembers ? [...new Set([...given, ...configured])] : given;
   // A given NameNode does not help: Hadoop would resolve the job's paths in the mount table, and the client would not.
   assertNotViewFs(configuration.get('fs.defaultFS'), 'fs.defaultFS');
-  if (nameNodes.length === 0) throw unknownNameNode(environment);
+  const [nameNode] = nameNodes;
+  if (nameNode === undefined) throw unknownNameNode(environment);
   const hasKerberos =
     configuration.get('hadoop.security.authentication')?.toLowerCase() === 'kerberos' ||
     parseCommaList(url ?? '').some((each) => principalAt(each) !== null);
-  const ofMaster = Object.entries(masterMemory(configuration).properties);
+  const ofMaster = Object.entries(masterMemory(configuration, Infinity).properties);
+  const master = url ?? resourceManagerUrls(configuration)[0] ?? nameNode;
   return {
     ...ofJob,
     reason,
     user: hasKerberos ? await resolveUser({ ...hdfs, nameNodes, user }) : user,
-    cluster: readClusterConfig(new Map([...configuration, ...ofMaster]), url ?? nameNodes[0]!),
+    cluster: readClusterConfig(new Map([...configuration, ...ofMaster]), master, environment),
     nameNodes,
   };
 }
 
 function noClusterError({ environment }: RouteOptions): LispingError {
-  const { HADOOP_CONF_DIR: directory = '' } = environment;
-  const note = missingDirectoryNote(environment);
-  const message =
-    directory === '' || note !== ''
-      ? `No cluster is configured${note}`
-      : `No ResourceManager is configured in ${directory} (HADOOP_CONF_DIR)`;
-  return new LispingError('LISPING_E_CONFIG', message, {
-    hint: 'Pass --resource-manager http://HOST:8088, or set HADOOP_CONF_DIR.',
-  });
+  return notConfiguredError(
+    {
+      name: environment['HADOOP_CONF_DIR'] ? 'ResourceManager' : 'cluster',
+      flag: '--resource-manager http://HOST:8088',
+      setting: 'yarn.resourcemanager.hostname in yarn-site.xml',
+    },
+    environment,
+  );
 }

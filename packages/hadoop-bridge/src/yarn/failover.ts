@@ -2,7 +2,7 @@
 // that a standby redirects to, then to the others. If none is active, it waits for a failover.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode, isLispingError, LispingError } from '@lisping/core';
-import { parseCommaList, redactUrl } from '@lisping/hdfs';
+import { isTlsFailure, parseCommaList, redactUrl } from '@lisping/hdfs';
 import { reasonOf, request, type RestCall, type RestResponse, type Service } from './rest.ts';
 
 const FAILOVER_TIMEOUT_MS = 120_000;
@@ -146,6 +146,10 @@ export function mayHaveArrived({ code, cause }: LispingError): boolean {
 }
 
 function noneActiveError(refusals: Refusals): LispingError {
+  // A ResourceManager that fails the TLS handshake is running, and may well be the active one.
+  for (const refusal of refusals.values()) {
+    if (refusal.kind === 'unreachable' && isTlsFailure(refusal.error.cause)) return refusal.error;
+  }
   const states = [...refusals].map(([url, refusal]) => {
     const state =
       refusal.kind === 'standby' ? 'in standby' : `unreachable (${reasonOf(refusal.error.cause)})`;

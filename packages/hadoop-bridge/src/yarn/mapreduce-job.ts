@@ -53,7 +53,9 @@ export function endedJob(historyServer: Service): JobSource {
 }
 
 export function historyServerAt(url: string, user: string): Service {
-  return { name: 'history server', url, user };
+  const unreachableHint =
+    'Start it on that host with `mapred --daemon start historyserver` (in Hadoop 2, `mr-jobhistory-daemon.sh start historyserver`). If it runs elsewhere, pass --property mapreduce.jobhistory.webapp.address=HOST:PORT.';
+  return { name: 'history server', url, user, unreachableHint };
 }
 
 /**

@@ -2,7 +2,7 @@
 import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { errorCode, isLispingError, LispingError, parseJson } from '@lisping/core';
-import { redactUrl, sendAuthenticated } from '@lisping/hdfs';
+import { isTlsFailure, redactUrl, sendAuthenticated, TLS_HINT } from '@lisping/hdfs';
 import * as v from 'valibot';
 
 const RESPONSE_TIMEOUT_MS = 30_000;
@@ -15,6 +15,8 @@ export interface Service {
   readonly url: string;
   /** Sent as `user.name`, because a cluster may reject anonymous requests. */
   readonly user: string;
+  /** Replaces the general hint for a server that does not answer. */
+  readonly unreachableHint?: string;
 }
 
 export interface RestCall {
@@ -34,7 +36,8 @@ export interface RestResponse {
 }
 
 /** @throws LISPING_E_NETWORK if there is no HTTP response, LISPING_E_CONFIG for an invalid URL. */
-export async function request({ name, url, user }: Service, call: RestCall): Promise<RestResponse> {
+export async function request(service: Service, call: RestCall): Promise<RestResponse> {
+  const { name, url, user } = service;
   const address = URL.parse(url + call.path);
   if (address === null) {
     throw new LispingError('LISPING_E_CONFIG', `Invalid ${name} URL "${redactUrl(url)}"`, {
@@ -55,8 +58,11 @@ export async function request({ name, url, user }: Service, call: RestCall): Pro
       });
     }
     const message = `Cannot connect to the ${name} at ${redactUrl(url)} (${reason})`;
+    const hint =
+      service.unreachableHint ??
+      `Check its web address, that the ${name} is running, and that no firewall blocks it.`;
     throw new LispingError('LISPING_E_NETWORK', message, {
-      hint: `Check its web address, that the ${name} is running, and that no firewall blocks it.`,
+      hint: isTlsFailure(error) ? TLS_HINT : hint,
       cause: error,
     });
   }

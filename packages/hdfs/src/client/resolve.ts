@@ -4,7 +4,7 @@ import { LispingError } from '@lisping/core';
 import { assertNotViewFs } from '@lisping/io';
 import { nameNodeUrls, stripDefaultRpcPort } from '../conf/addresses.ts';
 import { parseCommaList } from '../conf/comma-list.ts';
-import { localConfiguration, missingDirectoryNote } from '../conf/local-configuration.ts';
+import { localConfiguration, notConfiguredError } from '../conf/local-configuration.ts';
 import { assertNoToken } from '../conf/redact-url.ts';
 import { hadoopUser } from '../conf/user.ts';
 import { isWellFormedToken } from '../security/token-format.ts';
@@ -92,17 +92,21 @@ function singleClusterGuard(explicit: readonly string[]): (authority: string) =>
     if (explicit.length === 0 || first === bare) return;
     const message = `hdfs://${first} and hdfs://${bare} cannot both be served by ${explicit.join()}`;
     throw new LispingError('LISPING_E_CONFIG', message, {
-      hint: 'Use webhdfs://HOST:PORT for one of them, or omit the NameNode and set HADOOP_CONF_DIR.',
+      hint: 'Use webhdfs://HOST:PORT for one of them, or omit the NameNode, so that each path finds its own.',
     });
   };
 }
 
 /** The error for when no flag, variable or configuration file names a NameNode. */
 export function unknownNameNode(environment: Environment): LispingError {
-  const message = `No NameNode is configured${missingDirectoryNote(environment)}`;
-  return new LispingError('LISPING_E_CONFIG', message, {
-    hint: 'Pass --namenode http://HOST:9870, or set LISPING_NAMENODE or HADOOP_CONF_DIR.',
-  });
+  return notConfiguredError(
+    {
+      name: 'NameNode',
+      flag: '--namenode http://HOST:9870 (or LISPING_NAMENODE)',
+      setting: 'fs.defaultFS to hdfs://HOST:PORT in core-site.xml',
+    },
+    environment,
+  );
 }
 
 /**

@@ -1,30 +1,101 @@
-// Derives the web addresses of the ResourceManager and the NameNodes from a Hadoop configuration.
+// Derives the web addresses of the ResourceManager, the history server and the NameNodes from a
+// Hadoop configuration.
+//
+// Hadoop's own client uses RPC, so many configurations name no web address. The web server is then
+// on the host of the RPC address. For example, `yarn.resourcemanager.address=rm:8032` gives
+// `http://rm:8088`.
+import { hostname, networkInterfaces } from 'node:os';
 import { parseCommaList } from './comma-list.ts';
 import type { Configuration } from './configuration.ts';
 
 const RPC_ADDRESS = 'dfs.namenode.rpc-address';
 const HA_MEMBERS = 'dfs.ha.namenodes.';
 
-/** The web URLs (`http://host:port`) of the configured ResourceManagers. */
-export function resourceManagerUrls(configuration: Configuration | null): string[] {
-  const isSecure = configuration?.get('yarn.http.policy') === 'HTTPS_ONLY';
-  const [scheme, kind, port] = isSecure
-    ? ['https', 'webapp.https.address', 8090]
-    : ['http', 'webapp.address', 8088];
-  const ids = parseCommaList(configuration?.get('yarn.resourcemanager.ha.rm-ids'));
-  return (ids.length === 0 ? [''] : ids.map((id) => `.${id}`)).flatMap((suffix) => {
-    const address = configuration?.get(`yarn.resourcemanager.${kind}${suffix}`);
-    const host = configuration?.get(`yarn.resourcemanager.hostname${suffix}`);
-    if (address !== undefined) {
-      return `${scheme}://${host === undefined ? address : replaceWildcardHost(address, host)}`;
-    }
-    return host === undefined ? [] : `${scheme}://${host}:${port}`;
-  });
+/** The properties that configure a daemon's web server, and its default ports. */
+interface WebServer {
+  readonly policy: string;
+  readonly http: readonly [property: string, port: number];
+  readonly https: readonly [property: string, port: number];
 }
 
-/** The same as a comma-separated list, or null if none is configured. */
+const RESOURCE_MANAGER: WebServer = {
+  policy: 'yarn.http.policy',
+  http: ['yarn.resourcemanager.webapp.address', 8088],
+  https: ['yarn.resourcemanager.webapp.https.address', 8090],
+};
+const HISTORY_SERVER: WebServer = {
+  policy: 'mapreduce.jobhistory.http.policy',
+  http: ['mapreduce.jobhistory.webapp.address', 19888],
+  https: ['mapreduce.jobhistory.webapp.https.address', 19890],
+};
+const NAME_NODE: WebServer = {
+  policy: 'dfs.http.policy',
+  http: ['dfs.namenode.http-address', 9870],
+  https: ['dfs.namenode.https-address', 9871],
+};
+
+interface WebAddress {
+  readonly scheme: 'http' | 'https';
+  /** Undefined if the web address names no machine. */
+  readonly host: string | undefined;
+  readonly port: number;
+}
+
+/** Reads a web address. `suffix` selects a nameservice or an HA member, as in `.rm1`. */
+function readWebAddress(
+  configuration: Configuration | null,
+  server: WebServer,
+  suffix = '',
+): WebAddress {
+  const scheme =
+    configuration?.get(server.policy)?.toUpperCase() === 'HTTPS_ONLY' ? 'https' : 'http';
+  const [property, defaultPort] = server[scheme];
+  const address = configuration?.get(property + suffix);
+  return { scheme, host: namedHost(address), port: portOf(address) ?? defaultPort };
+}
+
+function toUrl({ scheme, host, port }: WebAddress, defaultHost: string): string {
+  return `${scheme}://${host ?? defaultHost}:${port}`;
+}
+
+/** The web URLs (`http://host:port`) of the ResourceManagers whose hosts a configuration names. */
+export function resourceManagerUrls(configuration: Configuration | null): string[] {
+  const get = (name: string): string | undefined =>
+    configuration?.get(`yarn.resourcemanager.${name}`);
+  const webUrls = (suffix: string): string[] => {
+    const web = readWebAddress(configuration, RESOURCE_MANAGER, suffix);
+    // Hadoop's client connects to `address`, for which `hostname` is only the default.
+    const host =
+      web.host ?? namedHost(get(`address${suffix}`)) ?? namedHost(get(`hostname${suffix}`));
+    return host === undefined ? [] : [toUrl(web, host)];
+  };
+  const single = webUrls('');
+  const members = parseCommaList(get('ha.rm-ids')).flatMap((id) => webUrls(`.${id}`));
+  const isHaEnabled = get('ha.enabled')?.toLowerCase() === 'true';
+  return (isHaEnabled && members.length > 0) || single.length === 0 ? members : single;
+}
+
+/**
+ * The web URL of a ResourceManager on this machine, if a configuration runs jobs on YARN but names
+ * no ResourceManager, as in Apache's guide for a single node. Otherwise null.
+ */
+export function assumedResourceManager(configuration: Configuration | null): string | null {
+  const usesYarn = configuration?.get('mapreduce.framework.name') === 'yarn';
+  if (!usesYarn || resourceManagerUrls(configuration).length > 0) return null;
+  return toUrl(readWebAddress(configuration, RESOURCE_MANAGER), 'localhost');
+}
+
+/** The ResourceManagers that a client uses, separated by commas, or null if there are none. */
 export function resourceManagerList(configuration: Configuration | null): string | null {
-  return resourceManagerUrls(configuration).join(',') || null;
+  return resourceManagerUrls(configuration).join(',') || assumedResourceManager(configuration);
+}
+
+/** The web URL of the history server. It is on `masterHost`, unless a configuration names its host. */
+export function historyServerUrl(configuration: Configuration | null, masterHost: string): string {
+  const rpcHost = namedHost(configuration?.get('mapreduce.jobhistory.address'));
+  // The value may come from the master's own configuration, in which localhost is the master.
+  const isOnMaster = rpcHost === undefined || resolveLocalhost(rpcHost) === '127.0.0.1';
+  return toUrl(readWebAddress(configuration, HISTORY_SERVER), isOnMaster ? masterHost : rpcHost);
 }
 
 /**
@@ -45,6 +116,30 @@ export function mayShareFileSystem(
   const [mine, theirs] = [one, other].map((each) => nameNodeUrls(each, null).map(shortHost));
   if (mine === undefined || theirs === undefined || mine.length * theirs.length === 0) return true;
   return mine.some((a) => theirs.some((b) => a === b || isIpAddress(a) !== isIpAddress(b)));
+}
+
+/**
+ * Like {@link mayShareFileSystem}, for a daemon on this machine. Both configurations then mean the
+ * same by `localhost`, so `hdfs://localhost:9000` clearly differs from `hdfs://prod:9000`.
+ */
+export function mayShareLocalFileSystem(
+  daemon: Configuration | null,
+  client: Configuration | null,
+): boolean {
+  const ofDaemon = defaultAuthority(daemon);
+  const ofClient = defaultAuthority(client);
+  if (ofDaemon === null || ofClient === null) return true;
+  const hosts = [hostOf(ofDaemon), hostOf(ofClient)];
+  if (!hosts.some(isThisMachine)) return mayShareFileSystem(daemon, client);
+  return hosts.every(isThisMachine) && (portOf(ofDaemon) ?? 8020) === (portOf(ofClient) ?? 8020);
+}
+
+function isThisMachine(host: string): boolean {
+  const addresses = Object.values(networkInterfaces()).flatMap((each = []) =>
+    each.map(({ address }) => address),
+  );
+  const names = ['localhost', '0.0.0.0', hostname(), ...addresses];
+  return names.map(shortHost).includes(shortHost(host));
 }
 
 /**
@@ -116,42 +211,30 @@ export function nameNodeUrls(
   const authority = requested ?? defaultAuthority(configuration);
   if (configuration === null || authority === null) return [];
   const get = (name: string): string | undefined => configuration.get(name);
-  const [scheme, kind, port] =
-    get('dfs.http.policy') === 'HTTPS_ONLY'
-      ? ['https', 'https-address', '9871']
-      : ['http', 'http-address', '9870'];
-  /** `suffix` selects a nameservice or HA member. The web host defaults to the RPC host. */
   const webUrls = (suffix: string): string[] => {
-    const rpcHost = hostOf(get(`dfs.namenode.rpc-address${suffix}`) ?? '');
-    const web = get(`dfs.namenode.${kind}${suffix}`) ?? (rpcHost && `${rpcHost}:${port}`);
-    return web === ''
-      ? []
-      : [`${scheme}://${replaceWildcardHost(web, rpcHost || hostOf(authority))}`];
+    const web = readWebAddress(configuration, NAME_NODE, suffix);
+    // Unlike a ResourceManager, a NameNode without its own web address has the common port.
+    const hasOwn = configuration.has(NAME_NODE[web.scheme][0] + suffix);
+    const { port } = hasOwn ? web : readWebAddress(configuration, NAME_NODE);
+    const host = web.host ?? namedHost(get(RPC_ADDRESS + suffix));
+    return host === undefined ? [] : [toUrl({ ...web, port }, host)];
   };
   const service = stripDefaultRpcPort(authority);
   const members = parseCommaList(get(`dfs.ha.namenodes.${service}`));
   if (members.length > 0) return members.flatMap((member) => webUrls(`.${service}.${member}`));
   if (parseCommaList(get('dfs.nameservices')).includes(service)) {
-    const web = webUrls(`.${service}`);
-    return web.length > 0 ? web : webUrls('');
+    const [url] = [...webUrls(`.${service}`), ...webUrls('')];
+    if (url !== undefined) return [url];
   }
-  const own = [defaultAuthority(configuration), get('dfs.namenode.rpc-address')];
-  if (!own.some((each) => stripDefaultRpcPort(each ?? '') === service)) {
-    // The authority may be the RPC address of one NameNode of a nameservice.
-    const [setting] =
-      [...configuration].find(
-        ([name, address]) =>
-          name.startsWith(RPC_ADDRESS) && stripDefaultRpcPort(address) === service,
-      ) ?? [];
-    return setting === undefined ? [] : webUrls(setting.slice(RPC_ADDRESS.length));
-  }
-  const web = webUrls('');
-  return web.length > 0 ? web : [`${scheme}://${hostOf(authority)}:${port}`];
-}
-
-/** Replaces a wildcard bind address (0.0.0.0 or [::]) with `host`. */
-export function replaceWildcardHost(address: string, host: string): string {
-  return address.replace(/^(0\.0\.0\.0|\[::\])(?=:)/, host);
+  // The authority is an RPC address: that of a nameservice's member, or of the only NameNode.
+  const isRequested = (address?: string | null): boolean =>
+    stripDefaultRpcPort(address ?? '') === service;
+  const member = [...configuration.keys()]
+    .find((name) => name.startsWith(`${RPC_ADDRESS}.`) && isRequested(get(name)))
+    ?.slice(RPC_ADDRESS.length);
+  if (member !== undefined) return webUrls(member);
+  if (!isRequested(defaultAuthority(configuration)) && !isRequested(get(RPC_ADDRESS))) return [];
+  return [toUrl(readWebAddress(configuration, NAME_NODE), hostOf(authority))];
 }
 
 /** Strips the default RPC port, 8020, from the authority of an `hdfs://` URI. */
@@ -161,4 +244,15 @@ export function stripDefaultRpcPort(authority: string): string {
 
 function hostOf(address: string): string {
   return address.replace(/:\d+$/, '');
+}
+
+/** The host of `host:port`. Undefined for a wildcard, which tells only the daemon where to listen. */
+function namedHost(address = ''): string | undefined {
+  const host = hostOf(address);
+  return ['', '0.0.0.0', '[::]'].includes(host) ? undefined : host;
+}
+
+function portOf(address = ''): number | undefined {
+  const digits = /:(\d+)$/.exec(address)?.[1];
+  return digits === undefined ? undefined : Number(digits);
 }

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { LispingError } from '@lisping/core';
 import type { Configuration } from './configuration.ts';
 import { readSiteXml } from './site-xml.ts';
 import { localUser } from './user.ts';
@@ -67,6 +68,9 @@ function readProperties(files: readonly string[]): Configuration {
     raw.set(name, ACL_NAME.test(name) ? property.value : property.value.trim());
     if (property.isFinal) isFinal.add(name);
   }
+  // Hadoop still accepts the old form `host:port`, without a scheme.
+  const fileSystem = raw.get('fs.defaultFS') ?? '';
+  if (/^[\w.-]+:\d+$/.test(fileSystem)) raw.set('fs.defaultFS', `hdfs://${fileSystem}`);
   return raw;
 }
 
@@ -83,12 +87,36 @@ export function expandConfiguration(
   return new Map(entries.filter(([, value]) => value !== '')); // an empty value means unset
 }
 
-/** A suffix for a message that something is not configured. Empty unless the directory is missing. */
-export function missingDirectoryNote({ HADOOP_CONF_DIR: directory = '' }: Environment): string {
-  return directory === '' || existsSync(directory)
-    ? ''
-    : `: ${directory} (HADOOP_CONF_DIR) does not exist`;
+/** A daemon that a command needs, and the ways to name it. */
+interface MissingDaemon {
+  readonly name: string;
+  /** The flag, with an example of its value. */
+  readonly flag: string;
+  /** The property and its file. */
+  readonly setting: string;
 }
+
+/** Returns the error for a daemon that neither a flag nor the configuration names. */
+export function notConfiguredError(
+  { name, flag, setting }: MissingDaemon,
+  { HADOOP_CONF_DIR: directory = '' }: Environment,
+): LispingError {
+  const createError = (detail: string, remedy: string): LispingError =>
+    new LispingError('LISPING_E_CONFIG', `No ${name} is configured${detail}`, {
+      hint: `Pass ${flag}, or ${remedy}.`,
+    });
+  if (directory === '') return createError('', 'set HADOOP_CONF_DIR');
+  if (FILES.some((file) => existsSync(join(directory, file))))
+    return createError(` in ${directory} (HADOOP_CONF_DIR)`, `set ${setting}`);
+  const problem = existsSync(directory) ? 'has no core-site.xml' : 'does not exist';
+  return createError(
+    `: ${directory} (HADOOP_CONF_DIR) ${problem}`,
+    'correct that path, which is usually /etc/hadoop/conf or $HADOOP_HOME/etc/hadoop',
+  );
+}
+
+/** Hadoop's defaults for the properties that addresses often refer to. */
+const VARIABLE_DEFAULTS = new Map([['yarn.resourcemanager.hostname', '0.0.0.0']]);
 
 const SUBSTITUTIONS_MAX = 20; // Hadoop's limit, which ends circular references
 
@@ -120,5 +148,5 @@ function lookUpVariable(
   }
   if (name === 'user.name') return localUser(environment);
   if (name === 'user.home') return homedir();
-  return raw.get(DEPRECATED_NAMES.get(name) ?? name);
+  return raw.get(DEPRECATED_NAMES.get(name) ?? name) ?? VARIABLE_DEFAULTS.get(name);
 }

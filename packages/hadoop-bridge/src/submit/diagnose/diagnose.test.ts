@@ -88,3 +88,22 @@ test('a long line of stderr keeps both ends', async () => {
   const { printed } = await diagnoseExit(1, [`start ${'x'.repeat(5000)} end`]);
   expect(printed).toMatch(/^start x{144}…x{146} end$/);
 });
+
+test.each([
+  [
+    'Task failed task_1_1_m_000000',
+    /m_000000\. Cannot connect to the history server/,
+    /mapred --daemon start historyserver/,
+  ],
+  ['AM Container for a exited with exitCode: 137', /master was killed/, /^The machine/],
+])("without a history server, YARN's diagnostics are shown: %s", async (cause, message, hint) => {
+  const error = await diagnoseFailure({
+    application: 'application_1_1',
+    historyServer: historyServerAt('http://127.0.0.1:1', 'me'),
+    resourceManager: null,
+    containers: taskMemory(null, Infinity).containers,
+    original: new LispingError('LISPING_E_HADOOP_JOB', 'failed', { cause }),
+  });
+  expect(error.message).toMatch(message);
+  expect(error.hint).toMatch(hint);
+});

@@ -13,6 +13,10 @@ const LOG_LINES: readonly [line: string, cause: RegExp][] = [
     'Caused by: java.io.IOException: Cannot run program "lisping-node/bin/node": error=13, Permission denied',
     /not executable/,
   ],
+  [
+    'Error: java.io.IOException: org.apache.hadoop.security.authentication.client.AuthenticationException: Error while authenticating with endpoint: http://kms:9600/kms/v1/keyversion',
+    /encryption zone/,
+  ],
   ['Error: Java heap space', /JVM ran out of memory/],
   ['/data/nm/./lisping-node/bin/node: 1: Syntax error: ")" unexpected', /architecture/],
   [

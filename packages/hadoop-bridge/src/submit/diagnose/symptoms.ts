@@ -156,7 +156,7 @@ const ROWS: readonly Row[] = [
     {
       code: 'LISPING_E_HADOOP_JOB',
       cause: 'The Hadoop Streaming jar is missing on the cluster nodes',
-      hint: 'Use --via cli, which uploads the jar.',
+      hint: 'HADOOP_STREAMING_JAR must be the path of the jar, either on every node, or on this machine, from which Lisping uploads it. To find the jar, run `find / -name "hadoop-streaming*.jar"` on a node.',
     },
   ],
   [
@@ -226,6 +226,15 @@ const ROWS: readonly Row[] = [
       code: 'LISPING_E_INPUT_CHANGED',
       cause: 'A file was deleted after the job was submitted',
       hint: 'Restore the file and submit again.',
+    },
+  ],
+  [
+    // A task that opens a file in an encryption zone asks the KMS for its key, over HTTP.
+    /authentication\.client\.AuthenticationException/,
+    {
+      code: 'LISPING_E_KERBEROS',
+      cause: 'The job has no delegation token for a service, such as the KMS of an encryption zone',
+      hint: 'Use --via cli. A job that is submitted over HTTP gets a token only for HDFS, which is not enough to read or write in an encryption zone.',
     },
   ],
   [

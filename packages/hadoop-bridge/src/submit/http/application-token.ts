@@ -49,7 +49,7 @@ export async function getApplicationToken(
   const principal = configuration.get(PRINCIPAL);
   if (principal === undefined) {
     throw new LispingError('LISPING_E_CONFIG', `The cluster's configuration has no ${PRINCIPAL}`, {
-      hint: `Set HADOOP_CONF_DIR to the cluster's configuration, or pass --property ${PRINCIPAL}=PRINCIPAL.`,
+      hint: `Pass --property ${PRINCIPAL}=PRINCIPAL, with the value in the ResourceManager's yarn-site.xml.`,
     });
   }
   const nameservice = stripDefaultRpcPort(defaultAuthority(configuration) ?? '');

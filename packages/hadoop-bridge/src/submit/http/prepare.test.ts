@@ -48,6 +48,7 @@ async function prepare(
   changes: Partial<StreamingJob>,
   site: Record<string, string> = {},
   stub = createHdfs(),
+  environment = {},
 ) {
   const hdfs = webHdfs({ nameNodes: [await serveStub((request) => stub.answer(request))] });
   onTestFinished(() => hdfs.close());
@@ -56,7 +57,7 @@ async function prepare(
     ['yarn.app.mapreduce.am.staging-dir', '/staging'],
     ...Object.entries(site),
   ]);
-  const cluster = readClusterConfig(configuration, 'http://rm');
+  const cluster = readClusterConfig(configuration, 'http://rm', environment);
   const application = { id: 'application_1_2', memoryMax: 1024 };
   const job = { ...JOB, ...changes };
   const submission = { job, hdfs, cluster, inherited: {}, user: 'ann', application, token: null };
@@ -183,4 +184,12 @@ test('job.xml escapes markup and CR, omits empty values, and cannot hold other c
   );
   for (const value of ['\0', '\u001f', '\ud800', '\ufffe'])
     expect(() => jobXml({ name: value })).toThrow('"name" contains a character');
+});
+
+test('uploads the jar that HADOOP_STREAMING_JAR names on this machine', async () => {
+  const environment = { HADOOP_STREAMING_JAR: import.meta.filename };
+  const { properties, stub } = await prepare({}, {}, createHdfs(), environment);
+  expect(stub.list(DIRECTORY)).toContain('hadoop-streaming.jar');
+  expect(properties['mapreduce.job.cache.files']).toContain('#hadoop-streaming.jar');
+  expect(properties['mapreduce.application.classpath']).toContain('$PWD/hadoop-streaming.jar');
 });

@@ -75,7 +75,8 @@ async function uploadAll(
 ): Promise<object> {
   const { job, cluster, inherited, user, application, token } = submission;
   const links = await Promise.all((job.links ?? []).map((link) => cacheResource(submission, link)));
-  const files = [...job.files.map((file) => resourceOf(staging, file)), ...links];
+  const shipped = [...job.files, ...cluster.taskJars];
+  const files = [...shipped.map((file) => resourceOf(staging, file)), ...links];
   const properties = buildJobProperties({
     job,
     cluster,
@@ -92,7 +93,7 @@ async function uploadAll(
     { name: 'job.split', bytes: splitBytes },
     { name: 'job.splitmetainfo', bytes: metaInfo },
   ];
-  await upload(staging, [...job.files, ...own]);
+  await upload(staging, [...shipped, ...own]);
   return buildSubmission({
     application: application.id,
     name: job.name,

@@ -76,7 +76,7 @@ function connectionError(error: Error, to: string, connected: boolean): HdfsFail
   if (error instanceof HdfsFailure) return error;
   const code = errorCode(error);
   if (code.startsWith('HPE_')) return invalidResponse(to, `not HTTP (${code})`);
-  if (/CERT|SELF_SIGNED|UNABLE_TO_|ERR_TLS|ERR_SSL|EPROTO/.test(code)) return tlsError(error, to);
+  if (isTlsFailure(error)) return tlsError(error, to);
   const message = connected
     ? `Lost the connection to ${to} (${code})`
     : `Cannot connect to ${to} (${code})`;
@@ -84,10 +84,18 @@ function connectionError(error: Error, to: string, connected: boolean): HdfsFail
   return new HdfsFailure('LISPING_E_NETWORK', message, details);
 }
 
+export const TLS_HINT =
+  "Check that the port serves HTTPS under this host name. The certificate of a private authority must be in the PEM file that NODE_EXTRA_CA_CERTS names, since Java's trust store is not read.";
+
+/** Returns true if Node's error for a connection comes from the TLS handshake. */
+export function isTlsFailure(error: unknown): boolean {
+  return /CERT|SELF_SIGNED|UNABLE_TO_|ERR_TLS|ERR_SSL|EPROTO/.test(errorCode(error));
+}
+
 function tlsError(error: Error, to: string): HdfsFailure {
   return new HdfsFailure('LISPING_E_NETWORK', `TLS handshake with ${to} failed: ${error.message}`, {
     retryAction: 'fail',
-    hint: 'Check that the port serves HTTPS. To trust a private CA, set NODE_EXTRA_CA_CERTS=FILE.',
+    hint: TLS_HINT,
     cause: error,
   });
 }
