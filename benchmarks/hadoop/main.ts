@@ -8,6 +8,7 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { webHdfs } from '@lisping/hdfs';
+import { streamingJar } from '@lisping/test-support/hadoop';
 import { writeText } from '../compare/workloads.ts';
 import { median } from '../median.ts';
 
@@ -27,7 +28,9 @@ const HADOOP_OPTIONS = [
   `mapreduce.job.reduces=${REDUCES}`,
 ].flatMap((property) => ['-D', property]);
 
-type Cluster = Readonly<Record<'nameNode' | 'resourceManager' | 'user' | 'command', string>>;
+type Cluster = Readonly<
+  Record<'nameNode' | 'resourceManager' | 'user' | 'command' | 'library', string>
+>;
 
 interface Run {
   readonly seconds: number;
@@ -56,7 +59,8 @@ const classPath = execFileSync(cluster.command, ['classpath'], { encoding: 'utf8
 
 const python = [
   cluster.command,
-  'org.apache.hadoop.streaming.HadoopStreaming',
+  'jar',
+  streamingJar(cluster.library),
   ...HADOOP_OPTIONS,
   ['-files', `${SOURCES}/mapper.py,${SOURCES}/reducer.py`],
   ['-mapper', 'python3 mapper.py', '-reducer', 'python3 reducer.py'],

@@ -54,6 +54,7 @@
       <artifactId>hadoop-mapreduce-client-shuffle</artifactId>
       <version>${hadoop.version}</version>
     </dependency>
+    <!-- library.ts moves this jar to tools/lib, off the class path. -->
     <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-streaming</artifactId>

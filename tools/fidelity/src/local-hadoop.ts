@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { hadoopLibrary } from '@lisping/test-support/hadoop';
+import { hadoopLibrary, streamingJar } from '@lisping/test-support/hadoop';
 import { writeSettings } from './local-settings.ts';
 
 /** The exit code and counters of a job. */
@@ -31,7 +31,10 @@ const QUICK_START = '-Djdk.lang.Process.launchMechanism=VFORK';
 
 /** Starts a JVM that keeps all its files in `scratch`. */
 export async function startLocalHadoop(scratch: string): Promise<LocalHadoop> {
-  const classPath = [writeSettings(scratch), TOOL, `${await hadoopLibrary()}/*`].join(delimiter);
+  const library = await hadoopLibrary();
+  const classPath = [writeSettings(scratch), TOOL, `${library}/*`, streamingJar(library)].join(
+    delimiter,
+  );
   const directory = join(scratch, 'work');
   mkdirSync(directory, { recursive: true });
   const flags = ['-Xms256m', '-Xmx384m', '-XX:+UseSerialGC', QUICK_START];

@@ -158,7 +158,13 @@ export function environmentOf({
   realm,
 }: Pick<Installation, 'conf' | 'library' | 'javaHome' | 'realm'>): NodeJS.ProcessEnv {
   const inherited = realm === undefined ? process.env : realmEnvironment(realm);
-  return { ...inherited, JAVA_HOME: javaHome, HADOOP_CONF_DIR: conf, HADOOP_HOME: library };
+  return {
+    ...inherited,
+    JAVA_HOME: javaHome,
+    HADOOP_CONF_DIR: conf,
+    HADOOP_HOME: library,
+    HADOOP_COMMON_HOME: library,
+  };
 }
 
 /**
@@ -269,7 +275,7 @@ function yarn(installation: Installation): Properties {
     'yarn.nodemanager.delete.debug-delay-sec': 0,
     // LD_PRELOAD keeps containers on the loopback interface, and JAVA_TOOL_OPTIONS records their classes.
     'yarn.nodemanager.env-whitelist':
-      'JAVA_HOME,HADOOP_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,HADOOP_YARN_HOME,HADOOP_MAPRED_HOME,PATH,LANG,TZ,LD_PRELOAD,JAVA_TOOL_OPTIONS',
+      'JAVA_HOME,HADOOP_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,HADOOP_YARN_HOME,PATH,LANG,TZ,LD_PRELOAD,JAVA_TOOL_OPTIONS',
     'yarn.application.classpath': `${conf},${library}/*`,
   };
 }

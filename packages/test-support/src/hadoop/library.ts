@@ -5,6 +5,7 @@ import {
   constants,
   existsSync,
   mkdirSync,
+  readdirSync,
   realpathSync,
   renameSync,
   rmSync,
@@ -25,14 +26,19 @@ const SECURE_PROGRAMS = {
 };
 
 /**
- * Returns the directory with the jars of the daemons, the `hadoop` command and Streaming. The first
- * call on a machine downloads about 93 MB.
+ * Returns the directory with the jars of the daemons and the `hadoop` command. It is also Hadoop's
+ * home. The first call on a machine downloads about 93 MB.
  *
  * @example
  * spawnSync('java', ['-cp', `${await hadoopLibrary()}/*`, 'org.apache.hadoop.util.VersionInfo']);
  */
 export function hadoopLibrary(version: string = DEFAULT_OPTIONS.version): Promise<string> {
   return fillOnce(cacheDirectory(version), (directory) => downloadHadoop(directory, version));
+}
+
+/** Returns the path of the Streaming jar. As in Bigtop's packages, it is off the class path. */
+export function streamingJar(library: string): string {
+  return join(library, 'tools/lib/hadoop-streaming.jar');
 }
 
 /** Returns the directory with the jars that Hive's metastore needs beside Hadoop's. They have about 29 MB. */
@@ -135,6 +141,10 @@ async function downloadHadoop(directory: string, version: string): Promise<void>
     .catch((error: MavenError) => {
       throw unresolvedError(`Hadoop ${version}`, error);
     });
+  const streaming = readdirSync(directory).find((name) => name.startsWith('hadoop-streaming'));
+  if (streaming === undefined) throw new Error(`Maven has put no Streaming jar in ${directory}`);
+  mkdirSync(dirname(streamingJar(directory)), { recursive: true });
+  renameSync(join(directory, streaming), streamingJar(directory));
   // In 2.10 this hides the older ASM that Jersey needs, and WebHDFS answers 500.
   if (version.startsWith('2.')) rmSync(join(directory, 'asm-5.0.4.jar'), { force: true });
 }
