@@ -17,6 +17,7 @@ const ENVIRONMENT = {
     'The Kerberos principal of the Hive metastore, such as hive/_HOST@REALM',
   HIVE_CONF_DIR: 'The directory of hive-site.xml, which is otherwise HADOOP_CONF_DIR',
   HADOOP_CONF_DIR: "The directory of Hadoop's configuration files, which name the cluster",
+  HADOOP_STREAMING_JAR: 'The path of the Hadoop Streaming jar, if it is not in a usual place',
   HADOOP_USER_NAME: 'The user on a Hadoop cluster without Kerberos',
   AWS_ACCESS_KEY_ID: 'With AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, the credentials for S3',
   AWS_REGION: 'The region of S3, which is otherwise AWS_DEFAULT_REGION',
