@@ -25,6 +25,7 @@ import { guardPartitionFilters, interceptExit } from './guard.ts';
 import type { Check, CheckHost, CheckSettings } from './request.ts';
 import type { CheckResult } from './result.ts';
 import { checkSamples } from './sample/engine.ts';
+import { failProvenFaults } from './verdict.ts';
 
 /** Evaluating the job file counts toward the time limit, but leaves at least this share for the tests. */
 const SHARE_MIN = 1 / 4;
@@ -51,7 +52,8 @@ export async function checkProgram(
   try {
     return await withJobDirectory(async (directory) => {
       const check = await prepare(compiled, settings, host, directory);
-      return compiled.kind === 'dataset' ? await auditDataset(check) : await checkSamples(check);
+      const test = compiled.kind === 'dataset' ? auditDataset : checkSamples;
+      return failProvenFaults(await test(check), settings);
     });
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: host.locate(error) }) : error;

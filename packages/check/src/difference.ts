@@ -181,12 +181,17 @@ export function compare(left: Outcome, right: Outcome): Kind | null {
     return left.error !== null && right.error !== null ? null : 'error';
   if (left.lines.length !== right.lines.length) return 'content';
   if (left.lines.every((line, i) => line === right.lines[i])) return null;
-  const onlyLeft = without(left.lines, right.lines).sort(compareStrings);
+  const onlyLeft = show(left, without(left.lines, right.lines)).sort(compareStrings);
   if (onlyLeft.length === 0) return 'order';
-  const onlyRight = without(right.lines, left.lines).sort(compareStrings);
+  const onlyRight = show(right, without(right.lines, left.lines)).sort(compareStrings);
   return onlyLeft.every((line, i) => differByRounding(line, onlyRight[i]!))
     ? 'rounding'
     : 'content';
+}
+
+/** Returns some lines of an outcome as the user emitted them. */
+function show({ showLine = String }: Outcome, lines: readonly string[]): string[] {
+  return lines.map((line) => showLine(line));
 }
 
 /** Removes one line for each of `others` that equals it. */
@@ -201,6 +206,8 @@ function without(lines: readonly string[], others: readonly string[]): string[] 
 }
 
 function differByRounding(left: string, right: string): boolean {
+  // Different lines can look the same, as two byte arrays of one length do.
+  if (left === right) return false;
   if (left.replace(NUMBER, '0') !== right.replace(NUMBER, '0')) return false;
   const others = right.match(NUMBER) ?? [];
   return (left.match(NUMBER) ?? []).every((text, i) => {
@@ -235,15 +242,18 @@ export function outputsOf(
   outcomes: Difference['outcomes'],
 ): Counterexample['outputs'] {
   const isShort = outcomes.every(({ lines }) => lines.length <= LINES_MAX);
-  const linesOf = ({ lines, error }: Outcome, other: Outcome): readonly string[] => {
-    if (error !== null) return [`error: ${error.message}`];
+  const select = ({ lines }: Outcome, other: Outcome): readonly string[] => {
     if (isShort) return lines;
     if (kind === 'order') return lines.filter((line, i) => line !== other.lines[i]);
     return without(lines, other.lines);
   };
+  const linesOf = (outcome: Outcome, other: Outcome): string[] =>
+    outcome.error === null
+      ? show(outcome, select(outcome, other).slice(0, LINES_MAX))
+      : [`error: ${outcome.error.message}`];
   const [left, right] = outcomes;
   return [
-    { label: labels[0], lines: linesOf(left, right).slice(0, LINES_MAX) },
-    { label: labels[1], lines: linesOf(right, left).slice(0, LINES_MAX) },
+    { label: labels[0], lines: linesOf(left, right) },
+    { label: labels[1], lines: linesOf(right, left) },
   ];
 }

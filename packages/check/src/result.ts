@@ -6,11 +6,13 @@ import type {
   ProgramKind,
   SourceRef,
   Warning,
+  WarningCode,
 } from '@lisping/core';
 
 /** A property that a correct job has. */
 export type PropertyName =
   | 'types'
+  | 'columns'
   | 'runs'
   | 'purity'
   | 'value-order'
@@ -62,6 +64,10 @@ export interface PropertyResult {
   readonly message: string;
   /** The code of a failure. [default: `LISPING_E_NONDETERMINISTIC`] */
   readonly code?: ErrorCode;
+  /** The code of a warning. [default: `LISPING_W_PROPERTY`] */
+  readonly warningCode?: WarningCode;
+  /** Set for a warning that proves a fault. Unless it is allowed, it becomes a failure with this code. */
+  readonly failsAs?: ErrorCode;
   /** Set for a warning about outputs that have the same lines in another order. */
   readonly isLineOrder?: true;
   /** How to fix a failure or a warning. */

@@ -52,7 +52,7 @@ export interface SettingOptions {
    */
   readonly strict?: boolean | undefined;
   /**
-   * The codes of the warnings that do not fail `strict`, such as `['LISPING_W_EMPTY_OUTPUT']`. The result still has
+   * The codes of the warnings that fail neither `strict` nor a test, such as `['LISPING_W_EMPTY_OUTPUT']`. The result still has
    * these warnings. An unknown code fails with `LISPING_E_USAGE`. [default: none]
    */
   readonly allow?: readonly WarningCode[] | undefined;

@@ -1,5 +1,5 @@
 // The messages between the main thread and the simulation worker.
-import type { CheckResult, PropertyResult } from '@lisping/check';
+import type { Caller, CheckResult, PropertyResult } from '@lisping/check';
 import type {
   InputArgument,
   OperatorSummary,
@@ -34,6 +34,7 @@ export interface SimRequest {
   readonly settings: RunSettings;
   readonly replicas: number;
   readonly failRate: number;
+  readonly caller?: Caller | undefined;
   /** The warnings from before the simulation. */
   readonly warnings: readonly Warning[];
   readonly seed: string;

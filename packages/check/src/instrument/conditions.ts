@@ -105,7 +105,7 @@ export class ConditionControl {
     ];
     syncImports();
     return () => {
-      undo.forEach((restore) => restore());
+      for (const restore of undo.toReversed()) restore();
       syncImports();
     };
   }

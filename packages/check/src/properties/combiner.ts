@@ -1,18 +1,34 @@
 // The properties of a combine function: it may run any number of times on any of a key's values,
 // and so it must keep their key and type. One search serves both properties.
 import { ERRORS } from '@lisping/core';
-import { cut, findDifference, randomCuts, type Difference, type Variant } from '../difference.ts';
+import {
+  cut,
+  findDifference,
+  randomCuts,
+  type Comparisons,
+  type Difference,
+  type Variant,
+} from '../difference.ts';
 import { sortedByBytes, type Regroup, type Subject } from '../harness.ts';
-import { oncePerSubject, passed, property, report, skipped, type Property } from './invariance.ts';
+import {
+  isRounding,
+  judgeByFinalOutput,
+  oncePerSubject,
+  passed,
+  property,
+  report,
+  skipped,
+  type Property,
+} from './invariance.ts';
 
 const NO_FUNCTION = skipped('The job has no combine function');
 const CAUSE = 'how often the combiner runs';
 
-/** Compares a run without the combiner with runs that apply it in various ways, and returns any difference. */
-const search = oncePerSubject((subject) => {
+/** Compares a run without the combiner with runs that apply it in various ways. */
+function comparisonsOf(subject: Subject): Comparisons {
   const regroups = regroupsOf(subject);
   const cuts = randomCuts(subject, 3);
-  return findDifference(subject, (records) => {
+  return (records) => {
     const label = 'without the combiner';
     const never: Variant = { label, splits: [records], combine: 'never' };
     const splits = cut(records, cuts);
@@ -24,8 +40,10 @@ const search = oncePerSubject((subject) => {
         { label: `combined in each of ${splits.length} splits`, splits },
       ],
     ];
-  });
-});
+  };
+}
+
+const search = oncePerSubject((subject) => findDifference(subject, comparisonsOf(subject)));
 
 /**
  * The property that a combiner keeps the key and the type of values. A changed type fails only if the output changes.
@@ -55,10 +73,14 @@ export const combiner: Property = property(
     if (subject.job.combine.kind !== 'function') return NO_FUNCTION;
     const difference = search(subject);
     if (difference === null) return passed('The combiner may run zero, one or many times');
-    return report(difference, 'LISPING_E_COMBINE_RESULT', {
-      cause: CAUSE,
-      hint: 'Make combine() emit partial results that can be combined again, and finish them only in reduce(). For a mean, emit [sum, count] from map() and combine(), and divide in reduce(). For a count, emit 1 and add the values in both. Filter only in reduce(). Or remove `combine`.',
-    });
+    const describe = (each: typeof difference) =>
+      report(each, 'LISPING_E_COMBINE_RESULT', {
+        cause: CAUSE,
+        hint: 'Make combine() emit partial results that can be combined again, and finish them only in reduce(). For a mean, emit [sum, count] from map() and combine(), and divide in reduce(). For a count, emit 1 and add the values in both. Filter only in reduce(). Or remove `combine`.',
+      });
+    return isRounding(difference)
+      ? judgeByFinalOutput(subject, comparisonsOf(subject), difference, describe)
+      : describe(difference);
   },
   [combinerTypes],
 );

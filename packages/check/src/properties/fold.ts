@@ -6,10 +6,12 @@
 // ways to fold them. For example, a sum whose `start()` returns 1 changes when it is merged with `start()`.
 import { isDeepStrictEqual } from 'node:util';
 import { cloneValue, json, type AnyJob, type FoldDefinition } from '@lisping/core';
-import { cut, findDifference, randomCuts, type Variant } from '../difference.ts';
+import { cut, findDifference, randomCuts, type Comparisons, type Variant } from '../difference.ts';
 import { roundTrip, type Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';
 import {
+  isRounding,
+  judgeByFinalOutput,
   passed,
   property,
   report,
@@ -30,6 +32,8 @@ type Evaluate = (fold: AnyFold, values: readonly unknown[]) => unknown;
 interface Law extends Wording {
   /** Evaluations, by label, that must equal `addAll`. */
   readonly evaluations: Readonly<Record<string, Evaluate>>;
+  /** Set if the evaluations only reorder the values. */
+  readonly isAboutOrder?: true;
 }
 
 export const fold: Property = property('fold', (subject) => {
@@ -39,12 +43,17 @@ export const fold: Property = property('fold', (subject) => {
   if (typeof combine.fold === 'function') return holds; // built in
   let warning: Finding | undefined;
   for (const law of lawsOf(subject)) {
-    const difference = findDifference(subject, (records) => {
+    const comparisons: Comparisons = (records) => {
       const inOrder = variant(records, 'values added in order', addAll);
       return Object.entries(law.evaluations).map((each) => [inOrder, variant(records, ...each)]);
-    });
+    };
+    const difference = findDifference(subject, comparisons);
     if (difference === null) continue;
-    const finding = report(difference, 'LISPING_E_COMBINE_RESULT', law);
+    const describe = (each: typeof difference) => report(each, 'LISPING_E_COMBINE_RESULT', law);
+    const finding =
+      law.isAboutOrder || isRounding(difference)
+        ? judgeByFinalOutput(subject, comparisons, difference, describe)
+        : describe(difference);
     if (finding.status !== 'warning') return finding;
     warning ??= finding;
   }
@@ -108,6 +117,7 @@ function lawsOf(subject: Subject): Law[] {
     },
     {
       cause: 'the order of values in the fold',
+      isAboutOrder: true,
       message: 'The fold is not commutative',
       hint: 'add() and merge() receive values in any order. Break ties by comparing the values themselves instead of keeping the first or last, and sort a collected list in reduce().',
       evaluations: {

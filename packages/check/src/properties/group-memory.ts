@@ -39,7 +39,7 @@ function test(subject: Subject): Finding {
   return {
     status: 'warning',
     message: 'reduce() holds all values of a key in memory, so a frequent key can exhaust it',
-    hint: 'Read the values in one for...of loop and keep only what the result needs, instead of copying them with [...values] or push(). To get them in order, set `sortValues: true`. If every group is small, ignore this.',
+    hint: 'Read the values in one for...of loop and keep only what the result needs, instead of copying them with [...values] or push(). To get them in order, emit what decides it first, as in `[time, page]`, and set `sortValues: true` with a codec such as `value: tuple(sortableInt(), text())`. If every group is small, ignore this.',
     counterexample: { records: describeRecords(records.slice(0, RECORDS_SHOWN_MAX)), outputs: [] },
   };
 }

@@ -1,9 +1,18 @@
 // What the properties of the form "the output does not depend on X" have in common: how a difference
 // becomes a result, and which property is blamed for a bug that violates several.
-import type { ErrorCode } from '@lisping/core';
-import { counterexampleOf, type Difference } from '../difference.ts';
+import { WARNINGS, type ErrorCode } from '@lisping/core';
+import {
+  counterexampleOf,
+  findDifference,
+  type Comparisons,
+  type Difference,
+} from '../difference.ts';
+import { changesFinalLines } from '../downstream.ts';
 import type { Subject } from '../harness.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
+
+const ROUNDING_HINT =
+  'Floating-point addition is not associative. Add fractions with exactSum, as in `combine: exactSum` and `exactSum(values)` in reduce(), or scale them to integers (such as cents).';
 
 /** A result, without the property and the pass that it belongs to. */
 export type Finding = Omit<PropertyResult, 'name' | 'pass'>;
@@ -77,7 +86,7 @@ export function report(
       status: 'warning',
       isLineOrder: true,
       message: `The order of output lines depends on ${cause}`,
-      hint: 'The lines themselves are the same. If their order matters, set `sortValues: true`, or sort the values in reduce() before emitting them.',
+      hint: 'The lines themselves are the same. If their order matters, sort the values in reduce() by the fields that should decide it, before emitting them.',
       counterexample,
     };
   }
@@ -86,11 +95,50 @@ export function report(
     return {
       ...failure,
       message: `Floating-point rounding in the output depends on ${cause}`,
-      hint: 'Floating-point addition is not associative. Add fractions with exactSum, as in `combine: exactSum` and `exactSum(values)` in reduce(), or scale them to integers (such as cents).',
+      hint: ROUNDING_HINT,
     };
   }
   const where = difference.outcomes.find(({ error }) => error !== null)?.error?.where;
   return { ...failure, message, hint, ...(where && { where }) };
+}
+
+/** Returns true if two runs differ only because they have added fractions in another order. */
+export function isRounding(difference: Difference | 'unstable'): boolean {
+  return difference !== 'unstable' && difference.kind === 'rounding';
+}
+
+/**
+ * Reports a difference that the order of values has caused, as `describe` words it. In a pipeline,
+ * it is only a warning if none of the `comparisons` changes the final output.
+ *
+ * For example, one job lists each buyer's items in any order, and the next counts the pairs of
+ * items. The warning remains, because a later threshold may merely hide a bug on these records.
+ */
+export function judgeByFinalOutput(
+  subject: Subject,
+  comparisons: Comparisons,
+  difference: Difference | 'unstable',
+  describe: (difference: Difference | 'unstable') => Finding,
+): Finding {
+  if (!subject.later?.length || difference === 'unstable' || difference.kind === 'order')
+    return describe(difference);
+  const reachesOutput = (each: Difference): boolean =>
+    each.kind === 'error' || (each.kind !== 'order' && changesFinalLines(subject, each));
+  const lasting = reachesOutput(difference)
+    ? difference
+    : findDifference(subject, comparisons, reachesOutput);
+  if (lasting !== null) return describe(lasting);
+  const warningCode = 'LISPING_W_INTERMEDIATE_ORDER';
+  const { summary, hint } = WARNINGS[warningCode];
+  return {
+    status: 'warning',
+    warningCode,
+    message: summary,
+    hint: isRounding(difference)
+      ? `Other data could expose the difference. ${ROUNDING_HINT}`
+      : hint,
+    counterexample: counterexampleOf(difference),
+  };
 }
 
 /** Returns a failure if one of the two runs has not ended. */

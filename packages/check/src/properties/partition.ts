@@ -1,6 +1,6 @@
 // A partition function returns a reduce task that exists, and always the same one for a key.
 // The output lines should also be those of a single reduce task.
-import { quoteRecord, recordText, type AnyJob } from '@lisping/core';
+import { ERRORS, quoteRecord, recordText, type AnyJob } from '@lisping/core';
 import { changesFinalLines } from '../downstream.ts';
 import { isFromPartition } from '../error-origin.ts';
 import { counterexampleOf, findDifference, shrinkable } from '../difference.ts';
@@ -62,8 +62,9 @@ function againstOneReduce(subject: Subject, counts: readonly number[]): Finding 
   return (
     reportHang(difference) ?? {
       status: 'warning',
-      message: 'Output depends on the number of reduce tasks',
-      hint: 'Each reduce task sees only its own keys. For a result over all keys, such as a maximum, set `reduces: 1`, or merge the results of the tasks in a second pass.',
+      failsAs: 'LISPING_E_REDUCE_COUNT',
+      message: ERRORS.LISPING_E_REDUCE_COUNT.title,
+      hint: ERRORS.LISPING_E_REDUCE_COUNT.hint,
       counterexample: counterexampleOf(difference),
     }
   );

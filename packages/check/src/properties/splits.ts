@@ -16,7 +16,15 @@ import type { InputRecord } from '../records.ts';
 import { dependOnPredecessors } from './carried-state.ts';
 import { combiner, combinerTypes } from './combiner.ts';
 import { fold, foldedOnce } from './fold.ts';
-import { passed, property, report, type Finding, type Property } from './invariance.ts';
+import {
+  isRounding,
+  judgeByFinalOutput,
+  passed,
+  property,
+  report,
+  type Finding,
+  type Property,
+} from './invariance.ts';
 
 type Splitting = Variant['splits'];
 
@@ -26,6 +34,9 @@ const CODE = 'LISPING_E_SPLIT_BOUNDARIES';
 const CAUSE = 'split boundaries';
 const FOLD_HINT =
   'reduce() receives one accumulator from each map task, not the values that map() emitted. Merge all of them: after `combine: sum`, call sum(values), not count(values).';
+
+const TASK_STATE_HINT =
+  'Each map task sees only its own split, and has its own variables and random numbers. Derive random choices and ids from the record. Drop partial results, such as all but the top ten, only after reduce() has merged them. To skip a header, test `context.input.offset === 0`.';
 
 export const splits: Property = property('splits', test, [combinerTypes, combiner, fold]);
 
@@ -43,22 +54,27 @@ function test(subject: Subject): Finding {
   const difference = findDifference(subject, comparisons, (each) => !isMergedLater(each));
   if (difference === null) return passed('Output does not depend on split boundaries');
   const hasFold = subject.job.combine.kind === 'fold';
-  const finding = report(difference, CODE, {
+  const wording = {
     cause: CAUSE,
     hint: hasFold
       ? `${FOLD_HINT} Also keep no variables between calls of map().`
       : 'Each map task sees only its own split, and starts with fresh variables. Keep no variables between calls of map(): emit the data under a key, and aggregate, number or deduplicate it in reduce(). To skip a header, use `csv({ header: true })` or test `context.input.offset === 0`.',
-  });
+  };
+  const finding = isRounding(difference)
+    ? judgeByFinalOutput(subject, comparisons, difference, (each) => report(each, CODE, wording))
+    : report(difference, CODE, wording);
   const isStuck = finding.code === 'LISPING_E_TASK_STUCK';
   if (difference === 'unstable' || isStuck || !usesTaskContext(difference)) return finding;
   const ofFold = hasFold ? foldDifference(subject) : null;
   if (ofFold !== null && ofFold !== 'unstable')
     return report(ofFold, CODE, { cause: CAUSE, hint: FOLD_HINT });
-  const { code: _, ...warning } = finding;
+  // A job that asks for its task or for random numbers may intend the difference.
+  const { code, ...rest } = finding;
   return {
-    ...warning,
+    ...rest,
     status: 'warning',
-    hint: 'This can be intended in a job that uses context.random(), context.task, or setup or cleanup functions. To get the same output for any split size, derive random choices and ids from the record, and merge the results of map tasks in reduce().',
+    ...(code !== undefined && { failsAs: code }),
+    ...(!isRounding(difference) && { hint: TASK_STATE_HINT }),
   };
 }
 

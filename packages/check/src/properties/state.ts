@@ -45,7 +45,7 @@ function test(subject: Subject): Finding {
   return {
     status: 'failed',
     message: 'The output depends on state that the job keeps between records, keys or tasks',
-    hint: 'Move the variables that map() or reduce() changes into that function. To count, deduplicate or join across records or files, emit a key and do it in reduce(). If the state is meant to last for one task, initialize it in mapSetup() or reduceSetup().',
+    hint: 'Move the variables that map() or reduce() changes into that function. To count, deduplicate or join across records or files, emit a key and do it in reduce(). If the state is meant to last for one task, initialize it in mapSetup() or reduceSetup(). Keys that share such state also need a partition() that sends them to the same reduce task.',
     counterexample,
   };
 }

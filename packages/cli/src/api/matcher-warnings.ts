@@ -1,8 +1,6 @@
-// Decides what a matcher does with a warning. A command shows its warnings beside the verdict, but a test is only green
-// or red. So a warning that proves a fault fails the test, and any other is printed.
-import type { PropertyResult } from '@lisping/check';
+// Selects the warnings that a matcher prints. A property test calls a matcher many times, and must
+// not repeat the same warning for each call.
 import type { Warning, WarningCode } from '@lisping/core';
-import { propertyFailure, type Failure } from '../render/diagnostics/failure.ts';
 
 /** The warnings that a right program gets on a few rows or none, which a property test soon generates. */
 const OF_SMALL_INPUT: readonly WarningCode[] = [
@@ -13,35 +11,6 @@ const OF_SMALL_INPUT: readonly WarningCode[] = [
   'LISPING_W_UNTESTED_PASS',
   'LISPING_W_UNUSED_OPTION',
 ];
-
-/** What `simulate()` and `check()` have found besides their verdict. */
-export interface Findings {
-  readonly properties: readonly PropertyResult[];
-  readonly warnings: readonly Warning[];
-}
-
-/** Returns a failure for each warning that proves a fault, unless its code is `allowed`. */
-export function findProvenFaults(
-  { properties, warnings }: Findings,
-  allowed: readonly string[],
-): Failure[] {
-  const inPipeline = properties.some(({ pass }) => pass > 0);
-  const ofProperties = properties
-    .filter(hasSeenOtherRows)
-    .map((property) => ({ ...propertyFailure(property, inPipeline), code: 'LISPING_W_PROPERTY' }));
-  return [...warnings.filter(({ isCertain }) => isCertain), ...ofProperties]
-    .filter(({ code }) => !allowed.includes(code))
-    .map((fault) => ({
-      ...fault,
-      verdict: 'FAILED',
-      hint: `${fault.hint}\nIf this is intended, pass \`allow: ['${fault.code}']\`.`,
-    }));
-}
-
-/** Returns true for a warning that two legal runs have given different rows. */
-function hasSeenOtherRows({ name, status, isLineOrder }: PropertyResult): boolean {
-  return status === 'warning' && !isLineOrder && (name === 'splits' || name === 'partition');
-}
 
 /**
  * The programs for which each warning was printed, by its code and hint. The message is not part of that key, since it

@@ -1,13 +1,13 @@
 // The vitest matchers. A failure reads as it does in the command's output, without color.
 import type { Matchers as _ } from 'vitest';
 import { formatCheckFailures } from '../render/check/summary.ts';
-import { formatFailure } from '../render/diagnostics/failure.ts';
+import { sections } from '../render/diagnostics/failure.ts';
 import { warningLines } from '../render/diagnostics/warnings.ts';
 import { formatSimFailure } from '../render/sim/failure.ts';
 import { escapeControls } from '../render/terminal/escape.ts';
 import { PLAIN, type Output } from '../render/terminal/output.ts';
 import { check, type CheckOptions } from './check/check.ts';
-import { findProvenFaults, takeNewWarnings, type Findings } from './matcher-warnings.ts';
+import { takeNewWarnings } from './matcher-warnings.ts';
 import type { SimulateOptions, SimulateResult } from './simulate/options.ts';
 import { simulateJob } from './simulate/simulation.ts';
 
@@ -18,8 +18,7 @@ declare module 'vitest' {
      * `faults` or `failRate`, it runs 20 schedules of the swarm on 5 replicas. The first makes a task run again,
      * so `schedules: 1` is enough in a property that generates the `seed`.
      *
-     * It also fails on a warning that proves a fault, such as rows that depend on the splits, unless
-     * `allow` has its code. It prints other warnings once.
+     * If it passes, it prints each warning once, unless `allow` has its code.
      *
      * @example
      * await expect('word-count.ts').toSurviveFaults({ input: { lines: ['a b', 'b'] } });
@@ -95,29 +94,24 @@ interface Assertion {
   readonly allowed: readonly string[];
 }
 
-/** Decides a test, and prints its new warnings. `formatVerdict` explains a verdict other than `passed`. */
+/** Reports a verdict, and prints new warnings. `formatVerdict` explains a verdict other than `passed`. */
 function matcherResult(
   { program, claim, allowed }: Assertion,
-  result: Findings & Pick<SimulateResult, 'job' | 'seed' | 'verdict'>,
+  result: Pick<SimulateResult, 'job' | 'seed' | 'verdict' | 'warnings'>,
   formatVerdict: () => string,
 ): MatcherResult {
   const { job, seed, verdict, warnings } = result;
-  const faults = findProvenFaults(result, allowed);
-  const pass = verdict === 'passed' && faults.length === 0;
+  const pass = verdict === 'passed';
   const identity = program instanceof URL ? program.href : program;
   const printed = pass ? takeNewWarnings(identity, warnings, allowed) : [];
   // oxlint-disable-next-line no-console -- a test runner shows the console with the test that has used it
   if (printed.length > 0) console.warn(warningLines(printed, MESSAGE_FORMAT).join('\n'));
 
   const expected = `Expected ${job} ${pass ? 'not to' : 'to'} ${claim} (seed: '${escapeControls(seed)}')`;
-  const formatFailures = (): string[] => [
-    ...(verdict === 'passed' ? [] : [formatVerdict()]),
-    ...faults.map((fault) => formatFailure(fault, MESSAGE_FORMAT)),
-  ];
-  return {
-    pass,
-    message: () => (pass ? expected : `${expected}\n\n${formatFailures().join('\n\n')}\n`),
-  };
+  // A missing column may be the cause of another failure, such as an exception.
+  const causes = warnings.filter(({ isCertain }) => isCertain);
+  const explain = (): string => sections([[formatVerdict()], warningLines(causes, MESSAGE_FORMAT)]);
+  return { pass, message: () => (pass ? expected : `${expected}\n\n${explain()}\n`) };
 }
 
 /** For `expect.extend(matchers)`, which is what `import 'lisping/vitest'` does. */

@@ -61,7 +61,7 @@ export const settingFlags = {
     ...PROGRAM,
     ...REPEATABLE,
     helpValue: 'CODE',
-    summary: 'Keep the warning with this code from failing --strict',
+    summary: 'Accept the warning with this code, so that it fails neither --strict nor a test',
   }),
 };
 

@@ -1,5 +1,5 @@
 // Configures `npm test`.
-import { defineConfig } from 'vitest/config';
+import { configDefaults, defineConfig } from 'vitest/config';
 
 export default defineConfig({
   test: {
@@ -7,5 +7,8 @@ export default defineConfig({
     env: { TZ: 'UTC' },
     // A simulation takes a few seconds, and longer on a busy CI machine.
     testTimeout: 300_000,
+    // vitest cannot see that a test depends on a program which it names by its path. So in watch
+    // mode, a change to any source file reruns all tests.
+    forceRerunTriggers: [...configDefaults.forceRerunTriggers, '**/*.{ts,mts,cts,js,mjs,cjs}'],
   },
 });

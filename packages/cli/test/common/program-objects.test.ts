@@ -1,7 +1,7 @@
 // A program object runs in its caller's thread, beside the caller's logger and fake timers.
 import fs from 'node:fs';
-import { check, job, lines, outputs, read, run, simulate } from 'lisping';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { check, csv, job, lines, outputs, read, run, simulate } from 'lisping';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 
 const input = { lines: ['a'] };
 const options = { input, seed: 'objects' };
@@ -31,4 +31,33 @@ test('fake timers change no verdict, and stay in place', async () => {
   expect(await simulate(lengths, { ...options, replicas: 2 })).toMatchObject(PASSED);
   expect(await check(times, options)).toMatchObject({ verdict: 'failed' });
   expect(Date.now()).toBe(5);
+});
+
+describe.each([
+  ['useFakeTimers', () => vi.useFakeTimers()],
+  ['setSystemTime', () => vi.setSystemTime('2026-06-01')],
+])('after vi.%s()', (_, install) => {
+  function fakeClock(): void {
+    install();
+    onTestFinished(() => void vi.useRealTimers());
+  }
+
+  test.each([
+    () => String(new Date().getTime() - Date.parse('2026-03-01') - Date.UTC(1970)),
+    () => new Intl.DateTimeFormat('en-US').format(),
+  ])('a use of the clock is found: %s', async (readClock) => {
+    fakeClock();
+    const { DateTimeFormat } = Intl;
+    expect((await check(words.map(readClock), options)).error?.message).toContain('clock');
+    expect(Intl.DateTimeFormat).toBe(DateTimeFormat);
+  });
+
+  test('a date column is a Date', async () => {
+    fakeClock();
+    const events = read('events', csv({ header: false, schema: { at: 'date' } }));
+    const rows = events.map(({ at }) => at instanceof Date);
+    const input = { lines: ['2026-03-01T00:00:00Z'] };
+    expect((await run(outputs({ rows }), { input })).outputs.rows).toEqual([true]);
+    expect(await check(rows, { ...options, input })).toMatchObject(PASSED);
+  });
 });

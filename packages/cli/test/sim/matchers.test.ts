@@ -1,7 +1,17 @@
 // A matcher passes only if Lisping knows of no fault, and a failure names its place.
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { csv, job, pipeline, read, simulate, sum, type Emit, type SimulateOptions } from 'lisping';
+import {
+  check,
+  csv,
+  job,
+  pipeline,
+  read,
+  simulate,
+  sum,
+  type Emit,
+  type SimulateOptions,
+} from 'lisping';
 import { matchers } from 'lisping/testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
@@ -103,6 +113,38 @@ describe.each([
     );
     expect(warn).not.toHaveBeenCalled();
   });
+});
+
+describe('a difference between two jobs', () => {
+  const input = { lines: ['0.1', '0.2', '0.3', '0.7'] };
+  const map = (line: string, emit: Emit<string, number>): void => emit('all', Number(line));
+  const plus = (a: number, b: number): number => a + b;
+  const reduce = (key: string, values: Iterable<number>, emit: Emit<string, number>): void =>
+    emit(key, [...values].reduce(plus));
+  const printing = (digits: number) =>
+    job({ map: ([key, total]: [string, number], emit) => emit(key, total.toFixed(digits)) });
+
+  test.each([
+    ['reduce', job({ map, reduce })],
+    ['a combiner', job({ map, combine: reduce, reduce })],
+    ['a fold', job({ map, combine: { start: () => 0, add: plus, merge: plus }, reduce })],
+  ])('from the rounding in %s fails only if it reaches the output', async (_, adds) => {
+    const exact = await matchers.toPassCheck(pipeline([adds, printing(20)]), { input, seed: 1 });
+    expect(exact.message()).toMatch(/rounding[^]*\["all",[\d.]+\][^]*exactSum/);
+    const rounded = await check(pipeline([adds, printing(2)]), { input, seed: 1 });
+    expect(rounded.verdict).toBe('passed');
+    expect(rounded.warnings.map(({ code }) => code)).toContain('LISPING_W_INTERMEDIATE_ORDER');
+  });
+});
+
+test.each([3, 11, 990])('a forward fill with one gap, in row %i, fails', async (gap) => {
+  let last = 0;
+  const filled = orders.map(({ cents }) => (last = cents || last));
+  const input = Array.from({ length: gap + 2 }, (_, i) => ({
+    customer: 'ada',
+    cents: i + 1 - gap,
+  }));
+  expect((await check(filled, { input, seed: 1 })).error?.message).toContain('keeps state');
 });
 
 test('another order of the same lines passes, and is printed once', async () => {

@@ -86,6 +86,7 @@ function withTypes(this: Record<string, unknown>, key: string, value: unknown): 
   const original = this[key]; // before its `toJSON`
   if (original instanceof Uint8Array) return `${original.length} bytes`;
   if (hasDecimalBrand(original)) return `decimal(${String(value)})`;
+  if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   return typeof value === 'bigint' ? `${value}n` : value;
 }
 

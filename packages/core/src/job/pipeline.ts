@@ -5,6 +5,7 @@ import { LispingError } from '../errors/lisping-error.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
 import { graph, type Pipeline } from '../plan/graph.ts';
 import { RowCodec } from '../rows/row-codec.ts';
+import { showEncodedRow } from '../rows/show-row.ts';
 import { asJob, isJob, type AnyJob, type Result } from './any-job.ts';
 import type { Job } from './job.ts';
 import { isOutputFormat, type OutputFormat } from './output-format.ts';
@@ -175,7 +176,7 @@ function asPairs(writer: AnyJob, reader: AnyJob): AnyJob[] {
   const identity: AnyJob['map'] = (pair, emit) => emit((pair as Result)[0], (pair as Result)[1]);
   const map = reader.missingMap ? identity : reader.map;
   return [
-    asJob({ ...writer, output: PAIRS }),
+    asJob({ ...writer, output: PAIRS, showLine: (line) => showEncodedRow(line, new RowCodec()) }),
     asJob({ ...reader, readsRows: true, missingMap: undefined, map }),
   ];
 }

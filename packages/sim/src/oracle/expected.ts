@@ -1,9 +1,13 @@
 /** The result of the oracle, the sequential reference run: the parts that a job must produce, or how it must fail. */
-import type { LispingError } from '@lisping/core';
+import type { AnyJob, LispingError } from '@lisping/core';
 import type { TaskError } from '@lisping/protocol';
 
 export type Expected =
-  | { readonly kind: 'parts'; readonly parts: readonly Uint8Array[] }
+  | {
+      readonly kind: 'parts';
+      readonly parts: readonly Uint8Array[];
+      readonly showLine?: AnyJob['showLine'];
+    }
   /** The job must fail with one of `failures`, which has an entry for each failing task. */
   | { readonly kind: 'error'; readonly failures: readonly ExpectedFailure[] };
 

@@ -51,6 +51,7 @@ export function expectedOutput(run: OracleInput): Expected {
   const tasks = readTasks(run);
   if (run.reduces === 0) {
     return collectParts(
+      run,
       tasks.map((input, task) => () => mapOnlyTask(forTask(run, task), task, input)),
     );
   }
@@ -59,6 +60,7 @@ export function expectedOutput(run: OracleInput): Expected {
   );
   if (pairs.failures.length > 0) return { kind: 'error', failures: pairs.failures };
   return collectParts(
+    run,
     groupAll(run, pairs.values).map(
       (groups, partition) => () => reduceTask(forTask(run), partition, groups),
     ),
@@ -334,7 +336,8 @@ function runTasks<T>(tasks: readonly (() => T)[]): { values: T[]; failures: Expe
   return { values, failures };
 }
 
-function collectParts(tasks: readonly (() => Uint8Array)[]): Expected {
+function collectParts({ job }: OracleInput, tasks: readonly (() => Uint8Array)[]): Expected {
   const { values, failures } = runTasks(tasks);
-  return failures.length > 0 ? { kind: 'error', failures } : { kind: 'parts', parts: values };
+  if (failures.length > 0) return { kind: 'error', failures };
+  return { kind: 'parts', parts: values, showLine: job.showLine };
 }

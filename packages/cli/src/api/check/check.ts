@@ -25,6 +25,6 @@ export async function check(
   const began = performance.now();
   // Imported on demand, because every job file that imports `lisping` loads this module.
   const { checkJob } = await import('./checking.ts');
-  const result = await checkJob(job, options);
+  const result = await checkJob(job, options, 'function');
   return { ...result, wallMilliseconds: Math.round(performance.now() - began) };
 }

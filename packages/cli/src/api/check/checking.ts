@@ -1,4 +1,4 @@
-// Implements `check()`, and through it `lisping check`.
+// Implements `check()` and `lisping check`.
 import { basename } from 'node:path';
 import { CALLER_LOCATOR } from '@lisping/bundle/evaluate';
 import { compileInThread } from '@lisping/bundle/load-analyzer';
@@ -7,6 +7,7 @@ import {
   checkProgram,
   checkTypes,
   propertyError,
+  type Caller,
   type CheckProgress,
   type CheckResult,
   type PropertyResult,
@@ -25,6 +26,7 @@ const TIME_LIMIT_DEFAULT = 30;
 export async function checkJob(
   given: Program | string | URL,
   unresolved: CheckOptions,
+  caller: Caller,
 ): Promise<CheckResult> {
   const job = toJobPath(given);
   validateCheck(job, unresolved);
@@ -38,6 +40,7 @@ export async function checkJob(
     run: options.settings,
     sample: options.sample,
     seed,
+    caller,
     startedAt: Date.now(), // after the compiler, which is outside the time limit
     inputs: testInputsOf(options.input),
     limit: { seconds: timeLimit },

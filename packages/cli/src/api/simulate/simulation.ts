@@ -36,7 +36,7 @@ const THREAD_BYTES = 512 * 2 ** 20;
 export interface SubjectOptions
   extends
     WithSettings<Omit<SimulateOptions, 'onProgress'>>,
-    Partial<Pick<SimRequest, 'trace' | 'withRecording'>> {
+    Partial<Pick<SimRequest, 'trace' | 'withRecording' | 'caller'>> {
   /** The directory to write the output to. */
   readonly output?: string | undefined;
   /** `none` if the caller uses neither the output's hash nor the job's time, each of which may cost one more schedule. [default: `summary`] */
@@ -173,6 +173,7 @@ function requestOf(
     shrink: options.shrink ?? true,
     checkDeterminism: options.checkDeterminism ?? false,
     taskTimeoutMs: options.taskTimeoutMs,
+    caller: options.caller,
     trace: options.trace,
     withRecording: options.withRecording ?? false,
     reportedOutput: options.output === undefined ? (options.reportedOutput ?? 'summary') : 'parts',

@@ -20,6 +20,9 @@ import type { CheckContext, Verdict } from '../checker.ts';
 import type { ExpectedFailure } from '../../oracle/expected.ts';
 import { isBefore, type Committed, type CommittedLog } from '../support/committed-log.ts';
 
+/** Converts a line of output for a message. */
+type ShowLine = (line: string) => string;
+
 export class OutputChecker extends BaseChecker {
   readonly name: string = 'output-equals-oracle';
   readonly title: string = 'Output equals the sequential run';
@@ -64,7 +67,7 @@ export class OutputChecker extends BaseChecker {
         if (expected.kind === 'error') {
           this.violation.report(now, `the job succeeded, but ${describe(expected.failures)}`);
         } else if (this.hasUniqueOutput()) {
-          this.compare(now, job, expected.parts);
+          this.compare(now, job, expected.parts, expected.showLine ?? String);
         }
         return;
     }
@@ -168,10 +171,15 @@ export class OutputChecker extends BaseChecker {
     return this.context.faults.some((fault) => fault.kind === kind);
   }
 
-  private compare(now: Microseconds, job: JobId, expected: readonly Uint8Array[]): void {
+  private compare(
+    now: Microseconds,
+    job: JobId,
+    expected: readonly Uint8Array[],
+    show: ShowLine,
+  ): void {
     const output = this.world?.store.outputs().find((other) => other.job === job);
     for (let part = 0; part < expected.length; part++) {
-      const problem = problemOf(output, part, expected[part]);
+      const problem = problemOf(output, part, expected[part], show);
       if (problem !== null) return this.violation.report(now, problem);
     }
     const count = output?.parts.size ?? 0;
@@ -210,18 +218,19 @@ function problemOf(
   output: OutputView | undefined,
   part: number,
   expected: Uint8Array | undefined,
+  show: ShowLine,
 ): string | null {
   const found = output?.parts.get(part)?.content.bytes;
   if (expected === undefined || found === expected) return null;
   if (found === undefined) return `part ${part} is missing`;
   if (Buffer.compare(found, expected) === 0) return null;
-  return `part ${part} differs: ${firstDifference(found, expected)}`;
+  return `part ${part} differs: ${firstDifference(found, expected, show)}`;
 }
 
-function firstDifference(found: Uint8Array, expected: Uint8Array): string {
+function firstDifference(found: Uint8Array, expected: Uint8Array, show: ShowLine): string {
   const left = Buffer.from(found).toString('utf8').split('\n');
   const right = Buffer.from(expected).toString('utf8').split('\n');
   const line = right.findIndex((text, i) => text !== left[i]);
   if (line < 0) return `it has ${left.length - right.length} extra lines`;
-  return `line ${line + 1} is "${left[line] ?? ''}", expected "${right[line] ?? ''}"`;
+  return `line ${line + 1} is "${show(left[line] ?? '')}", expected "${show(right[line] ?? '')}"`;
 }
