@@ -145,6 +145,9 @@ describe('files that name no ResourceManager', () => {
   test('fall back to the hadoop command if it does not answer', async () => {
     const files = { ...SINGLE_NODE, [`${RM}.webapp.address`]: '0.0.0.0:1' };
     expect(await route(files, { hasCommand: true })).toMatchObject({ via: 'cli' });
+    await expect(route(files, { hasCommand: false })).rejects.toMatchObject({
+      hint: expect.stringContaining('assumed this machine'),
+    });
   });
 
   test('assume none unless they run jobs on YARN', async () => {
@@ -199,4 +202,5 @@ test('HADOOP_STREAMING_JAR may be a path that only the nodes have, but not a dir
     readClusterConfig(null, 'http://rm', { HADOOP_STREAMING_JAR: path });
   expect(read('/nowhere/streaming.jar').taskClassPath).toContain(',/nowhere/streaming.jar,');
   expect(() => read(temporaryDirectory())).toThrow('(HADOOP_STREAMING_JAR): EISDIR');
+  expect(() => read('mistyped.jar')).toThrow('(HADOOP_STREAMING_JAR): ENOENT');
 });

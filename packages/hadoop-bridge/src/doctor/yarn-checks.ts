@@ -70,7 +70,7 @@ export async function checkNodes(yarn: ResourceManager): Promise<Finding> {
 }
 
 /**
- * Checks that the history server answers, and returns its URL. Jobs run without a history server, but Lisping cannot
+ * Checks that the history server answers, and warns if it does not. Jobs run without a history server, but Lisping cannot
  * get their counters or diagnose failures.
  */
 export async function checkHistoryServer(historyServer: Service): Promise<Finding> {

@@ -53,6 +53,8 @@ const MAPREDUCE_CLASS_PATH = `${MAPREDUCE_HOME}/mapreduce/*,${MAPREDUCE_HOME}/ma
 /**
  * Extracts the settings of a submission from `configuration`. If that names no host for the history
  * server, it is the host of the first `resourceManager` URL.
+ *
+ * @throws LISPING_E_CONFIG if `environment` names a Streaming jar that cannot be read.
  */
 export function readClusterConfig(
   configuration: Configuration | null,

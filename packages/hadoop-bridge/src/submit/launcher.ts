@@ -137,7 +137,7 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
 function commandLauncher(route: CommandRoute, clients: Clients): Omit<Launcher, 'historyServer'> {
   const files = hdfsFileSystem(clients.hdfs);
   return {
-    memoryMax: route.limits.grantedMb,
+    memoryMax: route.limits.enlargedMb,
     keepsTaskOrder: false,
     resourceManager: null,
     async check() {

@@ -125,3 +125,8 @@ test.each([
     configuration.set(name, value);
   expect(2.1 * taskMemory(configuration, 8192).containers.map.sizeMb).toBeGreaterThan(neededMb);
 });
+
+test('the size that a user has chosen for the application master is kept', () => {
+  const site = new Map([['yarn.app.mapreduce.am.resource.mb', '4096']]);
+  expect(taskMemory(site, 2048).containers.master.sizeMb).toBe(4096);
+});

@@ -131,7 +131,13 @@ async function httpRoute(
   if (url === null) throw noClusterError(options);
   const resourceManager = createResourceManager({ ...options, resourceManager: url }, options.stop);
   // Fetch the configuration first, because it names the ResourceManagers to fail over to.
-  const remote = await resourceManager.configuration();
+  const remote = await resourceManager.configuration().catch((error: unknown) => {
+    const isAssumed = options.resourceManager === null && assumedResourceManager(local) !== null;
+    if (!isAssumed || !isLispingError(error) || error.code !== 'LISPING_E_NETWORK') throw error;
+    throw error.replacing({
+      hint: `${error.hint} Your configuration names no ResourceManager, so Lisping has assumed this machine. If it runs elsewhere, set yarn.resourcemanager.hostname in yarn-site.xml.`,
+    });
+  });
   if (options.resourceManager === null) assertAssumedCluster(remote, local);
   const [application, ofNameNode] = await Promise.all([
     resourceManager.newApplication(),
@@ -265,12 +271,12 @@ async function routeBase(
     configuration.get('hadoop.security.authentication')?.toLowerCase() === 'kerberos' ||
     parseCommaList(url ?? '').some((each) => principalAt(each) !== null);
   const ofMaster = Object.entries(masterMemory(configuration, Infinity).properties);
-  const master = url ?? resourceManagerUrls(configuration)[0] ?? nameNode;
+  const daemonUrl = url ?? resourceManagerUrls(configuration)[0] ?? nameNode;
   return {
     ...ofJob,
     reason,
     user: hasKerberos ? await resolveUser({ ...hdfs, nameNodes, user }) : user,
-    cluster: readClusterConfig(new Map([...configuration, ...ofMaster]), master, environment),
+    cluster: readClusterConfig(new Map([...configuration, ...ofMaster]), daemonUrl, environment),
     nameNodes,
   };
 }

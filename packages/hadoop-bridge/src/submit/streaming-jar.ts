@@ -31,9 +31,9 @@ export interface JarForTasks {
 
 /**
  * Returns how tasks get the jar. If HADOOP_STREAMING_JAR names a file on this machine, the job
- * uploads that file. Any other value is a path on the nodes.
+ * uploads that file. Any other absolute path, which may start with a variable, is one on the nodes.
  *
- * @throws LISPING_E_CONFIG if the path exists on this machine, but cannot be read.
+ * @throws LISPING_E_CONFIG if the path is on this machine, but cannot be read.
  */
 export function findJarForTasks({
   HADOOP_STREAMING_JAR: given = '',
@@ -46,7 +46,8 @@ export function findJarForTasks({
       files: [{ name: JAR_NAME, bytes: readFileSync(given) }],
     };
   } catch (cause) {
-    if (errorCode(cause) === 'ENOENT') return { classPath: [given, ...usual], files: [] };
+    if (errorCode(cause) === 'ENOENT' && /^[/$]/.test(given))
+      return { classPath: [given, ...usual], files: [] };
     const message = `Cannot read ${given} (HADOOP_STREAMING_JAR): ${errorCode(cause)}`;
     throw new LispingError('LISPING_E_CONFIG', message, {
       hint: 'The path must name the jar itself, and you need permission to read it.',

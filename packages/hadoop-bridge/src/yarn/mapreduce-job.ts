@@ -53,8 +53,8 @@ export function endedJob(historyServer: Service): JobSource {
 }
 
 export function historyServerAt(url: string, user: string): Service {
-  const unreachableHint =
-    'Start it on that host with `mapred --daemon start historyserver` (in Hadoop 2, `mr-jobhistory-daemon.sh start historyserver`). If it runs elsewhere, pass --property mapreduce.jobhistory.webapp.address=HOST:PORT.';
+  const property = `mapreduce.jobhistory.webapp.${url.startsWith('https:') ? 'https.' : ''}address`;
+  const unreachableHint = `Start it on that host with \`mapred --daemon start historyserver\` (in Hadoop 2, \`mr-jobhistory-daemon.sh start historyserver\`). If it runs elsewhere, pass --property ${property}=HOST:PORT.`;
   return { name: 'history server', url, user, unreachableHint };
 }
 

@@ -71,8 +71,10 @@ export function resourceManagerUrls(configuration: Configuration | null): string
   };
   const single = webUrls('');
   const members = parseCommaList(get('ha.rm-ids')).flatMap((id) => webUrls(`.${id}`));
-  const isHaEnabled = get('ha.enabled')?.toLowerCase() === 'true';
-  return (isHaEnabled && members.length > 0) || single.length === 0 ? members : single;
+  const haEnabled = get('ha.enabled')?.toLowerCase();
+  if (members.length === 0 || haEnabled === 'false') return single;
+  // Without the property, Hadoop ignores the members. They are still better than no address.
+  return haEnabled === 'true' || single.length === 0 ? members : single;
 }
 
 /**
@@ -128,7 +130,8 @@ export function mayShareLocalFileSystem(
 ): boolean {
   const ofDaemon = defaultAuthority(daemon);
   const ofClient = defaultAuthority(client);
-  if (ofDaemon === null || ofClient === null) return true;
+  if (ofClient === null || daemon?.has('fs.defaultFS') !== true) return true;
+  if (ofDaemon === null) return isThisMachine(hostOf(ofClient));
   const hosts = [hostOf(ofDaemon), hostOf(ofClient)];
   if (!hosts.some(isThisMachine)) return mayShareFileSystem(daemon, client);
   return hosts.every(isThisMachine) && (portOf(ofDaemon) ?? 8020) === (portOf(ofClient) ?? 8020);
