@@ -208,7 +208,7 @@ it('does not claim to have tested the order of single values', async () => {
 });
 
 it.each([
-  ['warning', (emit: Emit<string, number>) => emit('total', 1)],
+  ['failed', (emit: Emit<string, number>) => emit('total', 1)],
   ['passed', () => {}],
 ])('compares the lines of three reduce tasks with those of one: %s', async (status, cleanup) => {
   const counts = job({

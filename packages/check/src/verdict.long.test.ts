@@ -112,9 +112,9 @@ describe('several numbers of reduces', () => {
   merge.map = (pair, emit) => emit(-Number(Object(pair)[0]), 1);
 
   test.each<[string, AnyJob | Pipeline, string[]]>([
-    ['a top three', topThree(), ['partition warning']],
-    ['a total that reaches only one task', shares, ['partition warning']],
-    ['a top three that is copied', pipeline([topThree(), copy]), ['partition warning']],
+    ['a top three', topThree(), ['partition failed']],
+    ['a total that reaches only one task', shares, ['partition failed']],
+    ['a top three that is copied', pipeline([topThree(), copy]), ['partition failed']],
     ['a top three with one reduce', topThree(1), []],
     ['a top three that is merged', pipeline([topThree(), merge]), []],
   ])('%s', async (_, program, expected) => {

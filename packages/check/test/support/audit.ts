@@ -231,8 +231,12 @@ export const WRONG_PROGRAMS: readonly [string, RegExp, () => unknown][] = [
     /^state: .*how the rows are divided/,
     () => {
       const pending: number[] = [];
-      // Neither a probe nor a shadow instance fills the buffer.
-      return count(table().flatMap(({ id }) => (pending.push(id) < 4500 ? [] : pending.splice(0))));
+      // Most probes are of the first 1,000 rows, so neither they nor a shadow instance fill the buffer.
+      return count(
+        table().flatMap(({ id }) =>
+          id < 1000 || pending.push(id) < 3500 ? [] : pending.splice(0),
+        ),
+      );
     },
   ],
   [

@@ -60,7 +60,7 @@ describe.each([
     const expected = code === null ? { verdict: 'passed' } : { verdict: 'failed', error: { code } };
     const ofCommand = await runCommand(job, ...allow.map((each) => `--allow=${each}`));
     expect(parseJson(ofCommand)).toMatchObject(expected);
-    expect(ofCommand.status).toBe(code === null ? 0 : 1);
+    expect(ofCommand.code).toBe(code === null ? 0 : 1);
     const options = { input: sandbox.file('in.csv'), seed: 1, allow };
     expect(await call(sandbox.file(job), options)).toMatchObject(expected);
     expect((await match(sandbox.file(job), options)).pass).toBe(code === null);
