@@ -71,8 +71,9 @@ export type SimProgress =
   /** A message for the user, such as the progress of a long listing. */
   | { readonly kind: 'notice'; readonly message: string }
   | { readonly kind: 'started'; readonly title: SimHeader }
-  /** All schedules run one pass before any runs the next. `pass` is absent if there is only one. */
-  | { readonly kind: 'schedules'; readonly done: number; readonly pass: PassRef | undefined }
+  /** One of several passes begins. All schedules run one pass before any runs the next. */
+  | { readonly kind: 'pass'; readonly pass: PassRef; readonly total: number }
+  | { readonly kind: 'schedules'; readonly done: number }
   /** Task counts of the current schedule. They are sent only when it runs for a long time. */
   | ({ readonly kind: 'tasks' } & TaskProgress)
   /** A long fault-free run has ended, and the sequential run follows. */

@@ -1,5 +1,4 @@
 // Tests which progress messages the throttle drops.
-import type { PassPlan } from '@lisping/driver';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { SimProgress } from './messages.ts';
 import { progressReporters } from './progress.ts';
@@ -9,10 +8,9 @@ test('reports the end of a long schedule, although a task count has just been se
   onTestFinished(() => void vi.useRealTimers());
   const sent: SimProgress[] = [];
   const { onSchedule, onTasks } = progressReporters((message) => void sent.push(message));
-  const plan = { pass: undefined } as PassPlan; // The reporter reads nothing else.
   vi.advanceTimersByTime(2000);
   onTasks({ schedule: 0, done: 9, total: 9 });
-  onSchedule(1, plan);
-  onSchedule(2, plan);
+  onSchedule(1);
+  onSchedule(2);
   expect(sent).toMatchObject([{ kind: 'tasks' }, { kind: 'schedules', done: 1 }]);
 });

@@ -7,6 +7,7 @@ const PROGRESS_INTERVAL_MS = 50;
 const LONG_SCHEDULE_MS = 1_000;
 
 interface Reporters {
+  readonly onPass: NonNullable<EngineOptions['onPass']>;
   readonly onSchedule: NonNullable<EngineOptions['onSchedule']>;
   readonly onTasks: NonNullable<SimulationOptions['onTasks']>;
   readonly onProperties: () => void;
@@ -28,9 +29,10 @@ export function progressReporters(progress: (progress: SimProgress) => void): Re
     progress(what);
   };
   return {
-    onSchedule: (done, { pass }) => {
+    onPass: (pass, total) => progress({ kind: 'pass', pass, total }),
+    onSchedule: (done) => {
       scheduleBegan = performance.now();
-      send({ kind: 'schedules', done, pass });
+      send({ kind: 'schedules', done });
     },
     onProperties: () => send({ kind: 'properties' }),
     onTasks: (tasks) => {

@@ -80,7 +80,7 @@ async function runSimulation(
   const asTest = replayOf(request.subject)?.asTest;
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
-  const { onSchedule, onTasks, onProperties } = progressReporters(progress);
+  const { onPass, onSchedule, onTasks, onProperties } = progressReporters(progress);
   const propertyCheck = await preparePropertyCheck(request, prepared, onProperties);
   const { taskTimeoutMs } = propertyCheck;
   const began = performance.now();
@@ -105,6 +105,7 @@ async function runSimulation(
       isSwarm: faults.kind === 'swarm',
       start: (helper) => progress({ kind: 'start-helper', helper }),
     }),
+    onPass,
     onSchedule,
     nextTrace: recorder.nextTrace,
     warnings: [
@@ -170,12 +171,13 @@ async function withUndividedOutput(
   reply: SimReply,
   request: SimRequest,
   prepared: PreparedSimulation,
-  { shared, directory, warnings }: EngineOptions,
+  { shared, directory, warnings, onPass }: EngineOptions,
 ): Promise<SimReply> {
   const run = await simulatePasses(prepared, {
     shared: { ...shared, schedules: 1 },
     faults: NO_FAULTS,
     dividesSmallInput: false,
+    onPass,
     directory,
     warnings,
   });

@@ -80,8 +80,6 @@ export interface AdoptedPrefix {
 export interface Execution {
   readonly attempt: AttemptId;
   readonly kind: 'map' | 'reduce';
-  /** True if user code ran. False if a cached result was reused, or an injected fault failed the attempt. */
-  readonly real: boolean;
   /** For a map, one checksum per partition; empty for a reduce. */
   readonly checksums: readonly ContentChecksum[];
   /** The part written by a reduce or by the map of a map-only job; otherwise null. */

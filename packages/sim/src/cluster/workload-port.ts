@@ -18,12 +18,6 @@ export interface SubmittedJob {
   readonly after: Microseconds;
 }
 
-/** A task's result. `real` is true if user code ran, and false if the result is cached or comes from a model. */
-export interface Executed<Result> {
-  readonly result: Result;
-  readonly real: boolean;
-}
-
 /** The real state of the cluster, from which the remaining work is computed. */
 export interface ClusterSnapshot {
   /** Returns the maps that have an intact output on a live replica. */
@@ -40,9 +34,9 @@ export interface WorkloadPort {
   /** The error with which planning fails, or null if it succeeds. */
   readonly planError: TaskError | null;
   plan(spec: JobSpec): JobPlan;
-  map(attempt: AttemptId): Executed<MapResult>;
+  map(attempt: AttemptId): MapResult;
   /** `outputs` has one entry per map, in task order. */
-  reduce(attempt: AttemptId, outputs: readonly StoredMapOutput[]): Executed<ReduceResult>;
+  reduce(attempt: AttemptId, outputs: readonly StoredMapOutput[]): ReduceResult;
   /** The attempt's duration on a healthy node, or null to derive it from the input size. */
   durationOf(attempt: AttemptId): Microseconds | null;
   remaining(snapshot: ClusterSnapshot): RemainingWork;

@@ -21,12 +21,7 @@ import {
 import { attemptKey } from '../cluster/keys.ts';
 import type { RemainingTask, RemainingWork } from '../cluster/deadline.ts';
 import type { StoredMapOutput } from '../cluster/replica/disk.ts';
-import type {
-  Executed,
-  ClusterSnapshot,
-  SubmittedJob,
-  WorkloadPort,
-} from '../cluster/workload-port.ts';
+import type { ClusterSnapshot, SubmittedJob, WorkloadPort } from '../cluster/workload-port.ts';
 import type { JobWorkload } from './job-workload.ts';
 import type { MapResult, ReduceResult } from '../cluster/task-result.ts';
 
@@ -197,7 +192,7 @@ export class MemoizingExecutor implements WorkloadPort {
     return tasks;
   }
 
-  map(attempt: AttemptId): Executed<MapResult> {
+  map(attempt: AttemptId): MapResult {
     const { memo } = this;
     const { task, number } = attempt;
     const index = this.counterIndex(attempt);
@@ -208,13 +203,13 @@ export class MemoizingExecutor implements WorkloadPort {
     const memoized = entries.find((result) => appliesTo(result, number));
     if (memoized !== undefined && this.canReuse(run, memoized.error)) {
       memo.hits++;
-      return { result: memoized, real: false };
+      return memoized;
     }
     memo.misses++;
     const result = this.workload.map(task, number, isVariant);
     if (memoized === undefined)
       memo.add(entries, result, signatureOf(['map', task, isVariant, result.checksums], result));
-    return { result, real: true };
+    return result;
   }
 
   private counterIndex({ job, task }: AttemptId): number {
@@ -225,7 +220,7 @@ export class MemoizingExecutor implements WorkloadPort {
     return this.variants !== null && this.variants.below(2, attemptKey(attempt)) === 1;
   }
 
-  reduce(attempt: AttemptId, outputs: readonly StoredMapOutput[]): Executed<ReduceResult> {
+  reduce(attempt: AttemptId, outputs: readonly StoredMapOutput[]): ReduceResult {
     const { memo } = this;
     const { task, number } = attempt;
     const index = this.counterIndex(attempt);
@@ -243,7 +238,7 @@ export class MemoizingExecutor implements WorkloadPort {
       : undefined;
     if (memoized !== undefined && this.canReuse(run, memoized.result.error)) {
       memo.hits++;
-      return { result: memoized.result, real: false };
+      return memoized.result;
     }
     memo.misses++;
     const segments = outputs.flatMap((output) => output.segments[task] ?? []);
@@ -252,7 +247,7 @@ export class MemoizingExecutor implements WorkloadPort {
       const inputs = segments.map(({ checksum }) => checksum);
       memo.add(entries, { segments, result }, signatureOf(['reduce', task, inputs], result));
     }
-    return { result, real: true };
+    return result;
   }
 
   /** Whether a memoized result may stand in for the task's `run`-th execution in this schedule, counted from 1. */

@@ -9,12 +9,7 @@ import type { LispingError } from '@lisping/core';
 import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/protocol';
 import type { RemainingWork } from '../cluster/deadline.ts';
 import type { StoredMapOutput } from '../cluster/replica/disk.ts';
-import type {
-  Executed,
-  ClusterSnapshot,
-  SubmittedJob,
-  WorkloadPort,
-} from '../cluster/workload-port.ts';
+import type { ClusterSnapshot, SubmittedJob, WorkloadPort } from '../cluster/workload-port.ts';
 import type { MapResult, ReduceResult } from '../cluster/task-result.ts';
 
 export class RecordingWorkload implements WorkloadPort {
@@ -23,8 +18,8 @@ export class RecordingWorkload implements WorkloadPort {
   private readonly work: WorkloadPort;
   /** An earlier recording, whose results are returned in their original order. */
   private readonly previous: RecordingWorkload | null;
-  private readonly maps: Executed<MapResult>[] = [];
-  private readonly reduces: Executed<ReduceResult>[] = [];
+  private readonly maps: MapResult[] = [];
+  private readonly reduces: ReduceResult[] = [];
 
   constructor(work: WorkloadPort, previous: RecordingWorkload | null) {
     this.jobs = work.jobs;
@@ -33,13 +28,13 @@ export class RecordingWorkload implements WorkloadPort {
     this.previous = previous;
   }
 
-  map(attempt: AttemptId): Executed<MapResult> {
+  map(attempt: AttemptId): MapResult {
     const executed = this.previous?.maps[this.maps.length] ?? this.work.map(attempt);
     this.maps.push(executed);
     return executed;
   }
 
-  reduce(attempt: AttemptId, outputs: readonly StoredMapOutput[]): Executed<ReduceResult> {
+  reduce(attempt: AttemptId, outputs: readonly StoredMapOutput[]): ReduceResult {
     const recorded = this.previous?.reduces[this.reduces.length];
     const executed = recorded ?? this.work.reduce(attempt, outputs);
     this.reduces.push(executed);
@@ -48,7 +43,7 @@ export class RecordingWorkload implements WorkloadPort {
 
   /** Returns the error of an attempt whose side effect was blocked, even if a retry has succeeded. */
   findSideEffect(): LispingError | null {
-    const errors = [...this.maps, ...this.reduces].map(({ result }) => result.error);
+    const errors = [...this.maps, ...this.reduces].map(({ error }) => error);
     return errors.find((error) => error?.code === 'LISPING_E_SIDE_EFFECT') ?? null;
   }
 

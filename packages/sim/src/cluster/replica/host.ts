@@ -282,7 +282,6 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     this.notifyExecuted(now, operation, {
       attempt,
       kind: attempt.kind,
-      real: false,
       checksums: [],
       part: null,
       counters: null,
@@ -293,7 +292,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
 
   private finishMap(now: Microseconds, operation: ClusterOperation, { attempt }: RunMap): void {
     const { work } = this.context;
-    const { result, real } = work.map(attempt);
+    const result = work.map(attempt);
     const { checksums, counters, part } = result;
     let crashPoint: CrashPoint | null = null;
     const error = result.error === null ? null : work.taskError(result.error);
@@ -305,7 +304,6 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     this.notifyExecuted(now, operation, {
       attempt,
       kind: 'map',
-      real,
       checksums,
       part,
       counters,
@@ -334,7 +332,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const { attempt } = request;
     const { work } = this.context;
     const { outputs, consumed } = consumedOutputs(operation, request);
-    const { result, real } = work.reduce(attempt, outputs);
+    const result = work.reduce(attempt, outputs);
     const { part, counters } = result;
     const error = result.error === null ? null : work.taskError(result.error);
     if (error !== null) operation.result = { kind: 'failed', error };
@@ -343,7 +341,6 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     this.notifyExecuted(now, operation, {
       attempt,
       kind: 'reduce',
-      real,
       checksums: [],
       part,
       counters,

@@ -19,7 +19,6 @@ import {
 import type { RemainingWork } from '../../../src/cluster/deadline.ts';
 import { planOf } from '../../../src/workload/job-workload.ts';
 import type {
-  Executed,
   ClusterSnapshot,
   SubmittedJob,
   WorkloadPort,
@@ -73,7 +72,7 @@ export class ModelWorkloadPort implements WorkloadPort {
     return taskDuration(kind === 'map' ? model.maps : model.reduces, task);
   }
 
-  map(attempt: AttemptId): Executed<MapResult> {
+  map(attempt: AttemptId): MapResult {
     const { spec, hash, sizes } = this.job(attempt.job);
     const checksums: ContentChecksum[] = [];
     for (let partition = 0; partition < spec.reduces; partition++) {
@@ -82,12 +81,12 @@ export class ModelWorkloadPort implements WorkloadPort {
     const part = spec.reduces > 0 ? null : this.part(attempt);
     const segments: MapResult['segments'] = [];
     const result = { segments, sizes, checksums, part, ...NO_ERROR };
-    return { result, real: true };
+    return result;
   }
 
-  reduce(attempt: AttemptId): Executed<ReduceResult> {
+  reduce(attempt: AttemptId): ReduceResult {
     const result = { part: this.part(attempt), ...NO_ERROR };
-    return { result, real: true };
+    return result;
   }
 
   private part({ job, task }: AttemptId): NonNullable<ReduceResult['part']> {
