@@ -25,7 +25,7 @@ import { guardPartitionFilters, interceptExit } from './guard.ts';
 import type { Check, CheckHost, CheckSettings } from './request.ts';
 import type { CheckResult } from './result.ts';
 import { checkSamples } from './sample/engine.ts';
-import { failProvenFaults } from './verdict.ts';
+import { failOnProvenBugs } from './verdict.ts';
 
 /** Evaluating the job file counts toward the time limit, but leaves at least this share for the tests. */
 const SHARE_MIN = 1 / 4;
@@ -53,7 +53,7 @@ export async function checkProgram(
     return await withJobDirectory(async (directory) => {
       const check = await prepare(compiled, settings, host, directory);
       const test = compiled.kind === 'dataset' ? auditDataset : checkSamples;
-      return failProvenFaults(await test(check), settings);
+      return failOnProvenBugs(await test(check), settings);
     });
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: host.locate(error) }) : error;

@@ -206,7 +206,7 @@ function without(lines: readonly string[], others: readonly string[]): string[] 
 }
 
 function differByRounding(left: string, right: string): boolean {
-  // Different lines can look the same, as two byte arrays of one length do.
+  // Different lines can look the same, as two long byte arrays with the same start do.
   if (left === right) return false;
   if (left.replace(NUMBER, '0') !== right.replace(NUMBER, '0')) return false;
   const others = right.match(NUMBER) ?? [];

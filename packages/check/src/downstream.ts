@@ -8,12 +8,17 @@ import { readRecords } from './sample/read.ts';
 
 const UNLIMITED = { files: Infinity, records: Infinity, bytes: Infinity };
 
-/** Returns true if two runs of the job under test give the whole pipeline other lines, and not just another order. */
-export function changesFinalLines(
+/** Returns how two runs of the job under test differ at the end of the pipeline, or null if they agree there. */
+export function compareFinalOutputs(
   subject: Subject,
   { outcomes: [one, other] }: Difference,
-): boolean {
-  const kind = compare(finalOutcome(subject, one), finalOutcome(subject, other));
+): Difference['kind'] | null {
+  return compare(finalOutcome(subject, one), finalOutcome(subject, other));
+}
+
+/** Returns true if two runs of the job under test give the whole pipeline other lines, and not just another order. */
+export function changesFinalLines(subject: Subject, difference: Difference): boolean {
+  const kind = compareFinalOutputs(subject, difference);
   return kind !== null && kind !== 'order';
 }
 

@@ -7,12 +7,12 @@ import {
   type Comparisons,
   type Difference,
 } from '../difference.ts';
-import { changesFinalLines } from '../downstream.ts';
+import { changesFinalLines, compareFinalOutputs } from '../downstream.ts';
 import type { Subject } from '../harness.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
 
 const ROUNDING_HINT =
-  'Floating-point addition is not associative. Add fractions with exactSum, as in `combine: exactSum` and `exactSum(values)` in reduce(), or scale them to integers (such as cents).';
+  'Floating-point addition is not associative. Add fractions with exactSum, as in `combine: exactSum` and `exactSum(values)` in reduce(), or scale them to integers (such as cents). For a mean, pass on [sum, count], and divide only at the end.';
 
 /** A result, without the property and the pass that it belongs to. */
 export type Finding = Omit<PropertyResult, 'name' | 'pass'>;
@@ -120,14 +120,17 @@ export function judgeByFinalOutput(
   difference: Difference | 'unstable',
   describe: (difference: Difference | 'unstable') => Finding,
 ): Finding {
-  if (!subject.later?.length || difference === 'unstable' || difference.kind === 'order')
-    return describe(difference);
+  if (!subject.later?.length || difference === 'unstable')
+ return describe(difference);
+  // If only the order of pairs differs, the check of the next job shows whether that job minds.
   const reachesOutput = (each: Difference): boolean =>
     each.kind === 'error' || (each.kind !== 'order' && changesFinalLines(subject, each));
   const lasting = reachesOutput(difference)
     ? difference
     : findDifference(subject, comparisons, reachesOutput);
   if (lasting !== null) return describe(lasting);
+  if (compareFinalOutputs(subject, difference) !== null)
+ return describe({ ...difference, kind: 'order' });
   const warningCode = 'LISPING_W_INTERMEDIATE_ORDER';
   const { summary, hint } = WARNINGS[warningCode];
   return {

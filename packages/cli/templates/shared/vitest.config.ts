@@ -1,6 +1,8 @@
 // Configures `npm test`.
 import { configDefaults, defineConfig } from 'vitest/config';
 
+const SOURCES = '*.{ts,mts,cts,js,mjs,cjs}';
+
 export default defineConfig({
   test: {
     // The commands and the clusters run jobs in UTC, so the tests do too.
@@ -8,7 +10,8 @@ export default defineConfig({
     // A simulation takes a few seconds, and longer on a busy CI machine.
     testTimeout: 300_000,
     // vitest cannot see that a test depends on a program which it names by its path. So in watch
-    // mode, a change to any source file reruns all tests.
-    forceRerunTriggers: [...configDefaults.forceRerunTriggers, '**/*.{ts,mts,cts,js,mjs,cjs}'],
+    // mode, a change to any source file reruns all tests. The second pattern is for a project
+    // within a hidden directory, which `**` does not enter.
+    forceRerunTriggers: [...configDefaults.forceRerunTriggers, `**/${SOURCES}`, `**/.*/**/${SOURCES}`],
   },
 });

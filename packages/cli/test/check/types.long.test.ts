@@ -52,7 +52,7 @@ const sandbox = useSandbox({
 const check = (...args: string[]) =>
   sandbox.lisping('check', ...args, '--input=orders.csv', '--time-limit=5m', '--json');
 
-test('a misspelled column fails, unless the compiler is skipped', async () => {
+test('a misspelled column fails, also if the compiler is skipped', async () => {
   const result = await check('misspelled.ts');
   expect(result.code).toBe(1);
   expect(parseJson(result)).toMatchObject({
@@ -64,7 +64,7 @@ test('a misspelled column fails, unless the compiler is skipped', async () => {
       where: { file: 'misspelled.ts', line: 4 },
     },
   });
-  expect(await check('misspelled.ts', '--no-types')).toMatchObject({ code: 0 });
+  expect(parseJson(await check('misspelled.ts', '--no-types'))).toMatchObject({ error: { code: 'LISPING_E_MISSING_COLUMN' } });
 });
 
 test('the error about a key that may be undefined says so', async () => {

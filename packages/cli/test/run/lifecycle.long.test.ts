@@ -43,7 +43,9 @@ const sandbox = useSandbox({
 test.each([[['run']], [['sim', '--fail-rate=0.3', '--schedules=5', '--seed=1', '--no-memo']]])(
   '%j: every task has its own state, and only an empty reducer skips its functions',
   async ([command = '', ...flags]) => {
-    const args = ['totals.mjs', '--input=in', `--output=${command}`, ...flags];
+    // The job reports on its tasks, so its output is meant to depend on them.
+    const allow = '--allow=LISPING_W_PROPERTY';
+    const args = ['totals.mjs', '--input=in', `--output=${command}`, allow, ...flags];
     expect(await sandbox.lisping(command, ...args)).toMatchObject({ code: 0 });
     const parts = [0, 1, 2].map((part) => sandbox.readDirectory(command)[`part-0000${part}`]);
     expect(parts).toEqual(['11\t304\n', '11\t3\n', '']);

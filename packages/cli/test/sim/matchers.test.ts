@@ -135,6 +135,26 @@ describe('a difference between two jobs', () => {
     expect(rounded.verdict).toBe('passed');
     expect(rounded.warnings.map(({ code }) => code)).toContain('LISPING_W_INTERMEDIATE_ORDER');
   });
+
+  test.each([
+    ['LISPING_W_PROPERTY', job({ map: ([n]: [number, number], emit) => emit(n, 1) })],
+    [
+      'LISPING_W_INTERMEDIATE_ORDER',
+      job({
+        map: ([n]: [number, number], emit: Emit<string, number>) => emit(String(n), 1),
+        reduce,
+      }),
+    ],
+  ])('in the order of pairs warns with %s, depending on the next job', async (code, next) => {
+    const copies = job({
+      map,
+      reduce(_, values, emit: Emit<number, number>) {
+        for (const value of values) emit(value, 1);
+      },
+    });
+    const { warnings } = await check(pipeline([copies, next]), { input, seed: 1 });
+    expect(warnings.map((warning) => warning.code)).toEqual([code]);
+  });
 });
 
 test.each([3, 11, 990])('a forward fill with one gap, in row %i, fails', async (gap) => {

@@ -4,6 +4,7 @@ import { hasDecimalBrand } from '../decimal/brand.ts';
 
 /** Enough bytes to fill the excerpt of a record that an error shows. */
 const DECODED_BYTES_MAX = 1000;
+const SHOWN_BYTES_MAX = 16;
 /** Limits the message of a thrown error, which may quote a huge record. */
 const MESSAGE_LENGTH_MAX = 1000;
 
@@ -84,10 +85,17 @@ export function recordText(record: unknown): string {
 /** Shows the values that JSON would refuse, or make look like another type. */
 function withTypes(this: Record<string, unknown>, key: string, value: unknown): unknown {
   const original = this[key]; // before its `toJSON`
-  if (original instanceof Uint8Array) return `${original.length} bytes`;
+  if (original instanceof Uint8Array) return describeBytes(original);
   if (hasDecimalBrand(original)) return `decimal(${String(value)})`;
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   return typeof value === 'bigint' ? `${value}n` : value;
+}
+
+/** Returns the length and the first bytes, as in `3 bytes: 01ff00`. */
+function describeBytes(bytes: Uint8Array): string {
+  if (bytes.length === 0) return '0 bytes';
+  const shown = Array.from(bytes.subarray(0, SHOWN_BYTES_MAX), (byte) => byte.toString(16).padStart(2, '0'));
+  return `${bytes.length} bytes: ${shown.join('')}${bytes.length > SHOWN_BYTES_MAX ? '…' : ''}`;
 }
 
 /**
