@@ -33,6 +33,7 @@ describe('reduce tasks', () => {
     [0, 1],
     [64, 1],
     [64 + BYTE, 2],
+    [128 + BYTE, 4],
     [1024, 16],
     [4096, 16],
     [4096 + BYTE, 17],
@@ -142,6 +143,8 @@ describe('splits', () => {
   test.each<Case<number[]>>([
     ['ignore slots and blocks', t, { t: { mib: 48 - BYTE, blockSize: MIB } }, TWO_SLOTS, [48]],
     ['have at least 24 MiB', t, { t: 48 }, {}, [24, 24]],
+    ['are two from 12 MiB of Parquet', inParquet, { t: 12 }, {}, [6, 6]],
+    ['are one for less', inParquet, { t: 11 }, {}, [11]],
     ['are a power of two', t, { t: 90 }, {}, [45, 45]],
     ['share the cost of opening files', t, { t: Array<number>(12).fill(5) }, {}, [30, 30]],
     ['keep the order of the input', t.union(u), { t: 1, u: 2 }, {}, [1, 2]],

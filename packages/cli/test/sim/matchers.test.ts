@@ -137,7 +137,7 @@ describe('a difference between two jobs', () => {
   });
 
   test.each([
-    ['LISPING_W_PROPERTY', job({ map: ([n]: [number, number], emit) => emit(n, 1) })],
+    ['LISPING_W_PROPERTY', job({ map: ([n]: [number, number], emit) => emit(String(n), 1) })],
     [
       'LISPING_W_INTERMEDIATE_ORDER',
       job({

@@ -13,7 +13,7 @@ import { check, type CheckOptions } from 'lisping';
 import { expect } from 'vitest';
 import * as lisping from '../../src/job.ts';
 
-type Options = Pick<CheckOptions, 'parameters' | 'files' | 'env' | 'reduces'> & {
+type Options = Pick<CheckOptions, 'parameters' | 'files' | 'env' | 'reduces' | 'allow'> & {
   readonly input: string;
 };
 type WrongJob = [

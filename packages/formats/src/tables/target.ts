@@ -15,7 +15,10 @@ import { DATE, TIMESTAMP } from '../types/times.ts';
 /** The type `date`, stored in microseconds, because a lake table has no type for instants in milliseconds. */
 const DATE_IN_MICROSECONDS: ScalarType<Date> = {
   ...DATE,
-  parquet: { ...TIMESTAMP.parquet, store: (value) => BigInt(value.getTime()) * 1000n },
+  parquet: {
+    element: TIMESTAMP.parquet.element,
+    store: (value) => BigInt(value.getTime()) * 1000n,
+  },
 };
 
 /** How a kind of table matches and stores the fields of a program. */
