@@ -142,7 +142,7 @@ describe('a difference between two jobs', () => {
       'LISPING_W_INTERMEDIATE_ORDER',
       job({
         map: ([n]: [number, number], emit: Emit<string, number>) => emit(String(n), 1),
-        reduce,
+        reduce: (n, _, emit) => emit(n, 1),
       }),
     ],
   ])('in the order of pairs warns with %s, depending on the next job', async (code, next) => {

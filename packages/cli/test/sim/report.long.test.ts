@@ -279,7 +279,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     expect(await texts('.differs mark')).toEqual(
       expect.arrayContaining([expect.stringMatching(/^a b c/)]),
     );
-    expect(await page.textContent('.fix')).toContain('Set sortValues: true');
+    expect(await page.textContent('.fix')).toContain('sort by that in reduce()');
     const [check = '', , rerun = ''] = await texts('.commands .command');
     expect(printed).toContain(`Check  ${check}\n`);
     expect(printed).toContain(`Rerun  ${rerun}\n`);
