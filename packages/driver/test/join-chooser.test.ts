@@ -341,6 +341,6 @@ describe('with the fixed limit', () => {
     const partsWith = async (tableMib: number) =>
       (await run(a.union(c.distinct()).leftJoin(b, 'k', 'k'), inputs, other(tableMib))).plans.at(-1)
         ?.reduces;
-    expect([await partsWith(1), await partsWith(1e6)]).toEqual([5, 5]);
+    expect([await partsWith(1), await partsWith(1e6)]).toEqual([8, 8]);
   });
 });

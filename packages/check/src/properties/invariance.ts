@@ -120,9 +120,8 @@ export function judgeByFinalOutput(
   difference: Difference | 'unstable',
   describe: (difference: Difference | 'unstable') => Finding,
 ): Finding {
-  if (!subject.later?.length || difference === 'unstable')
- return describe(difference);
-  // If only the order of pairs differs, the check of the next job shows whether that job minds.
+  if (!subject.later?.length || difference === 'unstable') return describe(difference);
+  // If only the order of pairs differs, the check of the next job shows whether it depends on that order.
   const reachesOutput = (each: Difference): boolean =>
     each.kind === 'error' || (each.kind !== 'order' && changesFinalLines(subject, each));
   const lasting = reachesOutput(difference)
@@ -130,7 +129,7 @@ export function judgeByFinalOutput(
     : findDifference(subject, comparisons, reachesOutput);
   if (lasting !== null) return describe(lasting);
   if (compareFinalOutputs(subject, difference) !== null)
- return describe({ ...difference, kind: 'order' });
+    return describe({ ...difference, kind: 'order' });
   const warningCode = 'LISPING_W_INTERMEDIATE_ORDER';
   const { summary, hint } = WARNINGS[warningCode];
   return {

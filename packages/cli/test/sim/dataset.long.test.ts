@@ -62,6 +62,26 @@ test('divides a CSV file and its shuffle among the slots, and replays the swarm 
   expect(first === second).toBe(true); // toBe(second) would print both traces.
 });
 
+test('the progress names each pass, and each round of a loop', async () => {
+  const program = read('t', lines())
+    .iterate((rows) => rows.distinct(), { times: 2 })
+    .aggregate((a) => ({ n: a.count() }));
+  const passes: unknown[] = [];
+  await simulate(program, {
+    input: { lines: ['a'] },
+    seed: 's',
+    onProgress(event) {
+      if (event.kind === 'pass') passes.push([event.pass.index, event.total, event.pass.round]);
+    },
+  });
+  expect(passes).toEqual([
+    [0, 3, undefined],
+    [1, 3, 1],
+    [1, 3, 2],
+    [2, 3, undefined],
+  ]);
+});
+
 test('a failure in a later pass is minimized to rows, and replays', async () => {
   const failed = await sandbox.lisping('sim', 'throws.ts', ...INPUTS, '--replicas=3', '--json');
   const { shrunk } = parseJson(failed) as unknown as SimulateResult;
