@@ -1,21 +1,20 @@
-// Renders a snapshot of a cluster in Prometheus's text format.
+// Renders a snapshot of a cluster in Prometheus's text format (https://prometheus.io/docs/instrumenting/exposition_formats/).
 import { REPLICA_STATES } from '@lisping/protocol';
 import type { ClusterSnapshot, ClusterView, JobView } from '@lisping/report';
-import { Gauge, Registry } from 'prom-client';
 
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
 type AddGauge = (name: string, help: string, samples: readonly Sample[]) => void;
 
-export const METRICS_CONTENT_TYPE: string = Registry.PROMETHEUS_CONTENT_TYPE;
+export const METRICS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 /** Returns the metrics. While the primary is unreachable, they are only `lisping_up 0`, rather than outdated values. */
-export function formatMetrics({ status, error }: ClusterSnapshot): Promise<string> {
-  const registry = new Registry();
-  const addGauge: AddGauge = (name, help, samples) => {
-    if (samples[0] === undefined) return;
-    const labelNames = Object.keys(samples[0][0]);
-    const gauge = new Gauge({ name: `lisping_${name}`, help, labelNames, registers: [registry] });
-    for (const [labels, value] of samples) gauge.set(labels, value);
+export function formatMetrics({ status, error }: ClusterSnapshot): string {
+  const lines: string[] = [];
+  const addGauge: AddGauge = (suffix, help, samples) => {
+    if (samples.length === 0) return;
+    const name = `lisping_${suffix}`;
+    lines.push(`# HELP ${name} ${help}`, `# TYPE ${name} gauge`);
+    for (const [labels, value] of samples) lines.push(`${name}${formatLabels(labels)} ${value}`);
   };
   const isUp = status !== null && error === null;
   addGauge('up', 'Whether the primary answered the latest request.', [[{}, Number(isUp)]]);
@@ -24,7 +23,16 @@ export function formatMetrics({ status, error }: ClusterSnapshot): Promise<strin
     addReplicas(addGauge, status);
     addJobs(addGauge, status);
   }
-  return registry.metrics();
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+/** Returns text such as `{phase="map"}`, or nothing if there are no labels. */
+function formatLabels(labels: Sample[0]): string {
+  const pairs = Object.entries(labels).map(([name, value]) => {
+    const escaped = value.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n');
+    return `${name}="${escaped}"`;
+  });
+  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
 }
 
 function addReplicas(addGauge: AddGauge, { replicas }: ClusterView): void {

@@ -28,7 +28,7 @@ export async function serveStatus(
   latest: () => ClusterSnapshot,
 ): Promise<{ readonly url: string; close(): void }> {
   const page = renderDashboard();
-  const route = async ({ method, url = '', headers }: IncomingMessage): Promise<Reply> => {
+  const route = ({ method, url = '', headers }: IncomingMessage): Reply => {
     if (!LOOPBACK_HOST.test(headers.host ?? '')) {
       return [403, TEXT, 'The host name must be localhost or 127.0.0.1.\n'];
     }
@@ -45,23 +45,22 @@ export async function serveStatus(
         ];
       }
       case '/metrics':
-        return [200, METRICS_CONTENT_TYPE, await formatMetrics(latest())];
+        return [200, METRICS_CONTENT_TYPE, formatMetrics(latest())];
       default:
         return [404, TEXT, 'Not found. The paths are /, /status.json and /metrics.\n'];
     }
   };
   const server = createServer((request, response) => {
-    void route(request).then(([status, contentType, body]) => {
-      response.writeHead(status, {
-        allow: 'GET, HEAD',
-        'cache-control': 'no-store',
-        'content-type': contentType,
-        'cross-origin-resource-policy': 'same-origin',
-        'x-content-type-options': 'nosniff',
-        'x-frame-options': 'DENY',
-      });
-      response.end(body);
+    const [status, contentType, body] = route(request);
+    response.writeHead(status, {
+      allow: 'GET, HEAD',
+      'cache-control': 'no-store',
+      'content-type': contentType,
+      'cross-origin-resource-policy': 'same-origin',
+      'x-content-type-options': 'nosniff',
+      'x-frame-options': 'DENY',
     });
+    response.end(body);
   });
   try {
     await once(server.listen(port, '127.0.0.1'), 'listening');
