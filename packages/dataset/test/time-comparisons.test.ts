@@ -22,6 +22,9 @@ const converted = timestamp(misspelled);
 
 test.each<[string, unknown]>([
   ['a bound without a fraction', events.filter((e) => e.at >= '2026-03-01T00:00:00Z')],
+  ['a day column as an upper bound', events.filter((e) => e.at <= e.on)],
+  ['a day column on the left', events.join(events, 'note', 'note').filter(([a, b]) => a.on < b.at)],
+  ['columns with and without a zone', events.filter(({ at, wall }) => wall === at)],
   ['a captured constant', events.filter(({ at }) => misspelled <= at)],
   ['a property of a captured object', events.filter((e) => e.at >= settings.from)],
   ['the result of another time function', events.filter((e) => e.on >= toTimestamp('2026-03-01'))],
@@ -49,6 +52,9 @@ test.each<[string, unknown]>([
 });
 
 test.each<[string, unknown]>([
+  ['a day column as a lower bound', events.filter((e) => e.at >= e.on)],
+  ['two columns of one type', events.join(events, 'note', 'note').filter(([a, b]) => a.at <= b.at)],
+  ['a converted day column', events.filter((e) => e.at <= toTimestamp(e.on))],
   ['a converted constant', events.filter((e) => e.at <= converted)],
   ['the result of its own time function', events.filter((e) => e.at <= toTimestamp(misspelled))],
   ['a period', events.filter((e) => e.at >= '2026-03' && '2026-04-01' > e.at)],
