@@ -122,6 +122,7 @@ test.each<[Declaration, line: string, hint: string]>([
   [['int'], '{"v":{"a":1}}', 'declare a struct'],
   [mapOf('int', 'int'), '{"v":{"a":1}}', "declare it as 'string'"],
   [mapOf('int', 'int'), '{"v":[[null,1]]}', 'without a schema'],
+  ['timestamp?', '{"v":1772440200000}', "declare it as 'int?'"],
   ['number', '{"v":1e999}', "declare it as 'json'"],
   ['int', '{"V":1}', 'Check its name'],
   ['int', '[{"v":1},{"v":2}]', 'with json()'],

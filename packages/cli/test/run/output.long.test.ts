@@ -116,3 +116,14 @@ test("redirects the job's console output to stderr under --json", async () => {
   expect(parseJson(result)).toMatchObject({ job: 'job' });
   expect(result.stderr).toBe('said a\n');
 });
+
+test("notes that an output's name does not choose its format, unless the two agree", async () => {
+  sandbox = createSandbox({
+    'job.mjs': `import { fromRows, parquet } from 'lisping';
+      export default fromRows([{ id: 1 }]).write(parquet({ schema: { id: 'int' } }));`,
+  });
+  const summaryFor = async (output: string): Promise<string> =>
+    (await sandbox.lisping('run', 'job.mjs', '--output', output)).stdout;
+  expect(await summaryFor('sales.csv')).toContain('sales.csv is a directory');
+  expect(await summaryFor('sales.parquet')).not.toContain('is a directory');
+});

@@ -17,7 +17,7 @@ const WITHOUT_SCHEMA = 'use the format without a schema, and convert the values 
 
 /**
  * Returns the hint for a value that does not fit `field`, which is within one of `columns`. Returns undefined if the
- * type's own hint applies, as for a time.
+ * type's own hint applies, as for a misspelled time.
  */
 export function mismatchHint(
   field: Field,
@@ -32,13 +32,22 @@ export function mismatchHint(
       : undefined;
   const { type } = field;
   if (type.kind === 'scalar' && type !== STRING && type !== BYTES && !canWiden(type))
-    return undefined;
+    return type.json === 'quoted' && !isText(value) ? nonTextTimeHint(field, value) : undefined;
   const wider = canWiden(type) ? numericTypeFor(value, type) : undefined;
   if (wider !== undefined) return `To read this number, declare it as ${spell(wider, field)}.`;
   const hint = otherKindHint(field, value);
   if (hint === undefined)
     return `No numeric type holds this number. To read its text, declare it as ${spell('json', field)}.`;
   return `${hint} If the column mixes several kinds of values, declare it as ${spell('json', field)}.`;
+}
+
+/** The hint for a time that is not text, such as a number of milliseconds. */
+function nonTextTimeHint(field: Field, value: unknown): string | undefined {
+  const name = numericTypeFor(value, field.type);
+  if (name === undefined) return otherKindHint(field, value);
+  const type = field.type.name;
+  const conversion = type === 'date' ? 'new Date(n)' : `${type}(new Date(n))`;
+  return `To read a number, declare it as ${spell(name, field)}. If it counts milliseconds since 1970, convert it in map() with \`${conversion}\`. Multiply seconds by 1000 first.`;
 }
 
 /** Says how to declare a value that is not of the field's kind. Returns undefined for a number that no type holds. */
