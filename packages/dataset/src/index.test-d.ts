@@ -45,6 +45,30 @@ const overall = trips.aggregate((a) => ({ last: a.max('at') }));
 expectTypeOf(rowOf(byStop)).toEqualTypeOf<{ stop: number; last: Date }>();
 expectTypeOf(rowOf(overall)).toEqualTypeOf<{ last: Date | null }>();
 
+// Without a key, the one group may be empty too, and adds no column.
+expectTypeOf(rowOf(trips.groupBy().aggregate((a) => ({ last: a.max('at') })))).toEqualTypeOf<{
+  last: Date | null;
+}>();
+const numbered = rowOf(
+  trips
+    .groupBy()
+    .sortBy('at')
+    .window((w) => ({ n: w.rowNumber() })),
+);
+expectTypeOf<keyof typeof numbered>().toEqualTypeOf<keyof Trip | 'n'>();
+
+// `dropNulls` narrows only the named columns, also optional ones.
+declare const clicks: Dataset<{ user: string | null; at?: Date | null; page: string | null }>;
+expectTypeOf(rowOf(clicks.dropNulls('user', 'at'))).toEqualTypeOf<{
+  user: string;
+  at: Date;
+  page: string | null;
+}>();
+// @ts-expect-error It needs a name.
+clicks.dropNulls();
+// @ts-expect-error There is no such column.
+clicks.dropNulls('user', 'usr');
+
 // A sum has the type of its values, and is the number 0 if there may be none.
 declare const bills: Dataset<{ id: bigint; price: Decimal; tip: Decimal | null; n: 1 | null }>;
 const byId = bills.groupBy('id').aggregate((a) => ({

@@ -1,7 +1,7 @@
 // The exports of @lisping/dataset.
 export { desc, outputs } from './api/dataset.ts';
 export { fromRows, read, tryRead } from './api/sources.ts';
-export { sideFile, type SideFile } from './api/side-file.ts';
+export { declareSideFile, type SideFile } from './api/side-file.ts';
 export type { Aggregator, Aggregators, Results } from './api/aggregate-types.ts';
 export { DELETE } from './logical/expressions.ts';
 export type { RejectedRecord, RejectedRow } from './logical/rejected.ts';

@@ -6,7 +6,7 @@ import { csv, jsonLines, lines, type Schema } from '@lisping/formats';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { outputs, read, sideFile, type Dataset, type RowContext } from '../src/index.ts';
+import { declareSideFile, outputs, read, type Dataset, type RowContext } from '../src/index.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 import { runOnTable, type RunOptions, type Table } from './support/run-on-table.ts';
 
@@ -320,7 +320,11 @@ describe('random filters on random tables', () => {
 });
 
 test('a filter that asks a side file skips nothing, even if it catches errors', () => {
-  const days = sideFile('days', (bytes) => new Set<unknown>(bytes));
+  const days = declareSideFile(
+    'days',
+    (bytes) => new Set<unknown>(bytes),
+    () => expect.unreachable(),
+  );
   const isListed: Filter = (row, context) => {
     try {
       return days.get(context).has(row.day);

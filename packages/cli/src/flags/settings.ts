@@ -41,7 +41,7 @@ export const settingFlags = {
     ...PROGRAM,
     ...REPEATABLE,
     helpValue: 'NAME=PATH',
-    summary: 'Ship a side file to every task, for context.file(NAME)',
+    summary: 'Ship a side file to every task, for sideFile(NAME) or context.file(NAME)',
   }),
   env: nameValueFlag({
     ...PROGRAM,

@@ -7,8 +7,7 @@ import { deletionVectorFile } from '../support/delta-log.ts';
 const core = JSON.stringify(createRequire(import.meta.url).resolve('@lisping/core'));
 
 /** The mappers of the three inputs, and a reducer that fails once, after it has written a file. */
-const SHARED = `import { readFileSync } from 'node:fs';
-import { csv, job, jsonLines, keyValue, lines, sum } from 'lisping';
+const SHARED = `import { csv, job, jsonLines, keyValue, lines, sideFile, sum } from 'lisping';
 import { graph, inDirectories } from ${core};
 
 const orders = job({
@@ -68,12 +67,13 @@ const summing = (name, keyOf, reduces) => job({
   map: ([city, total], emit) => emit(keyOf(city), Number(total)),
   reduce: (key, totals, emit) => emit(key, sum(totals)),
 });
+const all = sideFile('all', (bytes) => String(bytes).trim());
 const shares = job({
   ...inTwoDirectories,
   name: 'shares',
   input: keyValue(),
   map: ([key, total], emit, { input }) => emit(key, total + ' in ' + input.file),
-  reduce: (key, [total], emit, context) => emit(key, total + ' of ' + readFileSync(context.file('all'), 'utf8').trim()),
+  reduce: (key, [total], emit, context) => emit(key, total + ' of ' + all.get(context)),
 });
 export default graph([
   { job: join, inputs },

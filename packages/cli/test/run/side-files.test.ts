@@ -1,5 +1,5 @@
-// The errors of a dataset's side files. The conformance suite has a side file on every engine.
-import { lines, read, run, sideFile } from 'lisping';
+// Side files in a job, and their errors. The conformance suite has a side file on every engine.
+import { job, lines, read, run, sideFile, type Emit } from 'lisping';
 import { expect, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
 
@@ -29,4 +29,35 @@ test.each([
   await expect(run(dataset, options)).rejects.toSatisfy(({ message, hint }) =>
     expected.test(`${message} ${hint}`),
   );
+});
+
+test('every function of a job gets the file, which is parsed once for each task', async () => {
+  let parses = 0;
+  const size = sideFile('names', (bytes) => {
+    parses++;
+    return bytes.length;
+  });
+  const seen: Record<string, number> = {};
+  const program = job({
+    mapSetup(context) {
+      seen['mapSetup'] = size.get(context);
+    },
+    map(_, emit: Emit<string, number>, context) {
+      seen['map'] = size.get(context);
+      emit('all', 1);
+    },
+    combine(key, _, emit, context) {
+      seen['combine'] = size.get(context);
+      emit(key, 1);
+    },
+    reduce(_key, _values, _emit, context) {
+      seen['reduce'] = size.get(context);
+    },
+  });
+  await run(program, {
+    input: sandbox.file('ids.txt'),
+    files: { names: sandbox.file('names.json') },
+  });
+  expect(seen).toEqual({ mapSetup: 7, map: 7, combine: 7, reduce: 7 });
+  expect(parses).toBe(2);
 });

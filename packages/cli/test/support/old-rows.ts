@@ -33,6 +33,7 @@ export const UPDATES: Case[] = [
   ['a branch that adds rows', OSLO.map(shift).union(TABLE), [0, 1, 2, 5, 7]],
   ['a filter', OSLO, 'filter() may drop'],
   ['two filters', OSLO.map(shift).union(TABLE.filter((row) => !isOslo(row))), 'filter() may drop'],
+  ['dropNulls', TABLE.dropNulls('city'), 'dropNulls() may drop'],
   ['an antiJoin', TABLE.antiJoin(CHANGES, ...ON_ID).union(CHANGES), 'antiJoin() may drop'],
   ['tryRead', tryRead('t', FORMAT).rows, 'tryRead() may drop'],
   ['only new rows', CHANGES.antiJoin(TABLE, ...ON_ID), 'no current row'],

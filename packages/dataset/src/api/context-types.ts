@@ -20,7 +20,7 @@ export interface RowContext extends JobContext {
   /** Adds the integer `n` (default 1) to a counter. A row counts once, even if it is computed twice. */
   counter(this: void, name: string, n?: number): void;
   /**
-   * The row's position. It is valid only after a `read`, through `map`, `updateWhere`, `deleteWhere`, `filter`, `flatMap`, `sample`, `select`, `drop` and the expectations.
+   * The row's position. It is valid only after a `read`, through `map`, `updateWhere`, `deleteWhere`, `filter`, `dropNulls`, `flatMap`, `sample`, `select`, `drop` and the expectations.
    *
    * `offset` grows from each record of a file to the next, whatever the splits and filters. In a text file, it counts the bytes before
    * the record, after decompression. In a binary format, the records of a block divide its bytes equally, so it may have a fraction.

@@ -7,7 +7,7 @@
 import { isDate, type ColumnRange, type ProgramHost, type SkipObstacle } from '@lisping/core';
 import type { RowContext } from '../api/context-types.ts';
 import type { FilterNode } from '../logical/nodes.ts';
-import { TASK_FILES } from '../logical/task-files.ts';
+import { TASK_CONTEXT } from '../logical/task-context.ts';
 import type { Choices } from './choices.ts';
 
 export type ProbeHost = Pick<ProgramHost, 'parameter' | 'takeImpureSource'>;
@@ -176,7 +176,7 @@ export class Probe {
       get input() {
         return refuse();
       },
-      get [TASK_FILES]() {
+      get [TASK_CONTEXT]() {
         return refuse();
       },
     };

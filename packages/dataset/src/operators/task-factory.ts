@@ -15,7 +15,7 @@ import {
 } from '@lisping/core';
 import type { RowContext } from '../api/context-types.ts';
 import { callError, type MethodCall } from '../logical/call.ts';
-import { TASK_FILES, type TaskFiles } from '../logical/task-files.ts';
+import { TASK_CONTEXT } from '../logical/task-context.ts';
 import type { FusedStep, Pass } from '../planner/pass.ts';
 import type { FunctionRegistry } from './function-registry.ts';
 import type { RowCounter } from './row-counter.ts';
@@ -87,12 +87,8 @@ export class TaskFactory {
     context: Context,
     { isRepeated, reader }: StepOptions,
   ): Task['context'] {
-    const files: TaskFiles = {
-      task: context,
-      read: (name) => this.#options.host.readBytes(context.file(name)),
-    };
     const rowContext = {
-      [TASK_FILES]: files,
+      [TASK_CONTEXT]: context,
       // Only the context of a `job()` has `file()`. Users may try it here too, so throw an error with a hint.
       file(name: unknown): never {
         throw noFileMethodError(call, name);

@@ -57,7 +57,6 @@ export const analyzer = createAnalyzer();
 export const HOST_WITHOUT_FILES: ProgramHost = {
   parametersRead: [],
   readBlocks: () => expect.unreachable(),
-  readBytes: () => expect.unreachable(),
   createSpillFile: () => expect.unreachable(),
   memoryBytes: Infinity,
 };

@@ -141,7 +141,11 @@ function describeMismatch(column: Field, value: unknown): { problem: string; hin
   const { name } = column.type;
   const expected = name === 'bytes' ? name : `${name.startsWith('i') ? 'an' : 'a'} ${name}`;
   const problem = `Column "${column.path}" must be ${expected}, but is ${shorten(showValue(value), 100)}`;
-  if (value === null || value === undefined) return { problem, hint: allowNullHint(column) };
+  if (value === null || value === undefined)
+    return {
+      problem,
+      hint: `${allowNullHint(column)} In a dataset, dropNulls() then removes such rows.`,
+    };
   return {
     problem,
     hint: `Correct the input or the column's type. ${formOf(column, 'read')}`.trim(),

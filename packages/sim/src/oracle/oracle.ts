@@ -12,6 +12,7 @@ import {
   rejectArrayUse,
   rejectEnumeration,
   type AnyJob,
+  type MapContext,
 } from '@lisping/core';
 import type { Expected, ExpectedFailure } from './expected.ts';
 import { messageOf } from '../workload/user-errors.ts';
@@ -219,17 +220,17 @@ function combineTask(run: OracleInput, task: number, pairs: readonly Pair[]): Pa
     if (group === undefined) groups.set(pair.key.wire, [pair]);
     else group.push(pair);
   }
-  return [...groups.values()].flatMap((group) => combineGroup(run, task, group));
+  const context = createContext(run, 'map', task, { file: '', offset: 0 });
+  return [...groups.values()].flatMap((group) => combineGroup(run, context, group));
 }
 
 /** Calls the combine function on pairs that share a key, unless there are none. */
-function combineGroup(run: OracleInput, task: number, pairs: readonly Pair[]): Pair[] {
+function combineGroup(run: OracleInput, context: MapContext, pairs: readonly Pair[]): Pair[] {
   const { job } = run;
   const { combine } = job;
   const [first] = pairs;
   if (first === undefined || combine.kind !== 'function') return [];
   run.onProgress?.();
-  const context = createContext(run, 'map', task, { file: '', offset: 0 });
   const combined: Pair[] = [];
   const emit = (key: unknown, value?: unknown, surplus?: unknown): void => {
     requireAbsent(surplus);
