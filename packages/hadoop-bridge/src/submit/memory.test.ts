@@ -1,6 +1,6 @@
 // A container holds both a JVM and Node. Extra memory must go to Node, where the job runs.
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { flagsForMoreAddresses } from './diagnose/memory-hints.ts';
+import { flagsForMoreVirtualMemory } from './diagnose/memory-hints.ts';
 import { dataBytesOfTask, fitsClient, taskMemory } from './memory.ts';
 import { assertNotReserved } from './reserved-properties.ts';
 
@@ -120,7 +120,7 @@ test.each([
 ])('the hint for a limit on virtual memory that %s gives enough of it', (_, site, neededMb) => {
   const configuration = new Map(Object.entries(site));
   const report = '335.1 MB of 3 GB physical memory used; 7 GB of 6.3 GB virtual memory used';
-  const flags = flagsForMoreAddresses(taskMemory(configuration, 8192).containers.map, report);
+  const flags = flagsForMoreVirtualMemory(taskMemory(configuration, 8192).containers.map, report);
   for (const [, name = '', value = ''] of flags.matchAll(/(\S+)=(\S+)/g))
     configuration.set(name, value);
   expect(2.1 * taskMemory(configuration, 8192).containers.map.sizeMb).toBeGreaterThan(neededMb);

@@ -1,5 +1,5 @@
 // Fits containers to YARN's limit on virtual memory (ADR 126). YARN kills a container whose processes have reserved more
-// addresses than its size times a ratio, which is 2.1 by default, however few of them they use.
+// virtual memory than its size times a ratio, which is 2.1 by default, however little of it they use.
 //
 // For example, a task that copies Parquet would reserve over 20 GiB. With the flags of this file, it reserves at most
 // 5,256 MB, so its container needs 2,503 MB.
@@ -16,7 +16,7 @@ export const JVM_FLAGS = '-XX:CompressedClassSpaceSize=128m -XX:ReservedCodeCach
 /** glibc reserves 64 MiB for each thread, up to eight per core. `MALLOC_ARENA_MAX` cannot be used, since the NodeManager sets it. */
 export const MALLOC_VARIABLE = 'GLIBC_TUNABLES=glibc.malloc.arena_max=2';
 
-/** The addresses that a process reserves besides its heap. An application master has a thread for each node that it uses. */
+/** The virtual memory that a process reserves besides its heap. An application master has a thread for each node that it uses. */
 export const RESERVED_MB = { jvm: 900, master: 1400, node: 2256 } as const;
 /** Snappy takes one instance to read and one to write, and zstd a third. One more is for the job's own code. */
 const WASM_INSTANCES = 4;
@@ -37,11 +37,14 @@ export function flagsForRatio(ratio: number): string {
   return `--property ${IS_CHECKED}=true --property ${USES_CGROUPS}=false --property ${RATIO}=${ratio.toPrecision(2)}`;
 }
 
-/** Returns the flags that bound Node's addresses, and that bound. Each WebAssembly instance would reserve up to 10 GiB. */
-export function limitNodeAddresses(heapMb: number): { flags: string[]; addressesMb: number } {
+/** Returns the flags that bound Node's virtual memory, and that bound. Each WebAssembly instance would reserve up to 10 GiB. */
+export function limitNodeVirtualMemory(heapMb: number): {
+  flags: string[];
+  virtualMemoryMb: number;
+} {
   const wasmMb = Math.min(Math.max(256, Math.ceil(heapMb / 10)), 4096);
   return {
     flags: ['--disable-wasm-trap-handler', `--wasm-max-mem-pages=${wasmMb * WASM_PAGES_PER_MB}`],
-    addressesMb: RESERVED_MB.node + heapMb + WASM_INSTANCES * wasmMb,
+    virtualMemoryMb: RESERVED_MB.node + heapMb + WASM_INSTANCES * wasmMb,
   };
 }

@@ -25,27 +25,27 @@ export function noteMaximum({ sizeMb, maxMb = Infinity }: Container): string {
   return ` (an administrator must first raise yarn.scheduler.maximum-allocation-mb from ${maxMb})`;
 }
 
-/** Returns a hint if a task's error comes from the bound that `limitNodeAddresses` sets on WebAssembly. */
+/** Returns a hint if a task's error comes from the bound that `limitNodeVirtualMemory` sets on WebAssembly. */
 export function hintForWebAssembly(
-  { property, addressesMb }: Container,
+  { property, virtualMemoryMb }: Container,
   message: string,
 ): string | undefined {
-  if (addressesMb === null || !WASM_LIMIT.test(message)) return undefined;
+  if (virtualMemoryMb === null || !WASM_LIMIT.test(message)) return undefined;
   return `To fit YARN's limit on virtual memory, a WebAssembly memory gets 256 MiB, or a tenth of what its container has beyond 1,000 MB. For 500 MiB, pass --property ${property}=6000.`;
 }
 
 /**
  * Returns the flags for a container that has exceeded its virtual memory. They state a ratio, and not a size, since Node's
- * heap, and with it its addresses, would grow with a size that the user requests.
+ * heap, and with it its virtual memory, would grow with a size that the user requests.
  */
-export function flagsForMoreAddresses(container: Container, diagnostics: string): string {
+export function flagsForMoreVirtualMemory(container: Container, diagnostics: string): string {
   const [size, used, limit] = USAGE.exec(diagnostics)?.slice(1).map(parseMegabytes) ?? [];
   if (size === undefined || used === undefined || limit === undefined) return flagsForRatio(1);
   const ratio = limit / size;
-  const { addressesMb } = container;
-  // If no limit was expected, `used` has the addresses that the flags will save.
+  const { virtualMemoryMb } = container;
+  // If no limit was expected, `used` includes the virtual memory that the flags will save.
   return flagsForRatio(
-    addressesMb === null ? ratio : ratio * Math.min(1, addressesMb / (HEADROOM * used)),
+    virtualMemoryMb === null ? ratio : ratio * Math.min(1, virtualMemoryMb / (HEADROOM * used)),
   );
 }
 

@@ -7,7 +7,7 @@ interface Symptom {
   /** The cause, in plain words. */
   readonly cause: string;
   /**
-   * The fix. `KIND` is replaced by `map` or `reduce`, and `MORE_MEMORY` and `MORE_ADDRESSES` by flags for the failed
+   * The fix. `KIND` is replaced by `map` or `reduce`, and `MORE_MEMORY` and `MORE_VIRTUAL_MEMORY` by flags for the failed
    * container. Defaults to the hint of the error code.
    */
   readonly hint?: string;
@@ -96,7 +96,7 @@ const ROWS: readonly Row[] = [
     {
       code: 'LISPING_E_TASK_DIED',
       cause: 'YARN killed the container for exceeding its limit on virtual memory',
-      hint: 'These flags make Lisping request containers that are large enough, and change nothing on the nodes: MORE_ADDRESSES.',
+      hint: 'These flags make Lisping request containers that are large enough, and change nothing on the nodes: MORE_VIRTUAL_MEMORY.',
     },
   ],
   [
