@@ -9,7 +9,8 @@ import {
   type Warning,
 } from '@lisping/core';
 import type { MethodCall } from './call.ts';
-import type { Node, Plan } from './nodes.ts';
+import type { GroupBody } from './expressions.ts';
+import type { JoinNode, Node, Plan } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
 import { nodesOf } from './traverse.ts';
 
@@ -102,28 +103,62 @@ const KEEPS_SHAPE: readonly Node['kind'][] = [
   'limit',
 ];
 
+/**
+ * Returns the shape of a node's rows, given those of its parents.
+ *
+ * A shape that omits a column would fail a correct program, whereas `UNKNOWN` only misses a typo. So a case lists columns only
+ * if the plan alone decides them. Where a function of the user builds the row, as in `map`, the shape is unknown. The same
+ * holds for a new kind of node, until it gets a case here.
+ */
 function shapeOf(node: Node, parents: readonly Shape[]): Shape {
   const [parent = UNKNOWN, other = UNKNOWN] = parents;
+  // A format with a schema gives only the schema's columns. Without one, each file decides.
   if (node.kind === 'read') return columns(node.format.table?.columnNames);
+  // `select` builds new rows, so its shape is known even if that of its parent is not.
   if (node.kind === 'select') return columns(node.columns);
+  // A row of a union may come from any parent, so a column is missing only if all of them lack it.
   if (node.kind === 'union') return parents.reduce(eitherOf);
+  // The accepted rows of a `tryRead` or `tryMap` are passed on as they are. The rejected ones have other columns.
   if (node.kind === 'outcome' && node.keeps === 'rows') return parent;
+  // A shape cannot say "anything but these", so `drop` needs a parent whose columns are known.
   if (node.kind === 'drop' && parent.kind === 'columns')
     return columns(parent.names.filter((name) => !node.columns.includes(name)));
+  // `attach` ends a `lookup`. It gets `[row, match]`, and gives the row with the added columns.
   if (node.kind === 'attach')
     return eitherOf(sideOf(parent, '0'), columns(node.columns.map(({ name }) => name)));
+  // An aggregate gives its key columns and its results. A key function may return any columns.
   if (node.kind === 'aggregate' && typeof node.key?.by !== 'function')
     return columns([...(node.key?.by ?? []), ...Object.keys(node.columns)]);
-  if (node.kind === 'flatMapGroups' && node.body.kind === 'limit') return parent;
-  if (node.kind === 'flatMapGroups' && node.body.kind === 'window')
-    return eitherOf(parent, columns(Object.keys(node.body.columns)));
-  if (node.kind === 'join' && node.resolve === undefined) {
-    if (node.type === 'semi' || node.type === 'anti') return parent;
-    return node.type === 'merge'
-      ? eitherOf(parent, other)
-      : { kind: 'pair', sides: [parent, other] };
-  }
+  if (node.kind === 'flatMapGroups') return shapeOfGroups(node.body, parent);
+  if (node.kind === 'join') return shapeOfJoin(node, parent, other);
   return KEEPS_SHAPE.includes(node.kind) ? parent : UNKNOWN;
+}
+
+function shapeOfGroups(body: GroupBody, parent: Shape): Shape {
+  switch (body.kind) {
+    case 'limit':
+      return parent; // it only chooses among the rows
+    case 'window':
+      return eitherOf(parent, columns(Object.keys(body.columns))); // it adds columns to each row
+    case 'function':
+    case 'duplicates':
+      return UNKNOWN; // they build rows of their own
+  }
+}
+
+function shapeOfJoin({ type, resolve }: JoinNode, left: Shape, other: Shape): Shape {
+  switch (type) {
+    case 'semi':
+    case 'anti':
+      return left; // the other side only decides which rows stay
+    case 'merge':
+      // A row is either an old row or a change, unless the user's function builds it.
+      return resolve === undefined ? eitherOf(left, other) : UNKNOWN;
+    case 'inner':
+    case 'left':
+    case 'full':
+      return { kind: 'pair', sides: [left, other] };
+  }
 }
 
 function columns(names: readonly string[] | undefined): Shape {

@@ -2,6 +2,8 @@
 //
 // The rule also sets the `projection` of every node, so that passes shuffle and store only the observed part of each
 // row (ADR 65).
+//
+// Dropping a column would be wrong if anything could notice. That includes uses that name no column: `distinct` compares whole rows, a sort breaks ties by them, and `JSON.stringify(row)` reads everything. In such cases, and wherever the analyzer is unsure, logical/projections.ts asks for the whole row.
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Node, Plan, ReadNode } from '../logical/nodes.ts';
 import { Projections } from '../logical/projections.ts';

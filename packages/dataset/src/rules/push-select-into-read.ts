@@ -2,6 +2,8 @@
 //
 // A format with a schema then skips the other columns. A `drop` of columns of the schema is a `select` of the others.
 // Other consumers of the `read` still get all columns.
+//
+// The rule would be wrong if a step stood between the two nodes, since that step may need other columns. It also leaves a `drop` of an unknown column alone, because removing that step would hide its error.
 import { isLispingError, withSite, type InputFormat } from '@lisping/core';
 import type { Plan, ReadNode, SelectNode } from '../logical/nodes.ts';
 import { transformUp } from '../logical/traverse.ts';

@@ -9,6 +9,8 @@
 //
 // The path is the chain of operators from the read to the write. Each passes on unchanged the rows that it does not
 // touch.
+//
+// The rule would be wrong if the path had an operator such as `map`, which may change any row: the rows in the kept files would miss that change. `findPath` finds no path in that case, and the update rewrites every file.
 import { assert } from '@lisping/core';
 import type { JoinNode, Node, Plan, SearchAction } from '../logical/nodes.ts';
 import { nodesOf } from '../logical/traverse.ts';

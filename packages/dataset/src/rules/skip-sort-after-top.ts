@@ -1,7 +1,8 @@
 // totalSort(top(rows))  →  top(rows)
 //
-// A `top` produces its rows in order, so its reduce task can write them directly. The rule applies only if both nodes
-// have the same order and the `top` has no other consumer. A shared `top` is stored, and a later pass reads stored
+// A `top` produces its rows in order, so its reduce task can write them directly.
+//
+// The rule would be wrong if the two nodes had different orders, or if the `top` had another consumer. A shared `top` is stored, and a later pass reads stored
 // rows in any order.
 import type { Plan } from '../logical/nodes.ts';
 import { countUses, parentsOf, transformUp } from '../logical/traverse.ts';
