@@ -1,10 +1,11 @@
 // Dataset programs in `lisping sim`, `lisping replay`, `simulate()` and `check()`.
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { check, lines, read, simulate, type JobContext, type SimulateResult } from 'lisping';
 import { matchers } from 'lisping/testing';
 import { expect, test } from 'vitest';
-import { useSandbox, parseJson } from '../support/lisping.ts';
+import { BIN, useSandbox, parseJson } from '../support/lisping.ts';
 
 expect.extend(matchers);
 
@@ -25,6 +26,8 @@ export default read('t', csv({ header: true })).groupBy('n').aggregate((a) => ({
   'large-trial.ts': `import { lines, read } from 'lisping';
 const ids = read('t', lines()).map((id) => ({ id, copy: id }));
 export default ids.leftJoin(ids, 'id', 'id').aggregate((a) => ({ n: a.count(([, match]) => match?.copy !== '') }));`,
+  'rounds.ts': `import { lines, read } from 'lisping';
+export default read('a', lines()).iterate((rows) => rows.distinct(), { times: 2 });`,
   'endless.ts': `import { lines, read } from 'lisping';
 export default read('a', lines())
   .iterate((rows) => rows.distinct(), { maxIterations: 4, changes: (rows) => rows });`,
@@ -62,23 +65,19 @@ test('divides a CSV file and its shuffle among the slots, and replays the swarm 
   expect(first === second).toBe(true); // toBe(second) would print both traces.
 });
 
-test('the progress names each pass, and each round of a loop', async () => {
-  const program = read('t', lines())
-    .iterate((rows) => rows.distinct(), { times: 2 })
-    .aggregate((a) => ({ n: a.count() }));
-  const passes: unknown[] = [];
-  await simulate(program, {
-    input: { lines: ['a'] },
-    seed: 's',
-    onProgress(event) {
-      if (event.kind === 'pass') passes.push([event.pass.index, event.total, event.pass.round]);
-    },
+test('the progress names the pass, and the round of a loop', { tags: 'needs-util-linux' }, () => {
+  // A log shows only what takes seconds, but a terminal gets every update. script(1) provides one.
+  const command = `'${process.execPath}' '${BIN}' sim rounds.ts --input=a.txt --replicas=2 --seed=s`;
+  const { stdout } = spawnSync('script', ['--quiet', '-c', command, '/dev/null'], {
+    cwd: sandbox.path,
+    env: { ...process.env, TERM: 'xterm', CI: undefined },
+    encoding: 'utf8',
   });
-  expect(passes).toEqual([
-    [0, 3, undefined],
-    [1, 3, 1],
-    [1, 3, 2],
-    [2, 3, undefined],
+  expect([...new Set(stdout.match(/Pass \d of [^·\r]*(?= ·)/g))]).toEqual([
+    'Pass 1 of 3',
+    'Pass 2 of 3 (round 1)',
+    'Pass 2 of 3 (round 2)',
+    'Pass 3 of 3',
   ]);
 });
 
