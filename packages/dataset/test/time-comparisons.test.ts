@@ -25,6 +25,7 @@ test.each<[string, unknown]>([
   ['a day column as an upper bound', events.filter((e) => e.at <= e.on)],
   ['a day column on the left', events.join(events, 'note', 'note').filter(([a, b]) => a.on < b.at)],
   ['columns with and without a zone', events.filter(({ at, wall }) => wall === at)],
+  ['a column with a fallback', events.filter((e) => e.at <= (e.wall ?? '9999'))],
   ['a captured constant', events.filter(({ at }) => misspelled <= at)],
   ['a property of a captured object', events.filter((e) => e.at >= settings.from)],
   ['the result of another time function', events.filter((e) => e.on >= toTimestamp('2026-03-01'))],

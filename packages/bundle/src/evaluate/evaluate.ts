@@ -51,7 +51,7 @@ export async function evaluateJobFile(
 
 /** V8's error for a missing method does not say whether the receiver is a dataset, so this hint must fit any receiver. */
 const METHODS_HINT =
-  'Check the name of the method. A dataset has aggregate, antiJoin, cache, crossJoin, deleteMatching, deleteWhere, distinct, drop, expect, expectCount, expectUnique, filter, flatMap, fullJoin, groupBy, iterate, join, leftJoin, limit, lookup, map, merge, sample, select, semiJoin, sortBy, tryMap, union, updateWhere and write. Its groups have aggregate, flatMapGroups, sortBy, and then limit and window.';
+  'Check the name of the method. A dataset has aggregate, antiJoin, cache, crossJoin, deleteMatching, deleteWhere, distinct, drop, dropNulls, expect, expectCount, expectUnique, filter, flatMap, fullJoin, groupBy, iterate, join, leftJoin, limit, lookup, map, merge, sample, select, semiJoin, sortBy, tryMap, union, updateWhere and write. Its groups have aggregate, flatMapGroups, sortBy, and then limit and window. groupBy() without a key makes one group of all rows.';
 
 /** Explains what the top-level code of a job file has thrown. */
 export function evaluationError(

@@ -59,12 +59,12 @@ function assertKeepsRows(carried: readonly CarriedInput[], table: string): void 
   throw withSite(usageError(message, suggestInPlaceOf(operator)), operator.site);
 }
 
-function suggestInPlaceOf({ kind, method }: DroppingOperator): string {
+function suggestInPlaceOf({ kind }: DroppingOperator): string {
   switch (kind) {
     case 'read':
       return "Read the table with read(), and without `malformed: 'skip'`. If a record then fails the run, correct that record, or the schema.";
     case 'filter':
-      return `To change some rows and keep the others, write ${UPDATE_WHERE}. To delete rows, write \`table.deleteWhere(test)\`. That takes the opposite test of ${method}(): it must be true for the rows that go.`;
+      return `To change some rows and keep the others, write ${UPDATE_WHERE}. To delete rows, write \`table.deleteWhere(test)\`. That takes the opposite test of filter(): it must be true for the rows that go.`;
     case 'anti join':
       return "To delete the rows that have a match, write `table.deleteMatching(…)` with the same arguments. To replace them, write `table.merge(changes, 'id', 'id')`.";
     case 'semi join':

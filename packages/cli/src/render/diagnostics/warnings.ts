@@ -7,7 +7,7 @@ import type { Output } from '../terminal/output.ts';
 export function warningLines(warnings: readonly Warning[], output: Output): string[] {
   return warnings.flatMap(({ code, message, hint, count, pass }, index) => [
     ...(index === 0 ? [] : ['']),
-    row('Warning', message.endsWith('.') ? message : `${message}.`, output),
+    row('Warning', /[.?]$/.test(message) ? message : `${message}.`, output),
     ...(pass === undefined ? [] : [row('Pass', describePass(pass), output)]),
     row('Count', [formatCount(count), code], output),
     row('Hint', hint, output),
