@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { lispingJson, NO_HADOOP, partsIn, REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
 import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
+import { testNewestTools } from './newest-tools.ts';
 import { searchPath } from './snippets.ts';
 import { testTutorial } from './tutorial.ts';
 
@@ -209,3 +210,5 @@ describe('the tutorial', () => {
     adapt: (text) => text.replaceAll(/^npm install\b.*/gm, ''),
   });
 });
+
+describe('with the newest tools', () => testNewestTools(tarball));

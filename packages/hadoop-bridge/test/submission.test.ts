@@ -9,6 +9,7 @@ import { read } from '@lisping/dataset';
 import { csv, lines, parquet, wholeFiles } from '@lisping/formats';
 import { toLocation } from '@lisping/io';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { variations } from '@lisping/test-support/cases';
 import { readSettings } from '../src/streaming/program.ts';
 import type { Submission } from '../src/submit/submission.ts';
 import { pathOnCluster } from './support/staged-job.ts';
@@ -573,7 +574,7 @@ describe('a run of two passes', () => {
     expect(cluster.remains()).toEqual(['out']);
   });
 
-  test.each([false, true])(
+  test.each(variations([false, true]))(
     'is resumed with --allow-shrink, and repeats no pass, with delta: %s',
     async (delta) => {
       const words = Array.from({ length: 5000 }, (_, n) => `${n * 7919}\n`).join('');
@@ -601,22 +602,24 @@ describe('a run of two passes', () => {
     },
   );
 
-  test.each<[string, (cluster: StubCluster, application: StubApplication) => unknown]>([
-    [
-      'has failed',
-      (_, application) => {
-        application.status = FAILED;
-      },
-    ],
-    ['is unknown to YARN', (cluster) => cluster.applications.pop()],
-    [
-      'has no counters',
-      async (cluster, application) => {
-        await cluster.finish(application);
-        application.counters = null;
-      },
-    ],
-  ])('repeats the pass if the adopted application %s', async (_, end) => {
+  test.each(
+    variations<[string, (cluster: StubCluster, application: StubApplication) => unknown]>([
+      [
+        'has failed',
+        (_, application) => {
+          application.status = FAILED;
+        },
+      ],
+      ['is unknown to YARN', (cluster) => cluster.applications.pop()],
+      [
+        'has no counters',
+        async (cluster, application) => {
+          await cluster.finish(application);
+          application.counters = null;
+        },
+      ],
+    ]),
+  )('repeats the pass if the adopted application %s', async (_, end) => {
     const cluster = await StubCluster.start(INPUT);
     await end(cluster, await loseSecondPass(cluster));
     const { applications } = await cluster.submit(TWO_PASSES).result;

@@ -1,4 +1,4 @@
-// Chooses the cases of a random test. The choice depends only on environment variables, so the same tree always runs
+// Chooses the cases of a random or a slow test. The choice depends only on environment variables, so the same tree always runs
 // the same cases.
 import { IS_QUICK_RUN } from './tiers.ts';
 
@@ -14,6 +14,16 @@ export const SEED: number = integerVariable('FC_SEED', 0) ?? 20_261_128;
  */
 export function caseCount(all: number, { quick = Math.ceil(all / 4) } = {}): number {
   return integerVariable('FC_RUNS', 1) ?? (IS_QUICK_RUN ? quick : all);
+}
+
+/**
+ * Returns the slow variations of one rule. A plain `npm test` runs only the first, and a run with any other tier runs all.
+ *
+ * @example
+ * test.each(variations(['directory', 'Delta Lake', 'Iceberg']))('a load of %s is atomic', check);
+ */
+export function variations<const T>(cases: readonly T[]): readonly T[] {
+  return IS_QUICK_RUN ? cases.slice(0, 1) : cases;
 }
 
 /** Reads an environment variable, if it is set. With an invalid count, a property would pass without a single case. */

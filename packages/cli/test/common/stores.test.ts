@@ -1,6 +1,7 @@
 // What every remote store must do, and whether its row in `STORES` is true. The tests connect as a command does.
 import { fileAt, FileSystems, isSameLocation, STORES, type StoreId } from '@lisping/io';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { variations } from '@lisping/test-support/cases';
 import { StubCluster } from '../../../hadoop-bridge/test/support/stub-cluster.ts';
 import { testCommitter } from '../../../io/test/support/committer-contract.ts';
 import { contentOf, hasCode, testFileSystem } from '../../../io/test/support/contract.ts';
@@ -33,7 +34,11 @@ const format = csv({ header: true, schema: { id: 'int' } });
 const create = fromRows([{ id: 1 }]).write(format);
 const copy = read('rows', format).write(format);
 
-describe.each(Object.keys(STORES) as StoreId[])('%s', (id) => {
+const STORE_IDS = Object.keys(STORES) as StoreId[];
+/** Commits and loads use the same code in every store, so `npm test` tries them only in the newest. */
+const WITH_LOADS = variations(STORE_IDS.toReversed());
+
+describe.each(STORE_IDS)('%s', (id) => {
   const store = STORES[id];
   const connect = () => connector(fileSystemSettings({}), () => undefined);
   let origins: [string, string];
@@ -52,8 +57,10 @@ describe.each(Object.keys(STORES) as StoreId[])('%s', (id) => {
   });
 
   describe('file system', () => testFileSystem((use) => use(files, root)));
-  describe('committer', () => testCommitter((use) => use(files, root)));
-  describe('loads', () => testLoads((use) => use(files, root)));
+  if (WITH_LOADS.includes(id)) {
+    describe('committer', () => testCommitter((use) => use(files, root)));
+    describe('loads', () => testLoads((use) => use(files, root)));
+  }
 
   test('`canRename` says whether its staging area is atomic', async () => {
     expect((await files.stage(root)).isAtomic).toBe(store.canRename);

@@ -14,6 +14,7 @@ import {
 } from 'lisping';
 import { matchers } from 'lisping/testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { variations } from '@lisping/test-support/cases';
 import { useSandbox } from '../support/lisping.ts';
 
 const sandbox = useSandbox({});
@@ -124,11 +125,13 @@ describe('a difference between two jobs', () => {
   const printing = (digits: number) =>
     job({ map: ([key, total]: [string, number], emit) => emit(key, total.toFixed(digits)) });
 
-  test.each([
-    ['reduce', job({ map, reduce })],
-    ['a combiner', job({ map, combine: reduce, reduce })],
-    ['a fold', job({ map, combine: { start: () => 0, add: plus, merge: plus }, reduce })],
-  ])('from the rounding in %s fails only if it reaches the output', async (_, adds) => {
+  test.each(
+    variations([
+      ['reduce', job({ map, reduce })],
+      ['a combiner', job({ map, combine: reduce, reduce })],
+      ['a fold', job({ map, combine: { start: () => 0, add: plus, merge: plus }, reduce })],
+    ]),
+  )('from the rounding in %s fails only if it reaches the output', async (_, adds) => {
     const exact = await matchers.toPassCheck(pipeline([adds, printing(20)]), { input, seed: 1 });
     expect(exact.message()).toMatch(/rounding[^]*\["all",[\d.]+\][^]*exactSum/);
     const rounded = await check(pipeline([adds, printing(2)]), { input, seed: 1 });
@@ -136,16 +139,18 @@ describe('a difference between two jobs', () => {
     expect(rounded.warnings.map(({ code }) => code)).toContain('LISPING_W_INTERMEDIATE_ORDER');
   });
 
-  test.each([
-    ['LISPING_W_PROPERTY', job({ map: ([n]: [number, number], emit) => emit(String(n), 1) })],
-    [
-      'LISPING_W_INTERMEDIATE_ORDER',
-      job({
-        map: ([n]: [number, number], emit: Emit<string, number>) => emit(String(n), 1),
-        reduce: (n, _, emit) => emit(n, 1),
-      }),
-    ],
-  ])('in the order of pairs warns with %s, depending on the next job', async (code, next) => {
+  test.each(
+    variations([
+      ['LISPING_W_PROPERTY', job({ map: ([n]: [number, number], emit) => emit(String(n), 1) })],
+      [
+        'LISPING_W_INTERMEDIATE_ORDER',
+        job({
+          map: ([n]: [number, number], emit: Emit<string, number>) => emit(String(n), 1),
+          reduce: (n, _, emit) => emit(n, 1),
+        }),
+      ],
+    ]),
+  )('in the order of pairs warns with %s, depending on the next job', async (code, next) => {
     const copies = job({
       map,
       reduce(_, values, emit: Emit<number, number>) {
@@ -230,10 +235,12 @@ const hangsInMerge = orders.groupBy('customer').aggregate((a) => ({
   }),
 }));
 
-test.each([
-  ['hangsInMap', hangsInMap],
-  ['hangsInMerge', hangsInMerge],
-])('%s fails with its row and its place', async (id, program) => {
+test.each(
+  variations([
+    ['hangsInMap', hangsInMap],
+    ['hangsInMerge', hangsInMerge],
+  ]),
+)('%s fails with its row and its place', async (id, program) => {
   const result = await toSurviveOnce(program, { ...onRows, taskTimeoutMs: 1000 });
   expect(result.message()).toMatch(/LISPING_E_TASK_STUCK[^]*ada/);
   expect(result.message()).toContain(placeOf(`const ${id}`));

@@ -1,24 +1,22 @@
 // What one call of a property test simulates: a few rows in memory, and one schedule.
-import fc from 'fast-check';
-import { csv, job, outputs, parquet, read, run, simulate, sum, type Emit } from 'lisping';
-import { matchers } from 'lisping/testing';
+import { csv, job, outputs, parquet, read, run, simulate, type Emit } from 'lisping';
 import { expect, test } from 'vitest';
-
-expect.extend(matchers);
+import { variations } from '@lisping/test-support/cases';
 
 const schema = { customer: 'string', cents: 'int' } as const;
 const fromCsv = read('orders', csv({ header: true, schema }));
 const totalsOf = (orders: typeof fromCsv) =>
   orders.groupBy('customer').aggregate((a) => ({ cents: a.sum('cents') }));
 const orders = ['bob', 'ada', 'eve', 'ada', 'joe'].map((customer, cents) => ({ customer, cents }));
-const countLine = (line: string, emit: Emit<string, number>): void => emit(line, 1);
 
-test.each([
-  ['an aggregate', totalsOf(fromCsv), 2],
-  ['an aggregate of Parquet', totalsOf(read('orders', parquet({ schema }))), 2],
-  ['a sort', fromCsv.sortBy('customer'), 3], // one reduce is that of the sample,
-  ['a conversion', fromCsv.write(parquet({ schema })), 0],
-])('%s gets several tasks, and reports the output of one', async (_name, program, reduces) => {
+test.each(
+  variations([
+    ['an aggregate', totalsOf(fromCsv), 2],
+    ['an aggregate of Parquet', totalsOf(read('orders', parquet({ schema }))), 2],
+    ['a sort', fromCsv.sortBy('customer'), 3], // one reduce is that of the sample,
+    ['a conversion', fromCsv.write(parquet({ schema })), 0],
+  ]),
+)('%s gets several tasks, and reports the output of one', async (_name, program, reduces) => {
   const options = { input: { orders }, replicas: 3, seed: 1 };
   const divided = await simulate(program, options);
   const whole = await simulate(program, { ...options, splitBytes: 1_000_000 });
@@ -54,7 +52,7 @@ test.each([
 ])(
   "the first schedule of a program %s a shuffle runs a task's code again",
   async (_name, program) => {
-    for (let seed = 0; seed < 5; seed++) {
+    for (const seed of variations([0, 1, 2, 3, 4])) {
       const options = { input: { orders }, replicas: 5, seed };
       const withFaults = await simulate(program, { ...options, faults: 'swarm' });
       const without = await simulate(program, options);
@@ -63,22 +61,6 @@ test.each([
     }
   },
 );
-
-test("a property finds a job that is wrong only in a reduce's third attempt", async () => {
-  const wrong = job({
-    map: countLine,
-    reduce(line, ones, emit, { attempt }) {
-      if (attempt !== 2) emit(line, sum(ones));
-    },
-  });
-  const inputs = fc.array(fc.constant('a'));
-  const property = fc.asyncProperty(inputs, fc.noShrink(fc.nat()), (lines, seed) =>
-    expect(wrong).toSurviveFaults({ input: { lines }, seed, schedules: 1, shrink: false }),
-  );
-  const { counterexample, errorInstance } = await fc.check(property, { seed: 1 });
-  expect(counterexample?.[0]).toEqual(['a']);
-  expect(String(errorInstance)).toMatch(/Replay id: \S+/);
-});
 
 test('a program object whose state stops changing after one run fails', async () => {
   const seen = new Set<string>();

@@ -1,4 +1,4 @@
-// merge(rows, limit for each key)  →  the same, with a warning if the limit chooses between rows with equal sort keys
+// merge(rows, limit for each key)  →  the same, with a warning if the limit has to break a tie
 //
 // A limit breaks ties by the bytes of the rows. That suits a "top 3", but of two changes in one second it may keep the older.
 //
