@@ -30,7 +30,7 @@ export interface SettingOptions {
   readonly reduces?: number | undefined;
   /**
    * The number of parts of each output of a dataset. It does not affect intermediate passes.
-   * [default: about one per 64 MiB of rows up to 16, per 256 MiB up to 1,000, and then per GiB]
+   * [default: 1, 2, 4, 8 or 16 for up to 64 MiB of rows each, then one per 256 MiB up to 1,000, and then per GiB]
    */
   readonly parts?: number | undefined;
   /** The size of an input split in bytes. [default: the HDFS block size, or 128 MiB; a dataset may choose less] */

@@ -25,7 +25,7 @@ export const settingFlags = {
     max: MAX_PARTS,
     helpValue: 'N',
     summary:
-      "Number of parts of a dataset's output, whatever its other passes have [default: about one per 64 MiB of rows up to 16, per 256 MiB up to 1,000, and then per GiB]",
+      "Number of parts of a dataset's output, whatever its other passes have [default: 1, 2, 4, 8 or 16 for up to 64 MiB of rows each, then one per 256 MiB up to 1,000, and then per GiB]",
   }),
   'split-bytes': sizeFlag({
     ...TUNING,

@@ -29,16 +29,16 @@ export class RecordingWorkload implements WorkloadPort {
   }
 
   map(attempt: AttemptId): MapResult {
-    const executed = this.previous?.maps[this.maps.length] ?? this.work.map(attempt);
-    this.maps.push(executed);
-    return executed;
+    const result = this.previous?.maps[this.maps.length] ?? this.work.map(attempt);
+    this.maps.push(result);
+    return result;
   }
 
   reduce(attempt: AttemptId, outputs: readonly StoredMapOutput[]): ReduceResult {
     const recorded = this.previous?.reduces[this.reduces.length];
-    const executed = recorded ?? this.work.reduce(attempt, outputs);
-    this.reduces.push(executed);
-    return executed;
+    const result = recorded ?? this.work.reduce(attempt, outputs);
+    this.reduces.push(result);
+    return result;
   }
 
   /** Returns the error of an attempt whose side effect was blocked, even if a retry has succeeded. */
